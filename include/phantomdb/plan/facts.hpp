@@ -2,6 +2,7 @@
 #pragma once
 
 #include <phantomdb/base/growing_array.hpp>
+#include <phantomdb/query/ir.hpp>
 
 #include <cstdint>
 
@@ -22,6 +23,13 @@ class value_facts {
 public:
     /// Distinct values of a column; 0: not known.
     virtual double distinct(std::int16_t column) const = 0;
+    /// Distinct combinations of the values of several columns, in any order; 0: not known.
+    virtual double distinct_together(array_view<std::int16_t>) const { return 0; }
+    /// Share of the rows in which a column is null.
+    virtual double null_share(std::int16_t) const { return 0; }
+    /// Share of the rows for which all conjuncts hold; 0: not known. The conjuncts use columns of the given source alone, which reads this
+    /// table, and hold neither subqueries nor volatile functions.
+    virtual double share(query::query_view const&, query::node, array_view<query::node>) const { return 0; }
 
 protected:
     constexpr value_facts() = default;
@@ -33,6 +41,7 @@ struct table_facts {
     growing_array<index_facts> indexes;
     double rows = 0;
     growing_array<double> distinct;       ///< distinct values per column, empty or 0 where unknown
+    growing_array<double> null_shares;    ///< per column, empty where unknown
     value_facts const* values = nullptr;  ///< knows those; null: nobody does
     /// Whoever runs the plan can read an index for each of several values, and up to what a subquery gives.
     bool takes_any_bound = false;

@@ -1,6 +1,5 @@
 #include <phantomdb/exec/vector/executable.hpp>
-#include <phantomdb/plan/planner.hpp>
-#include <phantomdb/plan/rewrite/rewrite.hpp>
+#include <phantomdb/plan/optimizer.hpp>
 #include <phantomdb/sql/parse/source_text.hpp>
 #include <phantomdb/sql/parse/types.hpp>
 #include <phantomdb/sql/session/compiled_query.hpp>
@@ -229,9 +228,9 @@ std::shared_ptr<compiled_query const> compile(session_core& session, prepared_st
         made->tables.push_back(std::move(binding));
     }
     made->runs_backwards = runs_backwards(made->bound.query.view(), made->bound.query.root);  // as it was written
-    plan::rewrite(made->bound.query, made->facts);
+    std::string const skipped = session.settings.raw("phantomdb.skip_rewrites");
+    made->plan = plan::optimize(made->bound.query, made->facts, {.skipped_rewrites = skipped});
     auto bound_view = made->bound.query.view();
-    made->plan = plan::make_plan(bound_view, made->facts);
     for (plan::table_facts& table : made->facts) table.values = nullptr;
     for (auto const& relation : bound_view.relations) {
         using enum query::relation_kind;

@@ -1,0 +1,1 @@
+#include <phantomdb/plan/optimizer.ipp>
