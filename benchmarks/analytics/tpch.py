@@ -1,0 +1,114 @@
+"""TPC-H: its tables, rows and queries, and their times on phantomd, PostgreSQL and DuckDB."""
+
+from __future__ import annotations
+
+import contextlib
+import functools
+import importlib
+import json
+import pathlib
+import subprocess
+import time
+from collections.abc import Callable, Iterator
+
+from . import packages, servers
+from .options import Options
+from .report import say
+from .servers import POSTGRES, Rows, Server
+from .timing import Timing, Timings, conclude
+
+DUCKDB = "DuckDB"
+NAMES = [f"q{number:02}" for number in range(1, 23)]
+TABLES = {
+    "region": "r_regionkey int primary key, r_name text, r_comment text",
+    "nation": "n_nationkey int primary key, n_name text, n_regionkey int, n_comment text",
+    "supplier": "s_suppkey int primary key, s_name text, s_address text, s_nationkey int, s_phone text, s_acctbal numeric(15, 2), s_comment text",
+    "customer": "c_custkey int primary key, c_name text, c_address text, c_nationkey int, c_phone text, c_acctbal numeric(15, 2),"
+    " c_mktsegment text, c_comment text",
+    "part": "p_partkey int primary key, p_name text, p_mfgr text, p_brand text, p_type text, p_size int, p_container text,"
+    " p_retailprice numeric(15, 2), p_comment text",
+    "partsupp": "ps_partkey int, ps_suppkey int, ps_availqty int, ps_supplycost numeric(15, 2), ps_comment text,"
+    " primary key (ps_partkey, ps_suppkey)",
+    "orders": "o_orderkey int primary key, o_custkey int, o_orderstatus text, o_totalprice numeric(15, 2), o_orderdate date,"
+    " o_orderpriority text, o_clerk text, o_shippriority int, o_comment text",
+    "lineitem": "l_orderkey int, l_partkey int, l_suppkey int, l_linenumber int, l_quantity numeric(15, 2), l_extendedprice numeric(15, 2),"
+    " l_discount numeric(15, 2), l_tax numeric(15, 2), l_returnflag text, l_linestatus text, l_shipdate date, l_commitdate date,"
+    " l_receiptdate date, l_shipinstruct text, l_shipmode text, l_comment text, primary key (l_orderkey, l_linenumber)",
+}
+
+
+def queries(build: pathlib.Path) -> dict[str, str]:
+    """The texts by their NAMES. Raises Missing."""
+    python = packages.install(build, packages.TPCH_QUERIES, name="tpch_queries") / "bin/python"
+    script = "import duckdb, json; print(json.dumps(duckdb.sql('select query from tpch_queries() order by query_nr').fetchall()))"
+    rows = json.loads(subprocess.check_output([python, "-I", "-c", script]))
+    return {name: text for name, (text,) in zip(NAMES, rows, strict=True)}
+
+
+def csv_file(build: pathlib.Path, folder: pathlib.Path, scale: float, table: str) -> pathlib.Path:
+    """The rows of `table` under a line of names; generates all tables unless `folder` has it. Raises Missing."""
+    file = folder / f"{table}.csv"
+    if not file.exists():
+        generator = packages.install(build, packages.TPCH_ROWS) / "bin/tpchgen-cli"
+        subprocess.run([generator, "csv", "--quiet", "-s", str(scale), "-o", folder], check=True)
+    return file
+
+
+def load(build: pathlib.Path, folder: pathlib.Path, scale: float, server: Server) -> None:
+    for table, columns in TABLES.items():
+        say(f"  {table}")
+        server.ask(f"create table {table} ({columns})")
+        with csv_file(build, folder, scale, table).open("rb") as file:
+            file.readline()
+            server.copy(table, iter(functools.partial(file.read, 1 << 17), b""))
+
+
+@contextlib.contextmanager
+def duckdb(options: Options, parent: pathlib.Path) -> Iterator[Callable[[str], Rows]]:
+    """Gives the function that asks a loaded DuckDB in this process."""
+    packages.make_importable(options.build, packages.DUCKDB)
+    folder = parent / "duckdb"
+    is_empty = servers.prepare_folder(folder)
+    config = {"threads": 1, "autoinstall_known_extensions": False}
+    with importlib.import_module("duckdb").connect(str(folder / "tpch.duckdb"), config=config) as connection:
+        if is_empty:
+            say(f"loading {parent.name} into {DUCKDB}")
+            for table, columns in TABLES.items():
+                keyless = columns.partition(", primary key")[0].replace(" primary key", "")
+                path = str(csv_file(options.build, parent, options.scale, table)).replace("'", "''")
+                connection.execute(f"create table {table} ({keyless})")
+                connection.execute(f"copy {table} from '{path}' (header true)")
+            connection.execute("checkpoint")
+            (folder / "loaded").touch()
+        yield lambda text: connection.execute(text).fetchall()
+
+
+def buffers_mb(scale: float) -> int:
+    return max(128, round(3072 * scale))
+
+
+def measure(options: Options, names: list[str]) -> dict[str, Timings]:
+    texts, folder = queries(options.build), options.folder / f"tpch-{options.scale:g}"
+    loader = functools.partial(load, options.build, folder, options.scale)
+    lines: dict[str, Timings] = {}
+    with servers.both(options.phantomd, folder, loader, buffers_mb(options.scale)) as pair, duckdb(options, folder) as ask_duckdb:
+        say("filling the caches")
+        for table, columns in TABLES.items():
+            pair[0].ask(f"select max({columns.partition('_')[0]}_comment) from {table}")
+        for server in pair:
+            server.set_timeout(options.timeout_s)
+        for name in names:
+            timings = lines[name] = {system: Timing() for system in (servers.PHANTOMD, POSTGRES, DUCKDB)}
+            cutoff = folder / "postgres" / f"{name}-timeout-{options.timeout_s:g}"
+            if cutoff.exists():
+                timings[POSTGRES] = Timing([float(cutoff.read_text())], is_cut_off=True)
+            ask_duckdb(texts[name])  # reads the query's columns into its cache
+            for _ in range(options.rounds):
+                for server in pair:
+                    timings[server.name].add_round(functools.partial(server.ask, texts[name]), server.processor_s)
+                timings[DUCKDB].add_round(functools.partial(ask_duckdb, texts[name]), time.process_time)
+            # On a busy machine a timeout says little about the query, and is not kept.
+            if timings[POSTGRES].is_cut_off and timings[POSTGRES].median_s > options.timeout_s / 2:
+                cutoff.write_text(str(timings[POSTGRES].median_s))
+            conclude(name, timings)
+    return lines
