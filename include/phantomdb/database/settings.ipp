@@ -527,8 +527,8 @@ void session_settings::commit() {
 
 void session_settings::apply(std::string const& key, held const& what) {
     std::string const& now = what.now();
-    for (std::string_view bound :
-         {"timezone", "datestyle", "intervalstyle", "search_path", "role", "session_authorization", "phantomdb.skip_rewrites"}) {
+    for (std::string_view bound : {"timezone", "datestyle", "intervalstyle", "search_path", "role",
+                                   "session_authorization", "phantomdb.skip_rewrites"}) {
         if (key == bound) ++binding_version_;
     }
     if ((key == "role" || key == "session_authorization") && on_role_change) on_role_change();

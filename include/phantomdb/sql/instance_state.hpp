@@ -9,7 +9,7 @@
 #include <phantomdb/mvcc/local_shard.hpp>
 #include <phantomdb/sql/instance.hpp>
 #include <phantomdb/sql/statement_timer.hpp>
-#include <phantomdb/sql/table_statistics.hpp>
+#include <phantomdb/sql/statistics/table_statistics.hpp>
 #include <phantomdb/sql/usage_statistics.hpp>
 
 #include <atomic>

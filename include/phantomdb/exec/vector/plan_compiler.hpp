@@ -158,6 +158,8 @@ public:
     plan_compiler(query::query_view query, plan::plan_view plan, std::vector<table_binding> const& tables);
 
     compiled compile(node plan_node);
+    /// An expression over chunks with the columns `in`. Needs no plan unless it holds a subquery.
+    any_expression expression(node number, output_layout const& in);
     /// What is to be computed at the start of each run, for the errors in it.
     std::vector<constant_part> constant_parts();
     std::size_t outer_slots() const { return slots_.size(); }
@@ -166,7 +168,6 @@ private:
     friend struct expression_builder;
 
     // expressions (plan_compiler_expressions.ipp)
-    any_expression expression(node number, output_layout const& in);
     any_expression subquery(query::expression const& e, output_layout const& in);
     std::vector<any_expression> expressions(std::span<node const> numbers, output_layout const& in);
     expression_row row_of(std::span<node const> numbers, output_layout const& in);

@@ -7,6 +7,7 @@
 #include <phantomdb/sql/bind/binder.hpp>
 #include <phantomdb/sql/bind/literal_slots.hpp>
 #include <phantomdb/sql/session.hpp>
+#include <phantomdb/sql/statistics/table_estimator.hpp>
 
 #include <cstdint>
 #include <optional>
@@ -32,9 +33,19 @@ struct compiled_query {
     bool runs_backwards = false;           ///< a cursor that was not told may go back
     mutable std::uint64_t uses = 0;
     mutable schema::object_id allowed_to = 0;  ///< the role whose rights on the tables were found to be enough
+    plan_assumptions assumptions;
+    query::query_builder as_written;  ///< before the rewrites; empty unless the assumptions depend on the execution
+    /// For other parameters. Only the plan that the prepared statement points to has any.
+    mutable std::vector<std::shared_ptr<compiled_query const>> other_plans;
 
     bool returns_rows() const { return !bound.columns.empty() || bound.tag == "SELECT"; }
 };
+
+/// The plan for these parameters: `query`, which `compile` gave, if no share that it relies on is off by `stale_factor`; else another of the
+/// statement's plans, or a new one. Once there are four, the nearest. `compile` gives the chosen plan from then on. Needs a transaction.
+std::shared_ptr<compiled_query const> fit_plan(session_core& session, prepared_statement const& prepared,
+                                               std::shared_ptr<compiled_query const> query,
+                                               parameter_values parameters);
 
 /// Passes chunks on as the dense blocks sinks take.
 class row_forwarder {

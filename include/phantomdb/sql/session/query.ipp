@@ -1,115 +1,12 @@
 #include <phantomdb/exec/vector/executable.hpp>
-#include <phantomdb/plan/optimizer.hpp>
 #include <phantomdb/sql/parse/source_text.hpp>
 #include <phantomdb/sql/parse/types.hpp>
 #include <phantomdb/sql/session/compiled_query.hpp>
 #include <phantomdb/sql/session/core.hpp>
-#include <phantomdb/sql/system/tables.hpp>
 
 #include <algorithm>
-#include <deque>
 
 namespace phantomdb::sql {
-
-namespace {
-
-plan::table_facts facts_of(schema::table_layout const& layout, exec::sql_view const* view) {
-    plan::table_facts made;
-    made.takes_any_bound = true;
-    for (std::size_t i = 0; i < layout.indexes.size(); ++i) {
-        auto const& index = layout.indexes[i];
-        plan::index_facts one;
-        one.unique = index.unique;
-        one.primary = index.primary;
-        one.hashed = index.hashed;
-        for (auto const& part : index.parts) {
-            if (part.type == type_id::jsonb && part.order.documents_by_bytes) {
-                one.unique = false;  // neither equality nor order of such keys is that of SQL
-                break;
-            }
-            one.columns.push_back(part.column);
-            one.descending.push_back(part.order.descending);
-            one.nulls_first.push_back(part.order.nulls_first);
-        }
-        made.indexes.push_back(std::move(one));
-    }
-    if (view && layout.table->id >= schema::first_user_id) {
-        std::string from, to;
-        schema::append_id(from, layout.table->id);
-        schema::append_id(to, layout.table->id + 1);
-        made.rows = static_cast<double>(std::max<std::uint64_t>(view->estimate(from, to), 1));
-    } else if (layout.table->id < schema::first_user_id) {
-        made.rows = 100;
-    }
-    return made;
-}
-
-/// Whether PostgreSQL's operators for the relation and what it reads could run backwards, which decides where a cursor may go
-/// that was not told.
-bool runs_backwards(query::query_view const& q, query::node number) {
-    using enum query::relation_kind;
-    query::relation const& r = q.relations[static_cast<std::size_t>(number)];
-    switch (r.kind) {
-        case table:
-        case values:
-        case function_scan:
-        case common:
-        case sort: return true;
-        case filter:
-        case project:
-        case limit: return runs_backwards(q, r.left);
-        case set_operation:
-            return r.set == query::set_kind::union_ && r.all && runs_backwards(q, r.left) && runs_backwards(q, r.right);
-        default: return false;
-    }
-}
-
-/// Looks at a table's rows once the planner wants to know of them.
-class values_on_demand final : public plan::value_facts {
-public:
-    values_on_demand(session_core const& session, schema::table_layout const& layout)
-        : session_(session), layout_(layout) {}
-
-    double distinct(std::int16_t column) const override {
-        auto& shared = session_.shared;
-        schema::object_id const id = layout_.table->id;
-        if (!was_asked_) {
-            if (auto const rows = committed_rows(session_, id))
-                sample_ = shared.statistics.of(layout_, *rows, shared.usage.changes(id));
-        }
-        was_asked_ = true;
-        return sample_ ? sample_->columns[static_cast<std::size_t>(column)].distinct : 0;
-    }
-
-private:
-    session_core const& session_;
-    schema::table_layout const& layout_;
-    mutable bool was_asked_ = false;
-    mutable table_statistics::sample sample_;
-};
-
-// What a plan's choice between scan and index rests on may be off by this much before the statement is planned again.
-constexpr double stale_factor = 8;
-
-bool is_stale(compiled_query const& query, exec::sql_view const& view) {
-    for (std::size_t i = 0; i < query.tables.size(); ++i) {
-        if (query.bound.tables[i]->id < schema::first_user_id) continue;
-        double now = facts_of(*query.tables[i].layout, &view).rows, then = query.facts[i].rows;
-        if (now > then * stale_factor + 100 || then > now * stale_factor + 100) return true;
-    }
-    return false;
-}
-
-}  // namespace
-
-std::optional<exec::sql_view> committed_rows(session_core const& session, schema::object_id table) {
-    if (session.defined.objects.contains({schema::record_kind::table, table})) return std::nullopt;
-    if (session.transaction) return exec::sql_view(session.transaction->view().base(), {}, nullptr);
-    std::optional<exec::sql_view> rows;
-    auto const take = [&] { rows = session.shared.shard->view(); };
-    if (!session.shared.catalog.is_still(session.committed_catalog().version(), take)) rows.reset();
-    return rows;
-}
 
 void row_forwarder::begin() {
     if (!begun_) sink_.begin_rows(columns_);
@@ -174,84 +71,6 @@ bool kept_rows::hand_over(std::size_t from, std::size_t count, result_sink& sink
         from += block.rows;
     }
     return true;
-}
-
-namespace {
-
-/// Whether who was told of one column can read the values of the other.
-bool same_for_clients(result_column const& before, result_column const& now) {
-    return before.name == now.name && before.type == now.type;
-}
-
-}  // namespace
-
-void prepared_statement::promise(compiled_query const& made) {
-    given_types = made.bound.parameters;
-    infer_parameters = false;
-    promised = made.bound.columns;
-}
-
-std::shared_ptr<compiled_query const> compile(session_core& session, prepared_statement const& prepared) {
-    if (auto const& known = prepared.compiled) {
-        bool current = known->bound.catalog_version == session.catalog().version() &&
-                       known->settings_version == session.settings.binding_version() && known->bound.cacheable &&
-                       known->statistics_version == session.shared.statistics.version();
-        constexpr std::uint64_t uses_between_looks = 32;
-        bool look = current && session.transaction && ++known->uses % uses_between_looks == 0;
-        if (current && !(look && is_stale(*known, session.transaction->view()))) return known;
-        if (prepared.literals_apart) return nullptr;
-    }
-    auto made = std::make_shared<compiled_query>();
-    bind_context context = session.binding();
-    context.parameters = prepared.given_types;
-    context.infer_parameters = prepared.infer_parameters;
-    context.assigned_to = prepared.assigned_to;
-    made->settings_version = session.settings.binding_version();
-    made->statistics_version = session.shared.statistics.version();
-    made->bound = sql::bind(prepared.node(), prepared.text(), context);
-    made->bound.catalog_version = session.catalog().version();
-    if (prepared.promised && !std::ranges::equal(*prepared.promised, made->bound.columns, same_for_clients)) {
-        throw error(errc::feature_not_supported, std::string(stale_plan_message));
-    }
-    if (prepared.literals_apart && made->bound.cacheable)
-        made->literals = take_literals(made->bound, session.running_text);
-    std::optional<exec::sql_view> view;
-    if (session.transaction) view = session.transaction->view();
-    else view = session.shared.shard->view();
-    std::deque<values_on_demand> values;  // the planner's alone
-    for (auto const& table : made->bound.tables) {
-        exec::table_binding binding;
-        binding.layout = session.layouts.of(table);
-        made->facts.push_back(facts_of(*binding.layout, &*view));
-        if (table->id < schema::first_user_id) binding.produce = producer_of(session, *table);
-        else made->facts.back().values = &values.emplace_back(session, *binding.layout);
-        made->tables.push_back(std::move(binding));
-    }
-    made->runs_backwards = runs_backwards(made->bound.query.view(), made->bound.query.root);  // as it was written
-    std::string const skipped = session.settings.raw("phantomdb.skip_rewrites");
-    made->plan = plan::optimize(made->bound.query, made->facts, {.skipped_rewrites = skipped});
-    auto bound_view = made->bound.query.view();
-    for (plan::table_facts& table : made->facts) table.values = nullptr;
-    for (auto const& relation : bound_view.relations) {
-        using enum query::relation_kind;
-        if (relation.kind == insert || relation.kind == update || relation.kind == erase) {
-            made->changed_tables.push_back(made->bound.tables[static_cast<std::size_t>(relation.table)]->id);
-        }
-        if (relation.kind != lock_rows) continue;
-        auto const locked = std::ranges::find_if(bound_view.relations, [&](query::relation const& scan) {
-            return scan.kind == table && scan.source == relation.target;
-        });
-        made->locked_tables.push_back(made->bound.tables[static_cast<std::size_t>(locked->table)]->id);
-    }
-    made->executable.emplace(bound_view, made->plan.view(), made->tables);
-    prepared.compiled = made;
-    return made;
-}
-
-void require_rights(session_core const& session, compiled_query const& query) {
-    if (query.allowed_to == session.role) return;
-    for (relation_use const& use : query.bound.uses) require_use(session.catalog(), session.role, use);
-    query.allowed_to = session.role;
 }
 
 namespace {
@@ -373,6 +192,12 @@ std::string run_compiled(session_core& session, prepared_statement const& prepar
         }
         parameters = constants;
     }
+    // Counters are laid out for the plan that their owner has chosen.
+    auto const fit_to_parameters = [&] {
+        if (!counters && query->assumptions.depend_on_execution())
+            query = fit_plan(session, prepared, query, parameters);
+    };
+    fit_to_parameters();
     if (session.read_only && !query->bound.read_only) {
         throw session.refuse_writing(
             "cannot execute " +
@@ -399,6 +224,7 @@ std::string run_compiled(session_core& session, prepared_statement const& prepar
         if (session.catch_up_with_definitions(query->bound.tables)) {
             query = compile(session, prepared);
             if (!query) return run_query(session, *session.parse_again(prepared, true), {}, sink, counters);
+            fit_to_parameters();
             require_rights(session, *query);
             continue;
         }
@@ -427,6 +253,7 @@ std::string run_compiled(session_core& session, prepared_statement const& prepar
             session.start_statement();
             auto const before = std::exchange(query, compile(session, prepared));
             if (!query) return run_query(session, *session.parse_again(prepared, true), {}, sink, counters);
+            fit_to_parameters();
             if (query != before) claimed.clear();  // they are operators of the plan before
             require_rights(session, *query);
             continue;

@@ -225,9 +225,8 @@ std::string run_prepare(session_core& session, prepared_statement const& outer) 
 }
 
 /// The values of EXECUTE's arguments, each computed as a query of its own and cast to the parameter's type.
-std::vector<value> execute_arguments(session_core& session, prepared_statement const& outer,
+std::vector<value> execute_arguments(session_core& session, prepared_statement const& outer, ast node,
                                      prepared_statement const& wanted) {
-    ast node = outer.node();
     auto query = compile(session, wanted);
     auto const& types = query->bound.parameters;
     require_arguments(node, types.size());
@@ -255,10 +254,26 @@ std::string run_execute(session_core& session, prepared_statement const& outer, 
     auto wanted = session.prepared.find(outer.node().text("name"));
     prepared_named(session, outer.node().text("name"));
     auto keep = wanted->second;
-    std::vector<value> values = execute_arguments(session, outer, *keep);
+    std::vector<value> values = execute_arguments(session, outer, outer.node(), *keep);
     std::vector<nullable_datum> parameters;
     for (value const& one : values) parameters.push_back(one.get());
     return run_query(session, *keep, parameters, sink);
+}
+
+/// EXPLAIN of a statement with parameters shows the plan for their values.
+std::string explain_for_values(session_core& session, prepared_statement const& outer,
+                               std::span<nullable_datum const> parameters, result_sink& sink) {
+    ast const subject = outer.node()["query"];
+    if (subject.is("ExecuteStmt")) {
+        prepared_statement const& named = prepared_named(session, subject.text("name"));
+        std::vector<value> const values = execute_arguments(session, outer, subject, named);
+        std::vector<nullable_datum> arguments;
+        for (value const& one : values) arguments.push_back(one.get());
+        fit_plan(session, named, compile(session, named), arguments);
+        return run_explain(session, outer, arguments, sink);
+    }
+    if (outer.inner) fit_plan(session, *outer.inner, compile(session, *outer.inner), parameters);
+    return run_explain(session, outer, parameters, sink);
 }
 
 // ---- the rest ----
@@ -397,7 +412,7 @@ std::string run_utility(session_core& session, prepared_statement const& prepare
         return "CHECKPOINT";
     }
     session.see_group();
-    if (kind == "ExplainStmt") return run_explain(session, prepared, parameters, sink);
+    if (kind == "ExplainStmt") return explain_for_values(session, prepared, parameters, sink);
     if (kind == "CopyStmt") return run_copy(session, prepared, sink);
     if (kind == "PrepareStmt") return run_prepare(session, prepared);
     if (kind == "ExecuteStmt") return run_execute(session, prepared, sink);

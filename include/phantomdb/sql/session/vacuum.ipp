@@ -134,8 +134,7 @@ void vacuum_table(session_core& session, std::shared_ptr<schema::table_descripto
         say("analyzing \"" + name + "\"");
         auto& shared = session.shared;
         if (auto const rows = committed_rows(session, table.id)) {
-            auto const seen =
-                shared.statistics.renew(*session.layouts.of(named), *rows, shared.usage.changes(table.id));
+            auto const seen = shared.statistics.renew(session, *session.layouts.of(named), *rows);
             say("\"" + table.name + "\": looked at " + std::to_string(seen->looked_at) + " of " +
                 std::to_string(std::max(seen->rows, seen->looked_at)) + " rows");
         }

@@ -66,7 +66,7 @@ void fill_stats(system_rows& rows) {
         if (!known || known->version != table.version || !rows.concerns_session(table)) return;
         for (std::size_t i = 0; i < table.columns.size(); ++i) {
             if (table.columns[i].dropped) continue;
-            column_statistics const& one = known->columns[i];
+            column_statistics const& one = *known->columns[i];
             // As PostgreSQL has it: where the number grows with the table, it is given as a share of the rows.
             auto const all = static_cast<double>(std::max(known->rows, known->looked_at));
             double const distinct = one.distinct > all / 10 ? -one.distinct / all : std::round(one.distinct);

@@ -1,0 +1,225 @@
+/// @file Defines `compile` and `fit_plan`: how a statement gets its plan, and how long it keeps it.
+#include <phantomdb/plan/optimizer.hpp>
+#include <phantomdb/sql/session/compiled_query.hpp>
+#include <phantomdb/sql/session/core.hpp>
+#include <phantomdb/sql/statistics/table_estimator.hpp>
+#include <phantomdb/sql/system/tables.hpp>
+
+#include <algorithm>
+#include <deque>
+
+namespace phantomdb::sql {
+
+namespace {
+
+plan::table_facts facts_of(schema::table_layout const& layout, exec::sql_view const& view) {
+    plan::table_facts made;
+    made.takes_any_bound = true;
+    for (std::size_t i = 0; i < layout.indexes.size(); ++i) {
+        auto const& index = layout.indexes[i];
+        plan::index_facts one;
+        one.unique = index.unique;
+        one.primary = index.primary;
+        one.hashed = index.hashed;
+        for (auto const& part : index.parts) {
+            if (part.type == type_id::jsonb && part.order.documents_by_bytes) {
+                one.unique = false;  // neither equality nor order of such keys is that of SQL
+                break;
+            }
+            one.columns.push_back(part.column);
+            one.descending.push_back(part.order.descending);
+            one.nulls_first.push_back(part.order.nulls_first);
+        }
+        made.indexes.push_back(std::move(one));
+    }
+    if (layout.table->id >= schema::first_user_id) {
+        made.rows = static_cast<double>(std::max<std::uint64_t>(counted_rows(view, layout.table->id), 1));
+    } else {
+        made.rows = 100;
+    }
+    return made;
+}
+
+/// Whether PostgreSQL's operators for the relation and what it reads could run backwards, which decides where a cursor may go
+/// that was not told.
+bool runs_backwards(query::query_view const& q, query::node number) {
+    using enum query::relation_kind;
+    query::relation const& r = q.relations[static_cast<std::size_t>(number)];
+    switch (r.kind) {
+        case table:
+        case values:
+        case function_scan:
+        case common:
+        case sort: return true;
+        case filter:
+        case project:
+        case limit: return runs_backwards(q, r.left);
+        case set_operation:
+            return r.set == query::set_kind::union_ && r.all && runs_backwards(q, r.left) && runs_backwards(q, r.right);
+        default: return false;
+    }
+}
+
+bool is_stale(compiled_query const& query, exec::sql_view const& view) {
+    for (std::size_t i = 0; i < query.tables.size(); ++i) {
+        if (query.bound.tables[i]->id < schema::first_user_id) continue;
+        double now = facts_of(*query.tables[i].layout, view).rows, then = query.facts[i].rows;
+        if (now > then * stale_factor + 100 || then > now * stale_factor + 100) return true;
+    }
+    return false;
+}
+
+bool has_old_samples(session_core const& session, compiled_query const& query) {
+    return std::ranges::any_of(query.assumptions.samples, [&](auto const& use) {
+        auto const rows = committed_rows(session, use.first->table->id);
+        return rows && session.shared.statistics.of(session, *use.first, *rows) != use.second.lock();
+    });
+}
+
+/// Counts a use. Tables are looked at only now and then.
+bool still_serves(session_core const& session, compiled_query const& query) {
+    constexpr std::uint64_t uses_between_counts = 32, uses_between_samples = 1024;
+    if (query.bound.catalog_version != session.catalog().version() || query.settings_version != session.settings.binding_version() ||
+        !query.bound.cacheable || query.statistics_version != session.shared.statistics.version()) {
+        return false;
+    }
+    if (!session.transaction || ++query.uses % uses_between_counts != 0) return true;
+    if (is_stale(query, session.transaction->view())) return false;
+    return query.uses % uses_between_samples != 0 || !has_old_samples(session, query);
+}
+
+/// Whether who was told of one column can read the values of the other.
+bool same_for_clients(result_column const& before, result_column const& now) {
+    return before.name == now.name && before.type == now.type;
+}
+
+void list_written_tables(compiled_query& query) {
+    auto const bound_view = query.bound.query.view();
+    for (auto const& relation : bound_view.relations) {
+        using enum query::relation_kind;
+        if (relation.kind == insert || relation.kind == update || relation.kind == erase) {
+            query.changed_tables.push_back(query.bound.tables[static_cast<std::size_t>(relation.table)]->id);
+        }
+        if (relation.kind != lock_rows) continue;
+        auto const locked = std::ranges::find_if(bound_view.relations, [&](query::relation const& scan) {
+            return scan.kind == table && scan.source == relation.target;
+        });
+        query.locked_tables.push_back(query.bound.tables[static_cast<std::size_t>(locked->table)]->id);
+    }
+}
+
+/// Gives a bound statement its plan and its operators. `parameters` is empty if their values are not known.
+void add_plan(session_core& session, compiled_query& query, parameter_values parameters) {
+    exec::sql_view const view = session.transaction ? session.transaction->view() : session.shared.shard->view();
+    estimation planning{session, parameters, query.assumptions};
+    std::deque<table_estimator> estimators;
+    for (auto const& table : query.bound.tables) {
+        exec::table_binding binding;
+        binding.layout = session.layouts.of(table);
+        query.facts.push_back(facts_of(*binding.layout, view));
+        if (table->id < schema::first_user_id) binding.produce = producer_of(session, *table);
+        else query.facts.back().values = &estimators.emplace_back(planning, *binding.layout);
+        query.tables.push_back(std::move(binding));
+    }
+    query::query_builder as_written = query.bound.query;
+    query.runs_backwards = runs_backwards(as_written.view(), as_written.root);
+    std::string const skipped = session.settings.raw("phantomdb.skip_rewrites");
+    query.plan = plan::optimize(query.bound.query, query.facts, {.skipped_rewrites = skipped});
+    for (plan::table_facts& table : query.facts) table.values = nullptr;
+    if (query.assumptions.depend_on_execution()) query.as_written = std::move(as_written);
+    list_written_tables(query);
+    query.executable.emplace(query.bound.query.view(), query.plan.view(), query.tables);
+}
+
+std::shared_ptr<compiled_query const> plan_again(session_core& session, compiled_query const& model, parameter_values parameters) {
+    auto query = std::make_shared<compiled_query>();
+    query->bound = model.bound;
+    query->bound.query = model.as_written;
+    query->literals = model.literals;
+    query->settings_version = model.settings_version;
+    query->statistics_version = model.statistics_version;
+    add_plan(session, *query, parameters);
+    return query;
+}
+
+/// The largest factor by which a share that the plan relies on is off.
+double deviation_of(compiled_query const& query, parameter_values parameters) {
+    double largest = 1;
+    for (assumed_share const& share : query.assumptions.shares) largest = std::max(largest, share.deviation(parameters));
+    return largest;
+}
+
+}  // namespace
+
+std::optional<exec::sql_view> committed_rows(session_core const& session, schema::object_id table) {
+    if (session.defined.objects.contains({schema::record_kind::table, table})) return std::nullopt;
+    if (session.transaction) return exec::sql_view(session.transaction->view().base(), {}, nullptr);
+    std::optional<exec::sql_view> rows;
+    auto const take = [&] { rows = session.shared.shard->view(); };
+    if (!session.shared.catalog.is_still(session.committed_catalog().version(), take)) rows.reset();
+    return rows;
+}
+
+void prepared_statement::promise(compiled_query const& made) {
+    given_types = made.bound.parameters;
+    infer_parameters = false;
+    promised = made.bound.columns;
+}
+
+std::shared_ptr<compiled_query const> compile(session_core& session, prepared_statement const& prepared) {
+    if (auto const& known = prepared.compiled) {
+        if (still_serves(session, *known)) return known;
+        if (prepared.literals_apart) return nullptr;
+    }
+    auto made = std::make_shared<compiled_query>();
+    bind_context context = session.binding();
+    context.parameters = prepared.given_types;
+    context.infer_parameters = prepared.infer_parameters;
+    context.assigned_to = prepared.assigned_to;
+    made->settings_version = session.settings.binding_version();
+    made->statistics_version = session.shared.statistics.version();
+    made->bound = sql::bind(prepared.node(), prepared.text(), context);
+    made->bound.catalog_version = session.catalog().version();
+    if (prepared.promised && !std::ranges::equal(*prepared.promised, made->bound.columns, same_for_clients)) {
+        throw error(errc::feature_not_supported, std::string(stale_plan_message));
+    }
+    arena memory;
+    std::vector<nullable_datum> constants;
+    if (prepared.literals_apart && made->bound.cacheable) {
+        made->literals = take_literals(made->bound, session.running_text);
+        if (!made->literals.fill(session.running_text, memory, session.settings.active().formats, constants)) constants.clear();
+    }
+    add_plan(session, *made, constants);
+    prepared.compiled = made;
+    return made;
+}
+
+std::shared_ptr<compiled_query const> fit_plan(session_core& session, prepared_statement const& prepared,
+    std::shared_ptr<compiled_query const> query, parameter_values parameters) {
+    constexpr std::size_t most_plans = 4;
+    if (!query->assumptions.depend_on_execution() || parameters.size() < query->bound.parameters.size()) return query;
+    bool const is_replaced = query->assumptions.is_provisional || !session.settings.active().caches_statements;
+    if (!is_replaced && deviation_of(*query, parameters) < stale_factor) return query;
+    if (query->assumptions.uses_parameters && session.settings.raw("plan_cache_mode") == "force_generic_plan") return query;
+    if (is_replaced) return prepared.compiled = plan_again(session, *query, parameters);
+
+    auto& others = query->other_plans;
+    auto const deviation = [&](auto const& other) { return deviation_of(*other, parameters); };
+    auto nearest = std::ranges::min_element(others, {}, deviation);
+    if (others.size() + 1 < most_plans && (others.empty() || deviation(*nearest) >= stale_factor)) {
+        nearest = others.insert(others.end(), plan_again(session, *query, parameters));
+    } else if (deviation(*nearest) >= deviation(query)) {
+        return query;
+    }
+    prepared.compiled = std::exchange(*nearest, query);
+    prepared.compiled->other_plans.swap(others);
+    return prepared.compiled;
+}
+
+void require_rights(session_core const& session, compiled_query const& query) {
+    if (query.allowed_to == session.role) return;
+    for (relation_use const& use : query.bound.uses) require_use(session.catalog(), session.role, use);
+    query.allowed_to = session.role;
+}
+
+}  // namespace phantomdb::sql

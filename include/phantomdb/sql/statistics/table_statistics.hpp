@@ -1,0 +1,63 @@
+/// @file Defines `table_statistics`: the samples of tables that all sessions plan with.
+///
+/// Nothing of it is stored: a sample is taken when a plan depends on it and enough of the table has changed since the last one.
+/// So each node of a cluster, and a restored backup, has statistics of its own.
+#pragma once
+
+#include <phantomdb/sql/statistics/column_statistics.hpp>
+#include <phantomdb/sql/statistics/row_sample.hpp>
+
+#include <atomic>
+#include <cstdint>
+#include <map>
+#include <memory>
+#include <mutex>
+#include <vector>
+
+namespace phantomdb::sql {
+
+class session_core;
+
+/// A table as it was when it was sampled. Immutable once made; any thread.
+struct table_sample {
+    std::uint64_t version = 0;    ///< of its descriptor
+    std::uint64_t rows = 0;       ///< that it had
+    std::uint64_t looked_at = 0;  ///< of those
+    std::uint64_t changes = 0;    ///< of rows that had been counted since the instance was opened
+    std::vector<std::shared_ptr<column_statistics const>> columns;  ///< shared with plans, which may outlive the sample
+    row_sample kept;        ///< the rows that conditions are tried on, `thinned`
+    std::size_t bytes = 0;  ///< of memory, about
+};
+
+/// Keeps up to 128 MiB of samples; those that were used longest ago go first. Thread-safe.
+class table_statistics {
+public:
+    using sample = std::shared_ptr<table_sample const>;
+
+    /// The known sample of a table if it is recent enough by the session's settings, else a new one. `view`: the committed rows.
+    sample of(session_core const& session, schema::table_layout const& layout, exec::sql_view const& view);
+    /// ANALYZE: a new sample, of eight times as many rows. Statements that were planned before are planned anew.
+    sample renew(session_core const& session, schema::table_layout const& layout, exec::sql_view const& view);
+    /// What is known now; null where nobody has asked.
+    sample known(schema::object_id table) const;
+    /// Grows with `renew`.
+    std::uint64_t version() const { return version_.load(std::memory_order_relaxed); }
+
+private:
+    struct entry {
+        sample content;
+        std::int64_t last_use = 0;  ///< by the sessions' clock
+    };
+
+    sample use(schema::object_id table, std::int64_t now);
+    sample keep(schema::object_id table, table_sample content, std::int64_t now);
+
+    mutable std::mutex mutex_;
+    std::map<schema::object_id, entry> samples_;
+    std::atomic<std::uint64_t> version_{0};
+};
+
+/// Whether the session's role may itself read these columns, and so learn from statistics what they hold. A view lends no such right.
+bool may_see_values(session_core const& session, schema::object_id table, std::vector<std::int16_t> columns);
+
+}  // namespace phantomdb::sql

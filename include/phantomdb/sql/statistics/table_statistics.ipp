@@ -1,0 +1,139 @@
+#include <phantomdb/sql/define/object_rights.hpp>
+#include <phantomdb/sql/session/core.hpp>
+#include <phantomdb/sql/statistics/table_statistics.hpp>
+
+#include <algorithm>
+#include <charconv>
+#include <string>
+#include <utility>
+
+namespace phantomdb::sql {
+
+namespace {
+
+double numeric_setting(session_core const& session, std::string_view name) {
+    std::string const text = session.settings.raw(name);
+    double number = 0;
+    std::from_chars(text.data(), text.data() + text.size(), number);
+    return number;
+}
+
+bool is_recent(session_core const& session, table_sample const& sample, schema::table_descriptor const& table,
+               exec::sql_view const& view) {
+    if (sample.version != table.version) return false;
+    std::uint64_t const rows = counted_rows(view, table.id), changes = session.shared.usage.changes(table.id);
+    std::uint64_t const growth = rows > sample.rows ? rows - sample.rows : sample.rows - rows;
+    std::uint64_t const writes =
+        changes >= sample.changes ? changes - sample.changes : changes;  // counters can be reset
+    return static_cast<double>(std::max(growth, writes)) <=
+           numeric_setting(session, "autovacuum_analyze_threshold") +
+               numeric_setting(session, "autovacuum_analyze_scale_factor") * static_cast<double>(sample.rows);
+}
+
+std::size_t memory_of(table_sample const& sample) {
+    auto const text_bytes = [](value const& cell) {
+        return physical_of(cell.type().id) == physical::text ? cell.raw().t.size() : 0;
+    };
+    std::size_t bytes = sizeof sample;
+    for (sampled_row const& row : sample.kept.rows) bytes += sizeof row + row.bytes.size();
+    for (auto const& column : sample.columns) {
+        bytes += sizeof *column;
+        for (common_value const& entry : column->common) bytes += sizeof entry + text_bytes(entry.content);
+        for (value const& bound : column->histogram) bytes += sizeof bound + text_bytes(bound);
+    }
+    return bytes;
+}
+
+/// How many rows are read and kept. The numbers of runs and of kept rows are for each unit of the statistics target.
+struct sample_size {
+    std::size_t runs, run_rows, kept_rows;
+    std::size_t least_target;
+};
+// Any role may cause a sample on demand, and all others plan with it: a session's low target must not spoil it.
+constexpr sample_size size_on_demand{10, 4, 40, 100}, size_of_analyze{40, 8, 80, 1};
+
+table_sample take_sample(session_core const& session, schema::table_layout const& layout, exec::sql_view const& view,
+                         sample_size size) {
+    constexpr std::size_t kept_row_bytes = 256, most_kept_rows = 1 << 16;
+    schema::table_descriptor const& table = *layout.table;
+    auto const target =
+        std::max(size.least_target, static_cast<std::size_t>(numeric_setting(session, "default_statistics_target")));
+    table_sample sample;
+    sample.version = table.version;
+    sample.changes = session.shared.usage.changes(table.id);
+    row_sample rows = sample_rows(view, table.id, size.runs * target, size.run_rows);
+    sample.rows = rows.table_rows;
+    sample.looked_at = rows.rows.size();
+    for (std::size_t c = 0; c < table.columns.size(); ++c) {
+        sample.columns.push_back(std::make_shared<column_statistics const>(
+            table.columns[c].dropped ? column_statistics()
+                                     : summarize_column(layout, rows, static_cast<std::int16_t>(c), target)));
+    }
+    std::size_t const kept_rows = std::min(size.kept_rows * target, most_kept_rows);
+    sample.kept = thinned(std::move(rows), kept_rows, kept_rows * kept_row_bytes);
+    sample.bytes = memory_of(sample);
+    return sample;
+}
+
+}  // namespace
+
+table_statistics::sample table_statistics::known(schema::object_id table) const {
+    std::lock_guard const hold(mutex_);
+    auto const place = samples_.find(table);
+    return place == samples_.end() ? nullptr : place->second.content;
+}
+
+table_statistics::sample table_statistics::use(schema::object_id table, std::int64_t now) {
+    std::lock_guard const hold(mutex_);
+    auto const place = samples_.find(table);
+    if (place == samples_.end()) return nullptr;
+    place->second.last_use = now;
+    return place->second.content;
+}
+
+table_statistics::sample table_statistics::keep(schema::object_id table, table_sample content, std::int64_t now) {
+    constexpr std::size_t most_tables = 10'000, most_bytes = 128 << 20;
+    auto newest = std::make_shared<table_sample const>(std::move(content));
+    std::lock_guard const hold(mutex_);
+    samples_.erase(table);
+    std::size_t bytes = newest->bytes;
+    for (auto const& [id, other] : samples_) bytes += other.content->bytes;
+    while (!samples_.empty() && (bytes > most_bytes || samples_.size() >= most_tables)) {
+        auto const oldest =
+            std::ranges::min_element(samples_, {}, [](auto const& other) { return other.second.last_use; });
+        bytes -= oldest->second.content->bytes;
+        samples_.erase(oldest);
+    }
+    samples_[table] = {newest, now};
+    return newest;
+}
+
+table_statistics::sample table_statistics::of(session_core const& session, schema::table_layout const& layout,
+                                              exec::sql_view const& view) {
+    schema::table_descriptor const& table = *layout.table;
+    std::int64_t const now = session.clock();
+    if (sample last = use(table.id, now); last && is_recent(session, *last, table, view)) return last;
+    return keep(table.id, take_sample(session, layout, view, size_on_demand), now);
+}
+
+table_statistics::sample table_statistics::renew(session_core const& session, schema::table_layout const& layout,
+                                                 exec::sql_view const& view) {
+    sample newest = keep(layout.table->id, take_sample(session, layout, view, size_of_analyze), session.clock());
+    version_.fetch_add(1, std::memory_order_relaxed);
+    return newest;
+}
+
+bool may_see_values(session_core const& session, schema::object_id table, std::vector<std::int16_t> columns) {
+    relation_use use;
+    use.relation = table;
+    use.rights = schema::rights::select;
+    use.read = std::move(columns);
+    try {
+        require_use(session.catalog(), session.role, use);
+        return true;
+    } catch (error const&) {
+        return false;
+    }
+}
+
+}  // namespace phantomdb::sql

@@ -1,1 +1,0 @@
-#include <phantomdb/sql/table_statistics.ipp>
