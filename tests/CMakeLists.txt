@@ -94,6 +94,12 @@ add_subdirectory(two_units)
 add_subdirectory(compile_fail)
 add_subdirectory(install_consume)
 add_subdirectory(promises)
+if(TARGET phantomsql)
+    add_test(NAME exported_facts.plans
+             COMMAND ${CMAKE_COMMAND} -DPHANTOMSQL=$<TARGET_FILE:phantomsql> -DCOMPILER=${CMAKE_CXX_COMPILER}
+                     -DINCLUDE=${PROJECT_SOURCE_DIR}/include -DFOLDER=${CMAKE_CURRENT_BINARY_DIR}/exported_facts
+                     -P ${CMAKE_CURRENT_SOURCE_DIR}/exported_facts/check.cmake)
+endif()
 
 find_package(Python3 REQUIRED COMPONENTS Interpreter)
 add_subdirectory(docs)

@@ -1,5 +1,6 @@
 #include "dump.hpp"
 
+#include "queries.hpp"
 #include "rehearsal.hpp"
 
 #include <optional>
@@ -9,29 +10,6 @@
 
 namespace phantomsql {
 namespace {
-
-using row_sink = std::function<void(std::vector<cell> const&)>;
-using text_sink = std::function<void(std::string_view)>;
-
-void query(target& in, std::string const& text, row_sink const& row, text_sink const& copied = {}) {
-    struct visitor final : receiver {
-        visitor(row_sink const& rows, text_sink const& bytes) : visit(rows), copied(bytes) {}
-        row_sink const& visit;
-        text_sink const& copied;
-        void begin(std::vector<result_column> const&) override {}
-        void row(std::vector<cell> const& cells) override {
-            if (visit) visit(cells);
-        }
-        void complete(std::string_view) override {}
-        void notice(report const&) override {}
-        void copy_out(std::string_view bytes) override { copied(bytes); }
-        bool copy_in(std::string&) override { return false; }
-    } to(row, copied);
-    in.run(text, to);
-}
-
-constexpr char const* users_schema =
-    " n.nspname NOT LIKE 'pg\\_%' AND n.nspname NOT IN ('information_schema', 'phantom') ";
 
 std::string sequence_options(std::string const& of) {
     return "format('START WITH %s INCREMENT BY %s MINVALUE %s MAXVALUE %s CACHE %s%s', " + of + ".seqstart, " + of +
@@ -259,14 +237,6 @@ WITH mine AS (SELECT oid, nspname FROM pg_namespace n WHERE n.nspname NOT LIKE '
   UNION ALL SELECT 9, 'policies', format('%I on %I', p.policyname, p.tablename) FROM pg_policies p
   UNION ALL SELECT 10, 'exclusion constraints', format('%I', k.conname) FROM pg_constraint k WHERE k.contype = 'x')
 SELECT kind, count(*), string_agg(name, ', ' ORDER BY name) FROM things GROUP BY place, kind ORDER BY place)";
-
-bool is_phantomdb(target& asked) {
-    bool found = false;
-    query(asked, "SELECT version()", [&](std::vector<cell> const& cells) {
-        found = cells[0].value_or("").find("PhantomDB") != std::string::npos;
-    });
-    return found;
-}
 
 /// A list that is too long for a terminal is cut.
 std::string shortened(std::string names) {

@@ -2,6 +2,7 @@
 
 #include "address.hpp"
 #include "dump.hpp"
+#include "facts.hpp"
 #include "line_editor.hpp"
 #include "shell.hpp"
 #include "target.hpp"
@@ -107,6 +108,15 @@ int write_dump(target& from) {
     return ended(gaps.refused.empty() ? outcome::fine : outcome::failed);
 }
 
+int write_facts(target& from, std::string const& space) {
+    facts_export const facts = export_facts(from, space);
+    std::fwrite(facts.header.data(), 1, facts.header.size(), stdout);
+    for (std::string const& table : facts.unmeasured)
+        std::cerr << "phantomsql: no statistics of the columns of " << table
+                  << ": its owner has to ANALYZE it, and this role needs SELECT\n";
+    return ended(outcome::fine);
+}
+
 int interact(shell& sh) {
     std::cout << "phantomsql " << phantomdb::version_text << " (\\? for help, \\q to leave)\n";
     name_list names(sh);
@@ -160,6 +170,15 @@ int main(int argc, char** argv) {
     app.add_flag("-x,--expanded", expanded, "one line per column");
     app.add_flag("-q,--quiet", quiet, "no command tags");
     app.add_flag("--dump", as_sql, "write the whole database as SQL, to be loaded with -f, and leave");
+    std::string space = "production";
+    bool as_facts = false;
+    auto* const facts =
+        app.add_flag("--facts", as_facts, "write the statistics as a C++ header for typed queries, and leave")
+            ->excludes("--dump");
+    app.add_option("--namespace", space, "of that header")
+        ->capture_default_str()
+        ->needs(facts)
+        ->check([](std::string const& name) { return std::string(is_identifier(name) ? "" : "not a C++ identifier"); });
     app.add_flag("--stop-on-error", stop, "a script ends at its first error");
     app.set_version_flag("-V,--version", std::string("phantomsql (PhantomDB) ") + phantomdb::version_text);
     app.footer(
@@ -191,12 +210,17 @@ int main(int argc, char** argv) {
     options.tuples_only = tuples_only;
     options.expanded = expanded;
     try {
+        if (as_facts && !to_open.is_server && !is_in_use(to_open.where)) {
+            std::cerr << "phantomsql: there is no database in '" << to_open.where << "'\n";
+            return static_cast<int>(outcome::lost);
+        }
         bool const is_run = as_sql || !given.commands.empty() || !given.files.empty();
         bool const at_terminal = isatty(0) != 0 && isatty(1) != 0;
         std::unique_ptr<target> to =
             to_open.is_server ? connect_to_server(to_open.where) : open_directory(to_open, at_terminal && !is_run);
         if (!to) return 0;
         if (as_sql) return write_dump(*to);
+        if (as_facts) return write_facts(*to, space);
         shell sh(std::move(to), options);
         sh.quiet = quiet;
         sh.stop_on_error = stop;

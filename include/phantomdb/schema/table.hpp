@@ -14,6 +14,7 @@
 #include <phantomdb/base/fixed_string.hpp>
 #include <phantomdb/schema/record.hpp>
 #include <phantomdb/schema/sentence.hpp>
+#include <phantomdb/schema/stated_facts.hpp>
 #include <phantomdb/schema/table_options.hpp>
 
 #include <array>
@@ -71,6 +72,7 @@ struct table_shape {
     array_view<renamed_shape> renamed;
     std::optional<schema::engine> method{};  ///< nothing: the program does not mind
     std::size_t engines_said = 0;
+    array_view<fact_shape> stated{};  ///< for the planner, in the order of the options
 
     constexpr bool has_primary_key() const { return !keys.empty() && keys.front().primary; }
     /// What the column of a member (by ordinal) is called.
@@ -257,9 +259,12 @@ struct table : private detail::must_be_record<Record> {
     static constexpr auto numbered = detail::shapes_among<generated_shape, Options...>();
     static constexpr auto names = detail::shapes_among<renamed_shape, Options...>();
     static constexpr auto engines = detail::shapes_among<schema::engine, Options...>();
-    static constexpr table_shape shape{Name.view(),   &record_of<Record>, keys,  foreign_keys,
-                                       defaults,      numbered,           names, detail::engine_among(engines),
-                                       engines.size()};
+    static constexpr auto stated = detail::shapes_among<fact_shape, Options...>();
+    static constexpr table_shape shape{Name.view(),    &record_of<Record>,
+                                       keys,           foreign_keys,
+                                       defaults,       numbered,
+                                       names,          detail::engine_among(engines),
+                                       engines.size(), stated};
 
     /// The member that the database numbers, or null.
     static constexpr auto generated_member = detail::generated_among<Options...>::member;

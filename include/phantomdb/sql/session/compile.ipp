@@ -79,8 +79,9 @@ bool has_old_samples(session_core const& session, compiled_query const& query) {
 /// Counts a use. Tables are looked at only now and then.
 bool still_serves(session_core const& session, compiled_query const& query) {
     constexpr std::uint64_t uses_between_counts = 32, uses_between_samples = 1024;
-    if (query.bound.catalog_version != session.catalog().version() || query.settings_version != session.settings.binding_version() ||
-        !query.bound.cacheable || query.statistics_version != session.shared.statistics.version()) {
+    if (query.bound.catalog_version != session.catalog().version() ||
+        query.settings_version != session.settings.binding_version() || !query.bound.cacheable ||
+        query.statistics_version != session.shared.statistics.version()) {
         return false;
     }
     if (!session.transaction || ++query.uses % uses_between_counts != 0) return true;
@@ -131,7 +132,8 @@ void add_plan(session_core& session, compiled_query& query, parameter_values par
     query.executable.emplace(query.bound.query.view(), query.plan.view(), query.tables);
 }
 
-std::shared_ptr<compiled_query const> plan_again(session_core& session, compiled_query const& model, parameter_values parameters) {
+std::shared_ptr<compiled_query const> plan_again(session_core& session, compiled_query const& model,
+                                                 parameter_values parameters) {
     auto query = std::make_shared<compiled_query>();
     query->bound = model.bound;
     query->bound.query = model.as_written;
@@ -145,7 +147,8 @@ std::shared_ptr<compiled_query const> plan_again(session_core& session, compiled
 /// The largest factor by which a share that the plan relies on is off.
 double deviation_of(compiled_query const& query, parameter_values parameters) {
     double largest = 1;
-    for (assumed_share const& share : query.assumptions.shares) largest = std::max(largest, share.deviation(parameters));
+    for (assumed_share const& share : query.assumptions.shares)
+        largest = std::max(largest, share.deviation(parameters));
     return largest;
 }
 
@@ -187,7 +190,8 @@ std::shared_ptr<compiled_query const> compile(session_core& session, prepared_st
     std::vector<nullable_datum> constants;
     if (prepared.literals_apart && made->bound.cacheable) {
         made->literals = take_literals(made->bound, session.running_text);
-        if (!made->literals.fill(session.running_text, memory, session.settings.active().formats, constants)) constants.clear();
+        if (!made->literals.fill(session.running_text, memory, session.settings.active().formats, constants))
+            constants.clear();
     }
     add_plan(session, *made, constants);
     prepared.compiled = made;
@@ -195,12 +199,14 @@ std::shared_ptr<compiled_query const> compile(session_core& session, prepared_st
 }
 
 std::shared_ptr<compiled_query const> fit_plan(session_core& session, prepared_statement const& prepared,
-    std::shared_ptr<compiled_query const> query, parameter_values parameters) {
+                                               std::shared_ptr<compiled_query const> query,
+                                               parameter_values parameters) {
     constexpr std::size_t most_plans = 4;
     if (!query->assumptions.depend_on_execution() || parameters.size() < query->bound.parameters.size()) return query;
     bool const is_replaced = query->assumptions.is_provisional || !session.settings.active().caches_statements;
     if (!is_replaced && deviation_of(*query, parameters) < stale_factor) return query;
-    if (query->assumptions.uses_parameters && session.settings.raw("plan_cache_mode") == "force_generic_plan") return query;
+    if (query->assumptions.uses_parameters && session.settings.raw("plan_cache_mode") == "force_generic_plan")
+        return query;
     if (is_replaced) return prepared.compiled = plan_again(session, *query, parameters);
 
     auto& others = query->other_plans;

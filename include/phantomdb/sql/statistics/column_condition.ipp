@@ -29,7 +29,8 @@ double sum_over_list(column_condition const& condition, parameter_values paramet
 }
 
 /// The conditions in the order of the index's columns: single values, then any one condition. Empty if they do not fit so.
-std::vector<column_condition const*> along_index(schema::table_layout::index const& index, std::span<column_condition const> conditions) {
+std::vector<column_condition const*> along_index(schema::table_layout::index const& index,
+                                                 std::span<column_condition const> conditions) {
     if (index.hashed || index.parts.size() < conditions.size()) return {};
     std::vector<column_condition const*> order;
     for (schema::key_part const& part : std::span(index.parts).first(conditions.size())) {
@@ -42,12 +43,14 @@ std::vector<column_condition const*> along_index(schema::table_layout::index con
 }
 
 /// Takes the nulls of the column after `equal` out of a span with an open end.
-void exclude_nulls(exec::key_span& span, schema::table_layout::index const& index, std::vector<nullable_datum> const& equal) {
+void exclude_nulls(exec::key_span& span, schema::table_layout::index const& index,
+                   std::vector<nullable_datum> const& equal) {
     if (span.empty || index.primary) return;
     std::string nulls;
     schema::append_id(nulls, index.id);
     for (std::size_t i = 0; i <= equal.size(); ++i)
-        codec::append_key(nulls, index.parts[i].type, i < equal.size() ? equal[i] : nullable_datum{}, index.parts[i].order);
+        codec::append_key(nulls, index.parts[i].type, i < equal.size() ? equal[i] : nullable_datum{},
+                          index.parts[i].order);
     if (index.parts[equal.size()].order.nulls_first) {
         exec::detail::to_prefix_end(nulls);
         span.from = std::max(span.from, nulls);
@@ -65,13 +68,15 @@ double keys_in_span(exec::sql_view const& view, exec::key_span const& span) {
 
 bool column_condition::has_parameters() const {
     auto const is_parameter = [](compared_value const& operand) { return operand.parameter != query::none; };
-    return std::ranges::any_of(values, is_parameter) || (lower && is_parameter(*lower)) || (upper && is_parameter(*upper));
+    return std::ranges::any_of(values, is_parameter) || (lower && is_parameter(*lower)) ||
+           (upper && is_parameter(*upper));
 }
 
 double column_condition::share(column_statistics const& statistics, parameter_values parameters) const {
     double const all = 1 - statistics.null_share;
     if (!is_range())
-        return std::min(all, sum_over_list(*this, parameters, [&](datum const& cell) { return statistics.share_equal(cell); }));
+        return std::min(
+            all, sum_over_list(*this, parameters, [&](datum const& cell) { return statistics.share_equal(cell); }));
     if ((lower && lower->get(parameters).null) || (upper && upper->get(parameters).null)) return 0;
     double const begin = lower ? statistics.share_below(lower->get(parameters).value, !lower_inclusive) : 0;
     double const end = upper ? statistics.share_below(upper->get(parameters).value, upper_inclusive) : all;

@@ -22,7 +22,7 @@ struct column_statistics {
     sql_type type;
     double distinct = 0;  ///< values, without null
     double null_share = 0;
-    double width = 0;  ///< bytes of a value, on average
+    double width = 0;                  ///< bytes of a value, on average
     std::vector<common_value> common;  ///< in rising order of values
     std::vector<value> histogram;  ///< bounds of buckets with equally many of the other values: none, or at least two
     std::optional<double> correlation;  ///< of the order of values with the order of rows, -1 to 1
@@ -38,6 +38,7 @@ column_statistics summarize_column(schema::table_layout const& layout, row_sampl
                                    std::size_t target);
 
 /// Estimates how many combinations of values the table has in these columns. Null counts as a value.
-double distinct_combinations(schema::table_layout const& layout, row_sample const& sample, array_view<std::int16_t> columns);
+double distinct_combinations(schema::table_layout const& layout, row_sample const& sample,
+                             array_view<std::int16_t> columns);
 
 }  // namespace phantomdb::sql

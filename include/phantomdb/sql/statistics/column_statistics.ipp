@@ -109,17 +109,22 @@ double common_share(column_statistics const& column) {
     return column.common.empty() ? 0 : column.common.back().share_before + column.common.back().share;
 }
 
-double uncommon_share(column_statistics const& column) { return std::max(0.0, 1 - column.null_share - common_share(column)); }
+double uncommon_share(column_statistics const& column) {
+    return std::max(0.0, 1 - column.null_share - common_share(column));
+}
 
 auto common_from(column_statistics const& column, datum const& bound) {
-    return std::ranges::partition_point(column.common, [&](common_value const& entry) { return compare(column.type.id, entry.content.raw(), bound) < 0; });
+    return std::ranges::partition_point(column.common, [&](common_value const& entry) {
+        return compare(column.type.id, entry.content.raw(), bound) < 0;
+    });
 }
 
 /// Share of the histogram's values that lie below `bound`.
 double histogram_below(column_statistics const& column, datum const& bound) {
     auto const& bounds = column.histogram;
     if (bounds.empty()) return 0.5;
-    auto const high = std::ranges::partition_point(bounds, [&](value const& entry) { return compare(column.type.id, entry.raw(), bound) < 0; });
+    auto const high = std::ranges::partition_point(
+        bounds, [&](value const& entry) { return compare(column.type.id, entry.raw(), bound) < 0; });
     if (high == bounds.begin()) return 0;
     if (high == bounds.end()) return 1;
     double const inside = place_in_bucket(column.type.id, high[-1].raw(), bound, high->raw());
@@ -158,7 +163,8 @@ column_statistics summarize_column(schema::table_layout const& layout, row_sampl
         std::size_t const width = width_of(type, cell.value);
         bytes += width;
         sightings.emplace_back(hash_of_cell(type, cell.value), row.run);
-        if (is_comparable(type) && width <= widest_listed) cells.push_back({cell.value, static_cast<std::uint32_t>(cells.size()), row.run});
+        if (is_comparable(type) && width <= widest_listed)
+            cells.push_back({cell.value, static_cast<std::uint32_t>(cells.size()), row.run});
     }
     auto const rows = static_cast<double>(sample.rows.size()), values = static_cast<double>(sightings.size());
     summary.null_share = (rows - values) / rows;
@@ -186,7 +192,8 @@ column_statistics summarize_column(schema::table_layout const& layout, row_sampl
     return summary;
 }
 
-double distinct_combinations(schema::table_layout const& layout, row_sample const& sample, array_view<std::int16_t> columns) {
+double distinct_combinations(schema::table_layout const& layout, row_sample const& sample,
+                             array_view<std::int16_t> columns) {
     std::vector<sighting> sightings;
     for (sampled_row const& row : sample.rows) {
         check_cancelled();
@@ -194,7 +201,8 @@ double distinct_combinations(schema::table_layout const& layout, row_sample cons
         for (std::int16_t column : columns) {
             auto const ordinal = static_cast<std::size_t>(column);
             nullable_datum const cell = layout.read(row.bytes, ordinal);
-            hash = 3 * hash_of(hash) + (cell.null ? 1 : hash_of_cell(layout.table->columns[ordinal].type.id, cell.value));
+            hash =
+                3 * hash_of(hash) + (cell.null ? 1 : hash_of_cell(layout.table->columns[ordinal].type.id, cell.value));
         }
         sightings.emplace_back(hash, row.run);
     }

@@ -151,7 +151,9 @@ private:
 
 }  // namespace
 
-std::uint64_t counted_rows(exec::sql_view const& view, schema::object_id table) { return all_keys_of(view, table).rows; }
+std::uint64_t counted_rows(exec::sql_view const& view, schema::object_id table) {
+    return all_keys_of(view, table).rows;
+}
 
 row_sample sample_rows(exec::sql_view const& view, schema::object_id table, std::size_t runs, std::size_t run_rows) {
     table_part const all = all_keys_of(view, table);

@@ -27,7 +27,8 @@ public:
 
     /// Tries conjuncts over `columns` of `source` on the rows, until their share is clear or 50 ms are spent.
     std::optional<sample_hits> hits(query::query_view const& q, query::node source, array_view<query::node> conjuncts,
-                                    array_view<std::int16_t> columns, schema::table_layout const& layout, row_sample const& sample);
+                                    array_view<std::int16_t> columns, schema::table_layout const& layout,
+                                    row_sample const& sample);
 
 private:
     template <class Result, class Work>

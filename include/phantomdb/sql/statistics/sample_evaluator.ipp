@@ -28,7 +28,8 @@ std::optional<Result> sample_evaluator::attempt(query::query_view const& q, Work
         exec::plan_compiler compiler(q, {}, no_tables);
         arena memory;
         exec::table_writer writer(session_.writing());
-        exec::statement_state state{*session_.transaction, session_.transaction->view(), writer, parameters_, {}, {}, {}};
+        exec::statement_state state{
+            *session_.transaction, session_.transaction->view(), writer, parameters_, {}, {}, {}};
         state.execution = 1;
         exec::dynamic_context context{state, session_.call(memory)};
         result = work(compiler, context);
@@ -50,8 +51,9 @@ std::optional<value> sample_evaluator::constant(query::query_view const& q, quer
     });
 }
 
-std::optional<sample_hits> sample_evaluator::hits(query::query_view const& q, query::node source, array_view<query::node> conjuncts,
-                                    array_view<std::int16_t> columns, schema::table_layout const& layout, row_sample const& sample) {
+std::optional<sample_hits> sample_evaluator::hits(query::query_view const& q, query::node source,
+                                                  array_view<query::node> conjuncts, array_view<std::int16_t> columns,
+                                                  schema::table_layout const& layout, row_sample const& sample) {
     constexpr double enough_hits = 256, enough_rows = 1024;
     constexpr std::size_t largest_batch = 512;
     if (sample.rows.empty()) return std::nullopt;
@@ -71,7 +73,8 @@ std::optional<sample_hits> sample_evaluator::hits(query::query_view const& q, qu
             batch.clear();
             context.call.memory.reset();
             for (sampled_row const& row : rest.first(size)) {
-                for (std::size_t i = 0; i < columns.size(); ++i) batch.put(i, layout.read(row.bytes, static_cast<std::size_t>(columns[i])));
+                for (std::size_t i = 0; i < columns.size(); ++i)
+                    batch.put(i, layout.read(row.bytes, static_cast<std::size_t>(columns[i])));
                 batch.next_row();
             }
             rest = rest.subspan(size);

@@ -52,7 +52,8 @@ public:
 private:
     bool has_sample() const;
     column_statistics const* statistics_of(std::int16_t column) const;
-    double estimate(query::query_view const& q, query::node source, array_view<query::node> conjuncts, array_view<std::int16_t> columns) const;
+    double estimate(query::query_view const& q, query::node source, array_view<query::node> conjuncts,
+                    array_view<std::int16_t> columns) const;
     double share_of(column_condition const& condition) const;
     void assume(column_condition const& condition) const;
 

@@ -70,7 +70,8 @@ private:
         condition.in_array = in_array;
         for (query::node operand : operands) {
             type_id const type = q_.expressions[operand].type.id;
-            if (!plan::seekable(column.type.id, in_array ? element_of(type) : type) || !add_value(condition, operand)) return std::nullopt;
+            if (!plan::seekable(column.type.id, in_array ? element_of(type) : type) || !add_value(condition, operand))
+                return std::nullopt;
         }
         return condition;
     }
@@ -96,7 +97,8 @@ private:
         using enum plan::comparison;
         auto condition = list(subject, {&bound, 1}, false);
         if (!condition || order == equal) return condition;
-        (order == less || order == less_equal ? condition->upper : condition->lower) = std::move(condition->values.front());
+        (order == less || order == less_equal ? condition->upper : condition->lower) =
+            std::move(condition->values.front());
         condition->values.clear();
         condition->lower_inclusive = order == greater_equal;
         condition->upper_inclusive = order == less_equal;
@@ -107,7 +109,8 @@ private:
         column_condition all;
         for (query::node part : parts) {
             auto const one = read(part);
-            if (!one || one->is_range() || one->in_array || (!all.values.empty() && one->column != all.column)) return std::nullopt;
+            if (!one || one->is_range() || one->in_array || (!all.values.empty() && one->column != all.column))
+                return std::nullopt;
             all.column = one->column;
             all.is_computed |= one->is_computed;
             all.values.insert(all.values.end(), one->values.begin(), one->values.end());
@@ -136,7 +139,8 @@ void add_column_condition(std::vector<column_condition>& conditions, column_cond
 
 /// The ordinals of a condition's parameters, by their places.
 std::vector<query::node> parameters_in(column_condition const& condition) {
-    std::vector<query::node> ordinals{condition.lower ? condition.lower->parameter : query::none, condition.upper ? condition.upper->parameter : query::none};
+    std::vector<query::node> ordinals{condition.lower ? condition.lower->parameter : query::none,
+                                      condition.upper ? condition.upper->parameter : query::none};
     for (compared_value const& entry : condition.values) ordinals.push_back(entry.parameter);
     return ordinals;
 }
@@ -206,7 +210,8 @@ double table_estimator::share(query::query_view const& q, query::node source, ar
     return answer;
 }
 
-double table_estimator::estimate(query::query_view const& q, query::node source, array_view<query::node> conjuncts, array_view<std::int16_t> columns) const {
+double table_estimator::estimate(query::query_view const& q, query::node source, array_view<query::node> conjuncts,
+                                 array_view<std::int16_t> columns) const {
     std::vector<column_condition> conditions;
     std::vector<query::node> others;
     for (query::node conjunct : conjuncts) {
@@ -224,7 +229,8 @@ double table_estimator::estimate(query::query_view const& q, query::node source,
     auto const bounded = [&](double part) { return std::clamp(std::min(part, smallest), 1 / rows_, 1.0); };
     if (others.empty()) {
         if (conditions.size() == 1) return bounded(product);
-        if (auto const count = count_in_index(layout_, *view_, conditions, planning_.parameters)) return bounded(*count / rows_);
+        if (auto const count = count_in_index(layout_, *view_, conditions, planning_.parameters))
+            return bounded(*count / rows_);
     }
     if (smallest * rows_ <= 1 && !conditions.empty()) return bounded(0);
     auto const trial = planning_.evaluator.hits(q, source, conjuncts, columns, layout_, sample_->kept);
@@ -252,7 +258,8 @@ void table_estimator::assume(column_condition const& condition) const {
     auto& shares = planning_.assumptions.shares;
     double const part = condition.share(*statistics, planning_.parameters);
     bool const is_noted = std::ranges::any_of(shares, [&](assumed_share const& other) {
-        return other.statistics == statistics && other.share == part && parameters_in(other.condition) == parameters_in(condition);
+        return other.statistics == statistics && other.share == part &&
+               parameters_in(other.condition) == parameters_in(condition);
     });
     if (!is_noted) shares.push_back({condition, statistics, part, few_rows / rows_});
 }

@@ -1,0 +1,45 @@
+/// @file Defines `query`, by which dumps and exports ask a target for rows.
+#pragma once
+
+#include "target.hpp"
+
+#include <functional>
+#include <string>
+#include <vector>
+
+namespace phantomsql {
+
+using row_sink = std::function<void(std::vector<cell> const&)>;
+using text_sink = std::function<void(std::string_view)>;
+
+/// Notices are dropped. Throws `report`.
+inline void query(target& in, std::string const& text, row_sink const& row, text_sink const& copied = {}) {
+    struct visitor final : receiver {
+        visitor(row_sink const& rows, text_sink const& bytes) : visit(rows), copied(bytes) {}
+        row_sink const& visit;
+        text_sink const& copied;
+        void begin(std::vector<result_column> const&) override {}
+        void row(std::vector<cell> const& cells) override {
+            if (visit) visit(cells);
+        }
+        void complete(std::string_view) override {}
+        void notice(report const&) override {}
+        void copy_out(std::string_view bytes) override { copied(bytes); }
+        bool copy_in(std::string&) override { return false; }
+    } to(row, copied);
+    in.run(text, to);
+}
+
+/// The condition that the schema `n` is not the system's.
+inline constexpr char const* users_schema =
+    " n.nspname NOT LIKE 'pg\\_%' AND n.nspname NOT IN ('information_schema', 'phantom') ";
+
+inline bool is_phantomdb(target& asked) {
+    bool found = false;
+    query(asked, "SELECT version()", [&](std::vector<cell> const& cells) {
+        found = cells[0].value_or("").find("PhantomDB") != std::string::npos;
+    });
+    return found;
+}
+
+}  // namespace phantomsql
