@@ -188,6 +188,19 @@ TEST_CASE("one transaction has typed changes and statements in SQL") {
     CHECK_FALSE(db.find<artists>(2));
 }
 
+TEST_CASE("a cursor pauses while the program uses its transaction") {
+    auto db = pdb::in_memory<store>();
+    db.transact([](pdb::database<store>::transaction& tx) {
+        pdb::connection sql(tx);
+        sql.run("insert into artists select 2 * g, 'even' from generate_series(1, 5000) g");
+        sql.run("declare c cursor for select id from artists union all select * from generate_series(1, 2000000000)");
+        CHECK(sql.query("fetch c").front()[0].as<int>() == 2);
+        tx.insert(artist{9001, "odd", {}});
+        CHECK(sql.query("fetch absolute 5000 from c").front()[0].as<int>() == 10000);
+    });
+    CHECK(db.find<artists>(9001));
+}
+
 TEST_CASE("a statement that fails undoes itself alone") {
     auto db = pdb::in_memory<store>();
     db.transact([](pdb::database<store>::transaction& tx) {

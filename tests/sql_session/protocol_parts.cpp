@@ -1,3 +1,5 @@
+#include <phantomdb/sql/session/lazy_query.hpp>
+
 #include "sql_session/stage.hpp"
 
 using namespace phantomdb;
@@ -41,6 +43,71 @@ TEST_CASE("a portal gives its rows in portions") {
     CHECK(stage::flat(sink.last) == "5");
     CHECK(sink.last.tag == "SELECT 1");
     s.session.sync(sink);
+}
+
+TEST_CASE("portals of one statement pause side by side, and the statement still runs") {
+    stage s;
+    s.run("create sequence s");
+    collecting_sink sink(s.session);
+    auto const statement =
+        s.session.prepare("select $1::text || i from generate_series(1, $2::int) i where nextval('s') > 0", {});
+    auto const bind = [&](std::string_view prefix, std::int64_t rows) {
+        return s.session.bind(statement,
+                              {value({type_id::text, -1}, datum{prefix}), value({type_id::int4, -1}, datum{rows})});
+    };
+    auto const last_of = [&](sql::portal& portal, std::size_t rows) {
+        s.session.execute(portal, rows, sink);
+        return sink.last.rows.back()[0].value();
+    };
+    auto const first = bind("a", 100'000), second = bind("b", 100'000);
+    CHECK(last_of(*first, 1) == "a1");
+    CHECK(last_of(*second, 3000) == "b3000");
+    CHECK(last_of(*bind("c", 5), 0) == "c5");
+    CHECK(last_of(*first, 3000) == "a3001");
+    CHECK(last_of(*second, 3000) == "b6000");
+    s.session.sync(sink);
+    CHECK(s.rows("select currval('s') < 20000") == "t");
+    CHECK_THROWS_AS(last_of(*first, 0), error);
+}
+
+TEST_CASE("each execution of a portal has a time limit, and a paused portal may outlive its session") {
+    stage s;
+    auto session = s.another();
+    collecting_sink sink(*session);
+    stage::run(*session, "begin");
+    auto const statement = session->prepare("select i from generate_series(1, 1000000000000000) i where i < 2", {});
+    auto const first = session->bind(statement, {}), second = session->bind(statement, {});
+    CHECK(session->execute(*first, 1, sink) == sql::session::outcome::suspended);
+    CHECK(session->execute(*second, 1, sink) == sql::session::outcome::suspended);
+    stage::run(*session, "set statement_timeout = 20");
+    CHECK_THROWS_AS(session->execute(*first, 1, sink), error);
+    session.reset();
+}
+
+TEST_CASE("a cursor that gets no thread is computed whole") {
+    stage s;
+    s.run("create sequence s; begin");
+    auto const is_lazy = [&](std::string const& name) {
+        s.run("select setval('s', 1, false)");
+        s.run("declare " + name + " cursor for select nextval('s') from generate_series(1, 5000)");
+        CHECK(s.rows("fetch " + name) == "1");
+        return s.rows("select currval('s')") != "5000";
+    };
+    for (std::size_t i = 0; i < sql::lazy_query::threads_per_session_max; ++i) CHECK(is_lazy("c" + std::to_string(i)));
+    CHECK_FALSE(is_lazy("beyond"));
+    s.run("close c0");
+    CHECK(is_lazy("within"));
+}
+
+TEST_CASE("a paused cursor keeps its rows whatever becomes of its table") {
+    std::string const change = GENERATE("drop table t", "truncate t", "alter table t alter b type text using 'x'");
+    bool const by_another = GENERATE(false, true);
+    stage s;
+    s.run("create table t as select i as a, -i as b from generate_series(1, 6000) i");
+    s.run("begin; declare c no scroll cursor for select * from t");
+    CHECK(s.rows("fetch c") == "1,-1");
+    CHECK((by_another ? stage::run(*s.another(), change) : s.run(change)).ok());
+    CHECK(s.rows("fetch absolute 6000 from c") == "6000,-6000");
 }
 
 TEST_CASE("statements between two syncs are one transaction") {

@@ -69,7 +69,8 @@ struct copy_request {
     std::vector<result_column> columns;
 };
 
-/// Receives what statements produce. Every method has a sensible default but the two for rows.
+/// Receives what statements produce. Every method has a sensible default but the two for rows. Calls come on the caller's thread;
+/// during a fetch, `on_notice` and `parameter_changed` may come from the portal's thread, while the caller's waits.
 class result_sink {
 public:
     virtual ~result_sink() = default;

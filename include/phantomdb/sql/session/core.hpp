@@ -38,6 +38,8 @@
 namespace phantomdb::sql {
 
 struct compiled_query;
+class lazy_query;
+class portal_rows;
 
 /// Rows kept until they are asked for: results of cursors and of portals that were suspended.
 class kept_rows {
@@ -69,6 +71,7 @@ public:
     bool literals_apart = false;
     mutable std::shared_ptr<compiled_query const> compiled;  ///< null for utility statements
     bool infer_parameters = false;
+    bool is_cursor = false;             ///< the query of a DECLARE: its first rows matter most
     std::vector<sql_type> assigned_to;  ///< bind_context::assigned_to
     /// What was prepared gives these columns for good: clients read rows by what they were told once.
     std::optional<std::vector<result_column>> promised;
@@ -90,21 +93,13 @@ public:
     std::shared_ptr<std::vector<result_column> const> columns;  ///< of the compiled query, or its own
     std::vector<std::int16_t> formats;                          ///< that the client wants its columns in
     bool returns_rows = false;
-    std::shared_ptr<kept_rows> rows;  ///< once it has run, unless all of them went to the client at once
-    std::optional<error> failure;     ///< comes after the last of `rows`
-    std::int64_t position = 0;  ///< the row it stands on; 0: before the first, one more than there are: after the last
-    bool done = false;
-    std::string tag;  ///< of the finished run
+    std::shared_ptr<portal_rows> rows;  ///< once it has begun, unless all of them went to the client at once
+    bool has_begun = false;
+    std::string tag;  ///< of the run; for a SELECT, each fetch counts its own rows
 
     bool scrollable = true, hold = false, binary = false;
     bool committed = false;  ///< declared by a transaction before this one
     std::size_t depth = 0;   ///< savepoints that were open when it got its name
-
-    /// Moves over `most` rows, or those that are left, and gives their numbers (from 0) as it passes them. 55000 where it would
-    /// have to go back and can't.
-    std::vector<std::size_t> move(bool forward, std::int64_t most);
-    /// Whether it has come to `failure`, which is to be raised then.
-    bool failed() const { return failure && position > static_cast<std::int64_t>(rows->rows()); }
 };
 
 enum class block_state : std::uint8_t { idle, implicit, block, failed };
@@ -279,6 +274,9 @@ public:
     /// Before a statement: that the one before it ran out of time as it ended says nothing about this one.
     void forget_timeout();
 
+    /// Those that are open. They enter and leave the set themselves.
+    std::set<lazy_query*>& lazy_queries() { return lazy_queries_; }
+
     // ---- by name ----
 
     std::map<std::string, std::shared_ptr<prepared_statement const>, std::less<>> prepared;
@@ -313,6 +311,8 @@ public:
 
 private:
     void settle_roles();
+    void complete_held_cursors();
+    void close_lazy_queries() noexcept;
     void end_transaction();
     void forget_indexes();
 
@@ -327,6 +327,7 @@ private:
     std::map<std::string, prepared_statement> defaults_;               ///< by expression and type
     std::map<std::string, schema::object_id, std::less<>> roles_set_;  ///< by the names that the settings hold
     session_activity* activity_ = nullptr;
+    std::set<lazy_query*> lazy_queries_;
 };
 
 // ---- transaction statements (transaction.ipp) ----
@@ -358,10 +359,11 @@ std::string run_query(session_core& session, prepared_statement const& prepared,
 
 // ---- portals and cursors (cursor.ipp) ----
 
-/// Has `run` give the rows of a portal to a sink that keeps them, up to the first that fails. All else goes to `sink`.
-void run_portal(portal& into, result_sink& sink, std::function<std::string(result_sink&)> const& run);
-/// Sends rows that `portal::move` gave.
-void hand_over(portal& from, std::vector<std::size_t> const& picked, result_sink& sink);
+/// Begins a portal of the extended protocol, as a statement of its own. A large read-only query only takes its snapshot; anything
+/// else runs, and its rows are kept. Whatever is not rows goes to `sink`.
+void begin_portal(session_core& session, portal& bound, result_sink& sink);
+/// 55000, for a portal that has failed or has no rows to fetch.
+error cannot_be_run(session_core const& session, portal const& bound);
 std::string run_declare(session_core& session, prepared_statement const& outer,
                         std::span<nullable_datum const> parameters, result_sink& sink);
 std::string run_fetch(session_core& session, ast node, result_sink& sink);

@@ -1,27 +1,10 @@
 #include <phantomdb/sql/session/compiled_query.hpp>
 #include <phantomdb/sql/session/core.hpp>
+#include <phantomdb/sql/session/portal_rows.hpp>
 
 #include <algorithm>
 
 namespace phantomdb::sql {
-
-std::vector<std::size_t> portal::move(bool forward, std::int64_t most) {
-    if (!forward && !scrollable) {
-        throw error(errc::object_not_in_prerequisite_state, "cursor can only scan forward")
-            .with_hint("Declare it with SCROLL option to enable backward scan.");
-    }
-    std::vector<std::size_t> passed;
-    auto const size = static_cast<std::int64_t>(rows->rows());
-    std::int64_t const left =
-        forward ? std::max<std::int64_t>(size - position, 0) : std::max<std::int64_t>(position - 1, 0);
-    if (most <= 0 || position > size + 1) return passed;
-    for (std::int64_t i = 1; i <= std::min(most, left); ++i) {
-        passed.push_back(static_cast<std::size_t>((forward ? position + i : position - i) - 1));
-    }
-    if (most > left) position = forward ? size + 1 : 0;
-    else position += forward ? most : -most;
-    return passed;
-}
 
 namespace {
 
@@ -32,9 +15,9 @@ struct portal_sink final : result_sink {
     portal_sink(portal& kept, result_sink& outer) : into(kept), real(outer) {}
     void begin_rows(std::vector<result_column> const& columns) override {
         into.columns = std::make_shared<std::vector<result_column> const>(columns);
-        into.rows = std::make_shared<kept_rows>(columns.size());
+        into.rows = std::make_shared<portal_rows>(into.columns);
     }
-    bool rows(row_block const& block) override { return into.rows->append(block, *into.columns), true; }
+    bool rows(row_block const& block) override { return into.rows->append(block), true; }
     void on_notice(notice const& said) override { real.on_notice(said); }
     void parameter_changed(std::string_view name, std::string_view now) override { real.parameter_changed(name, now); }
     void begin_copy_out(copy_request const& request) override { real.begin_copy_out(request); }
@@ -47,8 +30,7 @@ bool is_data_exception(error const& wrong) {
     return wrong.code.view().starts_with("22") || wrong.code.view().starts_with("21");
 }
 
-}  // namespace
-
+/// Has `run` compute all rows of a portal now, up to the first that fails.
 void run_portal(portal& into, result_sink& sink, std::function<std::string(result_sink&)> const& run) {
     portal_sink keeping(into, sink);
     try {
@@ -56,22 +38,42 @@ void run_portal(portal& into, result_sink& sink, std::function<std::string(resul
     } catch (error const& wrong) {
         // Statements that write announce their rows when all went well.
         if (!into.rows || !is_data_exception(wrong)) throw;
-        into.failure = wrong;
-        into.tag = "SELECT " + std::to_string(into.rows->rows());
+        into.rows->end_with(wrong);
+        into.tag = "SELECT 0";
     }
-    into.done = true;
+    into.has_begun = true;
 }
 
-void hand_over(portal& from, std::vector<std::size_t> const& picked, result_sink& sink) {
-    for (std::size_t i = 0; i < picked.size();) {
-        std::size_t run = 1;  // rows that lie one after the other go in one piece
-        while (i + run < picked.size() && picked[i + run] == picked[i] + run) ++run;
-        if (!from.rows->hand_over(picked[i], run, sink)) return;
-        i += run;
-    }
+/// Opens `query` for a portal without computing a row.
+void open_lazily(session_core& session, portal& into, std::shared_ptr<compiled_query const> const& query,
+                 std::span<nullable_datum const> parameters, portal_rows::way_back way) {
+    into.columns = {query, &query->bound.columns};
+    into.rows =
+        std::make_shared<portal_rows>(into.columns, std::make_unique<lazy_query>(session, query, parameters), way);
+    into.tag = "SELECT 0";
+    into.has_begun = true;
 }
 
-namespace {
+/// Starts the statement and gives its query, if that is large and can be computed lazily. Null otherwise.
+std::shared_ptr<compiled_query const> start_large_query(session_core& session, prepared_statement const& prepared) {
+    if (!is_query(prepared.node())) return nullptr;
+    session.refuse_failed();
+    auto query = compile(session, prepared);
+    if (!lazy_query::is_possible(*query) || lazy_query::is_small(*query)) return nullptr;
+    session.start_statement();
+    auto const alarm = session.limit_time();
+    bool const keeps_snapshot = session.level != mvcc::isolation::read_committed;
+    if (keeps_snapshot ? !session.statement_ran : !query->tables.empty()) session.see_group();
+    query = compile(session, prepared);  // the snapshot may have brought a newer catalog
+    return lazy_query::is_possible(*query) ? query : nullptr;
+}
+
+std::shared_ptr<prepared_statement const> query_of_cursor(prepared_statement const& declare) {
+    if (declare.inner) return declare.inner;
+    auto inner = std::make_shared<prepared_statement>(*inner_statement(declare, declare.node()["query"]));
+    inner->is_cursor = true;
+    return inner;
+}
 
 constexpr sqlstate invalid_cursor_definition{"42P11"};
 
@@ -92,6 +94,22 @@ std::string lock_words(ast query) {
 
 }  // namespace
 
+void begin_portal(session_core& session, portal& bound, result_sink& sink) {
+    std::vector<nullable_datum> parameters;
+    for (value const& one : bound.parameters) parameters.push_back(one.get());
+    if (auto const query = start_large_query(session, *bound.statement))
+        return open_lazily(session, bound, query, parameters, portal_rows::way_back::none);
+    run_portal(bound, sink,
+               [&](result_sink& into) { return run_statement(session, *bound.statement, parameters, into); });
+}
+
+error cannot_be_run(session_core const& session, portal const& bound) {
+    auto const named =
+        std::ranges::find_if(session.portals, [&](auto const& one) { return one.second.get() == &bound; });
+    return error(errc::object_not_in_prerequisite_state,
+                 "portal \"" + (named == session.portals.end() ? "" : named->first) + "\" cannot be run");
+}
+
 std::string run_declare(session_core& session, prepared_statement const& outer,
                         std::span<nullable_datum const> parameters, result_sink& sink) {
     constexpr std::int64_t binary = 1, scroll = 2, no_scroll = 4, insensitive = 8, asensitive = 16, hold = 32;
@@ -109,7 +127,7 @@ std::string run_declare(session_core& session, prepared_statement const& outer,
         throw error(errc::no_active_sql_transaction, "DECLARE CURSOR can only be used in transaction blocks");
     }
     auto made = std::make_shared<portal>();
-    made->statement = outer.inner ? outer.inner : inner_statement(outer, node["query"]);
+    made->statement = query_of_cursor(outer);
     auto const query = compile(session, *made->statement);
     if (!query->changed_tables.empty()) {
         throw error(errc::feature_not_supported, "DECLARE CURSOR must not contain data-modifying statements in WITH");
@@ -136,51 +154,58 @@ std::string run_declare(session_core& session, prepared_statement const& outer,
     made->hold = options & hold;
     made->binary = options & binary;
     made->depth = session.savepoints.size();
-    run_portal(*made, sink, [&](result_sink& into) { return run_query(session, *made->statement, parameters, into); });
+    if (lazy_query::is_possible(*query)) {
+        using way_back = portal_rows::way_back;
+        way_back const way = (options & (scroll | hold)) ? way_back::kept : way_back::recomputed;
+        open_lazily(session, *made, query, parameters, made->scrollable ? way : way_back::none);
+    } else {
+        run_portal(*made, sink,
+                   [&](result_sink& into) { return run_query(session, *made->statement, parameters, into); });
+    }
     session.portals.emplace(name, std::move(made));
     return "DECLARE CURSOR";
 }
 
 std::string run_fetch(session_core& session, ast node, result_sink& sink) {
     auto const from = cursor_named(session, node.text("portalname"));
-    if (!from->done) {  // bound by the extended protocol, and not begun
-        std::vector<nullable_datum> parameters;
-        for (value const& one : from->parameters) parameters.push_back(one.get());
-        run_portal(*from, sink,
-                   [&](result_sink& into) { return run_query(session, *from->statement, parameters, into); });
-    }
-    if (!from->returns_rows) {
-        throw error(errc::object_not_in_prerequisite_state,
-                    "portal \"" + std::string(node.text("portalname")) + "\" cannot be run");
-    }
+    // Bound by the extended protocol. Queries only: the portal's statement could be this very FETCH.
+    if (!from->has_begun && from->returns_rows && is_query(from->statement->node())) begin_portal(session, *from, sink);
+    if (!from->has_begun || !from->returns_rows) throw cannot_be_run(session, *from);
     if (!from->rows) {  // the client has them all
-        from->rows = std::make_shared<kept_rows>(from->columns->size());
-        from->position = 1;
+        from->rows = std::make_shared<portal_rows>(from->columns);
+        from->rows->forward(1, nullptr);
     }
+    portal_rows& rows = *from->rows;
+    if (rows.has_failed()) throw cannot_be_run(session, *from);
     constexpr std::int64_t all = INT64_MAX;
     bool const moves = node.flag("ismove");
     std::string_view const direction = node.text("direction");
     std::int64_t wanted = node.number("howMany");
-    std::vector<std::size_t> picked;
+    auto const pass = [&](bool forward, std::int64_t most, result_sink* to) {
+        if (!forward && !from->scrollable) {
+            throw error(errc::object_not_in_prerequisite_state, "cursor can only scan forward")
+                .with_hint("Declare it with SCROLL option to enable backward scan.");
+        }
+        if (to != nullptr && from->binary) to->begin_binary_rows(*from->columns);
+        else if (to != nullptr) to->begin_rows(*from->columns);
+        return forward ? rows.forward(most, to) : rows.backward(most, to);
+    };
     auto const skip = [&](bool forward, std::int64_t most) {
-        if (most > 0) from->move(forward, most);
-        if (from->failed()) throw error(*from->failure);
+        if (most > 0) pass(forward, most, nullptr);
     };
-    auto const take = [&](bool forward, std::int64_t most) { picked = from->move(forward, most); };
-    auto const rewind = [&] {
-        if (from->position > 0) from->move(false, all);
-    };
+    std::int64_t count = 0;
+    auto const take = [&](bool forward, std::int64_t most) { count = pass(forward, most, moves ? nullptr : &sink); };
+    auto const rewind = [&] { skip(false, rows.position()); };
     // The ways of PostgreSQL's executor, so that a cursor that can not go back is refused in the same places.
     if (direction == "FETCH_ABSOLUTE" && wanted > 0) {
-        auto const size = static_cast<std::int64_t>(from->rows->rows());
-        std::int64_t const passed = std::min(from->position, size);  // rows the cursor has given
+        std::int64_t const passed = rows.position() - (rows.is_after_last() ? 1 : 0);  // rows the cursor has given
         if (wanted - 1 <= passed / 2) {
             rewind();
             skip(true, wanted - 1);
-        } else if (wanted <= from->position) {
-            skip(false, from->position - wanted + 1);
+        } else if (wanted <= rows.position()) {
+            skip(false, rows.position() - wanted + 1);
         } else {
-            skip(true, wanted - from->position - 1);
+            skip(true, wanted - rows.position() - 1);
         }
         take(true, 1);
     } else if (direction == "FETCH_ABSOLUTE" && wanted < 0) {
@@ -189,6 +214,7 @@ std::string run_fetch(session_core& session, ast node, result_sink& sink) {
         take(false, 1);
     } else if (direction == "FETCH_ABSOLUTE") {
         rewind();
+        take(true, 0);
     } else if (direction == "FETCH_RELATIVE" && wanted != 0) {
         std::int64_t const distance = wanted < 0 ? -wanted : wanted;
         skip(wanted > 0, distance - 1);
@@ -196,7 +222,7 @@ std::string run_fetch(session_core& session, ast node, result_sink& sink) {
     } else {
         bool forward = direction != "FETCH_BACKWARD";
         if (wanted < 0) forward = !forward, wanted = -wanted;
-        bool const on_row = from->position > 0 && from->position <= static_cast<std::int64_t>(from->rows->rows());
+        bool const on_row = rows.position() > 0 && !rows.is_after_last();
         if (wanted == 0 && moves) return on_row ? "MOVE 1" : "MOVE 0";
         if (wanted == 0 && on_row) {
             skip(false, 1);
@@ -205,13 +231,7 @@ std::string run_fetch(session_core& session, ast node, result_sink& sink) {
             take(forward, wanted);
         }
     }
-    if (!moves) {
-        if (from->binary) sink.begin_binary_rows(*from->columns);
-        else sink.begin_rows(*from->columns);
-        hand_over(*from, picked, sink);
-    }
-    if (from->failed()) throw error(*from->failure);
-    return (moves ? "MOVE " : "FETCH ") + std::to_string(picked.size());
+    return (moves ? "MOVE " : "FETCH ") + std::to_string(count);
 }
 
 std::string run_close(session_core& session, ast node) {

@@ -3,6 +3,7 @@
 #include <phantomdb/sql/parse/statement_option.hpp>
 #include <phantomdb/sql/session/compiled_query.hpp>
 #include <phantomdb/sql/session/core.hpp>
+#include <phantomdb/sql/session/portal_rows.hpp>
 
 #include <boost/container/small_vector.hpp>
 
@@ -265,6 +266,7 @@ std::shared_ptr<prepared_statement const> session::prepare(std::string_view text
             auto inner = std::make_shared<prepared_statement>(*inner_statement(*made, part));
             inner->given_types = made->given_types;
             inner->infer_parameters = true;
+            inner->is_cursor = made->node().is("DeclareCursorStmt");
             auto const query = with_newest_catalog(core, [&] { return compile(core, *inner); });
             inner->given_types = query->bound.parameters;
             inner->infer_parameters = false;
@@ -391,13 +393,9 @@ void begin_other_portals(session_core& core, portal const& running, result_sink&
     prepared_statement const& next = *running.statement;
     if (!is_query(next.node()) || compile(core, next)->bound.read_only) return;
     for (auto const& [name, other] : core.portals) {
-        if (other.get() == &running || other->done || !other->statement->parsed) continue;
+        if (other.get() == &running || other->has_begun || !other->statement->parsed) continue;
         if (!is_query(other->statement->node()) || !compile(core, *other->statement)->bound.read_only) continue;
-        std::vector<nullable_datum> parameters;
-        for (value const& one : other->parameters) parameters.push_back(one.get());
-        run_portal(*other, sink, [&, &of = *other](result_sink& into) {
-            return run_statement(core, *of.statement, parameters, into);
-        });
+        begin_portal(core, *other, sink);
     }
 }
 
@@ -412,45 +410,38 @@ session::outcome session::execute(portal& bound, std::size_t max_rows, result_si
             return outcome::empty;
         }
         auto const is_select = [&] { return bound.tag.starts_with("SELECT "); };
-        if (bound.done && !bound.rows) {
-            if (!is_select()) {
-                auto const named =
-                    std::ranges::find_if(core.portals, [&](auto const& one) { return one.second.get() == &bound; });
-                throw error(errc::object_not_in_prerequisite_state,
-                            "portal \"" + (named == core.portals.end() ? "" : named->first) + "\" cannot be run");
-            }
+        if (bound.has_begun && !bound.rows) {
+            if (!is_select()) throw cannot_be_run(core, bound);
             sink.complete("SELECT 0");  // the client has them all
             return outcome::complete;
         }
-        if (!bound.done && is_logged(core, prepared)) core.options.on_logged_statement(prepared.text());
+        if (!bound.has_begun && is_logged(core, prepared)) core.options.on_logged_statement(prepared.text());
         if (core.block == block_state::idle) core.begin(block_state::implicit);
-        if (!bound.done) begin_other_portals(core, bound, sink);
-        if (!bound.done) {
-            core.set_activity("active", prepared.text());
+        if (!bound.has_begun) begin_other_portals(core, bound, sink);
+        core.set_activity("active", prepared.text());
+        if (bound.has_begun) {
+            core.refuse_failed();
+        } else if (max_rows != 0) {
+            begin_portal(core, bound, sink);
+        } else {
             boost::container::small_vector<nullable_datum, 8> parameters;
             for (value const& one : bound.parameters) parameters.push_back(one.get());
-            if (max_rows == 0) {
-                bound.tag = run_statement(core, prepared, parameters, sink);
-                bound.done = true;
-                sink.complete(bound.tag);
-                return outcome::complete;
-            }
-            run_portal(bound, sink, [&](result_sink& into) { return run_statement(core, prepared, parameters, into); });
-        } else {
-            core.refuse_failed();
+            bound.tag = run_statement(core, prepared, parameters, sink);
+            bound.has_begun = true;
         }
         if (!bound.rows) {
             sink.complete(bound.tag);
             return outcome::complete;
         }
         auto const most = max_rows == 0 ? INT64_MAX : static_cast<std::int64_t>(max_rows);
-        auto const now = bound.move(true, most);
+        if (bound.rows->has_failed()) throw cannot_be_run(core, bound);
+        auto const alarm = bound.rows->is_complete() ? std::nullopt : core.limit_time();
         sink.begin_rows(*bound.columns);
-        hand_over(bound, now, sink);
-        if (bound.failed()) throw error(*bound.failure);
+        std::int64_t const count = bound.rows->forward(most, &sink);
+        core.merge_usage();
         // As PostgreSQL: a portal that gave exactly as many rows as were asked for is suspended, not complete.
-        if (max_rows != 0 && now.size() == max_rows) return outcome::suspended;
-        sink.complete(is_select() ? "SELECT " + std::to_string(now.size()) : bound.tag);
+        if (count == most) return outcome::suspended;
+        sink.complete(is_select() ? "SELECT " + std::to_string(count) : bound.tag);
         return outcome::complete;
     });
 }

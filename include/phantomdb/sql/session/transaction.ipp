@@ -1,6 +1,7 @@
 #include <phantomdb/cluster/replica.hpp>
 #include <phantomdb/sql/define/index_build.hpp>
 #include <phantomdb/sql/session/core.hpp>
+#include <phantomdb/sql/session/portal_rows.hpp>
 #include <phantomdb/sql/session/transaction_outcome.hpp>
 #include <phantomdb/sql/system/tables.hpp>
 
@@ -124,15 +125,31 @@ void session_core::start_statement(bool reads) {
         current_catalog = shared.catalog.pair_with_snapshot(current_catalog, defined, refresh);
 }
 
+/// A cursor that outlives its transaction needs all of its rows before the commit.
+void session_core::complete_held_cursors() {
+    for (auto const& [name, one] : portals) {
+        if (!one->hold || one->committed) continue;
+        one->hold = !one->rows->has_failed();
+        if (!one->hold) continue;
+        auto const alarm = limit_time();
+        one->rows->complete();
+    }
+}
+
+/// Also those of portals without a name, which their callers own.
+void session_core::close_lazy_queries() noexcept {
+    while (!lazy_queries_.empty()) (*lazy_queries_.begin())->close();
+}
+
 bool session_core::commit() {
     if (block == block_state::failed) {
         rollback();
         return false;
     }
     try {
-        for (auto const& [name, one] : portals) {  // what is kept beyond the end has to be there whole
-            if (one->hold && !one->committed && one->failure) throw error(*one->failure);
-        }
+        complete_held_cursors();
+        close_lazy_queries();
+        merge_usage();
         if (transaction) {
             if (!checks->waiting.empty()) {
                 exec::table_writer writer(writing());
@@ -176,6 +193,7 @@ bool session_core::commit() {
 }
 
 void session_core::rollback() {
+    close_lazy_queries();
     drop_edit();
     if (transaction && transaction->is_active()) transaction->rollback();
     for (schema::object_id id : new_sequences) shared.sequences.forget(id);

@@ -1,0 +1,59 @@
+/// @file Defines `lazy_query`: a read-only query that computes its rows when they are asked for.
+///
+/// 1. Opening it copies what later statements could change: the view of the rows, parameters, formats, the current user.
+/// 2. The first `advance` starts the plan on a thread of its own, with operators of its own: the prepared statement stays free to run.
+/// 3. When there are enough rows, that thread pauses inside the plan's sink, and the session's thread goes on.
+/// 4. A small plan, or one that gets no thread, runs to its end on the session's thread instead.
+///
+/// docs/design/sessions.md has the reasons.
+#pragma once
+
+#include <phantomdb/base/function_ref.hpp>
+#include <phantomdb/sql/session.hpp>
+
+#include <cstddef>
+#include <memory>
+#include <span>
+
+namespace phantomdb::sql {
+
+struct compiled_query;
+class session_core;
+
+/// Used by the session's thread. The session closes it before the transaction ends; once closed, it may outlive the session.
+class lazy_query {
+public:
+    static constexpr std::size_t threads_per_session_max = 32, threads_per_process_max = 512;
+
+    /// Whether a query gives the same rows later: it writes nothing, locks nothing and reads no system table.
+    static bool is_possible(compiled_query const& query);
+    /// Whether the whole result is expected to cost so little that a thread does not pay.
+    static bool is_small(compiled_query const& query);
+
+    /// Opens `query` with the snapshot of the running statement. 42501.
+    lazy_query(session_core& session, std::shared_ptr<compiled_query const> query,
+               std::span<nullable_datum const> parameters);
+    lazy_query(lazy_query const&) = delete;
+    lazy_query& operator=(lazy_query const&) = delete;
+    ~lazy_query();
+
+    /// Takes rows, perhaps on another thread. Returns false to ask for a pause.
+    using consumer = function_ref<bool(row_block const&)>;
+    /// Gives the next rows to `take`, until the plan pauses (true) or ends (false). `to_end` promises that no pause will be asked for.
+    /// Throws what the plan throws, and 34000 once closed. After the end, the next call begins at the first row again.
+    bool advance(consumer take, bool to_end);
+    /// Whether a second run gives the same rows and has no effects: the query calls no volatile function.
+    bool is_repeatable() const;
+    /// Makes the next `advance` begin at the first row.
+    void rewind() noexcept;
+    /// Stops the plan, and gives back its thread and its snapshot.
+    void close() noexcept;
+
+private:
+    struct state;
+    void start_thread();
+
+    std::unique_ptr<state> state_;  // null: closed
+};
+
+}  // namespace phantomdb::sql

@@ -1,0 +1,163 @@
+#include <phantomdb/base/cancellation.hpp>
+#include <phantomdb/env/memory_gauge.hpp>
+#include <phantomdb/env/pausable_thread.hpp>
+#include <phantomdb/sql/session/compiled_query.hpp>
+#include <phantomdb/sql/session/core.hpp>
+#include <phantomdb/sql/session/lazy_query.hpp>
+
+#include <algorithm>
+#include <atomic>
+
+namespace phantomdb::sql {
+
+namespace {
+
+template <class Predicate>
+bool calls_function(compiled_query const& query, Predicate is_meant) {
+    auto const expressions = query.bound.query.view().expressions;
+    return std::any_of(expressions.begin(), expressions.end(), [&](query::expression const& one) {
+        return one.kind == query::expression_kind::call && is_meant(signature_of(one.function));
+    });
+}
+
+}  // namespace
+
+bool lazy_query::is_possible(compiled_query const& query) {
+    return query.bound.read_only &&
+           std::ranges::none_of(query.tables, [](exec::table_binding const& table) { return bool(table.produce); });
+}
+
+bool lazy_query::is_small(compiled_query const& query) {
+    constexpr std::int64_t rows_max = 1000, cost_ns_max = 500'000;
+    plan::plan_view const chosen = query.plan.view();
+    if (chosen.nodes[chosen.root].rows > rows_max || chosen.nodes[chosen.root].cost > cost_ns_max) return false;
+    // No table limits the length of a recursion or a series, and the estimate is a guess.
+    for (plan::plan_node const& step : chosen.nodes) {
+        if (step.kind == plan::operator_kind::recursive) return false;
+    }
+    return !calls_function(query, [](function_signature const& function) { return function.name == "generate_series"; });
+}
+
+struct lazy_query::state final : result_sink {
+    state(session_core& owner, std::shared_ptr<compiled_query const> compiled)
+        : session(owner), query(std::move(compiled)) {}
+
+    void begin_rows(std::vector<result_column> const&) override {}
+    bool rows(row_block const& block) override {
+        if (take == nullptr) return false;  // the plan is being stopped
+        return (*take)(block) || !thread || thread->pause();
+    }
+
+    void run(exec::executable& operators) {
+        std::vector<nullable_datum> cells;
+        for (value const& one : parameters) cells.push_back(one.get());
+        // A read-only plan uses neither the writer nor the transaction. It must not: a lent transaction moves between two fetches.
+        exec::table_writer writer(session.writing());
+        exec::statement_state running{*session.transaction, view, writer, cells, {}, {}, {}};
+        running.usage = &session.usage;
+        exec::call_context const call{memory, formats, facts, session.random, session.clock, transaction_time,
+                                      statement_time, &session.cancelled, &session};
+        row_block block;
+        row_forwarder forwarder(*this, query->bound.columns, block);
+        auto sink = [&](exec::chunk& unit) {
+            session.cancel.check();
+            return unit.count == 0 || forwarder.take(unit) ? exec::flow_signal::more : exec::flow_signal::stop;
+        };
+        operators.run(running, call, exec::chunk_sink(sink));
+    }
+
+    void run_on_thread() {
+        env::memory_gauge::begin_statement();  // once: the memory of all fetches counts together
+        cancellable const here(&session.cancelled);
+        exec::executable operators(query->bound.query.view(), query->plan.view(), query->tables);
+        run(operators);
+    }
+
+    void end_thread() noexcept {
+        take = nullptr;
+        if (!thread) return;
+        thread.reset();
+        --threads_in_process;
+    }
+
+    static inline std::atomic<std::size_t> threads_in_process{0};
+
+    session_core& session;
+    std::shared_ptr<compiled_query const> const query;
+    std::shared_ptr<schema::catalog const> const catalog = session.current_catalog;  // keeps what the query was bound to
+    exec::sql_view const view = session.transaction->view();
+    arena memory;
+    // Copies, because rows inside the paused plan may point into them.
+    format_settings const formats = session.settings.active().formats;
+    exec::session_facts const facts = session.call(memory).session;
+    std::int64_t const transaction_time = session.transaction_time, statement_time = session.statement_time;
+    std::vector<value> parameters;
+
+    consumer const* take = nullptr;  // of the running `advance`
+    std::unique_ptr<env::pausable_thread> thread;
+};
+
+lazy_query::lazy_query(session_core& session, std::shared_ptr<compiled_query const> query,
+                       std::span<nullable_datum const> parameters)
+    : state_(std::make_unique<state>(session, query)) {
+    session.statement_ran = true;
+    require_rights(session, *query);
+    for (std::size_t i = 0; i < parameters.size(); ++i) {
+        sql_type const type = query->bound.parameters.at(i);
+        state_->parameters.push_back(parameters[i].null ? value(type) : value(type, parameters[i].value));
+    }
+    session.lazy_queries().insert(this);
+}
+
+lazy_query::~lazy_query() { close(); }
+
+/// Does nothing where no thread is to be had.
+void lazy_query::start_thread() {
+    constexpr std::size_t stack_bytes = std::size_t{8} << 20;  // as a client's thread in the server
+    std::size_t in_session = 0;
+    for (lazy_query const* other : state_->session.lazy_queries()) {
+        if (other->state_->thread && ++in_session == threads_per_session_max) return;
+    }
+    try {
+        if (++state::threads_in_process <= threads_per_process_max) {
+            state_->thread = std::make_unique<env::pausable_thread>(
+                stack_bytes, [open = state_.get()] { open->run_on_thread(); });
+        }
+    } catch (std::exception const&) {  // the system's limit is lower than ours
+    }
+    if (!state_->thread) --state::threads_in_process;
+}
+
+bool lazy_query::advance(consumer take, bool to_end) {
+    if (!state_) throw error(errc::invalid_cursor_name, "the portal has ended with its transaction");
+    if (!state_->thread && !to_end && !is_small(*state_->query)) start_thread();
+    state_->take = &take;
+    try {
+        if (!state_->thread) state_->run(*state_->query->executable);
+        else if (state_->thread->resume()) return state_->take = nullptr, true;
+    } catch (...) {
+        state_->end_thread();
+        throw;
+    }
+    state_->end_thread();
+    return false;
+}
+
+bool lazy_query::is_repeatable() const {
+    return state_ && !calls_function(*state_->query, [](function_signature const& function) {
+               return function.changes() == volatility::volatile_;
+           });
+}
+
+void lazy_query::rewind() noexcept {
+    if (state_) state_->end_thread();
+}
+
+void lazy_query::close() noexcept {
+    if (!state_) return;
+    state_->end_thread();
+    state_->session.lazy_queries().erase(this);
+    state_.reset();
+}
+
+}  // namespace phantomdb::sql

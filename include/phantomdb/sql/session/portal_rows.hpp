@@ -1,0 +1,67 @@
+/// @file Defines `portal_rows`: the result of a portal or cursor, and the position in it.
+#pragma once
+
+#include <phantomdb/sql/session/core.hpp>
+#include <phantomdb/sql/session/lazy_query.hpp>
+
+#include <cstdint>
+#include <memory>
+#include <optional>
+#include <vector>
+
+namespace phantomdb::sql {
+
+/// Rows are either given in advance (`append`), or computed as the position reaches them. Used by the session's thread.
+///
+///     | dropped | kept | not computed yet | perhaps an error
+class portal_rows {
+public:
+    using column_list = std::shared_ptr<std::vector<result_column> const>;
+
+    /// Where the rows come from when the position moves back.
+    enum class way_back : std::uint8_t {
+        none,        ///< it never does: passed rows are dropped
+        recomputed,  ///< it seldom does: passed rows are dropped until then, if the query can be run again
+        kept,
+    };
+
+    explicit portal_rows(column_list columns) : columns_(std::move(columns)) {}
+    portal_rows(column_list columns, std::unique_ptr<lazy_query> query, way_back way);
+
+    void append(row_block const& block) { kept_.append(block, *columns_); }
+    /// Sets the error that is raised when the position passes the last row.
+    void end_with(error const& failure) { failure_ = failure; }
+
+    /// The current row, from 1. 0: before the first; one more than there are: after the last.
+    std::int64_t position() const { return position_; }
+    bool is_after_last() const { return position_ > computed(); }
+    /// Whether nothing is left to compute.
+    bool is_complete() const { return is_complete_; }
+    /// Whether an error of the query was raised. The position must not be moved after that.
+    bool has_failed() const { return has_failed_; }
+
+    /// Moves over `most` rows, or those that are left, and sends them to `sink` unless it is null. Returns their number.
+    /// Throws what the query throws.
+    std::int64_t forward(std::int64_t most, result_sink* sink);
+    /// The same towards the first row. Not for `way_back::none`.
+    std::int64_t backward(std::int64_t most, result_sink* sink);
+    /// Computes and keeps all remaining rows. Throws if one of them fails.
+    void complete();
+
+private:
+    std::int64_t computed() const { return dropped_ + static_cast<std::int64_t>(kept_.rows()); }
+    void compute(std::int64_t wanted);
+    void recompute();
+    void raise_failure();
+    void fail();
+
+    column_list columns_;
+    kept_rows kept_{columns_->size()};
+    std::int64_t dropped_ = 0, position_ = 0;
+    std::optional<error> failure_;
+    way_back way_ = way_back::kept;
+    bool is_complete_ = true, has_failed_ = false;
+    std::unique_ptr<lazy_query> query_;
+};
+
+}  // namespace phantomdb::sql

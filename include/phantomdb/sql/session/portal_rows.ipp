@@ -1,0 +1,100 @@
+#include <phantomdb/sql/session/portal_rows.hpp>
+
+#include <algorithm>
+
+namespace phantomdb::sql {
+
+portal_rows::portal_rows(column_list columns, std::unique_ptr<lazy_query> query, way_back way)
+    : columns_(std::move(columns)), way_(way), is_complete_(false), query_(std::move(query)) {
+    if (way_ == way_back::recomputed && !query_->is_repeatable()) way_ = way_back::kept;
+}
+
+std::int64_t portal_rows::forward(std::int64_t most, result_sink* sink) {
+    constexpr std::int64_t batch_rows_max = 16384;
+    std::int64_t passed = 0;
+    while (passed < most && !is_after_last()) {
+        if (position_ == computed() && !is_complete_) compute(std::min(most - passed, batch_rows_max));
+        std::int64_t const count = std::min(most - passed, computed() - position_);
+        if (count == 0) {
+            ++position_;
+            raise_failure();
+            break;
+        }
+        auto const first = static_cast<std::size_t>(position_ - dropped_);
+        position_ += count;
+        passed += count;
+        if (sink != nullptr && !kept_.hand_over(first, static_cast<std::size_t>(count), *sink)) sink = nullptr;
+    }
+    return passed;
+}
+
+std::int64_t portal_rows::backward(std::int64_t most, result_sink* sink) {
+    if (most <= 0 || position_ == 0) return 0;
+    if (dropped_ > 0 && position_ - most <= dropped_) recompute();
+    std::int64_t const from = position_, count = std::min(most, from - 1);
+    position_ = std::max<std::int64_t>(from - most, 0);
+    for (std::int64_t i = 1; sink != nullptr && i <= count; ++i) {
+        if (!kept_.hand_over(static_cast<std::size_t>(from - i - 1 - dropped_), 1, *sink)) break;
+    }
+    return count;
+}
+
+void portal_rows::complete() {
+    way_ = way_back::kept;
+    if (!is_complete_) compute(INT64_MAX);
+    raise_failure();
+}
+
+/// Computes `wanted` more rows or somewhat more; INT64_MAX: all. Where rows are not kept, wide ones end the batch earlier.
+void portal_rows::compute(std::int64_t wanted) {
+    constexpr std::size_t batch_bytes_max = std::size_t{4} << 20;
+    std::int64_t const before = computed();
+    bool const keeps = way_ == way_back::kept;
+    auto take = [&](row_block const& block) {
+        // Rows are freed here, on the thread that allocated them, because memory is counted by thread.
+        if (!keeps && position_ == computed()) {
+            kept_ = kept_rows(columns_->size());
+            dropped_ = position_;
+        }
+        append(block);
+        return computed() - before < wanted && (keeps || kept_.bytes() < batch_bytes_max);
+    };
+    try {
+        is_complete_ = !query_->advance(take, wanted == INT64_MAX);
+    } catch (error const& wrong) {
+        is_complete_ = true;
+        failure_ = wrong;
+        // An interrupt belongs to this fetch, any other error to its row.
+        if (wrong.code.view().starts_with("57")) raise_failure();
+    } catch (...) {
+        fail();
+        throw;
+    }
+    if (is_complete_ && (way_ != way_back::recomputed || dropped_ == 0)) query_.reset();
+}
+
+/// Runs the query again up to the position, and keeps all rows from now on.
+void portal_rows::recompute() {
+    PHANTOMDB_ASSERT(way_ == way_back::recomputed);
+    kept_ = kept_rows(columns_->size());
+    query_->rewind();
+    way_ = way_back::kept;
+    dropped_ = 0;
+    failure_.reset();
+    is_complete_ = false;
+    forward(std::exchange(position_, 0), nullptr);
+}
+
+void portal_rows::raise_failure() {
+    if (!failure_) return;
+    fail();
+    throw error(*failure_);
+}
+
+void portal_rows::fail() {
+    has_failed_ = true;
+    query_.reset();
+    kept_ = kept_rows(0);
+}
+
+}  // namespace phantomdb::sql

@@ -1,0 +1,1 @@
+#include <phantomdb/sql/session/lazy_query.ipp>

@@ -1,0 +1,1 @@
+#include <phantomdb/sql/session/portal_rows.ipp>
