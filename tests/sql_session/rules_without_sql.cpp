@@ -1,7 +1,11 @@
 // What SQL declares for rows holds for typed writes of a program that has no SQL.
 #include <phantomdb/database/transaction_companion.hpp>
+#include <phantomdb/exec/functions/scalar_calls.hpp>
 #include <phantomdb/phantomdb.hpp>
+#include <phantomdb/sql/connection.hpp>
 
+#include <map>
+#include <optional>
 #include <utility>
 
 #include "sql_session/stage.hpp"
@@ -44,6 +48,122 @@ std::string refusal(pdb::database<club>& db, member const& one) {
         return std::string(e.code.view()) + " " + e.constraint_name;
     }
     return "none";
+}
+
+/// As in a program that includes no <phantomdb/sql.hpp>.
+struct without_sql {
+    pdb::transaction_companion::factory kept = std::exchange(pdb::transaction_companion::make, nullptr);
+    ~without_sql() { pdb::transaction_companion::make = kept; }
+};
+
+using odd_club = pdb::schema_of<odds>;
+
+/// An argument for a function about the system, by what the function's name says that it is about.
+std::string sample_argument(pdb::function_signature const& function, std::size_t at) {
+    auto const is_about = [&](std::string_view word) { return function.name.find(word) != std::string_view::npos; };
+    pdb::type_id const type = function.arguments[at];
+    auto const object = [&](std::string const& name, std::string const& kind) {
+        return "'" + name + "'::text" + (type == pdb::type_id::text ? "" : "::" + kind + "::oid");
+    };
+    if (type == pdb::type_id::boolean) return "true";
+    if (type == pdb::type_id::float8) return "0::float8";
+    if (type != pdb::type_id::text && type != pdb::type_id::oid && type != pdb::type_id::regclass)
+        return "1::" + std::string(pdb::facts(type).pg_name);
+    if (is_about("has_")) {
+        std::size_t const behind = function.argument_count - 1u - at, objects = is_about("has_column") ? 2 : 1;
+        if (behind > objects) return object("reader", "regrole");
+        if (behind == 0)
+            return is_about("schema") || is_about("database") ? "'create'" : is_about("role") ? "'member'" : "'select'";
+        if (behind < objects) return "'id'::text";
+    }
+    if (is_about("role") || is_about("user")) return object("postgres", "regrole");
+    if (is_about("database")) return type == pdb::type_id::text ? "'postgres'::text" : "5::oid";
+    if (is_about("schema") || is_about("namespace")) return object("public", "regnamespace");
+    if (is_about("val") || is_about("has_sequence")) return object("things_id_seq", "regclass");
+    if (is_about("type")) return object("mood", "regtype");
+    if (is_about("procedure") || is_about("function")) return object("abs(integer)", "regprocedure");
+    if (is_about("proc")) return "'now'";
+    if (is_about("regoper")) return is_about("operator") ? "'+(integer, integer)'" : "'||/'";
+    if (is_about("indexdef")) return object("things_pkey", "regclass");
+    if (is_about("viewdef")) return object("moods", "regclass");
+    if (is_about("set") && type == pdb::type_id::text) return at == 0 ? "'timezone'" : "'Asia/Tokyo'";
+    if (at == 0 || is_about("has_") || type != pdb::type_id::text) return object("things", "regclass");
+    return is_about("size") ? "'main'" : "'id'";
+}
+
+/// A call of a function about the system whose result does not depend on who makes it, or when.
+std::string sample_call(pdb::function_id id) {
+    static std::map<std::string_view, std::string> const special{
+        {"phantom.in_domain", "(random() * 0 + 1)::int::positive"},
+        {"pg_backend_pid", "pg_backend_pid() >= 0"},
+        {"pg_cancel_backend", "pg_cancel_backend(-1)"},
+        {"pg_terminate_backend", "pg_terminate_backend(-1)"},
+        {"txid_current", "txid_current() > 0"},
+        {"pg_postmaster_start_time", "pg_postmaster_start_time() between '2020-01-01' and clock_timestamp()"},
+        {"phantom.transaction_id", "phantom.transaction_id() = phantom.transaction_id()"},
+        {"phantom.transaction_status", "phantom.transaction_status(phantom.transaction_id())"},
+        {"phantomdb_backup", "phantomdb_backup(current_setting('data_directory') || '.backup') > 0"}};
+    auto const& function = pdb::signature_of(id);
+    if (auto const entry = special.find(function.name); entry != special.end()) return entry->second;
+    std::string call = std::string(function.name) + "(";
+    for (std::size_t at = 0; at < function.argument_count; ++at)
+        call += (at > 0 ? ", " : "") + sample_argument(function, at);
+    bool const needs_number = function.name == "currval" || function.name == "lastval";
+    return (needs_number ? "nextval('things_id_seq') + " : "") + call +
+           (function.result == pdb::type_id::void_ ? ") is null" : ")");
+}
+
+/// What each expression gives as the default of a column in a typed insert, or "refused" and the SQLSTATE.
+std::vector<std::string> typed_defaults(std::vector<std::string> const& expressions, bool has_sql) {
+    temporary_folder const folder;
+    std::filesystem::path const place = folder.path() / "data";
+    auto const home = [](std::size_t i) { return "home" + std::to_string(i); };
+    {
+        auto store = pdb::sql::instance::open(place);
+        pdb::sql::session session(store, {});
+        REQUIRE(stage::run(session, R"(
+            set synchronous_commit = off; create role reader;
+            create type mood as enum ('calm'); create domain positive as int check (value > 0);
+            create table things (id serial primary key, feels mood); insert into things values (0, 'calm');
+            create view moods as select 'calm'::mood from things; grant select (feels) on things to reader;
+            comment on table things is 'all of them'; comment on column things.id is 'its number')")
+                    .ok());
+        for (std::size_t i = 0; i < expressions.size(); ++i) {
+            INFO(expressions[i]);
+            CHECK(stage::run(session, "create schema " + home(i) + "; create table " + home(i) +
+                                          ".odds (id int primary key, answer text default (" + expressions[i] +
+                                          ")::text)")
+                      .message == "");
+        }
+    }
+    std::optional<without_sql> no_sql;
+    if (!has_sql) no_sql.emplace();
+    std::vector<std::string> answers(expressions.size());
+    auto const directory = pdb::data_directory::open(place.string());
+    for (std::size_t i = 0; i < expressions.size(); ++i) {
+        try {
+            pdb::database<odd_club>(directory, {.schema = home(i), .synchronous_commit = false}).insert(odd{1});
+        } catch (pdb::error const& refused) {
+            answers[i] = "refused " + std::string(refused.code.view());
+        }
+    }
+    auto store = pdb::sql::instance::join(directory);
+    pdb::sql::session session(store, {});
+    for (std::size_t i = 0; i < expressions.size(); ++i)
+        answers[i] += stage::flat(stage::run(session, "select answer from " + home(i) + ".odds"));
+    return answers;
+}
+
+/// Each expression gives the same with and without SQL. Returns those that are refused, each with its SQLSTATE.
+std::string refused_alike(std::vector<std::string> const& expressions) {
+    auto const with = typed_defaults(expressions, true), without = typed_defaults(expressions, false);
+    std::string refusals;
+    for (std::size_t i = 0; i < expressions.size(); ++i) {
+        INFO(expressions[i]);
+        CHECK(without[i] == with[i]);
+        if (without[i].starts_with("refused")) refusals += expressions[i] + " " + without[i] + "\n";
+    }
+    return refusals;
 }
 
 }  // namespace
@@ -91,11 +211,7 @@ TEST_CASE("defaults, generated columns and checks are computed without a parser"
         }
     }
     {
-        // As in a program that includes no <phantomdb/sql.hpp>.
-        struct without_sql {
-            decltype(pdb::transaction_companion::make) kept = std::exchange(pdb::transaction_companion::make, nullptr);
-            ~without_sql() { pdb::transaction_companion::make = kept; }
-        } const here;
+        without_sql const here;
         write_file(place / "phantomdb.conf", "timezone = 'Asia/Tokyo'\nclub.name = 'chess club'\n");
         auto db = pdb::open<club>(place.string());
         db.insert(std::vector<member>{{1, "Ines@Example.org", "old"}, {6, "a@b", "guest"}, {7, "c@d", "new"}});
@@ -137,4 +253,79 @@ TEST_CASE("defaults, generated columns and checks are computed without a parser"
     CHECK(
         rows("select count(distinct token), count(*) filter (where joined > now() - interval '1 hour') from members") ==
         "3,3");
+}
+
+TEST_CASE("rules can call every function that gives one value") {
+    for (std::size_t i = 0; i < pdb::function_table.size(); ++i) {
+        INFO(pdb::function_table[i].name);
+        bool const is_missing = pdb::exec::scalar_call_of(static_cast<pdb::function_id>(i)) == nullptr;
+        CHECK(is_missing == pdb::function_table[i].is_set_returning());
+    }
+}
+
+TEST_CASE("every function about the system answers a rule as it does in a session") {
+#define X(enumerator, ...) pdb::function_id::enumerator,
+    constexpr pdb::function_id functions[] = {PHANTOMDB_SYSTEM_FUNCTIONS(X)};
+#undef X
+    std::vector<std::string> calls;
+    for (pdb::function_id const id : functions) calls.push_back(sample_call(id));
+    CHECK(refused_alike(calls) ==
+          "phantom.remove_node(1::int8) is null refused 55000\nphantom.transfer_leadership(1::int8) is null refused "
+          "55000\n");
+}
+
+TEST_CASE("names, settings and forms of expressions mean the same without SQL") {
+    std::vector<std::string> expressions{
+        "'pg_class'::text::regclass::oid",
+        "'information_schema.tables'::text::regclass",
+        "'things_pkey'::text::regclass",
+        "has_column_privilege('reader', 'pg_class', 'relname', 'update')",
+        "to_regclass('nowhere.things')",
+        "current_schema || current_database() || current_user",
+        "current_setting('transaction_isolation')",
+        "set_config('club.name', 'chess', true) || current_setting('club.name')",
+        "set_config('role', 'reader', true) || has_table_privilege('things', 'select')",
+        "(1, random()) < (2, 0)",
+        "(1, 2) in ((1, 2), (3, 4))",
+        "(array[[1, 2], [3, 4]])[2][1]",
+        "(array[1, 2, 3])[2:]",
+        "'a' collate \"C\" similar to '(a|b)'",
+        "2 between symmetric 3 and 1",
+        "case 2 when 1 then 'a' else 'b' end",
+        "(1, null) is null",
+        "'calm'::mood < all (array['calm'::mood])",
+        "enum_range(null::mood)",
+        "'nothing'::text::regproc"};
+    for (std::string const type :
+         {"INT", "double  precision", "float(24)", "float(25)", "character varying(3)[]", "char", "\"char\"",
+          "timestamp(3) with time zone", "interval day to second(2)", "decimal(5, 2) array[3]", "public . mood[][]",
+          "_int4", "pg_catalog.text", "positive", "\"integer\"", "int int int", "int("}) {
+        expressions.push_back("to_regtype('" + type + "')");
+    }
+    CHECK(refused_alike(expressions) ==
+          "'nothing'::text::regproc refused 42883\nto_regtype('int int int') refused 42601\nto_regtype('int(') refused "
+          "42601\n");
+}
+
+TEST_CASE("what a rule locks and sets ends with the typed transaction, whose outcome is kept") {
+    std::optional<without_sql> no_sql;
+    if (GENERATE(false, true)) no_sql.emplace();
+    temporary_folder const folder;
+    auto db = pdb::open<odd_club>((folder.path() / "data").string());
+    auto store = pdb::sql::instance::join(db.shared_directory());
+    pdb::sql::session session(store, {});
+    auto const rows = [&](std::string const& text) { return stage::flat(stage::run(session, text)); };
+    REQUIRE(stage::run(session, R"(alter table odds
+        add locked bool default pg_try_advisory_lock(7), add mark text default phantom.transaction_id(),
+        add tally text default set_config('club.tally', concat(current_setting('club.tally', true), 'I'), false))")
+                .ok());
+    db.transact([&](pdb::database<odd_club>::transaction& tx) {
+        tx.insert(odd{1});
+        tx.insert(odd{2});
+        CHECK(rows("select pg_try_advisory_lock(7)") == "f");
+    });
+    CHECK(rows("select pg_try_advisory_lock(7)") == "t");
+    db.insert(odd{3});
+    CHECK(rows("select locked, tally, phantom.transaction_status(mark) from odds order by id") ==
+          "t,I,committed|t,II,committed|f,I,committed");
 }

@@ -1,2 +1,2 @@
-// Instantiates the reading and writing of type names.
+// Instantiates the reading of type names.
 #include <phantomdb/sql/parse/types.ipp>

@@ -7,6 +7,7 @@
 
 #include <phantomdb/database/configuration.hpp>
 #include <phantomdb/database/data_directory.hpp>
+#include <phantomdb/database/rule_surroundings.hpp>
 #include <phantomdb/database/settings.hpp>
 #include <phantomdb/exec/call_context.hpp>
 #include <phantomdb/exec/table/domain_rules.hpp>
@@ -85,17 +86,6 @@ struct data_directory::engine {
         return made;
     }();
     exec::session_facts facts;
-    /// What `phantomdb.conf` says, for rules of tables that depend on settings in programs without SQL: as of when the first one asks.
-    /// Throws as `sql::configuration` does.
-    sql::session_settings const& settings_of_rules() {
-        std::lock_guard const hold(reading_settings_);
-        if (!settings_of_rules_) {
-            auto made = std::make_unique<sql::session_settings>();
-            made->configure(sql::configuration(directory, {}).now()->values);
-            settings_of_rules_ = std::move(made);
-        }
-        return *settings_of_rules_;
-    }
     std::function<std::int64_t()> clock = [] {
         auto const since = std::chrono::system_clock::now().time_since_epoch();
         return std::chrono::duration_cast<std::chrono::microseconds>(since).count() + unix_epoch_microseconds;
@@ -130,9 +120,8 @@ struct data_directory::engine {
     std::mutex joining;              ///< held by who makes `sql_part`
     std::shared_ptr<void> sql_part;  ///< sql::instance::shared_state
 
-private:
-    std::mutex reading_settings_;
-    std::unique_ptr<sql::session_settings const> settings_of_rules_;
+    /// For rules of tables in programs without SQL.
+    std::unique_ptr<rule_surroundings> const surroundings = std::make_unique<rule_surroundings>(clock());
 };
 
 }  // namespace phantomdb

@@ -1,119 +1,91 @@
-/// @file Defines `rule_services`: what rules of tables ask of their surroundings, answered in programs without SQL.
+/// @file Defines `rule_services`: what rules of tables ask of a session, answered in programs without SQL. Private to the library.
+///
+/// A typed transaction counts as a session of its own, of the superuser `postgres`: its settings and advisory locks end with it.
+/// It has the process id 0; there are no other sessions to interrupt, no counters to reset, and no cluster.
 #pragma once
 
-#include <phantomdb/base/error.hpp>
-#include <phantomdb/database/directory_engine.hpp>
-#include <phantomdb/database/rule_names.hpp>
-#include <phantomdb/database/settings.hpp>
-#include <phantomdb/exec/call_context.hpp>
-#include <phantomdb/exec/functions/pretty_size.hpp>
+#include <phantomdb/database/system/caller.hpp>
 #include <phantomdb/exec/system_services.hpp>
-#include <phantomdb/exec/table/sequences.hpp>
-#include <phantomdb/query/function.hpp>
-#include <phantomdb/schema/catalog.hpp>
 #include <phantomdb/value/object_names.hpp>
 
 #include <cstdint>
 #include <functional>
+#include <map>
 #include <memory>
 #include <span>
 #include <string>
+#include <string_view>
 
 namespace phantomdb {
 
-/// Counts with sequences, reads settings, finds objects by name. 0A000 for what only a session of SQL knows.
-class rule_services final : public exec::system_services {
+/// Belongs to one transaction, and is destroyed when that ends. One thread at a time.
+class rule_services final : public exec::system_services, sql::system_caller, object_names {
 public:
     /// Where the answers come from; all of it borrowed.
     struct sources {
         data_directory::engine& directory;
-        schema::catalog const& catalog;
+        exec::stored_catalog::shared const& catalog;  ///< may be replaced between statements
         database_place const& place;
         exec::taken_numbers& numbers;
-        std::uint64_t transaction = 0;
+        exec::sql_transaction& transaction;
+        std::int64_t began = 0;
     };
 
     explicit rule_services(sources const& from) : from_(from) {}
+    rule_services(rule_services const&) = delete;
+    rule_services& operator=(rule_services const&) = delete;
+    ~rule_services() override { release_advisory_locks(); }
 
-    nullable_datum ask(function_id which, exec::call_context& call,
-                       std::span<nullable_datum const> arguments) override {
-        auto const text = [&](std::size_t i) { return arguments[i].value.t; };
-        auto const number = [](auto value) { return nullable_datum{datum{static_cast<std::int64_t>(value)}}; };
-        auto const sequence = [&](bool by_name) {
-            auto const id = by_name ? rule_names(from_.catalog, from_.place).find(type_id::regclass, text(0))
-                                    : static_cast<schema::object_id>(arguments[0].value.i);
-            if (auto found = from_.catalog.sequence(id)) return found;
-            throw error(errc::wrong_object_type, "relation " + std::to_string(id) + " is not a sequence");
-        };
-        switch (which) {
-            case function_id::nextval:
-            case function_id::nextval_oid: {
-                auto const counted = sequence(which == function_id::nextval);
-                std::int64_t const next = from_.directory.sequences->next(*counted);
-                from_.numbers.note(counted->id, next);
-                return number(next);
-            }
-            case function_id::currval:
-            case function_id::currval_oid: return number(from_.numbers.of(*sequence(which == function_id::currval)));
-            case function_id::lastval: return number(from_.numbers.newest());
-            case function_id::current_setting_missing:
-                if (arguments[0].null) return {};
-                if (!settings().is_known(text(0)) && !arguments[1].null && arguments[1].value.i != 0) return {};
-                [[fallthrough]];
-            case function_id::current_setting: return nullable_datum{datum{call.memory.copy(settings().show(text(0)))}};
-            case function_id::to_regclass: return found(type_id::regclass, text(0));
-            case function_id::to_regtype: return found(type_id::regtype, text(0));
-            case function_id::to_regnamespace: return found(type_id::regnamespace, text(0));
-            case function_id::to_regrole: return found(type_id::regrole, text(0));
-            case function_id::in_domain:
-                from_.directory.domains.require(from_.catalog, static_cast<schema::object_id>(arguments[1].value.i),
-                                                call, arguments[0]);
-                return arguments[0];
-            case function_id::txid_current: return number(from_.transaction);
-            case function_id::pg_backend_pid: return number(call.session.process_id);
-            case function_id::pg_is_in_recovery: return number(0);
-            case function_id::pg_size_pretty:
-                return nullable_datum{datum{call.memory.copy(exec::functions::pretty_size(arguments[0].value.i))}};
-            case function_id::setval:
-            case function_id::setval_oid:
-            case function_id::setval_called:
-            case function_id::setval_oid_called: {
-                auto const counted = sequence(which == function_id::setval || which == function_id::setval_called);
-                bool const is_called = arguments.size() < 3 || arguments[2].value.i != 0;
-                from_.directory.sequences->set(*counted, arguments[1].value.i, is_called);
-                if (is_called) from_.numbers.by_sequence[counted->id] = arguments[1].value.i;
-                return number(arguments[1].value.i);
-            }
-            case function_id::pg_table_is_visible:
-            case function_id::pg_type_is_visible:
-            case function_id::pg_function_is_visible: return number(1);
-            default: break;
-        }
-        // Who opens a directory may do everything in it.
-        if (signature_of(which).name.starts_with("has_") || signature_of(which).name == "pg_has_role") return number(1);
-        refuse(which);
-    }
-    void check_database(exec::call_context&, std::function<bool(std::span<nullable_datum const>)> const&) override {
-        raise(errc::feature_not_supported, "function phantomdb_check needs a SQL session to run in");
-    }
+    /// The surroundings of a rule that depends on settings or names. Throws as `sql::configuration` does.
+    exec::call_context call(arena& memory, exec::random_stream& random);
+    /// To be called last before the commit: leaves the record that `phantom.transaction_id()` has promised.
+    void record_outcome();
+
+    nullable_datum ask(function_id which, exec::call_context& context,
+                       std::span<nullable_datum const> arguments) override;
+    /// 0A000: no rule can call a function that returns rows.
+    void check_database(exec::call_context&, std::function<bool(std::span<nullable_datum const>)> const&) override;
 
 private:
-    sql::session_settings const& settings() const { return from_.directory.settings_of_rules(); }
-    nullable_datum found(type_id type, std::string_view name) const {
-        try {
-            return nullable_datum{datum{std::int64_t{rule_names(from_.catalog, from_.place).find(type, name)}}};
-        } catch (error const& missing) {
-            if (missing.code == errc::invalid_name) throw;
-            return {};
-        }
-    }
-    [[noreturn]] static void refuse(function_id which) {
-        throw error(errc::feature_not_supported, "a rule of the table calls " + std::string(signature_of(which).name) +
-                                                     ", which needs a SQL session to run in")
-            .with_hint("Include <phantomdb/sql.hpp> and link phantomdb::sql.");
-    }
+    class own_functions;
+    struct advisory_lock {
+        explicit advisory_lock(std::uint64_t id) : owner(id) {}
+        mvcc::lock_owner owner;
+        std::int64_t count = 0;
+    };
+
+    data_directory::engine& directory() const override { return from_.directory; }
+    exec::sql_transaction& transaction() const override { return from_.transaction; }
+    schema::catalog const& catalog() const override { return catalog_ ? *catalog_ : *from_.catalog; }
+    sql::object_lookup objects() const override { return {names_, from_.place.database, sql::read_written_type}; }
+    schema::object_id role() const override { return role_; }
+    bool is_superuser() const override { return names_.role == 0; }
+    sql::session_settings const& settings() const override { return *settings_; }
+    std::string setting(std::string_view name) const override;
+    exec::taken_numbers& numbers() const override { return from_.numbers; }
+    std::mutex& backup_mutex() const override { return from_.directory.surroundings->backup_mutex; }
+    void require_writing(char const* refusal) const override;
+    void check_interrupts() const override {}
+
+    std::uint32_t find(type_id type, std::string_view name) const override { return objects().find(type, name); }
+    void append(std::string& out, type_id type, std::uint32_t id) const override { objects().append(out, type, id); }
+    enum_type const* find_enum(std::uint32_t id) const override;
+
+    void follow_settings();
+    void release_advisory_locks();
 
     sources from_;
+    // Both null until the first `call`: immutable functions need neither.
+    exec::stored_catalog::shared catalog_;
+    std::shared_ptr<sql::session_settings const> settings_;
+    // What `follow_settings` derives from these two.
+    format_settings formats_;
+    exec::session_facts facts_;
+    sql::name_space names_;
+    schema::object_id role_ = 0;
+
+    std::map<std::int64_t, advisory_lock> advisory_locks_;
+    std::string outcome_id_;
 };
 
 }  // namespace phantomdb

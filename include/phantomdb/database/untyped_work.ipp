@@ -5,7 +5,6 @@
 #include <phantomdb/base/array_view.hpp>
 #include <phantomdb/database/bound_schema.hpp>
 #include <phantomdb/database/directory_engine.hpp>
-#include <phantomdb/database/rule_names.hpp>
 #include <phantomdb/database/rule_services.hpp>
 #include <phantomdb/database/schema_binding.hpp>
 #include <phantomdb/database/transaction_companion.hpp>
@@ -193,7 +192,9 @@ struct untyped_work::engine {
     /// Commits, or rolls back and throws.
     void commit() {
         require_own();
+        auto const ending_services = std::move(services);  // its locks are released behind the commit
         try {
+            if (ending_services) ending_services->record_outcome();
             if (companion) return end_by_companion([&](exec::lent_transaction& whole) { companion->commit(whole); });
             if (checks && !checks->waiting.empty()) exec::table_writer(writing()).run_deferred();
             if (!writes_unlocked) return static_cast<void>(transaction.commit());
@@ -210,6 +211,7 @@ struct untyped_work::engine {
         }
     }
     void roll_back() {
+        services.reset();
         if (!companion) return transaction.rollback();
         end_by_companion([&](exec::lent_transaction& whole) { companion->rollback(whole); });
     }
@@ -242,18 +244,20 @@ struct untyped_work::engine {
     auto with_call(arena& memory, bool is_settled, Use use) {
         auto& parts = from->parts();
         if (!random) random.emplace(detail::fresh_random());
-        schema::catalog_enums const enums(*catalog);
-        std::optional<rule_names> names;
-        format_settings settings = parts.settings;
-        if (!is_settled) {
-            settings = parts.settings_of_rules().active().formats;
-            names.emplace(*catalog, binding->place());
+        if (!services) {
+            services = std::make_unique<rule_services>(
+                rule_services::sources{parts, catalog, binding->place(), numbers, transaction, began});
         }
+        if (!is_settled) {
+            exec::call_context call = services->call(memory, *random);
+            return use(call);
+        }
+        schema::catalog_enums const enums(*catalog);
+        format_settings settings = parts.settings;
         settings.now = began;
-        settings.names = names ? static_cast<object_names const*>(&*names) : &enums;
-        rule_services services({parts, *catalog, binding->place(), numbers, transaction.id()});
-        exec::call_context call{memory, settings,      parts.facts, *random,  parts.clock,
-                                began,  parts.clock(), nullptr,     &services};
+        settings.names = &enums;
+        exec::call_context call{memory, settings,      parts.facts, *random,       parts.clock,
+                                began,  parts.clock(), nullptr,     services.get()};
         return use(call);
     }
 
@@ -266,7 +270,7 @@ struct untyped_work::engine {
         bool const has_sql = transaction_companion::make != nullptr;
         auto const rules = rules_of(table);
         arena memory;
-        auto computed = with_call(memory, rules->is_settled(column),
+        auto computed = with_call(memory, has_sql || rules->is_settled(column),
                                   [&](auto& call) { return rules->default_of(call, column, has_sql); });
         if (computed) return *computed;
         value made;
@@ -324,6 +328,7 @@ struct untyped_work::engine {
     std::unique_ptr<exec::constraint_checks> checks;
     std::optional<exec::random_stream> random;
     exec::taken_numbers numbers;  // for rules that call currval
+    std::unique_ptr<rule_services> services;
     std::shared_ptr<transaction_companion> companion;
 
     // Tables locked for definitions, for writing; the first of the latter has a place of its own, as most transactions write one.

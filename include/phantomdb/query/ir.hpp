@@ -130,11 +130,11 @@ enum class relation_kind : std::uint8_t {
     filter,         ///< `left`; `expressions`: conjuncts
     project,        ///< `left`; `expressions`: the columns of `source`
     join,           ///< `left`, `right`, `join`; `expressions`: conjuncts of ON
-    aggregate,  ///< `left`; `expressions`: group keys; `aggregates`; no keys: exactly one row. `sets`: see grouping sets
-    window,     ///< `left`; `expressions`: window_call nodes; `partition`, `sort` and `frame` common to all of them
-    sort,       ///< `left`; `sort`
-    limit,      ///< `left`; `limit`, `offset` (int8 expressions or none)
-    distinct,   ///< `left` is a project or set operation; `expressions`: DISTINCT ON keys, empty: all columns
+    aggregate,      ///< `left`; `expressions`: group keys; `aggregates`; no keys: exactly one row
+    window,         ///< `left`; `expressions`: window_call nodes; `partition`, `sort` and `frame` common to all of them
+    sort,           ///< `left`; `sort`
+    limit,          ///< `left`; `limit`, `offset` (int8 expressions or none)
+    distinct,       ///< `left` is a project or set operation; `expressions`: DISTINCT ON keys, empty: all columns
     set_operation,  ///< `left`, `right`: projects (or alike) with the same column types; `set`, `all`
     common,  ///< a CTE used more than once: `left`, computed once per statement; `source` per use, columns as `left`'s
     recursive,  ///< `left` UNION [ALL if `all`] `right`, where `right` contains a `working` with the same `detail`

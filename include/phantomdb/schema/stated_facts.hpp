@@ -48,7 +48,8 @@ struct row_count {
 template <auto Member, std::uint64_t Values>
 struct distinct_count {
     using owners = type_list<owner_of<Member>>;
-    static constexpr fact_shape shape{fact_shape::subject::distinct, static_cast<double>(Values), static_cast<std::int16_t>(ordinal_of<Member>)};
+    static constexpr fact_shape shape{fact_shape::subject::distinct, static_cast<double>(Values),
+                                      static_cast<std::int16_t>(ordinal_of<Member>)};
 };
 
 /// Option of a table: the member is null in about so many of 100 rows.
@@ -56,7 +57,8 @@ template <auto Member, unsigned Percent>
 struct null_percent {
     static_assert(Percent <= 100, "phantomdb: `null_percent` takes a number from 0 to 100");
     using owners = type_list<owner_of<Member>>;
-    static constexpr fact_shape shape{fact_shape::subject::null_share, Percent / 100.0, static_cast<std::int16_t>(ordinal_of<Member>)};
+    static constexpr fact_shape shape{fact_shape::subject::null_share, Percent / 100.0,
+                                      static_cast<std::int16_t>(ordinal_of<Member>)};
 };
 
 /// Option of a table: its facts are those of the table of its name in `Schema`, among the `measured_table`s of `Tables`. Tables and columns that are

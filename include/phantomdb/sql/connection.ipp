@@ -103,7 +103,7 @@ public:
     ~embedded_session() override {
         constexpr std::size_t most_idle = 64;
         try {
-            if (takes_statements) reset();
+            if (takes_statements || rules_left_state_) reset();
             std::lock_guard const hold(open_.idle_mutex);
             if (open_.idle_sessions.size() < most_idle) open_.idle_sessions.emplace(place_, std::move(session_));
         } catch (std::exception const&) {  // what cannot be reset is not used again
@@ -114,10 +114,12 @@ public:
     void rollback(exec::lent_transaction& whole) override { session_->end(whole, false); }
     value default_of(exec::lent_transaction& whole, schema::table_descriptor const& table,
                      std::size_t column) override {
+        note_calls(table.columns[column].code);
         return session_->default_of(whole, table, column);
     }
     void apply_rules(exec::lent_transaction& whole, schema::table_layout const& layout, std::vector<datum>& values,
                      std::vector<std::uint8_t>& nulls, arena& memory) override {
+        for (auto const& check : layout.table->checks) note_calls(check.code);
         session_->apply_rules(whole, layout, values, nulls, memory);
     }
 
@@ -125,6 +127,13 @@ public:
     bool takes_statements = false;  ///< of the program, which may leave settings behind
 
 private:
+    /// Settings and advisory locks of rules end with the transaction, as they do in programs without SQL.
+    void note_calls(schema::expression_code const& rule) {
+        for (auto const& part : rule.parts) {
+            std::string_view const name = part.function;
+            if (name == "set_config" || name.ends_with("advisory_lock")) rules_left_state_ = true;
+        }
+    }
     void reset() {
         struct silent final : sql::result_sink {
             void begin_rows(std::vector<sql::result_column> const&) override {}
@@ -136,6 +145,7 @@ private:
     sql::instance::shared_state& open_;
     std::string place_;
     std::unique_ptr<sql::session> session_;
+    bool rules_left_state_ = false;
 };
 
 sql::session_options session_options_for(database_place const& place) {

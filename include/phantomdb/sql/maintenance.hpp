@@ -3,6 +3,7 @@
 /// A backup is an image (storage/image.hpp) of one snapshot. A restored directory begins its log where the image ends.
 #pragma once
 
+#include <phantomdb/database/backup.hpp>
 #include <phantomdb/exec/table/stored_catalog.hpp>
 #include <phantomdb/mvcc/local_shard.hpp>
 
@@ -14,20 +15,7 @@
 
 namespace phantomdb::sql {
 
-/// Told what is being done and how far it has come; what it throws ends the work. May be empty.
-using step_progress = std::function<void(std::string_view step, std::uint64_t done, std::uint64_t total)>;
-
-struct backup_facts {
-    std::uint64_t lsn = 0;      ///< the last commit in it
-    std::uint64_t entries = 0;  ///< rows, index entries and records
-    std::uint64_t bytes = 0;    ///< of the file
-};
-
-/// Writes what is committed now to `file`, reads it again and compares. Commits go on meanwhile. On error there is no file.
-/// Throws duplicate_file (58P02) where `file` exists, disk_full, io_error, data_corrupted.
-backup_facts write_backup(mvcc::local_shard& shard, std::string const& file, step_progress const& progress = {});
-
-/// The same for a directory that nobody has open. Of a node of a cluster, it has what that node knows to be committed. Throws
+/// `write_backup` for a directory that nobody has open. Of a node of a cluster, it has what that node knows to be committed. Throws
 /// undefined_file (58P01) where there is no database, lock_file_exists, object_not_in_prerequisite_state (55000) where a node waits for
 /// an image.
 backup_facts backup_directory(std::filesystem::path const& directory, std::string const& file,

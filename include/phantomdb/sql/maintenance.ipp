@@ -1,4 +1,5 @@
 #include <phantomdb/cluster/resting_log.hpp>
+#include <phantomdb/database/backup_steps.hpp>
 #include <phantomdb/exec/table/consistency.hpp>
 #include <phantomdb/exec/table/sql_transaction.hpp>
 #include <phantomdb/sql/bind/rule_check.hpp>
@@ -13,13 +14,6 @@
 namespace phantomdb::sql {
 
 namespace {
-
-using image_progress = storage::image_progress;
-
-image_progress step(step_progress const& progress, std::string_view name) {
-    if (!progress) return {};
-    return [&progress, name](std::uint64_t done, std::uint64_t total) { progress(name, done, total); };
-}
 
 mvcc::shard_options by_hand() {
     mvcc::shard_options options;
@@ -51,16 +45,6 @@ std::unique_ptr<mvcc::local_shard> open_at_rest(env::posix& environment, std::st
     cluster::read_committed(environment, directory, applied,
                             [&](storage::logged_batch const& batch) { shard->apply_log({&batch, 1}); });
     return shard;
-}
-
-bool same_content(storage::image_facts const& a, storage::image_facts const& b) {
-    return a.lsn == b.lsn && a.entries == b.entries && a.checksum == b.checksum;
-}
-
-void refuse_existing(env::posix& environment, std::string const& file) {
-    if (!environment.exists(file)) return;
-    throw error(errc::duplicate_file, "file \"" + file + "\" already exists")
-        .with_hint("A backup does not overwrite: give another name, or remove the file.");
 }
 
 /// The directory that a restore builds in. Gone unless kept.
@@ -139,32 +123,12 @@ void load(env::posix& environment, std::string const& file, std::string const& i
             batch.put(key, value);
             if (batch.bytes().size() >= batch_bytes) apply();
         },
-        step(progress, "loading"));
+        progress_of_step(progress, "loading"));
     apply();
     store.checkpoint();
 }
 
 }  // namespace
-
-backup_facts write_backup(mvcc::local_shard& shard, std::string const& file, step_progress const& progress) {
-    auto& environment = shard.environment();
-    refuse_existing(environment, file);
-    storage::image_facts written;
-    {
-        auto const view = shard.view();
-        written = storage::write_image(environment, file, view.base(), step(progress, "writing"));
-    }
-    try {
-        auto const again = storage::verify_image(environment, file, step(progress, "reading again"));
-        if (!same_content(written, again)) {
-            throw error(errc::data_corrupted, "file \"" + file + "\" is not what was written to it");
-        }
-    } catch (...) {
-        environment.remove(file);
-        throw;
-    }
-    return {written.lsn, written.entries, written.bytes};
-}
 
 backup_facts backup_directory(std::filesystem::path const& directory, std::string const& file,
                               step_progress const& progress) {
@@ -186,12 +150,12 @@ backup_facts restore_directory(std::string const& file, std::filesystem::path co
         throw error(errc::duplicate_file, "directory \"" + target + "\" is not empty")
             .with_hint("A backup is restored to a directory that does not exist or is empty.");
     }
-    auto const facts = storage::verify_image(environment, file, step(progress, "checking the backup"));
+    auto const facts = storage::verify_image(environment, file, progress_of_step(progress, "checking the backup"));
     building_site site(environment, inside ? env::join(target, site_name) : target + site_name);
     load(environment, file, site.in("store"), progress);
     {
         storage::database_store const store(environment, site.in("store"), {});
-        auto const found = storage::facts_of_snapshot(store.snapshot(), step(progress, "comparing"));
+        auto const found = storage::facts_of_snapshot(store.snapshot(), progress_of_step(progress, "comparing"));
         if (!same_content(facts, found)) {
             throw error(errc::data_corrupted, "what was restored from \"" + file + "\" is not what it holds")
                 .with_detail("It has " + std::to_string(found.entries) + " entries, the backup " +
@@ -230,7 +194,7 @@ struct problem_counter {
         to.on_finding = [this](storage::finding const& f) {
             tell(f.file + " at offset " + std::to_string(f.offset), f.what);
         };
-        to.on_progress = step(report.progress, name);
+        to.on_progress = progress_of_step(report.progress, name);
         return to;
     }
 };

@@ -19,15 +19,14 @@ struct ticket {
 BOOST_HANA_ADAPT_STRUCT(ticket, id, state, customer, closed);
 
 template <class... Facts>
-using tickets = pdb::table<"tickets", ticket, pdb::primary_key<&ticket::id>, pdb::index<"by_state", &ticket::state>,
-                           pdb::index<"by_customer", &ticket::customer>,
-                           pdb::renamed<&ticket::customer, "customer_id">, Facts...>;
+using tickets =
+    pdb::table<"tickets", ticket, pdb::primary_key<&ticket::id>, pdb::index<"by_state", &ticket::state>,
+               pdb::index<"by_customer", &ticket::customer>, pdb::renamed<&ticket::customer, "customer_id">, Facts...>;
 using exported = pdb::facts_from<production::facts>;
 
 template <class... Facts>
-constexpr auto wanted =
-    pdb::from<tickets<Facts...>> |
-    pdb::where(pdb::col<&ticket::state> == "state"_arg and pdb::col<&ticket::customer> == "customer"_arg);
+constexpr auto wanted = pdb::from<tickets<Facts...>> | pdb::where(pdb::col<&ticket::state> == "state"_arg and
+                                                                  pdb::col<&ticket::customer> == "customer"_arg);
 
 static_assert(pdb::must_use_index<wanted<exported>, "by_customer">);
 static_assert(pdb::must_use_index<wanted<pdb::facts_from<production::facts, "other">>, "by_state">);

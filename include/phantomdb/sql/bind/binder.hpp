@@ -5,9 +5,10 @@
 /// Types are resolved as PostgreSQL resolves them, and errors have its SQLSTATE, text and position.
 #pragma once
 
+#include <phantomdb/database/catalog/name_space.hpp>
+#include <phantomdb/database/catalog/object_rights.hpp>
 #include <phantomdb/query/ir.hpp>
 #include <phantomdb/schema/catalog.hpp>
-#include <phantomdb/sql/define/object_rights.hpp>
 #include <phantomdb/sql/parse/ast.hpp>
 #include <phantomdb/sql/result_column.hpp>
 #include <phantomdb/value/format_settings.hpp>
@@ -21,19 +22,6 @@
 #include <vector>
 
 namespace phantomdb::sql {
-
-/// How names without a schema are found: in `search_path`, in order. Put `schema::pg_catalog_id` where it shall stand,
-/// first as a rule.
-struct name_space {
-    schema::catalog const* catalog = nullptr;
-    schema::object_id database = 0;
-    std::vector<schema::object_id> search_path;
-    schema::object_id role = 0;  ///< who has to have the right to use a schema that is named; 0: nobody
-    std::function<void(std::string const&)> const* warn = nullptr;  ///< hears what a type holds less than it says
-
-    /// The relation of this name, or nothing. `schema_name` empty: by the search path. 42501 for a schema that `role` may not use.
-    std::optional<schema::relation_reference> find(std::string_view schema_name, std::string_view name) const;
-};
 
 /// What a relation or one of its columns is called from now on, for definitions that name it.
 struct new_name {

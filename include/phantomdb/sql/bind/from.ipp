@@ -1,8 +1,8 @@
 /// @file Implements FROM: tables, views, WITH items, subqueries, functions, and joins of them.
 #pragma once
 
+#include <phantomdb/database/catalog/quoting.hpp>
 #include <phantomdb/sql/bind/binding.hpp>
-#include <phantomdb/sql/parse/quoting.hpp>
 #include <phantomdb/sql/parse/types.hpp>
 
 #include <algorithm>

@@ -1,8 +1,8 @@
 /// @file Implements column references: which column of which item of FROM a name means.
 #pragma once
 
+#include <phantomdb/database/catalog/quoting.hpp>
 #include <phantomdb/sql/bind/binding.hpp>
-#include <phantomdb/sql/parse/quoting.hpp>
 
 #include <algorithm>
 

@@ -21,19 +21,6 @@ constexpr std::size_t most_relations = 100'000;
 
 }  // namespace
 
-std::optional<schema::relation_reference> name_space::find(std::string_view schema_name, std::string_view name) const {
-    if (!schema_name.empty()) {
-        auto const* found = catalog->find_schema(database, schema_name);
-        if (found && role != 0)
-            require_any_right(*catalog, role, guarded_object_of(*catalog, *found), schema::rights::usage);
-        return found ? catalog->find_relation(found->id, name) : std::nullopt;
-    }
-    for (schema::object_id place : search_path) {
-        if (auto found = catalog->find_relation(place, name)) return found;
-    }
-    return std::nullopt;
-}
-
 bool is_query(ast statement) {
     return (statement.is("SelectStmt") && !statement.has("intoClause")) || statement.is("InsertStmt") ||
            statement.is("UpdateStmt") || statement.is("DeleteStmt");

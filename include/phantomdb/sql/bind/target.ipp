@@ -1,8 +1,8 @@
 /// @file Implements select lists, and what ORDER BY, GROUP BY and DISTINCT ON mean by them.
 #pragma once
 
+#include <phantomdb/database/catalog/quoting.hpp>
 #include <phantomdb/sql/bind/binding.hpp>
-#include <phantomdb/sql/parse/quoting.hpp>
 #include <phantomdb/sql/parse/types.hpp>
 
 #include <algorithm>

@@ -1,5 +1,6 @@
+#include <phantomdb/database/catalog/catalog_text.hpp>
+#include <phantomdb/database/catalog/quoting.hpp>
 #include <phantomdb/schema/target_index.hpp>
-#include <phantomdb/sql/define/catalog_text.hpp>
 #include <phantomdb/sql/define/ddl.hpp>
 #include <phantomdb/sql/define/domain.hpp>
 #include <phantomdb/sql/define/drop.hpp>
@@ -8,7 +9,6 @@
 #include <phantomdb/sql/define/rows.hpp>
 #include <phantomdb/sql/parse/ast_walk.hpp>
 #include <phantomdb/sql/parse/parser.hpp>
-#include <phantomdb/sql/parse/quoting.hpp>
 #include <phantomdb/sql/parse/types.hpp>
 
 #include <algorithm>

@@ -19,21 +19,6 @@ class session_core;
 
 using schema::catalog_enums;
 
-/// The type of this name that the catalog has, enumeration or domain: by the search path where no schema is said. Null where there is none.
-std::shared_ptr<schema::type_descriptor const> find_made_type(name_space const& names, std::string_view schema,
-                                                              std::string_view name);
-/// Its name, with its schema where the search path does not find it without.
-std::string shown_name(name_space const& names, schema::type_descriptor const& type);
-
-/// The enumeration of this name, or the array of it where the name is `_name`.
-std::optional<sql_type> find_enumeration(name_space const& names, std::string_view schema, std::string_view name);
-
-/// The type with PostgreSQL's object id, built in or in the catalog.
-std::optional<sql_type> type_with_oid(schema::catalog const& catalog, std::uint32_t oid);
-
-/// The type as PostgreSQL's format_type writes it: with its schema where the search path does not find it without.
-std::string format_type(name_space const& names, sql_type type);
-
 namespace ddl {
 
 std::string create_enum(session_core& session, ast node, std::string_view text);

@@ -1,12 +1,12 @@
 /// @file Implements types made by CREATE TYPE … AS ENUM.
 #pragma once
 
+#include <phantomdb/database/catalog/quoting.hpp>
 #include <phantomdb/sql/bind/settled_text.hpp>
 #include <phantomdb/sql/define/ddl.hpp>
 #include <phantomdb/sql/define/domain.hpp>
 #include <phantomdb/sql/define/enumeration.hpp>
 #include <phantomdb/sql/parse/ast_walk.hpp>
-#include <phantomdb/sql/parse/quoting.hpp>
 #include <phantomdb/sql/parse/source_text.hpp>
 #include <phantomdb/sql/parse/types.hpp>
 #include <phantomdb/sql/session/core.hpp>
@@ -15,49 +15,6 @@
 #include <limits>
 
 namespace phantomdb::sql {
-
-std::shared_ptr<schema::type_descriptor const> find_made_type(name_space const& names, std::string_view schema_name,
-                                                              std::string_view name) {
-    if (!schema_name.empty()) {
-        auto const* const schema = names.catalog->find_schema(names.database, schema_name);
-        return schema ? names.catalog->find_type(schema->id, name) : nullptr;
-    }
-    for (schema::object_id id : names.search_path) {
-        if (auto found = names.catalog->find_type(id, name)) return found;
-    }
-    return nullptr;
-}
-
-std::string shown_name(name_space const& names, schema::type_descriptor const& type) {
-    auto const found = find_made_type(names, {}, type.labels.name);
-    bool const visible = found && found->id == type.id;
-    return (visible ? std::string() : quote_name(type.schema_name) + ".") + quote_name(type.labels.name);
-}
-
-std::optional<sql_type> find_enumeration(name_space const& names, std::string_view schema, std::string_view name) {
-    if (auto const found = find_made_type(names, schema, name); found && !found->domain)
-        return sql_type{type_id::enumeration, static_cast<std::int32_t>(found->id)};
-    if (!name.starts_with('_')) return std::nullopt;
-    auto const found = find_made_type(names, schema, name.substr(1));
-    if (!found || found->domain) return std::nullopt;
-    return sql_type{array_of(type_id::enumeration), static_cast<std::int32_t>(found->id)};
-}
-
-std::optional<sql_type> type_with_oid(schema::catalog const& catalog, std::uint32_t oid) {
-    if (auto const known = type_by_oid(oid); known.found) return sql_type{known.id, -1};
-    if (auto const made = catalog.type(oid); made && made->domain) return made->domain->value.type;
-    else if (made) return sql_type{type_id::enumeration, static_cast<std::int32_t>(oid)};
-    if (auto const made = oid != 0 ? catalog.type(oid - 1) : nullptr; made && !made->domain)
-        return sql_type{array_of(type_id::enumeration), static_cast<std::int32_t>(oid - 1)};
-    return std::nullopt;
-}
-
-std::string format_type(name_space const& names, sql_type type) {
-    if (!is_enumerated(type.id)) return format_type(type);
-    auto const entry = names.catalog->type(static_cast<schema::object_id>(type.modifier));
-    if (!entry) return "???";
-    return shown_name(names, *entry) + (is_array(type.id) ? "[]" : "");
-}
 
 namespace ddl {
 

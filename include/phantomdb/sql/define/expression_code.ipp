@@ -1,9 +1,9 @@
+#include <phantomdb/database/catalog/quoting.hpp>
 #include <phantomdb/exec/table/plain_default.hpp>
 #include <phantomdb/sql/bind/binder.hpp>
 #include <phantomdb/sql/define/ddl.hpp>
 #include <phantomdb/sql/define/expression_code.hpp>
 #include <phantomdb/sql/parse/parser.hpp>
-#include <phantomdb/sql/parse/quoting.hpp>
 #include <phantomdb/sql/session/core.hpp>
 
 #include <algorithm>

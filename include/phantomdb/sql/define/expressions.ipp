@@ -1,5 +1,5 @@
+#include <phantomdb/database/catalog/catalog_text.hpp>
 #include <phantomdb/sql/bind/settled_text.hpp>
-#include <phantomdb/sql/define/catalog_text.hpp>
 #include <phantomdb/sql/define/ddl.hpp>
 #include <phantomdb/sql/define/enumeration.hpp>
 #include <phantomdb/sql/parse/ast_walk.hpp>

@@ -1,6 +1,6 @@
+#include <phantomdb/database/catalog/object_rights.hpp>
+#include <phantomdb/database/catalog/role_rights.hpp>
 #include <phantomdb/sql/define/ddl.hpp>
-#include <phantomdb/sql/define/object_rights.hpp>
-#include <phantomdb/sql/define/role_rights.hpp>
 
 #include <algorithm>
 #include <bit>

@@ -1,5 +1,5 @@
+#include <phantomdb/database/catalog/role_rights.hpp>
 #include <phantomdb/sql/define/ddl.hpp>
-#include <phantomdb/sql/define/role_rights.hpp>
 #include <phantomdb/sql/scram_verifier.hpp>
 #include <phantomdb/value/temporal_text.hpp>
 

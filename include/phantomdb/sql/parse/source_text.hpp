@@ -1,35 +1,17 @@
-/// @file Defines `token_reader` and the slices of statements that are kept as text: defaults, checks, view queries.
+/// @file Defines the slices of statements that are kept as text: defaults, checks, view queries.
 ///
 /// The catalog keeps expressions as SQL text. The parse tree says where a clause begins but not where it ends, so the end is
 /// found by reading tokens: strings, quoted names, comments and parentheses are respected.
 #pragma once
 
-#include <phantomdb/sql/parse/quoting.hpp>
+#include <phantomdb/database/catalog/quoting.hpp>
+#include <phantomdb/database/catalog/token_reader.hpp>
 
 #include <string>
 #include <string_view>
 #include <vector>
 
 namespace phantomdb::sql {
-
-/// A token of SQL text: a word, a quoted thing, or one punctuation character.
-struct token {
-    std::string_view text;  ///< empty at the end
-    std::size_t begin = 0;
-    std::size_t end() const { return begin + text.size(); }
-    bool is_word(std::string_view lower_case) const;
-    bool is(char punctuation) const { return text.size() == 1 && text[0] == punctuation; }
-};
-
-class token_reader {
-public:
-    explicit token_reader(std::string_view text, std::size_t at = 0) : text_(text), at_(at) {}
-    token next();
-
-private:
-    std::string_view text_;
-    std::size_t at_;
-};
 
 /// The length of the constant at `at`: also where it goes on in another line, or says how it is escaped.
 std::size_t constant_size(std::string_view text, std::size_t at);

@@ -1,4 +1,4 @@
-/// @file Implements the reading and writing of type names.
+/// @file Implements the reading of type names.
 #pragma once
 
 #include <phantomdb/base/error.hpp>
@@ -8,31 +8,9 @@
 #include <phantomdb/sql/parse/types.hpp>
 #include <phantomdb/value/modifier.hpp>
 
-#include <unordered_map>
 #include <vector>
 
 namespace phantomdb::sql {
-
-std::optional<type_id> find_type(std::string_view name) {
-    static auto const index = [] {
-        std::unordered_map<std::string_view, type_id> made;
-        for (int i = 0; i < type_count; ++i) {
-            auto const type = static_cast<type_id>(i);
-            if (type == type_id::enumeration) continue;  // each has a name of its own
-            made.emplace(facts(type).pg_name, type);
-            if (is_known_type(array_of(type))) made.emplace(facts(array_of(type)).pg_name, array_of(type));
-        }
-        // Catalog types that are told apart by name only.
-        for (std::string_view text_like : {"cstring", "pg_node_tree", "aclitem"}) {
-            made.emplace(text_like, type_id::text);
-        }
-        for (std::string_view oid_like : {"xid", "cid"}) made.emplace(oid_like, type_id::oid);
-        return made;
-    }();
-    auto found = index.find(name);
-    if (found == index.end()) return std::nullopt;
-    return found->second;
-}
 
 namespace {
 
@@ -169,11 +147,6 @@ sql_type type_of(ast type_name, std::string_view text, name_space const* names) 
         if (wrong.position == 0) wrong.position = character_position(text, type_name.location());
         throw;
     }
-}
-
-std::string format_type(sql_type type) {
-    bool const padded = type.id == type_id::bpchar || type.id == array_of(type_id::bpchar);
-    return padded && type.modifier < 0 ? (is_array(type.id) ? "bpchar[]" : "bpchar") : name_of(type);
 }
 
 }  // namespace phantomdb::sql

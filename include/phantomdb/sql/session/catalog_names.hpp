@@ -1,6 +1,7 @@
 /// @file Defines `catalog_names`: what regclass, regtype and their kin read and print in a session. Private to the library.
 #pragma once
 
+#include <phantomdb/database/catalog/object_lookup.hpp>
 #include <phantomdb/schema/catalog.hpp>
 #include <phantomdb/schema/name_parts.hpp>
 #include <phantomdb/sql/bind/binder.hpp>
@@ -8,7 +9,6 @@
 
 #include <cstdint>
 #include <memory>
-#include <optional>
 #include <string>
 #include <string_view>
 #include <unordered_map>
@@ -24,8 +24,6 @@ public:
     explicit catalog_names(session_core const& session) : session_(session) {}
 
     std::uint32_t find(type_id type, std::string_view name) const override;
-    /// As `find`, but nothing where there is no such object. Still throws for what is no name, and where several have it.
-    std::optional<std::uint32_t> look_up(type_id type, std::string_view name) const;
     void append(std::string& out, type_id type, std::uint32_t id) const override;
     enum_type const* find_enum(std::uint32_t id) const override;
 
@@ -35,7 +33,6 @@ private:
         std::string schema_name, name;
     };
 
-    void append_relation(std::string& out, name_space const& names, schema::object_id id) const;
     index_place const* find_index(schema::catalog const& catalog, schema::object_id id) const;
 
     session_core const& session_;
@@ -44,6 +41,9 @@ private:
     mutable std::uint64_t indexed_version_ = 0;
     mutable std::unordered_map<schema::object_id, index_place> indexes_;
 };
+
+/// Finds objects in `names` for a session, which must outlive the result.
+object_lookup lookup_of(session_core const& session, name_space names);
 
 using schema::split_name;
 

@@ -1,87 +1,15 @@
-#include <phantomdb/query/function_resolution.hpp>
-#include <phantomdb/sql/define/enumeration.hpp>
-#include <phantomdb/sql/parse/source_text.hpp>
-#include <phantomdb/sql/parse/types.hpp>
+#include <phantomdb/sql/parse/parser.hpp>
 #include <phantomdb/sql/session/catalog_names.hpp>
 #include <phantomdb/sql/session/core.hpp>
-#include <phantomdb/sql/system/rows.hpp>
-#include <phantomdb/sql/system/value_functions.hpp>
 
-#include <algorithm>
+#include <utility>
 
 namespace phantomdb::sql {
 
 namespace {
 
-std::string_view trimmed(std::string_view text) { return schema::trimmed_name(text); }
-
-std::string joined(std::vector<std::string> const& parts) {
-    std::string text;
-    for (auto const& part : parts) text += (text.empty() ? "" : ".") + part;
-    return text;
-}
-
-// ---- types ----
-
-/// Types of PostgreSQL's that have names and no values here.
-struct named_type {
-    std::string_view name, pg_name;
-    std::uint32_t oid;
-};
-constexpr named_type types_without_values[] = {{"tid", "tid", 27},
-                                               {"xid", "xid", 28},
-                                               {"cid", "cid", 29},
-                                               {"pg_node_tree", "pg_node_tree", 194},
-                                               {"aclitem", "aclitem", 1033},
-                                               {"record", "record", 2249},
-                                               {"cstring", "cstring", 2275},
-                                               {"\"any\"", "any", 2276},
-                                               {"anyarray", "anyarray", 2277},
-                                               {"trigger", "trigger", 2279},
-                                               {"internal", "internal", 2281},
-                                               {"anyelement", "anyelement", 2283},
-                                               {"anynonarray", "anynonarray", 2776},
-                                               {"anycompatible", "anycompatible", 5077},
-                                               {"anycompatiblearray", "anycompatiblearray", 5078}};
-
-/// The type of pg_catalog with this name; 0 where there is none.
-std::uint32_t type_called(std::string_view name, bool array) {
-    for (auto const& type : type_table) {
-        if (type.pg_name == name) return array ? type.array_oid : type.oid;
-    }
-    if (!array && name.starts_with('_')) return type_called(name.substr(1), true);
-    for (auto const& type : types_without_values) {
-        if (type.pg_name == name && !array) return type.oid;
-    }
-    return 0;
-}
-
-std::string text_of_type(std::uint32_t oid) {
-    for (auto const& type : type_table) {
-        if (type.oid == oid) return std::string(type.name);
-        if (type.array_oid == oid && oid != 0) return std::string(type.name) + "[]";
-    }
-    for (auto const& type : types_without_values) {
-        if (type.oid == oid) return std::string(type.name);
-    }
-    return std::to_string(oid);
-}
-
-/// The enumeration or domain with this name; 0 where there is none.
-std::uint32_t made_type_called(name_space const& names, std::string_view schema, std::string_view name, bool array) {
-    if (auto const made = find_made_type(names, schema, name); made && made->domain) return array ? 0 : made->id;
-    auto known = find_enumeration(names, schema, name);
-    if (known && array) known->id = array_of(type_id::enumeration);
-    return known ? oid_of(*known) : 0;
-}
-
-error invalid_type_name(std::string_view written) {
-    return {errc::syntax_error, "invalid type name \"" + std::string(written) + "\""};
-}
-
-/// The type that SQL means by `written`; 0 where there is none. `shown` is its name for messages.
-std::uint32_t find_written_type(std::string_view written, name_space const& names, std::string& shown) {
-    if (trimmed(written).empty()) throw invalid_type_name(written);
+/// Reads a type with PostgreSQL's grammar, whose errors name the token at fault.
+written_type parse_written_type(std::string_view written) {
     parsed_expression parsed;
     try {
         parsed = parse_expression("NULL::" + std::string(written));
@@ -95,204 +23,19 @@ std::uint32_t find_written_type(std::string_view written, name_space const& name
         throw invalid_type_name(written);
     }
     auto const parts = type.names("names");
-    for (auto part : parts) shown += (shown.empty() ? "" : ".") + std::string(part);
-    bool const array = !type.list("arrayBounds").empty();
-    if (array) shown += "[]";
-    if (parts.size() > 1 && parts[parts.size() - 2] != "pg_catalog") {
-        std::string const schema(parts[parts.size() - 2]);
-        if (!names.catalog->find_schema(names.database, schema))
-            throw error(errc::invalid_schema_name, "schema \"" + schema + "\" does not exist");
-        return made_type_called(names, schema, parts.back(), array);
-    }
-    if (auto const found = type_called(parts.back(), array)) return found;
-    return made_type_called(names, {}, parts.back(), array);
-}
-
-// ---- functions and operators ----
-
-/// A function, operator or aggregate, with its object id.
-struct routine {
-    std::uint32_t id;
-    function_signature const* signature;
-};
-
-std::string_view bare_name(function_signature const& of) {
-    std::string_view name = of.name;
-    if (name.starts_with("phantom.")) name.remove_prefix(std::string_view("phantom.").size());
-    return name;
-}
-
-/// Everything of this name in the schemas that `parts` can mean.
-std::vector<routine> routines_called(std::vector<std::string> const& parts, bool operators) {
-    std::vector<routine> found;
-    std::string name = parts.back();
-    if (parts.size() > 2) return found;
-    if (parts.size() == 2 && parts[0] == "phantom") name = "phantom." + name;
-    else if (parts.size() == 2 && parts[0] != "pg_catalog") return found;
-    for (function_id id : query::detail::functions_named(name)) {
-        if (signature_of(id).is_operator() == operators) found.push_back({object_id_of(id), &signature_of(id)});
-    }
-    if (operators) return found;
-    for (aggregate_id id : query::detail::aggregates_named(name)) {
-        found.push_back({object_id_of(id), &signature_of(id)});
-    }
-    return found;
-}
-
-/// "abs(integer)", "+(integer,integer)", "-(NONE,integer)".
-std::string arguments_text(function_signature const& of) {
-    std::string list = of.is_operator() && of.argument_count == 1 ? "NONE," : "";
-    for (std::size_t i = 0; i < of.argument_count; ++i)
-        list += (i ? "," : "") + text_of_type(oid_of_declared(of.arguments[i]));
-    return "(" + list + ")";
-}
-
-struct written_call {
-    std::string name;
-    std::vector<std::string> arguments;
-};
-
-/// "name(type, type)".
-written_call split_call(std::string_view written) {
-    written_call made;
-    bool quoted = false;
-    std::size_t open = 0;
-    for (; open < written.size() && (quoted || written[open] != '('); ++open) quoted ^= written[open] == '"';
-    if (open == written.size()) throw error(errc::invalid_text_representation, "expected a left parenthesis");
-    made.name = written.substr(0, open);
-    std::string_view inside = trimmed(written.substr(open + 1));
-    if (!inside.ends_with(')')) throw error(errc::invalid_text_representation, "expected a right parenthesis");
-    inside.remove_suffix(1);
-    if (trimmed(inside).empty()) return made;
-    int depth = 0;
-    std::string one;
-    for (char c : inside) {
-        quoted ^= c == '"';
-        if (!quoted && (c == '(' || c == '[')) ++depth;
-        if (!quoted && (c == ')' || c == ']')) --depth;
-        if (c == ',' && !quoted && depth == 0) made.arguments.push_back(std::exchange(one, {}));
-        else one += c;
-    }
-    made.arguments.push_back(std::move(one));
-    return made;
-}
-
-/// `pg_catalog.+` stands without quotes.
-std::vector<std::string> split_operator(std::string_view written) {
-    written = trimmed(written);
-    std::size_t const dot = written.find('.');
-    if (dot == written.npos) return {std::string(written)};
-    return {std::string(written.substr(0, dot)), std::string(written.substr(dot + 1))};
-}
-
-/// The one with exactly these arguments.
-std::optional<std::uint32_t> find_call(std::string_view written, bool operators, name_space const& names) {
-    written_call const call = split_call(written);
-    std::vector<std::uint32_t> types;
-    for (auto const& argument : call.arguments) {
-        std::string shown;
-        std::string_view const name = trimmed(argument);
-        if (operators && types.empty() && (name == "NONE" || name == "none") && call.arguments.size() == 2) continue;
-        types.push_back(find_written_type(name, names, shown));
-        if (types.back() == 0) throw error(errc::undefined_object, "type \"" + shown + "\" does not exist");
-    }
-    auto const parts = operators ? split_operator(call.name) : split_name(call.name);
-    for (routine const& one : routines_called(parts, operators)) {
-        bool same = one.signature->argument_count == types.size();
-        for (std::size_t i = 0; same && i < types.size(); ++i)
-            same = oid_of_declared(one.signature->arguments[i]) == types[i];
-        if (same) return one.id;
-    }
-    return std::nullopt;
-}
-
-// ---- what is not there ----
-
-error not_found(type_id type, std::string_view written, bool several) {
-    std::string const name(written), quoted = "\"" + name + "\"";
-    switch (type) {
-        case type_id::regclass: return {errc::undefined_table, "relation " + quoted + " does not exist"};
-        case type_id::regtype: return {errc::undefined_object, "type " + quoted + " does not exist"};
-        case type_id::regnamespace: return {errc::invalid_schema_name, "schema " + quoted + " does not exist"};
-        case type_id::regrole: return {errc::undefined_object, "role " + quoted + " does not exist"};
-        case type_id::regconfig:
-            return {errc::undefined_object, "text search configuration " + quoted + " does not exist"};
-        case type_id::regoper:
-        case type_id::regoperator:
-            if (several) return {errc::ambiguous_function, "more than one operator named " + name};
-            return {errc::undefined_function, "operator does not exist: " + name};
-        default:
-            if (several) return {errc::ambiguous_function, "more than one function named " + quoted};
-            return {errc::undefined_function, "function " + quoted + " does not exist"};
-    }
+    return {std::vector<std::string>(parts.begin(), parts.end()), !type.list("arrayBounds").empty()};
 }
 
 }  // namespace
 
-std::optional<std::uint32_t> catalog_names::look_up(type_id type, std::string_view written) const {
-    // Parameters are read between transactions, too.
-    auto const newest = session_.transaction ? session_.current_catalog : session_.shared.catalog.current();
-    name_space const names = session_.transaction ? session_.names() : session_.names_in(*newest);
-    auto const only = [](std::vector<routine> const& found) {
-        return found.size() == 1 ? std::optional(found.front().id) : std::nullopt;
-    };
-    switch (type) {
-        case type_id::regclass: {
-            auto const parts = split_name(written);
-            if (parts.size() > 3) {
-                throw error(errc::syntax_error, "improper relation name (too many dotted names): " + joined(parts));
-            }
-            if (parts.size() == 3 && parts[0] != session_.options.database) {
-                throw error(errc::feature_not_supported,
-                            "cross-database references are not implemented: \"" + joined(parts) + "\"");
-            }
-            std::string const schema = parts.size() > 1 ? parts[parts.size() - 2] : std::string();
-            auto const found = names.find(schema, parts.back());
-            return found ? std::optional<std::uint32_t>(found->id) : std::nullopt;
-        }
-        case type_id::regtype: {
-            std::string shown;
-            std::uint32_t const found = find_written_type(written, names, shown);
-            return found != 0 ? std::optional(found) : std::nullopt;
-        }
-        case type_id::regnamespace:
-        case type_id::regrole: {
-            auto const parts = split_name(written);
-            if (parts.size() != 1) throw error(errc::invalid_name, "invalid name syntax");
-            if (type == type_id::regrole) {
-                auto const* role = names.catalog->find_role(parts[0]);
-                return role ? std::optional<std::uint32_t>(role->id) : std::nullopt;
-            }
-            auto const* schema = names.catalog->find_schema(names.database, parts[0]);
-            return schema ? std::optional<std::uint32_t>(schema->id) : std::nullopt;
-        }
-        case type_id::regproc: {
-            auto const parts = split_name(written);
-            auto const found = only(routines_called(parts, false));
-            std::uint32_t const of_values =
-                parts.size() == 1 || parts[parts.size() - 2] == "pg_catalog" ? find_value_function(parts.back()) : 0;
-            return !found && of_values != 0 ? std::optional(of_values) : found;
-        }
-        case type_id::regoper: return only(routines_called(split_operator(written), true));
-        case type_id::regprocedure: return find_call(written, false, names);
-        case type_id::regoperator: return find_call(written, true, names);
-        default: return std::nullopt;
-    }
+object_lookup lookup_of(session_core const& session, name_space names) {
+    return {std::move(names), session.options.database, parse_written_type};
 }
 
 std::uint32_t catalog_names::find(type_id type, std::string_view written) const {
-    if (auto const found = look_up(type, written)) return *found;
-    bool const several = (type == type_id::regproc && routines_called(split_name(written), false).size() > 1) ||
-                         (type == type_id::regoper && routines_called(split_operator(written), true).size() > 1);
-    if (type == type_id::regclass || type == type_id::regproc) {
-        auto const parts = split_name(written);
-        auto const newest = session_.transaction ? session_.current_catalog : session_.shared.catalog.current();
-        if (parts.size() > 1 && !newest->find_schema(session_.database, parts[parts.size() - 2])) {
-            throw not_found(type_id::regnamespace, parts[parts.size() - 2], false);
-        }
-        if (type == type_id::regclass) throw not_found(type, joined(parts), several);
-    }
-    throw not_found(type, written, several);
+    if (session_.transaction) return lookup_of(session_, session_.names()).find(type, written);
+    auto const newest = session_.shared.catalog.current();  // parameters are read between transactions, too
+    return lookup_of(session_, session_.names_in(*newest)).find(type, written);
 }
 
 catalog_names::index_place const* catalog_names::find_index(schema::catalog const& catalog,
@@ -310,19 +53,6 @@ catalog_names::index_place const* catalog_names::find_index(schema::catalog cons
     return found == indexes_.end() ? nullptr : &found->second;
 }
 
-void catalog_names::append_relation(std::string& out, name_space const& names, schema::object_id id) const {
-    auto const write = [&](std::string_view schema, std::string_view name) {
-        auto const found = names.find({}, name);
-        if (!found || found->id != id) out += quote_name(schema) + ".";
-        out += quote_name(name);
-    };
-    if (auto const table = names.catalog->table(id)) return write(table->schema_name, table->name);
-    if (auto const view = names.catalog->view(id)) return write(view->schema_name, view->name);
-    if (auto const sequence = names.catalog->sequence(id)) return write(sequence->schema_name, sequence->name);
-    if (auto const* index = find_index(*names.catalog, id)) return write(index->schema_name, index->name);
-    out += std::to_string(id);
-}
-
 enum_type const* catalog_names::find_enum(std::uint32_t id) const {
     if (session_.transaction) asked_type_ = session_.names().catalog->type(id);
     else asked_type_ = session_.shared.catalog.current()->type(id);
@@ -330,50 +60,10 @@ enum_type const* catalog_names::find_enum(std::uint32_t id) const {
 }
 
 void catalog_names::append(std::string& out, type_id type, std::uint32_t id) const {
-    name_space const names = session_.names();
-    auto const write_routine = [&] {
-        auto const* const of_values = std::ranges::find(value_functions, id, &value_function::id);
-        if (of_values != std::end(value_functions)) return void(out += of_values->name);
-        function_signature const* found = signature_with_id(id);
-        bool const operators = type == type_id::regoper || type == type_id::regoperator;
-        if (!found || found->is_operator() != operators) return void(out += std::to_string(id));
-        std::string const name(bare_name(*found)), shown = operators ? name : quote_name(name);
-        if (type == type_id::regprocedure || type == type_id::regoperator) {
-            return void(out += shown + arguments_text(*found));
-        }
-        if (found->name != name) out += "phantom.";
-        else if (routines_called({name}, operators).size() != 1) out += "pg_catalog.";
-        out += shown;
-    };
-    switch (type) {
-        case type_id::regclass: return append_relation(out, names, id);
-        case type_id::regtype:
-            if (auto const made = names.catalog->type(id); made && made->domain) {
-                out += shown_name(names, *made);
-                return;
-            }
-            if (auto const known = type_with_oid(*names.catalog, id); known && is_enumerated(known->id)) {
-                out += format_type(names, *known);
-                return;
-            }
-            out += text_of_type(id);
-            return;
-        case type_id::regnamespace: {
-            auto const schema = names.catalog->schema(id);
-            out += schema ? quote_name(schema->name) : std::to_string(id);
-            return;
-        }
-        case type_id::regrole: {
-            auto const role = names.catalog->role(id);
-            out += role ? quote_name(role->name) : std::to_string(id);
-            return;
-        }
-        case type_id::regproc:
-        case type_id::regprocedure:
-        case type_id::regoper:
-        case type_id::regoperator: return write_routine();
-        default: out += std::to_string(id);
-    }
+    object_lookup const lookup = lookup_of(session_, session_.names());
+    auto const* const index = type == type_id::regclass ? find_index(*lookup.names.catalog, id) : nullptr;
+    if (index) out += lookup.relation_name(id, index->schema_name, index->name);
+    else lookup.append(out, type, id);
 }
 
 }  // namespace phantomdb::sql

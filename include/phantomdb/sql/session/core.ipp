@@ -1,5 +1,5 @@
+#include <phantomdb/database/catalog/role_rights.hpp>
 #include <phantomdb/sql/define/expression_code.hpp>
-#include <phantomdb/sql/define/role_rights.hpp>
 #include <phantomdb/sql/session/core.hpp>
 
 #include <phantomdb/env/posix.hpp>

@@ -35,7 +35,8 @@ bool lazy_query::is_small(compiled_query const& query) {
     for (plan::plan_node const& step : chosen.nodes) {
         if (step.kind == plan::operator_kind::recursive) return false;
     }
-    return !calls_function(query, [](function_signature const& function) { return function.name == "generate_series"; });
+    return !calls_function(query,
+                           [](function_signature const& function) { return function.name == "generate_series"; });
 }
 
 struct lazy_query::state final : result_sink {
@@ -55,8 +56,9 @@ struct lazy_query::state final : result_sink {
         exec::table_writer writer(session.writing());
         exec::statement_state running{*session.transaction, view, writer, cells, {}, {}, {}};
         running.usage = &session.usage;
-        exec::call_context const call{memory, formats, facts, session.random, session.clock, transaction_time,
-                                      statement_time, &session.cancelled, &session};
+        exec::call_context const call{memory,        formats,          facts,          session.random,
+                                      session.clock, transaction_time, statement_time, &session.cancelled,
+                                      &session};
         row_block block;
         row_forwarder forwarder(*this, query->bound.columns, block);
         auto sink = [&](exec::chunk& unit) {
@@ -84,7 +86,8 @@ struct lazy_query::state final : result_sink {
 
     session_core& session;
     std::shared_ptr<compiled_query const> const query;
-    std::shared_ptr<schema::catalog const> const catalog = session.current_catalog;  // keeps what the query was bound to
+    std::shared_ptr<schema::catalog const> const catalog =
+        session.current_catalog;  // keeps what the query was bound to
     exec::sql_view const view = session.transaction->view();
     arena memory;
     // Copies, because rows inside the paused plan may point into them.
@@ -120,8 +123,8 @@ void lazy_query::start_thread() {
     }
     try {
         if (++state::threads_in_process <= threads_per_process_max) {
-            state_->thread = std::make_unique<env::pausable_thread>(
-                stack_bytes, [open = state_.get()] { open->run_on_thread(); });
+            state_->thread =
+                std::make_unique<env::pausable_thread>(stack_bytes, [open = state_.get()] { open->run_on_thread(); });
         }
     } catch (std::exception const&) {  // the system's limit is lower than ours
     }

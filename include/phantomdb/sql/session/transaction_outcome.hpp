@@ -4,13 +4,10 @@
 ///     commit;                                     -- the connection breaks
 ///     select phantom.transaction_status('…');     -- on another one: committed, in progress, aborted, or null: too long ago
 ///
-/// 1. Who asks for its id has a record written with the commit, under the id, and holds a lock on it until it ends.
-/// 2. Where there is a record the transaction has committed. Where there is none and nobody holds the lock, it cannot commit any
-///    more: this process leads and has applied everything before its epoch, and transactions of other epochs are refused.
-/// 3. Ids begin with the time, so records that are old enough can be found and are erased by those who write new ones. Another
-///    record says from which time on all are there.
+/// database/system/outcome_records.hpp says how.
 #pragma once
 
+#include <phantomdb/database/system/outcome_records.hpp>
 #include <phantomdb/schema/store_keys.hpp>
 #include <phantomdb/sql/session/core.hpp>
 
@@ -20,9 +17,6 @@
 #include <string_view>
 
 namespace phantomdb::sql {
-
-/// Records live so long (µs) by the clock of who erases them.
-inline constexpr std::int64_t outcome_lifetime = 24LL * 3600 * 1'000'000;
 
 /// The id of the session's transaction, from the first time it is asked for. 25006 where it cannot write.
 std::string transaction_id_of(session_core& session);

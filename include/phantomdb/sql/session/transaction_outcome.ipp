@@ -1,109 +1,31 @@
 #include <phantomdb/cluster/replica.hpp>
 #include <phantomdb/sql/session/transaction_outcome.hpp>
 
-#include <charconv>
-#include <random>
-
 namespace phantomdb::sql {
-
-namespace {
-
-constexpr std::uint64_t of_watchers = std::uint64_t{1} << 62;  // owners of locks that are no transactions
-constexpr std::size_t id_digits = 32;                          // time and chance, 16 hexadecimal digits each
-
-std::string outcome_key(std::string_view id) {
-    std::string key;
-    schema::append_id(key, schema::transaction_outcomes_id);
-    return key.append(id);
-}
-std::string digits_of(std::uint64_t number) {
-    std::string text(id_digits / 2, '0');
-    for (std::size_t i = text.size(); i > 0; number >>= 4) text[--i] = "0123456789abcdef"[number & 15];
-    return text;
-}
-
-std::uint64_t chance() {
-    std::random_device source;
-    return std::uint64_t{source()} << 32 | source();
-}
-
-std::uint64_t number_of(std::string_view digits) {
-    std::uint64_t number = 0;
-    std::from_chars(digits.data(), digits.data() + digits.size(), number, 16);
-    return number;
-}
-
-/// Records of transactions that began before this may be gone. It stands under the key of no id.
-template <class View>
-std::uint64_t known_since(View const& view) {
-    auto const found = view.get(outcome_key({}));
-    return found ? number_of(*found) : 0;
-}
-
-/// Says that records may go first, and erases them when that is committed: whatever clocks say, no absence is taken for a rollback.
-void erase_old(session_core& session, std::int64_t now) {
-    if (now < outcome_lifetime) return;
-    constexpr std::size_t at_once = 8;
-    constexpr std::uint64_t step = outcome_lifetime / 24;
-    std::uint64_t const known = known_since(session.shared.shard->view());
-    auto const wanted = static_cast<std::uint64_t>(now - outcome_lifetime);
-    std::string const horizon = outcome_key({});
-    if (wanted > known + step && session.transaction->lock(horizon, mvcc::lock_mode::update, mvcc::lock_wait::skip))
-        session.transaction->put(horizon, digits_of(wanted));
-    std::string const to = outcome_key(digits_of(known));
-    storage::slice old[at_once];
-    std::vector<std::string> keys;
-    {
-        auto scan = session.transaction->latest_view().scan(outcome_key("0"), to);
-        std::size_t const n = scan.next_chunk(old);
-        for (std::size_t i = 0; i < n; ++i) keys.emplace_back(old[i].key);
-    }
-    for (std::string const& key : keys) session.transaction->erase(key);
-}
-
-}  // namespace
 
 std::string transaction_id_of(session_core& session) {
     if (!session.transaction_mark.empty()) return session.transaction_mark;
     if (session.read_only) throw session.refuse_writing("cannot name a transaction that is read-only");
-    std::int64_t const now = session.clock();
-    std::string const id = digits_of(static_cast<std::uint64_t>(now)) + digits_of(chance());
-    std::string const key = outcome_key(id);
-    session.transaction->lock(key);
-    erase_old(session, now);
-    session.transaction_mark = id;
-    return id;
+    session.transaction_mark = new_outcome_id(*session.shared.shard, *session.transaction, session.clock());
+    return session.transaction_mark;
 }
 
 void record_outcome(session_core& session) {
-    if (!session.transaction_mark.empty()) session.transaction->put(outcome_key(session.transaction_mark), {});
+    if (!session.transaction_mark.empty()) write_outcome(*session.transaction, session.transaction_mark);
 }
 
 std::optional<std::string> transaction_status_of(session_core& session, std::string_view id) {
-    if (id.size() != id_digits || id.find_first_not_of("0123456789abcdef") != id.npos) {
-        throw error(errc::invalid_text_representation, "\"" + std::string(id) + "\" is not the id of a transaction")
-            .with_hint("It is what phantom.transaction_id() gave.");
-    }
+    require_outcome_id(id);
     auto& shared = session.shared;
     std::uint64_t const epoch = shared.replica ? shared.shard->epoch() : 0;
     if (shared.replica) {
         if (epoch == 0) throw session.refuse_writing("only the node that leads knows what became of a transaction");
         session.await_group();
     }
-    std::string const key = outcome_key(id);
-    auto const committed = [&] { return shared.shard->view().get(key).has_value(); };
-    if (committed()) return "committed";
-    mvcc::lock_owner looking(of_watchers | shared.advisory_owner.fetch_add(1));
-    bool const ended = shared.shard->locks().acquire(looking, key, mvcc::lock_mode::update, mvcc::lock_wait::skip,
-                                                     std::chrono::milliseconds(0), nullptr);
-    bool const has_committed = committed();  // perhaps since
-    shared.shard->locks().release_all(looking);
-    if (has_committed) return "committed";
-    if (shared.replica && shared.shard->epoch() != epoch)
+    auto outcome = read_outcome(*shared.shard, id, shared.advisory_owner.fetch_add(1));
+    if (outcome != "committed" && shared.replica && shared.shard->epoch() != epoch)
         throw session.refuse_writing("this node has stopped leading meanwhile");
-    if (!ended) return "in progress";
-    if (number_of(id.substr(0, id_digits / 2)) < known_since(shared.shard->view())) return std::nullopt;
-    return "aborted";
+    return outcome;
 }
 
 }  // namespace phantomdb::sql

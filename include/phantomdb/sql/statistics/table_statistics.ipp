@@ -1,4 +1,4 @@
-#include <phantomdb/sql/define/object_rights.hpp>
+#include <phantomdb/database/catalog/object_rights.hpp>
 #include <phantomdb/sql/session/core.hpp>
 #include <phantomdb/sql/statistics/table_statistics.hpp>
 

@@ -1,10 +1,10 @@
+#include <phantomdb/database/catalog/role_rights.hpp>
+#include <phantomdb/database/catalog/value_functions.hpp>
 #include <phantomdb/query/function.hpp>
 #include <phantomdb/schema/access_methods.hpp>
 #include <phantomdb/schema/target_index.hpp>
 #include <phantomdb/sql/define/extensions.hpp>
-#include <phantomdb/sql/define/role_rights.hpp>
 #include <phantomdb/sql/system/rows.hpp>
-#include <phantomdb/sql/system/value_functions.hpp>
 #include <phantomdb/value/array.hpp>
 
 namespace phantomdb::sql {
@@ -547,62 +547,9 @@ void fill_collation(system_rows& rows) {
 
 }  // namespace
 
-// clang-format off
 std::vector<system_table> const& pg_catalog_tables() {
-    constexpr auto here = schema::pg_catalog_id;
-    static std::vector<system_table> const tables = {
-        {pg_namespace_id, here, "pg_namespace", "oid oid, nspname name, nspowner oid, nspacl _text", fill_namespace},
-        {pg_class_id, here, "pg_class", "oid oid, relname name, relnamespace oid, reltype oid, reloftype oid, relowner oid, relam oid, relfilenode oid, reltablespace oid, relpages int4, reltuples float4, relallvisible int4, reltoastrelid oid, relhasindex bool, relisshared bool, relpersistence char, relkind char, relnatts int2, relchecks int2, relhasrules bool, relhastriggers bool, relhassubclass bool, relrowsecurity bool, relforcerowsecurity bool, relispopulated bool, relreplident char, relispartition bool, relrewrite oid, relfrozenxid int4, relminmxid int4, relacl _text, reloptions _text, relpartbound text", fill_class},
-        {1249, here, "pg_attribute", "attrelid oid, attname name, atttypid oid, attstattarget int4, attlen int2, attnum int2, attndims int4, attcacheoff int4, atttypmod int4, attbyval bool, attalign char, attstorage char, attcompression char, attnotnull bool, atthasdef bool, atthasmissing bool, attidentity char, attgenerated char, attisdropped bool, attislocal bool, attinhcount int4, attcollation oid, attacl _text, attoptions _text, attfdwoptions _text, attmissingval text", fill_attribute},
-        {1247, here, "pg_type", "oid oid, typname name, typnamespace oid, typowner oid, typlen int2, typbyval bool, typtype char, typcategory char, typispreferred bool, typisdefined bool, typdelim char, typrelid oid, typelem oid, typarray oid, typinput regproc, typoutput regproc, typnotnull bool, typbasetype oid, typtypmod int4, typndims int4, typcollation oid, typdefault text, typacl _text", fill_type},
-        {2610, here, "pg_index", "indexrelid oid, indrelid oid, indnatts int2, indnkeyatts int2, indisunique bool, indnullsnotdistinct bool, indisprimary bool, indisexclusion bool, indimmediate bool, indisclustered bool, indisvalid bool, indcheckxmin bool, indisready bool, indislive bool, indisreplident bool, indkey int2vector, indcollation oidvector, indclass oidvector, indoption int2vector, indexprs text, indpred text", fill_index},
-        {pg_constraint_id, here, "pg_constraint", "oid oid, conname name, connamespace oid, contype char, condeferrable bool, condeferred bool, convalidated bool, conrelid oid, contypid oid, conindid oid, conparentid oid, confrelid oid, confupdtype char, confdeltype char, confmatchtype char, conislocal bool, coninhcount int4, connoinherit bool, conkey _int2, confkey _int2, conbin text", fill_constraint},
-        {2604, here, "pg_attrdef", "oid oid, adrelid oid, adnum int2, adbin text", fill_attrdef},
-        {2609, here, "pg_description", "objoid oid, classoid oid, objsubid int4, description text", fill_description},
-        {2396, here, "pg_shdescription", "objoid oid, classoid oid, description text", fill_shdescription},
-        {2224, here, "pg_sequence", "seqrelid oid, seqtypid oid, seqstart int8, seqincrement int8, seqmax int8, seqmin int8, seqcache int8, seqcycle bool", fill_sequence},
-        {12001, here, "pg_sequences", "schemaname name, sequencename name, sequenceowner name, data_type regtype, start_value int8, min_value int8, max_value int8, increment_by int8, cycle bool, cache_size int8, last_value int8", fill_pg_sequences},
-        {pg_database_id, here, "pg_database", "oid oid, datname name, datdba oid, encoding int4, datlocprovider char, datistemplate bool, datallowconn bool, datconnlimit int4, dattablespace oid, datcollate text, datctype text, daticulocale text, datcollversion text, datacl _text", fill_database},
-        {12002, here, "pg_roles", "rolname name, rolsuper bool, rolinherit bool, rolcreaterole bool, rolcreatedb bool, rolcanlogin bool, rolreplication bool, rolconnlimit int4, rolpassword text, rolvaliduntil timestamptz, rolbypassrls bool, rolconfig _text, oid oid", fill_roles},
-        {1260, here, "pg_authid", "oid oid, rolname name, rolsuper bool, rolinherit bool, rolcreaterole bool, rolcreatedb bool, rolcanlogin bool, rolreplication bool, rolbypassrls bool, rolconnlimit int4, rolpassword text, rolvaliduntil timestamptz", fill_authid},
-        {12003, here, "pg_user", "usename name, usesysid oid, usecreatedb bool, usesuper bool, userepl bool, usebypassrls bool, passwd text, valuntil timestamptz, useconfig _text", fill_user},
-        {12004, here, "pg_settings", "name text, setting text, unit text, category text, short_desc text, extra_desc text, context text, vartype text, source text, min_val text, max_val text, enumvals _text, boot_val text, reset_val text, sourcefile text, sourceline int4, pending_restart bool", fill_settings},
-        {12012, here, "pg_file_settings", "sourcefile text, sourceline int4, seqno int4, name text, setting text, applied bool, error text", fill_file_settings},
-        {12005, here, "pg_stat_activity", "datid oid, datname name, pid int4, usesysid oid, usename name, application_name text, client_addr text, backend_start timestamptz, query_start timestamptz, state text, query text, backend_type text", fill_activity},
-        {12019, here, "phantomdb_stat_statement_cache", "pid int4, hits int8, misses int8", fill_statement_cache},
-        {12011, here, "pg_stat_progress_cluster", "pid int4, datid oid, datname name, relid oid, command text, phase text, cluster_index_relid oid, heap_tuples_scanned int8, heap_tuples_written int8, heap_blks_total int8, heap_blks_scanned int8, index_rebuild_count int8", fill_progress_cluster},
-        {12035, here, "pg_stat_progress_vacuum", "pid int4, datid oid, datname name, relid oid, phase text, heap_blks_total int8, heap_blks_scanned int8, heap_blks_vacuumed int8, index_vacuum_count int8, max_dead_tuples int8, num_dead_tuples int8", fill_progress_vacuum},
-        {12036, here, "pg_stat_progress_create_index", "pid int4, datid oid, datname name, relid oid, index_relid oid, command text, phase text, lockers_total int8, lockers_done int8, current_locker_pid int8, blocks_total int8, blocks_done int8, tuples_total int8, tuples_done int8, partitions_total int8, partitions_done int8", fill_progress_create_index},
-        {12006, here, "pg_tables", "schemaname name, tablename name, tableowner name, tablespace name, hasindexes bool, hasrules bool, hastriggers bool, rowsecurity bool", fill_pg_tables},
-        {12007, here, "pg_indexes", "schemaname name, tablename name, indexname name, tablespace name, indexdef text", fill_indexes},
-        {12008, here, "pg_views", "schemaname name, viewname name, viewowner name, definition text", fill_pg_views},
-        {2601, here, "pg_am", "oid oid, amname name, amhandler text, amtype char", fill_am},
-        {1255, here, "pg_proc", "oid oid, proname name, pronamespace oid, proowner oid, prokind char, proisstrict bool, proretset bool, provolatile char, pronargs int2, prorettype oid, proargtypes oidvector, prosrc text", fill_proc},
-        {1213, here, "pg_tablespace", "oid oid, spcname name, spcowner oid, spcacl _text, spcoptions _text", fill_tablespace},
-        {3456, here, "pg_collation", "oid oid, collname name, collnamespace oid, collowner oid, collprovider char, collisdeterministic bool, collencoding int4, collcollate text, collctype text", fill_collation},
-        {826, here, "pg_default_acl", "oid oid, defaclrole oid, defaclnamespace oid, defaclobjtype char, defaclacl _text", fill_default_acl},
-        {2611, here, "pg_inherits", "inhrelid oid, inhparent oid, inhseqno int4, inhdetachpending bool"},
-        {3256, here, "pg_policy", "oid oid, polname name, polrelid oid, polcmd char, polpermissive bool, polroles _oid, polqual text, polwithcheck text"},
-        {3381, here, "pg_statistic_ext", "oid oid, stxrelid oid, stxname name, stxnamespace oid, stxowner oid, stxstattarget int4, stxkeys int2vector, stxkind _char"},
-        {6104, here, "pg_publication", "oid oid, pubname name, pubowner oid, puballtables bool"},
-        {6106, here, "pg_publication_rel", "oid oid, prpubid oid, prrelid oid, prqual text, prattrs int2vector"},
-        {6237, here, "pg_publication_namespace", "oid oid, pnpubid oid, pnnspid oid"},
-        {2620, here, "pg_trigger", "oid oid, tgrelid oid, tgparentid oid, tgname name, tgfoid oid, tgtype int2, tgenabled char, tgisinternal bool, tgconstrrelid oid, tgconstrindid oid, tgconstraint oid, tgdeferrable bool, tginitdeferred bool"},
-        {3501, here, "pg_enum", "oid oid, enumtypid oid, enumsortorder float4, enumlabel name", fill_enum},
-        {3541, here, "pg_range", "rngtypid oid, rngsubtype oid, rngmultitypid oid, rngcollation oid, rngsubopc oid"},
-        {3079, here, "pg_extension", "oid oid, extname name, extowner oid, extnamespace oid, extrelocatable bool, extversion text", fill_extension},
-        {1261, here, "pg_auth_members", "roleid oid, member oid, grantor oid, admin_option bool", fill_auth_members},
-        {2618, here, "pg_rewrite", "oid oid, rulename name, ev_class oid, ev_type char, ev_enabled char, is_instead bool"},
-        {2608, here, "pg_depend", "classid oid, objid oid, objsubid int4, refclassid oid, refobjid oid, refobjsubid int4, deptype char", fill_depend},
-        {3118, here, "pg_foreign_table", "ftrelid oid, ftserver oid, ftoptions text"},
-        {1417, here, "pg_foreign_server", "oid oid, srvname name, srvowner oid, srvfdw oid"},
-        {3350, here, "pg_partitioned_table", "partrelid oid, partstrat char, partnatts int2, partdefid oid"},
-        {2616, here, "pg_opclass", "oid oid, opcmethod oid, opcname name, opcnamespace oid, opcdefault bool"},
-        {12009, here, "pg_matviews", "schemaname name, matviewname name, matviewowner name, tablespace name, hasindexes bool, ispopulated bool, definition text"},
-        {12010, here, "pg_locks", "locktype text, database oid, relation oid, pid int4, mode text, granted bool"},
-    };
+    static std::vector<system_table> const tables = {PHANTOMDB_PG_CATALOG_TABLES(PHANTOMDB_FILLED_TABLE)};
     return tables;
 }
-// clang-format on
 
 }  // namespace phantomdb::sql

@@ -28,13 +28,9 @@ void fill_cluster(system_rows& rows) {
 
 }  // namespace
 
-// clang-format off
 std::vector<system_table> const& cluster_tables() {
-    static std::vector<system_table> const tables = {
-        {14001, schema::phantom_id, "cluster", "node int8, role text, address text, clients text, self bool, reachable bool, term int8, position int8, lag int8", fill_cluster},
-    };
+    static std::vector<system_table> const tables = {PHANTOMDB_CLUSTER_TABLES(PHANTOMDB_FILLED_TABLE)};
     return tables;
 }
-// clang-format on
 
 }  // namespace phantomdb::sql

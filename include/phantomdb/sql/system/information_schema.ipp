@@ -1,5 +1,5 @@
+#include <phantomdb/database/catalog/role_rights.hpp>
 #include <phantomdb/schema/target_index.hpp>
-#include <phantomdb/sql/define/role_rights.hpp>
 #include <phantomdb/sql/system/rows.hpp>
 #include <phantomdb/value/modifier.hpp>
 
@@ -329,31 +329,9 @@ void fill_enabled_roles(system_rows& rows) {
 
 }  // namespace
 
-// clang-format off
 std::vector<system_table> const& information_schema_tables() {
-    constexpr auto here = schema::information_schema_id;
-    static std::vector<system_table> const tables = {
-        {13101, here, "schemata", "catalog_name name, schema_name name, schema_owner name", fill_schemata},
-        {13102, here, "tables", "table_catalog name, table_schema name, table_name name, table_type varchar, is_insertable_into varchar, is_typed varchar, commit_action varchar", fill_tables},
-        {13103, here, "columns", "table_catalog name, table_schema name, table_name name, column_name name, ordinal_position int4, column_default varchar, is_nullable varchar, data_type varchar, character_maximum_length int4, character_octet_length int4, numeric_precision int4, numeric_precision_radix int4, numeric_scale int4, datetime_precision int4, interval_type varchar, domain_catalog name, domain_schema name, domain_name name, udt_catalog name, udt_schema name, udt_name name, is_identity varchar, identity_generation varchar, is_generated varchar, generation_expression varchar, is_updatable varchar", fill_columns},
-        {13104, here, "table_constraints", "constraint_catalog name, constraint_schema name, constraint_name name, table_catalog name, table_schema name, table_name name, constraint_type varchar, is_deferrable varchar, initially_deferred varchar, enforced varchar", fill_table_constraints},
-        {13105, here, "key_column_usage", "constraint_catalog name, constraint_schema name, constraint_name name, table_catalog name, table_schema name, table_name name, column_name name, ordinal_position int4, position_in_unique_constraint int4", fill_key_column_usage},
-        {13106, here, "constraint_column_usage", "table_catalog name, table_schema name, table_name name, column_name name, constraint_catalog name, constraint_schema name, constraint_name name", fill_constraint_column_usage},
-        {13107, here, "referential_constraints", "constraint_catalog name, constraint_schema name, constraint_name name, unique_constraint_catalog name, unique_constraint_schema name, unique_constraint_name name, match_option varchar, update_rule varchar, delete_rule varchar", fill_referential_constraints},
-        {13108, here, "views", "table_catalog name, table_schema name, table_name name, view_definition varchar, check_option varchar, is_updatable varchar, is_insertable_into varchar", fill_views},
-        {13109, here, "sequences", "sequence_catalog name, sequence_schema name, sequence_name name, data_type varchar, numeric_precision int4, numeric_precision_radix int4, numeric_scale int4, start_value varchar, minimum_value varchar, maximum_value varchar, increment varchar, cycle_option varchar", fill_sequences},
-        {13110, here, "check_constraints", "constraint_catalog name, constraint_schema name, constraint_name name, check_clause varchar", fill_check_constraints},
-        {13117, here, "domains", "domain_catalog name, domain_schema name, domain_name name, data_type varchar, character_maximum_length int4, domain_default varchar, udt_catalog name, udt_schema name, udt_name name", fill_domains},
-        {13118, here, "domain_constraints", "constraint_catalog name, constraint_schema name, constraint_name name, domain_catalog name, domain_schema name, domain_name name, is_deferrable varchar, initially_deferred varchar", fill_domain_constraints},
-        {13113, here, "table_privileges", "grantor name, grantee name, table_catalog name, table_schema name, table_name name, privilege_type varchar, is_grantable varchar, with_hierarchy varchar", fill_table_privileges},
-        {13114, here, "role_table_grants", "grantor name, grantee name, table_catalog name, table_schema name, table_name name, privilege_type varchar, is_grantable varchar, with_hierarchy varchar", fill_role_table_grants},
-        {13115, here, "column_privileges", "grantor name, grantee name, table_catalog name, table_schema name, table_name name, column_name name, privilege_type varchar, is_grantable varchar", fill_column_privileges},
-        {13116, here, "enabled_roles", "role_name name", fill_enabled_roles},
-        {13111, here, "routines", "specific_name name, routine_schema name, routine_name name, routine_type varchar, data_type varchar"},
-        {13112, here, "triggers", "trigger_schema name, trigger_name name, event_manipulation varchar, event_object_table name"},
-    };
+    static std::vector<system_table> const tables = {PHANTOMDB_INFORMATION_SCHEMA_TABLES(PHANTOMDB_FILLED_TABLE)};
     return tables;
 }
-// clang-format on
 
 }  // namespace phantomdb::sql

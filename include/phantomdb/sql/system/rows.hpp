@@ -1,10 +1,13 @@
 /// @file Defines `system_rows` and `system_table`: how system tables are described and filled. Private to the library.
 #pragma once
 
+#include <phantomdb/database/catalog/catalog_text.hpp>
+#include <phantomdb/database/catalog/function_ids.hpp>
+#include <phantomdb/database/catalog/system_table_list.hpp>
 #include <phantomdb/exec/vector/chunk.hpp>
 #include <phantomdb/query/function.hpp>
 #include <phantomdb/schema/catalog.hpp>
-#include <phantomdb/sql/define/catalog_text.hpp>
+#include <phantomdb/sql/parse/types.hpp>
 #include <phantomdb/sql/session/core.hpp>
 
 #include <algorithm>
@@ -112,14 +115,12 @@ private:
     std::vector<nullable_datum> row_;
 };
 
-/// A system table: `columns` is "name type, name type, …" with PostgreSQL's short type names.
+/// What fills a table of database/catalog/system_table_list.hpp.
 struct system_table {
     schema::object_id id = 0;
-    schema::object_id schema = 0;
-    std::string_view name;
-    std::string_view columns;
     void (*fill)(system_rows&) = nullptr;  ///< null: always empty
 };
+#define PHANTOMDB_FILLED_TABLE(id, name, columns, ...) {id, __VA_ARGS__},
 
 /// pg_catalog (catalog.ipp, statistics.ipp) and information_schema (information_schema.ipp).
 std::vector<system_table> const& pg_catalog_tables();
@@ -127,43 +128,6 @@ std::vector<system_table> const& statistics_tables();
 std::vector<system_table> const& information_schema_tables();
 /// phantom (cluster_tables.ipp).
 std::vector<system_table> const& cluster_tables();
-
-/// Where the object ids of functions and operators begin; they follow the order of `function_id`, aggregates come after them.
-inline constexpr schema::object_id first_function_id = 10000;
-constexpr schema::object_id object_id_of(function_id id) {
-    return first_function_id + static_cast<schema::object_id>(id);
-}
-constexpr schema::object_id object_id_of(aggregate_id id) {
-    return first_function_id + static_cast<schema::object_id>(function_table.size()) +
-           static_cast<schema::object_id>(id);
-}
-/// The function, operator or aggregate with this id; null where there is none.
-constexpr function_signature const* signature_with_id(schema::object_id id) {
-    if (id < first_function_id) return nullptr;
-    std::size_t const at = id - first_function_id, functions = function_table.size();
-    if (at < functions) return &function_table[at];
-    return at - functions < aggregate_table.size() ? &aggregate_table[at - functions] : nullptr;
-}
-static_assert(first_function_id + function_table.size() + aggregate_table.size() < 12000,
-              "views of pg_catalog begin there");
-
-/// PostgreSQL's id of a type in a signature: int4, or "any", anyarray, …
-constexpr std::uint32_t oid_of_declared(type_id type) {
-    if (!is_polymorphic(type)) return facts(type).oid;
-    if (type == any_array) return 2277;
-    if (type == any_non_array) return 2776;
-    if (type == any_compatible) return 5077;
-    if (type == any_compatible_array) return 5078;
-    return 2283;
-}
-constexpr std::string_view name_of_declared(type_id type) {
-    if (!is_polymorphic(type)) return facts(type).name;
-    if (type == any_array) return "anyarray";
-    if (type == any_non_array) return "anynonarray";
-    if (type == any_compatible) return "anycompatible";
-    if (type == any_compatible_array) return "anycompatiblearray";
-    return "anyelement";
-}
 
 /// Roles have one owner here.
 inline constexpr schema::object_id postgres_role = 10;

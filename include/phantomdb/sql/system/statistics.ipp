@@ -149,33 +149,9 @@ void fill_stat_wal(system_rows& rows) {
 
 }  // namespace
 
-// clang-format off
 std::vector<system_table> const& statistics_tables() {
-    constexpr auto here = schema::pg_catalog_id;
-    constexpr std::string_view tables = "relid oid, schemaname name, relname name, seq_scan int8, seq_tup_read int8, idx_scan int8, idx_tup_fetch int8, n_tup_ins int8, n_tup_upd int8, n_tup_del int8, n_tup_hot_upd int8, n_live_tup int8, n_dead_tup int8, n_mod_since_analyze int8, n_ins_since_vacuum int8, last_vacuum timestamptz, last_autovacuum timestamptz, last_analyze timestamptz, last_autoanalyze timestamptz, vacuum_count int8, autovacuum_count int8, analyze_count int8, autoanalyze_count int8";
-    constexpr std::string_view indexes = "relid oid, indexrelid oid, schemaname name, relname name, indexrelname name, idx_scan int8, idx_tup_read int8, idx_tup_fetch int8";
-    constexpr std::string_view io_tables = "relid oid, schemaname name, relname name, heap_blks_read int8, heap_blks_hit int8, idx_blks_read int8, idx_blks_hit int8, toast_blks_read int8, toast_blks_hit int8, tidx_blks_read int8, tidx_blks_hit int8";
-    constexpr std::string_view io_indexes = "relid oid, indexrelid oid, schemaname name, relname name, indexrelname name, idx_blks_read int8, idx_blks_hit int8";
-    static std::vector<system_table> const made = {
-        {12020, here, "pg_stat_all_tables", tables, fill_stat_tables<owned_by::anyone>},
-        {12021, here, "pg_stat_user_tables", tables, fill_stat_tables<owned_by::users>},
-        {12022, here, "pg_stat_sys_tables", tables, fill_stat_tables<owned_by::system>},
-        {12023, here, "pg_stat_all_indexes", indexes, fill_stat_indexes<owned_by::anyone>},
-        {12024, here, "pg_stat_user_indexes", indexes, fill_stat_indexes<owned_by::users>},
-        {12025, here, "pg_stat_sys_indexes", indexes, fill_stat_indexes<owned_by::system>},
-        {12026, here, "pg_statio_all_tables", io_tables, fill_statio_tables<owned_by::anyone>},
-        {12027, here, "pg_statio_user_tables", io_tables, fill_statio_tables<owned_by::users>},
-        {12028, here, "pg_statio_sys_tables", io_tables, fill_statio_tables<owned_by::system>},
-        {12029, here, "pg_statio_all_indexes", io_indexes, fill_statio_indexes<owned_by::anyone>},
-        {12030, here, "pg_statio_user_indexes", io_indexes, fill_statio_indexes<owned_by::users>},
-        {12031, here, "pg_statio_sys_indexes", io_indexes, fill_statio_indexes<owned_by::system>},
-        {12032, here, "pg_stat_database", "datid oid, datname name, numbackends int4, xact_commit int8, xact_rollback int8, blks_read int8, blks_hit int8, tup_returned int8, tup_fetched int8, tup_inserted int8, tup_updated int8, tup_deleted int8, conflicts int8, temp_files int8, temp_bytes int8, deadlocks int8, checksum_failures int8, checksum_last_failure timestamptz, blk_read_time float8, blk_write_time float8, session_time float8, active_time float8, idle_in_transaction_time float8, sessions int8, sessions_abandoned int8, sessions_fatal int8, sessions_killed int8, stats_reset timestamptz", fill_stat_database},
-        {12037, here, "pg_stats", "schemaname name, tablename name, attname name, inherited bool, null_frac float4, avg_width int4, n_distinct float4", fill_stats},
-        {12033, here, "pg_stat_bgwriter", "checkpoints_timed int8, checkpoints_req int8, checkpoint_write_time float8, checkpoint_sync_time float8, buffers_checkpoint int8, buffers_clean int8, maxwritten_clean int8, buffers_backend int8, buffers_backend_fsync int8, buffers_alloc int8, stats_reset timestamptz", fill_stat_bgwriter},
-        {12034, here, "pg_stat_wal", "wal_records int8, wal_fpi int8, wal_bytes int8, wal_buffers_full int8, wal_write int8, wal_sync int8, wal_write_time float8, wal_sync_time float8, stats_reset timestamptz", fill_stat_wal},
-    };
-    return made;
+    static std::vector<system_table> const tables = {PHANTOMDB_STATISTICS_TABLES(PHANTOMDB_FILLED_TABLE)};
+    return tables;
 }
-// clang-format on
 
 }  // namespace phantomdb::sql

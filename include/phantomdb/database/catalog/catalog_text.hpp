@@ -1,9 +1,10 @@
 /// @file Defines how objects of the catalog are written as SQL: what pg_get_indexdef and its like give.
 #pragma once
 
+#include <phantomdb/database/catalog/name_space.hpp>
+#include <phantomdb/database/catalog/quoting.hpp>
+#include <phantomdb/database/catalog/token_reader.hpp>
 #include <phantomdb/schema/catalog.hpp>
-#include <phantomdb/sql/parse/source_text.hpp>
-#include <phantomdb/sql/parse/types.hpp>
 
 #include <algorithm>
 #include <charconv>

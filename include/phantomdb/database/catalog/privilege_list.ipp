@@ -1,5 +1,8 @@
-#include <phantomdb/sql/define/privilege_list.hpp>
-#include <phantomdb/sql/define/role_rights.hpp>
+/// @file Defines what database/catalog/privilege_list.hpp declares.
+#pragma once
+
+#include <phantomdb/database/catalog/privilege_list.hpp>
+#include <phantomdb/database/catalog/role_rights.hpp>
 #include <phantomdb/value/array.hpp>
 
 #include <algorithm>

@@ -4,8 +4,8 @@
 /// privileges says. What one role may, the roles that belong to it and inherit may, too: `acts_for`.
 #pragma once
 
+#include <phantomdb/database/catalog/privilege_list.hpp>
 #include <phantomdb/schema/catalog.hpp>
-#include <phantomdb/sql/define/privilege_list.hpp>
 
 #include <cstdint>
 #include <optional>

@@ -1,5 +1,8 @@
-#include <phantomdb/sql/define/object_rights.hpp>
-#include <phantomdb/sql/define/role_rights.hpp>
+/// @file Defines what database/catalog/object_rights.hpp declares.
+#pragma once
+
+#include <phantomdb/database/catalog/object_rights.hpp>
+#include <phantomdb/database/catalog/role_rights.hpp>
 
 #include <algorithm>
 

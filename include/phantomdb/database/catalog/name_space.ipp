@@ -1,0 +1,95 @@
+/// @file Defines what database/catalog/name_space.hpp declares.
+#pragma once
+
+#include <phantomdb/database/catalog/name_space.hpp>
+#include <phantomdb/database/catalog/object_rights.hpp>
+#include <phantomdb/database/catalog/quoting.hpp>
+#include <phantomdb/value/modifier.hpp>
+
+#include <unordered_map>
+
+namespace phantomdb::sql {
+
+std::optional<schema::relation_reference> name_space::find(std::string_view schema_name, std::string_view name) const {
+    if (!schema_name.empty()) {
+        auto const* found = catalog->find_schema(database, schema_name);
+        if (found && role != 0)
+            require_any_right(*catalog, role, guarded_object_of(*catalog, *found), schema::rights::usage);
+        return found ? catalog->find_relation(found->id, name) : std::nullopt;
+    }
+    for (schema::object_id place : search_path) {
+        if (auto found = catalog->find_relation(place, name)) return found;
+    }
+    return std::nullopt;
+}
+
+std::optional<type_id> find_type(std::string_view name) {
+    static auto const index = [] {
+        std::unordered_map<std::string_view, type_id> made;
+        for (int i = 0; i < type_count; ++i) {
+            auto const type = static_cast<type_id>(i);
+            if (type == type_id::enumeration) continue;  // each has a name of its own
+            made.emplace(facts(type).pg_name, type);
+            if (is_known_type(array_of(type))) made.emplace(facts(array_of(type)).pg_name, array_of(type));
+        }
+        // Catalog types that are told apart by name only.
+        for (std::string_view text_like : {"cstring", "pg_node_tree", "aclitem"}) {
+            made.emplace(text_like, type_id::text);
+        }
+        for (std::string_view oid_like : {"xid", "cid"}) made.emplace(oid_like, type_id::oid);
+        return made;
+    }();
+    auto found = index.find(name);
+    if (found == index.end()) return std::nullopt;
+    return found->second;
+}
+
+std::string format_type(sql_type type) {
+    bool const padded = type.id == type_id::bpchar || type.id == array_of(type_id::bpchar);
+    return padded && type.modifier < 0 ? (is_array(type.id) ? "bpchar[]" : "bpchar") : name_of(type);
+}
+
+std::shared_ptr<schema::type_descriptor const> find_made_type(name_space const& names, std::string_view schema_name,
+                                                              std::string_view name) {
+    if (!schema_name.empty()) {
+        auto const* const schema = names.catalog->find_schema(names.database, schema_name);
+        return schema ? names.catalog->find_type(schema->id, name) : nullptr;
+    }
+    for (schema::object_id id : names.search_path) {
+        if (auto found = names.catalog->find_type(id, name)) return found;
+    }
+    return nullptr;
+}
+
+std::string shown_name(name_space const& names, schema::type_descriptor const& type) {
+    auto const found = find_made_type(names, {}, type.labels.name);
+    bool const visible = found && found->id == type.id;
+    return (visible ? std::string() : quote_name(type.schema_name) + ".") + quote_name(type.labels.name);
+}
+
+std::optional<sql_type> find_enumeration(name_space const& names, std::string_view schema, std::string_view name) {
+    if (auto const found = find_made_type(names, schema, name); found && !found->domain)
+        return sql_type{type_id::enumeration, static_cast<std::int32_t>(found->id)};
+    if (!name.starts_with('_')) return std::nullopt;
+    auto const found = find_made_type(names, schema, name.substr(1));
+    if (!found || found->domain) return std::nullopt;
+    return sql_type{array_of(type_id::enumeration), static_cast<std::int32_t>(found->id)};
+}
+
+std::optional<sql_type> type_with_oid(schema::catalog const& catalog, std::uint32_t oid) {
+    if (auto const known = type_by_oid(oid); known.found) return sql_type{known.id, -1};
+    if (auto const made = catalog.type(oid); made && made->domain) return made->domain->value.type;
+    else if (made) return sql_type{type_id::enumeration, static_cast<std::int32_t>(oid)};
+    if (auto const made = oid != 0 ? catalog.type(oid - 1) : nullptr; made && !made->domain)
+        return sql_type{array_of(type_id::enumeration), static_cast<std::int32_t>(oid - 1)};
+    return std::nullopt;
+}
+
+std::string format_type(name_space const& names, sql_type type) {
+    if (!is_enumerated(type.id)) return format_type(type);
+    auto const entry = names.catalog->type(static_cast<schema::object_id>(type.modifier));
+    if (!entry) return "???";
+    return shown_name(names, *entry) + (is_array(type.id) ? "[]" : "");
+}
+
+}  // namespace phantomdb::sql

@@ -1,0 +1,103 @@
+/// @file Defines the lists of the system's tables. Private to the library.
+///
+/// A row is `X(id, "name", "column type, …", fill)`, with PostgreSQL's short names of types. `fill` is the function in sql/system/ that
+/// makes the rows; null: there are none. Programs without SQL know the tables by name and never read them.
+#pragma once
+
+// clang-format off
+
+#define PHANTOMDB_PG_CATALOG_TABLES(X) \
+    X(2615, "pg_namespace", "oid oid, nspname name, nspowner oid, nspacl _text", fill_namespace) \
+    X(1259, "pg_class", "oid oid, relname name, relnamespace oid, reltype oid, reloftype oid, relowner oid, relam oid, relfilenode oid, reltablespace oid, relpages int4, reltuples float4, relallvisible int4, reltoastrelid oid, relhasindex bool, relisshared bool, relpersistence char, relkind char, relnatts int2, relchecks int2, relhasrules bool, relhastriggers bool, relhassubclass bool, relrowsecurity bool, relforcerowsecurity bool, relispopulated bool, relreplident char, relispartition bool, relrewrite oid, relfrozenxid int4, relminmxid int4, relacl _text, reloptions _text, relpartbound text", fill_class) \
+    X(1249, "pg_attribute", "attrelid oid, attname name, atttypid oid, attstattarget int4, attlen int2, attnum int2, attndims int4, attcacheoff int4, atttypmod int4, attbyval bool, attalign char, attstorage char, attcompression char, attnotnull bool, atthasdef bool, atthasmissing bool, attidentity char, attgenerated char, attisdropped bool, attislocal bool, attinhcount int4, attcollation oid, attacl _text, attoptions _text, attfdwoptions _text, attmissingval text", fill_attribute) \
+    X(1247, "pg_type", "oid oid, typname name, typnamespace oid, typowner oid, typlen int2, typbyval bool, typtype char, typcategory char, typispreferred bool, typisdefined bool, typdelim char, typrelid oid, typelem oid, typarray oid, typinput regproc, typoutput regproc, typnotnull bool, typbasetype oid, typtypmod int4, typndims int4, typcollation oid, typdefault text, typacl _text", fill_type) \
+    X(2610, "pg_index", "indexrelid oid, indrelid oid, indnatts int2, indnkeyatts int2, indisunique bool, indnullsnotdistinct bool, indisprimary bool, indisexclusion bool, indimmediate bool, indisclustered bool, indisvalid bool, indcheckxmin bool, indisready bool, indislive bool, indisreplident bool, indkey int2vector, indcollation oidvector, indclass oidvector, indoption int2vector, indexprs text, indpred text", fill_index) \
+    X(2606, "pg_constraint", "oid oid, conname name, connamespace oid, contype char, condeferrable bool, condeferred bool, convalidated bool, conrelid oid, contypid oid, conindid oid, conparentid oid, confrelid oid, confupdtype char, confdeltype char, confmatchtype char, conislocal bool, coninhcount int4, connoinherit bool, conkey _int2, confkey _int2, conbin text", fill_constraint) \
+    X(2604, "pg_attrdef", "oid oid, adrelid oid, adnum int2, adbin text", fill_attrdef) \
+    X(2609, "pg_description", "objoid oid, classoid oid, objsubid int4, description text", fill_description) \
+    X(2396, "pg_shdescription", "objoid oid, classoid oid, description text", fill_shdescription) \
+    X(2224, "pg_sequence", "seqrelid oid, seqtypid oid, seqstart int8, seqincrement int8, seqmax int8, seqmin int8, seqcache int8, seqcycle bool", fill_sequence) \
+    X(12001, "pg_sequences", "schemaname name, sequencename name, sequenceowner name, data_type regtype, start_value int8, min_value int8, max_value int8, increment_by int8, cycle bool, cache_size int8, last_value int8", fill_pg_sequences) \
+    X(1262, "pg_database", "oid oid, datname name, datdba oid, encoding int4, datlocprovider char, datistemplate bool, datallowconn bool, datconnlimit int4, dattablespace oid, datcollate text, datctype text, daticulocale text, datcollversion text, datacl _text", fill_database) \
+    X(12002, "pg_roles", "rolname name, rolsuper bool, rolinherit bool, rolcreaterole bool, rolcreatedb bool, rolcanlogin bool, rolreplication bool, rolconnlimit int4, rolpassword text, rolvaliduntil timestamptz, rolbypassrls bool, rolconfig _text, oid oid", fill_roles) \
+    X(1260, "pg_authid", "oid oid, rolname name, rolsuper bool, rolinherit bool, rolcreaterole bool, rolcreatedb bool, rolcanlogin bool, rolreplication bool, rolbypassrls bool, rolconnlimit int4, rolpassword text, rolvaliduntil timestamptz", fill_authid) \
+    X(12003, "pg_user", "usename name, usesysid oid, usecreatedb bool, usesuper bool, userepl bool, usebypassrls bool, passwd text, valuntil timestamptz, useconfig _text", fill_user) \
+    X(12004, "pg_settings", "name text, setting text, unit text, category text, short_desc text, extra_desc text, context text, vartype text, source text, min_val text, max_val text, enumvals _text, boot_val text, reset_val text, sourcefile text, sourceline int4, pending_restart bool", fill_settings) \
+    X(12012, "pg_file_settings", "sourcefile text, sourceline int4, seqno int4, name text, setting text, applied bool, error text", fill_file_settings) \
+    X(12005, "pg_stat_activity", "datid oid, datname name, pid int4, usesysid oid, usename name, application_name text, client_addr text, backend_start timestamptz, query_start timestamptz, state text, query text, backend_type text", fill_activity) \
+    X(12019, "phantomdb_stat_statement_cache", "pid int4, hits int8, misses int8", fill_statement_cache) \
+    X(12011, "pg_stat_progress_cluster", "pid int4, datid oid, datname name, relid oid, command text, phase text, cluster_index_relid oid, heap_tuples_scanned int8, heap_tuples_written int8, heap_blks_total int8, heap_blks_scanned int8, index_rebuild_count int8", fill_progress_cluster) \
+    X(12035, "pg_stat_progress_vacuum", "pid int4, datid oid, datname name, relid oid, phase text, heap_blks_total int8, heap_blks_scanned int8, heap_blks_vacuumed int8, index_vacuum_count int8, max_dead_tuples int8, num_dead_tuples int8", fill_progress_vacuum) \
+    X(12036, "pg_stat_progress_create_index", "pid int4, datid oid, datname name, relid oid, index_relid oid, command text, phase text, lockers_total int8, lockers_done int8, current_locker_pid int8, blocks_total int8, blocks_done int8, tuples_total int8, tuples_done int8, partitions_total int8, partitions_done int8", fill_progress_create_index) \
+    X(12006, "pg_tables", "schemaname name, tablename name, tableowner name, tablespace name, hasindexes bool, hasrules bool, hastriggers bool, rowsecurity bool", fill_pg_tables) \
+    X(12007, "pg_indexes", "schemaname name, tablename name, indexname name, tablespace name, indexdef text", fill_indexes) \
+    X(12008, "pg_views", "schemaname name, viewname name, viewowner name, definition text", fill_pg_views) \
+    X(2601, "pg_am", "oid oid, amname name, amhandler text, amtype char", fill_am) \
+    X(1255, "pg_proc", "oid oid, proname name, pronamespace oid, proowner oid, prokind char, proisstrict bool, proretset bool, provolatile char, pronargs int2, prorettype oid, proargtypes oidvector, prosrc text", fill_proc) \
+    X(1213, "pg_tablespace", "oid oid, spcname name, spcowner oid, spcacl _text, spcoptions _text", fill_tablespace) \
+    X(3456, "pg_collation", "oid oid, collname name, collnamespace oid, collowner oid, collprovider char, collisdeterministic bool, collencoding int4, collcollate text, collctype text", fill_collation) \
+    X(826, "pg_default_acl", "oid oid, defaclrole oid, defaclnamespace oid, defaclobjtype char, defaclacl _text", fill_default_acl) \
+    X(2611, "pg_inherits", "inhrelid oid, inhparent oid, inhseqno int4, inhdetachpending bool", nullptr) \
+    X(3256, "pg_policy", "oid oid, polname name, polrelid oid, polcmd char, polpermissive bool, polroles _oid, polqual text, polwithcheck text", nullptr) \
+    X(3381, "pg_statistic_ext", "oid oid, stxrelid oid, stxname name, stxnamespace oid, stxowner oid, stxstattarget int4, stxkeys int2vector, stxkind _char", nullptr) \
+    X(6104, "pg_publication", "oid oid, pubname name, pubowner oid, puballtables bool", nullptr) \
+    X(6106, "pg_publication_rel", "oid oid, prpubid oid, prrelid oid, prqual text, prattrs int2vector", nullptr) \
+    X(6237, "pg_publication_namespace", "oid oid, pnpubid oid, pnnspid oid", nullptr) \
+    X(2620, "pg_trigger", "oid oid, tgrelid oid, tgparentid oid, tgname name, tgfoid oid, tgtype int2, tgenabled char, tgisinternal bool, tgconstrrelid oid, tgconstrindid oid, tgconstraint oid, tgdeferrable bool, tginitdeferred bool", nullptr) \
+    X(3501, "pg_enum", "oid oid, enumtypid oid, enumsortorder float4, enumlabel name", fill_enum) \
+    X(3541, "pg_range", "rngtypid oid, rngsubtype oid, rngmultitypid oid, rngcollation oid, rngsubopc oid", nullptr) \
+    X(3079, "pg_extension", "oid oid, extname name, extowner oid, extnamespace oid, extrelocatable bool, extversion text", fill_extension) \
+    X(1261, "pg_auth_members", "roleid oid, member oid, grantor oid, admin_option bool", fill_auth_members) \
+    X(2618, "pg_rewrite", "oid oid, rulename name, ev_class oid, ev_type char, ev_enabled char, is_instead bool", nullptr) \
+    X(2608, "pg_depend", "classid oid, objid oid, objsubid int4, refclassid oid, refobjid oid, refobjsubid int4, deptype char", fill_depend) \
+    X(3118, "pg_foreign_table", "ftrelid oid, ftserver oid, ftoptions text", nullptr) \
+    X(1417, "pg_foreign_server", "oid oid, srvname name, srvowner oid, srvfdw oid", nullptr) \
+    X(3350, "pg_partitioned_table", "partrelid oid, partstrat char, partnatts int2, partdefid oid", nullptr) \
+    X(2616, "pg_opclass", "oid oid, opcmethod oid, opcname name, opcnamespace oid, opcdefault bool", nullptr) \
+    X(12009, "pg_matviews", "schemaname name, matviewname name, matviewowner name, tablespace name, hasindexes bool, ispopulated bool, definition text", nullptr) \
+    X(12010, "pg_locks", "locktype text, database oid, relation oid, pid int4, mode text, granted bool", nullptr)
+
+#define PHANTOMDB_COLUMNS_OF_TABLES "relid oid, schemaname name, relname name, seq_scan int8, seq_tup_read int8, idx_scan int8, idx_tup_fetch int8, n_tup_ins int8, n_tup_upd int8, n_tup_del int8, n_tup_hot_upd int8, n_live_tup int8, n_dead_tup int8, n_mod_since_analyze int8, n_ins_since_vacuum int8, last_vacuum timestamptz, last_autovacuum timestamptz, last_analyze timestamptz, last_autoanalyze timestamptz, vacuum_count int8, autovacuum_count int8, analyze_count int8, autoanalyze_count int8"
+#define PHANTOMDB_COLUMNS_OF_INDEXES "relid oid, indexrelid oid, schemaname name, relname name, indexrelname name, idx_scan int8, idx_tup_read int8, idx_tup_fetch int8"
+#define PHANTOMDB_COLUMNS_OF_IO_TABLES "relid oid, schemaname name, relname name, heap_blks_read int8, heap_blks_hit int8, idx_blks_read int8, idx_blks_hit int8, toast_blks_read int8, toast_blks_hit int8, tidx_blks_read int8, tidx_blks_hit int8"
+#define PHANTOMDB_COLUMNS_OF_IO_INDEXES "relid oid, indexrelid oid, schemaname name, relname name, indexrelname name, idx_blks_read int8, idx_blks_hit int8"
+#define PHANTOMDB_STATISTICS_TABLES(X) \
+    X(12020, "pg_stat_all_tables", PHANTOMDB_COLUMNS_OF_TABLES, fill_stat_tables<owned_by::anyone>) \
+    X(12021, "pg_stat_user_tables", PHANTOMDB_COLUMNS_OF_TABLES, fill_stat_tables<owned_by::users>) \
+    X(12022, "pg_stat_sys_tables", PHANTOMDB_COLUMNS_OF_TABLES, fill_stat_tables<owned_by::system>) \
+    X(12023, "pg_stat_all_indexes", PHANTOMDB_COLUMNS_OF_INDEXES, fill_stat_indexes<owned_by::anyone>) \
+    X(12024, "pg_stat_user_indexes", PHANTOMDB_COLUMNS_OF_INDEXES, fill_stat_indexes<owned_by::users>) \
+    X(12025, "pg_stat_sys_indexes", PHANTOMDB_COLUMNS_OF_INDEXES, fill_stat_indexes<owned_by::system>) \
+    X(12026, "pg_statio_all_tables", PHANTOMDB_COLUMNS_OF_IO_TABLES, fill_statio_tables<owned_by::anyone>) \
+    X(12027, "pg_statio_user_tables", PHANTOMDB_COLUMNS_OF_IO_TABLES, fill_statio_tables<owned_by::users>) \
+    X(12028, "pg_statio_sys_tables", PHANTOMDB_COLUMNS_OF_IO_TABLES, fill_statio_tables<owned_by::system>) \
+    X(12029, "pg_statio_all_indexes", PHANTOMDB_COLUMNS_OF_IO_INDEXES, fill_statio_indexes<owned_by::anyone>) \
+    X(12030, "pg_statio_user_indexes", PHANTOMDB_COLUMNS_OF_IO_INDEXES, fill_statio_indexes<owned_by::users>) \
+    X(12031, "pg_statio_sys_indexes", PHANTOMDB_COLUMNS_OF_IO_INDEXES, fill_statio_indexes<owned_by::system>) \
+    X(12032, "pg_stat_database", "datid oid, datname name, numbackends int4, xact_commit int8, xact_rollback int8, blks_read int8, blks_hit int8, tup_returned int8, tup_fetched int8, tup_inserted int8, tup_updated int8, tup_deleted int8, conflicts int8, temp_files int8, temp_bytes int8, deadlocks int8, checksum_failures int8, checksum_last_failure timestamptz, blk_read_time float8, blk_write_time float8, session_time float8, active_time float8, idle_in_transaction_time float8, sessions int8, sessions_abandoned int8, sessions_fatal int8, sessions_killed int8, stats_reset timestamptz", fill_stat_database) \
+    X(12037, "pg_stats", "schemaname name, tablename name, attname name, inherited bool, null_frac float4, avg_width int4, n_distinct float4", fill_stats) \
+    X(12033, "pg_stat_bgwriter", "checkpoints_timed int8, checkpoints_req int8, checkpoint_write_time float8, checkpoint_sync_time float8, buffers_checkpoint int8, buffers_clean int8, maxwritten_clean int8, buffers_backend int8, buffers_backend_fsync int8, buffers_alloc int8, stats_reset timestamptz", fill_stat_bgwriter) \
+    X(12034, "pg_stat_wal", "wal_records int8, wal_fpi int8, wal_bytes int8, wal_buffers_full int8, wal_write int8, wal_sync int8, wal_write_time float8, wal_sync_time float8, stats_reset timestamptz", fill_stat_wal)
+
+#define PHANTOMDB_INFORMATION_SCHEMA_TABLES(X) \
+    X(13101, "schemata", "catalog_name name, schema_name name, schema_owner name", fill_schemata) \
+    X(13102, "tables", "table_catalog name, table_schema name, table_name name, table_type varchar, is_insertable_into varchar, is_typed varchar, commit_action varchar", fill_tables) \
+    X(13103, "columns", "table_catalog name, table_schema name, table_name name, column_name name, ordinal_position int4, column_default varchar, is_nullable varchar, data_type varchar, character_maximum_length int4, character_octet_length int4, numeric_precision int4, numeric_precision_radix int4, numeric_scale int4, datetime_precision int4, interval_type varchar, domain_catalog name, domain_schema name, domain_name name, udt_catalog name, udt_schema name, udt_name name, is_identity varchar, identity_generation varchar, is_generated varchar, generation_expression varchar, is_updatable varchar", fill_columns) \
+    X(13104, "table_constraints", "constraint_catalog name, constraint_schema name, constraint_name name, table_catalog name, table_schema name, table_name name, constraint_type varchar, is_deferrable varchar, initially_deferred varchar, enforced varchar", fill_table_constraints) \
+    X(13105, "key_column_usage", "constraint_catalog name, constraint_schema name, constraint_name name, table_catalog name, table_schema name, table_name name, column_name name, ordinal_position int4, position_in_unique_constraint int4", fill_key_column_usage) \
+    X(13106, "constraint_column_usage", "table_catalog name, table_schema name, table_name name, column_name name, constraint_catalog name, constraint_schema name, constraint_name name", fill_constraint_column_usage) \
+    X(13107, "referential_constraints", "constraint_catalog name, constraint_schema name, constraint_name name, unique_constraint_catalog name, unique_constraint_schema name, unique_constraint_name name, match_option varchar, update_rule varchar, delete_rule varchar", fill_referential_constraints) \
+    X(13108, "views", "table_catalog name, table_schema name, table_name name, view_definition varchar, check_option varchar, is_updatable varchar, is_insertable_into varchar", fill_views) \
+    X(13109, "sequences", "sequence_catalog name, sequence_schema name, sequence_name name, data_type varchar, numeric_precision int4, numeric_precision_radix int4, numeric_scale int4, start_value varchar, minimum_value varchar, maximum_value varchar, increment varchar, cycle_option varchar", fill_sequences) \
+    X(13110, "check_constraints", "constraint_catalog name, constraint_schema name, constraint_name name, check_clause varchar", fill_check_constraints) \
+    X(13117, "domains", "domain_catalog name, domain_schema name, domain_name name, data_type varchar, character_maximum_length int4, domain_default varchar, udt_catalog name, udt_schema name, udt_name name", fill_domains) \
+    X(13118, "domain_constraints", "constraint_catalog name, constraint_schema name, constraint_name name, domain_catalog name, domain_schema name, domain_name name, is_deferrable varchar, initially_deferred varchar", fill_domain_constraints) \
+    X(13113, "table_privileges", "grantor name, grantee name, table_catalog name, table_schema name, table_name name, privilege_type varchar, is_grantable varchar, with_hierarchy varchar", fill_table_privileges) \
+    X(13114, "role_table_grants", "grantor name, grantee name, table_catalog name, table_schema name, table_name name, privilege_type varchar, is_grantable varchar, with_hierarchy varchar", fill_role_table_grants) \
+    X(13115, "column_privileges", "grantor name, grantee name, table_catalog name, table_schema name, table_name name, column_name name, privilege_type varchar, is_grantable varchar", fill_column_privileges) \
+    X(13116, "enabled_roles", "role_name name", fill_enabled_roles) \
+    X(13111, "routines", "specific_name name, routine_schema name, routine_name name, routine_type varchar, data_type varchar", nullptr) \
+    X(13112, "triggers", "trigger_schema name, trigger_name name, event_manipulation varchar, event_object_table name", nullptr)
+
+#define PHANTOMDB_CLUSTER_TABLES(X) \
+    X(14001, "cluster", "node int8, role text, address text, clients text, self bool, reachable bool, term int8, position int8, lag int8", fill_cluster)

@@ -1,0 +1,72 @@
+/// @file Defines what database/catalog/system_tables.hpp declares.
+#pragma once
+
+#include <phantomdb/database/catalog/name_space.hpp>
+#include <phantomdb/database/catalog/system_table_list.hpp>
+#include <phantomdb/database/catalog/system_tables.hpp>
+
+#include <algorithm>
+#include <utility>
+
+namespace phantomdb::sql {
+
+namespace {
+
+struct system_table_text {
+    schema::object_id id;
+    std::string_view name, columns;
+};
+#define X(id, name, columns, ...) {id, name, columns},
+constexpr system_table_text pg_catalog_texts[] = {PHANTOMDB_PG_CATALOG_TABLES(X) PHANTOMDB_STATISTICS_TABLES(X)};
+constexpr system_table_text information_schema_texts[] = {PHANTOMDB_INFORMATION_SCHEMA_TABLES(X)};
+constexpr system_table_text phantom_texts[] = {PHANTOMDB_CLUSTER_TABLES(X)};
+#undef X
+
+std::string_view name_of_system_schema(schema::object_id id) {
+    if (id == schema::pg_catalog_id) return "pg_catalog";
+    return id == schema::information_schema_id ? "information_schema" : "phantom";
+}
+
+schema::table_descriptor system_table_descriptor(schema::object_id home, system_table_text const& table) {
+    schema::table_descriptor made;
+    made.id = table.id;
+    made.schema = home;
+    made.schema_name = name_of_system_schema(home);
+    made.name = table.name;
+    std::string_view rest = table.columns;
+    while (!rest.empty()) {
+        std::string_view one = rest.substr(0, rest.find(','));
+        rest.remove_prefix(std::min(rest.size(), one.size() + 1));
+        while (one.starts_with(' ')) one.remove_prefix(1);
+        std::size_t space = one.find(' ');
+        schema::column_descriptor column;
+        column.name = one.substr(0, space);
+        auto type = find_type(one.substr(space + 1));
+        PHANTOMDB_ASSERT(type);
+        column.type.id = *type;
+        made.columns.push_back(std::move(column));
+    }
+    return made;
+}
+
+}  // namespace
+
+void add_system_tables(schema::catalog_edit& edit) {
+    for (auto const id : {schema::pg_catalog_id, schema::information_schema_id, schema::phantom_id}) {
+        schema::schema_descriptor home;
+        home.id = id;
+        home.name = name_of_system_schema(id);
+        edit.put(std::move(home));
+    }
+    for (auto const& table : pg_catalog_texts) edit.put(system_table_descriptor(schema::pg_catalog_id, table));
+    for (auto const& table : information_schema_texts)
+        edit.put(system_table_descriptor(schema::information_schema_id, table));
+    for (auto const& table : phantom_texts) edit.put(system_table_descriptor(schema::phantom_id, table));
+    schema::role_descriptor owners;
+    owners.id = schema::database_owner_role;
+    owners.name = "pg_database_owner";
+    owners.can_login = false;
+    edit.put(std::move(owners));
+}
+
+}  // namespace phantomdb::sql
