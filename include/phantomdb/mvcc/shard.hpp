@@ -1,6 +1,6 @@
 /// @file Defines `shard`, a store and its log: opening, committing, checkpoints. Where transactions begin.
 ///
-/// A commit (journey 3 of the design):
+/// A commit:
 /// 1. It enters the queue and the log in one step; a SERIALIZABLE transaction is validated before (`commit_queue`).
 /// 2. Wait for the log. Many commits share one sync.
 /// 3. Whoever comes first applies all that is durable, in log order, and makes it visible in one step. The others find their commit
