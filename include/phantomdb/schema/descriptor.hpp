@@ -230,6 +230,7 @@ struct type_descriptor {
     enum_type labels;  ///< with the type's name; a domain has no labels
     std::string comment;
     std::optional<domain_descriptor> domain;  ///< empty: an enumeration
+    object_id owner = 0;                      ///< 0: whoever owns the database
 };
 
 struct schema_descriptor {

@@ -99,7 +99,7 @@ inline std::set<object_id> uses_of(sequence_descriptor const& sequence) {
     return uses;
 }
 inline std::set<object_id> uses_of(type_descriptor const& type) {
-    std::set<object_id> uses{type.schema};
+    std::set<object_id> uses{type.schema, type.owner};
     if (type.domain) {
         uses.insert({type.domain->over, type.domain->value.sequence});
         detail::add_types(uses, {type.domain->value});

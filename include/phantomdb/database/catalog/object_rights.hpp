@@ -48,6 +48,7 @@ std::vector<guarded_object> guarded_objects(schema::catalog const& catalog, std:
 /// Who owns what is in a schema and names no owner: whoever owns the database.
 schema::object_id owner_of(schema::catalog const& catalog, schema::object_access const& access,
                            schema::object_id schema);
+schema::object_id owner_of(schema::catalog const& catalog, schema::type_descriptor const& type);
 schema::object_id owner_of_database(schema::catalog const& catalog, schema::object_id database);
 
 /// The rights that `who` has; for superusers all there are.

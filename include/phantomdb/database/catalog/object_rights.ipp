@@ -47,6 +47,10 @@ object_id owner_of(schema::catalog const& catalog, schema::object_access const& 
     return owner_of_database(catalog, home ? home->database : 0);
 }
 
+object_id owner_of(schema::catalog const& catalog, schema::type_descriptor const& type) {
+    return type.owner != 0 ? type.owner : owner_of(catalog, {}, type.schema);
+}
+
 namespace {
 
 guarded_object described(schema::catalog const& catalog, guarded_kind kind, object_id id, object_id schema,

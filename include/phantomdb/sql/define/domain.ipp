@@ -211,6 +211,7 @@ std::string create_domain(session_core& session, ast node, std::string_view text
     refuse_system_objects(place.id, name.name);
     refuse_taken_type(session, place.id, name.name);
     schema::type_descriptor made;
+    made.owner = session.role;
     made.schema = place.id;
     made.schema_name = place.name;
     made.labels.name = name.name;

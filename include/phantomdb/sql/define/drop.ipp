@@ -483,7 +483,7 @@ std::string drop(session_core& session, ast node, std::string_view) {
                                                                      " because it is required by the database system");
             }
             try {
-                auto const found = type_named(session, object.list("names"));
+                auto const found = type_named(session, object.list("names"), true);
                 if (only_domains && !found->domain)
                     throw error(errc::wrong_object_type, "\"" + found->labels.name + "\" is not a domain");
                 plan.target({object_kind::type, found->id, {}});

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <phantomdb/database/catalog/quoting.hpp>
+#include <phantomdb/database/catalog/role_rights.hpp>
 #include <phantomdb/sql/bind/settled_text.hpp>
 #include <phantomdb/sql/define/ddl.hpp>
 #include <phantomdb/sql/define/domain.hpp>
@@ -160,11 +161,16 @@ void refuse_taken_type(session_core& session, schema::object_id schema, std::str
     throw error(errc::duplicate_object, "type \"" + name + "\" already exists");
 }
 
-std::shared_ptr<schema::type_descriptor const> type_named(session_core& session, ast_list parts) {
+std::shared_ptr<schema::type_descriptor const> type_named(session_core& session, ast_list parts, bool to_drop) {
     written_name const name = name_of(parts);
     session.edit();
     name_space const names = session.names();
-    if (auto found = find_made_type(names, name.schema, name.name)) return found;
+    if (auto found = find_made_type(names, name.schema, name.name)) {
+        schema::catalog const& now = *names.catalog;
+        if (acts_for(now, session.role, owner_of(now, *found))) return found;
+        if (to_drop && owns(now, session.role, guarded_object_of(now, *now.schema(found->schema)))) return found;
+        throw error(errc::insufficient_privilege, "must be owner of type " + shown_name(names, *found));
+    }
     if (!name.schema.empty() && !names.catalog->find_schema(names.database, name.schema))
         throw error(errc::invalid_schema_name, "schema \"" + name.schema + "\" does not exist");
     if (find_type(name.name) && (name.schema.empty() || name.schema == "pg_catalog"))
@@ -179,6 +185,7 @@ std::string create_enum(session_core& session, ast node, std::string_view text) 
     refuse_system_objects(place.id, name.name);
     refuse_taken_type(session, place.id, name.name);
     schema::type_descriptor made;
+    made.owner = session.role;
     made.schema = place.id;
     made.schema_name = place.name;
     made.labels.name = name.name;
@@ -319,6 +326,8 @@ std::string move_type(session_core& session, ast_list parts, std::string_view sc
     schema::type_descriptor next = *type_named(session, parts);
     auto const* const place = session.edit().now().find_schema(session.database, schema);
     if (!place) throw error(errc::invalid_schema_name, "schema \"" + std::string(schema) + "\" does not exist");
+    schema::catalog const& now = session.edit().now();
+    require_any_right(now, session.role, guarded_object_of(now, *place), schema::rights::create);
     refuse_system_objects(place->id, next.labels.name);
     refuse_taken_type(session, place->id, next.labels.name);
     schema::type_descriptor const before = next;

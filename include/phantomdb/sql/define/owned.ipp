@@ -28,6 +28,10 @@ public:
     role_dependents(session_core& session, schema::object_id role) : session_(session), role_(role) {
         schema::catalog const& now = session.edit().now();
         for (guarded_object const& object : guarded_objects(now, std::nullopt)) look_at(now, object);
+        for (auto const& [id, type] : now.types()) {
+            if (type->owner == role)
+                add(now.schema(type->schema)->database, id, "owner of type " + sql::shown_name(session.names(), *type));
+        }
         for (auto const& [id, other] : now.roles()) {
             for (schema::default_privileges const& one : other->defaults) {
                 bool const owned = id == role;
@@ -112,6 +116,18 @@ std::vector<schema::object_id> owners_of(session_core& session, ast_list roles, 
     return made;
 }
 
+/// The types of the session's database that belong to one of `owners`.
+std::vector<schema::type_descriptor> types_owned_by(session_core& session,
+                                                    std::vector<schema::object_id> const& owners) {
+    schema::catalog const& now = session.edit().now();
+    std::vector<schema::type_descriptor> types;
+    for (auto const& [id, type] : now.types()) {
+        bool const is_here = now.schema(type->schema)->database == session.database;
+        if (is_here && std::ranges::count(owners, owner_of(now, *type)) > 0) types.push_back(*type);
+    }
+    return types;
+}
+
 void forget_role(privilege_list& list, schema::object_id role, schema::object_id owner, schema::catalog const& now) {
     for (;;) {
         auto const one = std::ranges::find(list, role, &schema::privilege_grant::grantee);
@@ -167,6 +183,10 @@ std::string reassign_owned(session_core& session, ast node) {
     auto const next = role_of(session, node["newrole"])->id;
     if (!acts_for(session.edit().now(), session.role, next))
         throw error(errc::insufficient_privilege, "permission denied to reassign objects");
+    for (schema::type_descriptor& type : types_owned_by(session, owners)) {
+        type.owner = next;
+        session.edit().put(std::move(type));
+    }
     std::vector<guarded_object> objects = guarded_objects(session.edit().now(), session.database);
     for (auto const& [id, database] : session.edit().now().databases()) {
         if (id != session.database) objects.push_back(guarded_object_of(session.edit().now(), *database));
@@ -215,6 +235,7 @@ std::string drop_owned(session_core& session, ast node) {
             if (changed || role.defaults.size() != before) session.edit().put(std::move(role));
         }
     }
+    for (auto const& type : types_owned_by(session, owners)) plan.target({object_kind::type, type.id, {}});
     plan.execute(node.text("behavior") == "DROP_CASCADE");
     return "DROP OWNED";
 }

@@ -1,6 +1,8 @@
 #include <phantomdb/database/catalog/object_rights.hpp>
 #include <phantomdb/database/catalog/role_rights.hpp>
 #include <phantomdb/sql/define/ddl.hpp>
+#include <phantomdb/sql/define/domain.hpp>
+#include <phantomdb/sql/define/enumeration.hpp>
 
 #include <algorithm>
 #include <bit>
@@ -435,11 +437,26 @@ std::string own_schema(session_core& session, std::string const& name, ast new_o
     return "ALTER SCHEMA";
 }
 
+std::string own_type(session_core& session, ast_list name, ast new_owner, bool is_domain) {
+    schema::object_id const owner = role_of(session, new_owner)->id;
+    schema::type_descriptor type = *(is_domain ? domain_named(session, name) : type_named(session, name));
+    schema::catalog const& now = session.edit().now();
+    if (!session.is_superuser() && owner_of(now, type) != owner) {
+        require_membership(session, owner);
+        require_any_right(now, owner, guarded_object_of(now, *now.schema(type.schema)), schema::rights::create);
+    }
+    type.owner = owner;
+    session.edit().put(std::move(type));
+    return is_domain ? "ALTER DOMAIN" : "ALTER TYPE";
+}
+
 }  // namespace
 
 std::string alter_owner(session_core& session, ast node) {
     session.edit();
     std::string_view const type = node.text("objectType");
+    if (type == "OBJECT_TYPE" || type == "OBJECT_DOMAIN")
+        return own_type(session, node["object"].list("items"), node["newowner"], type == "OBJECT_DOMAIN");
     std::string const name(node["object"].text("sval"));
     if (type == "OBJECT_DATABASE") return own_database(session, name, node["newowner"]);
     if (type == "OBJECT_SCHEMA") return own_schema(session, name, node["newowner"]);

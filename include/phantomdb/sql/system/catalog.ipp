@@ -124,8 +124,8 @@ void add_domain(system_rows& rows, schema::type_descriptor const& domain) {
     std::string const said = default_text(rows.catalog, value, rows.visibility());
     nullable_datum shown_default;
     if (!said.empty()) shown_default = nullable_datum{datum{std::string_view{said}}};
-    rows.add(domain.id, domain.labels.name, domain.schema, postgres_role, base.size, base.size > 0 && base.size <= 8,
-             "d", std::string(1, base.category), false, true, ",", 0, 0, 0, domain_in,
+    rows.add(domain.id, domain.labels.name, domain.schema, owner_of(rows.catalog, domain), base.size,
+             base.size > 0 && base.size <= 8, "d", std::string(1, base.category), false, true, ",", 0, 0, 0, domain_in,
              value_function_of(is_array(value.type.id) ? "array" : std::string(base.pg_name), "out"), value.not_null,
              over != 0 ? over : oid_of(value.type), has_modifier ? value.type.modifier + (adds_header ? 4 : 0) : -1,
              is_array(value.type.id) ? 1 : 0, base.category == 'S' ? 100 : 0, shown_default, nullptr);
@@ -157,12 +157,12 @@ void fill_type(system_rows& rows) {
             add_domain(rows, *type);
             continue;
         }
-        rows.add(id, type->labels.name, type->schema, postgres_role, 4, true, "e", "E", false, true, ",", 0, 0, id + 1,
-                 value_function_of("enum", "in"), value_function_of("enum", "out"), false, 0, -1, 0, 0, nullptr,
-                 nullptr);
-        rows.add(id + 1, "_" + type->labels.name, type->schema, postgres_role, -1, false, "b", "A", false, true, ",", 0,
-                 id, 0, value_function_of("array", "in"), value_function_of("array", "out"), false, 0, -1, 0, 0,
-                 nullptr, nullptr);
+        rows.add(id, type->labels.name, type->schema, owner_of(rows.catalog, *type), 4, true, "e", "E", false, true,
+                 ",", 0, 0, id + 1, value_function_of("enum", "in"), value_function_of("enum", "out"), false, 0, -1, 0,
+                 0, nullptr, nullptr);
+        rows.add(id + 1, "_" + type->labels.name, type->schema, owner_of(rows.catalog, *type), -1, false, "b", "A",
+                 false, true, ",", 0, id, 0, value_function_of("array", "in"), value_function_of("array", "out"), false,
+                 0, -1, 0, 0, nullptr, nullptr);
     }
 }
 
