@@ -84,3 +84,17 @@ TEST_CASE("phantomsql: domains are dumped before tables, with conditions that ol
     CHECK(shell(to, {"-c", "insert into t (id, c) values (2, 'x')"}).errors.find("late_check") != std::string::npos);
     CHECK(shell(to, {"-t", "-c", "insert into t (id, c) values (2, 'y') returning a, b"}).status == 0);
 }
+
+TEST_CASE("phantomsql: statistics objects outlast a restart and a dump") {
+    temporary_folder folder;
+    std::string const from = folder / "from", to = folder / "to";
+    REQUIRE(shell(from, {"-q", "-c",
+                         "create table t (a int, b int); create statistics s (mcv) on a, b from t; alter statistics s "
+                         "set statistics 7; comment on statistics s is 'why'"})
+                .status == 0);
+    REQUIRE(shell(to, {"-q", "--stop-on-error", "-f", "-"}, shell(from, {"--dump"}).output).status == 0);
+    CHECK(shell(to, {"-t", "-c",
+                     "select concat_ws(' ', pg_get_statisticsobjdef(oid), stxstattarget, obj_description(oid, "
+                     "'pg_statistic_ext')) from pg_statistic_ext"})
+              .output == " CREATE STATISTICS public.s (mcv) ON a, b FROM t 7 why\n");
+}

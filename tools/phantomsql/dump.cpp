@@ -36,6 +36,18 @@ std::string columns_of(std::string const& table) {
            table + " AND a.attnum > 0 AND NOT a.attisdropped ORDER BY a.attnum";
 }
 
+/// Without pg_get_statisticsobjdef, which older versions of PhantomDB lack.
+constexpr char const* statistics_objects = R"(
+WITH objects AS (SELECT s.oid, s.stxrelid, s.stxkind::text AS kinds, s.stxstattarget AS target, format('%I.%I', n.nspname, s.stxname) AS name
+                 FROM pg_statistic_ext s JOIN pg_namespace n ON n.oid = s.stxnamespace WHERE n.nspname NOT LIKE 'pg\_%')
+SELECT format('CREATE STATISTICS %s%s ON %s FROM %s;', name, ' (' || nullif(concat_ws(', ', CASE WHEN kinds LIKE '%d%' THEN 'ndistinct' END,
+    CASE WHEN kinds LIKE '%f%' THEN 'dependencies' END, CASE WHEN kinds LIKE '%m%' THEN 'mcv' END), '') || ')',
+    pg_get_statisticsobjdef_columns(oid), stxrelid::regclass::text), oid, 1 FROM objects
+UNION ALL SELECT format('ALTER STATISTICS %s SET STATISTICS %s;', name, target), oid, 2 FROM objects WHERE target >= 0
+UNION ALL SELECT format('COMMENT ON STATISTICS %s IS %L;', name, obj_description(oid, 'pg_statistic_ext')), oid, 3 FROM objects
+  WHERE obj_description(oid, 'pg_statistic_ext') IS NOT NULL
+ORDER BY 2, 3)";
+
 class dumping {
 public:
     /// `trial` may be null.
@@ -93,6 +105,7 @@ public:
                             "i.indexrelid JOIN pg_namespace n ON n.oid = c.relnamespace LEFT JOIN pg_constraint k ON "
                             "k.conindid = i.indexrelid AND k.contype IN ('p', 'u') WHERE") +
                     users_schema + "AND k.oid IS NULL ORDER BY c.oid");
+        section("Statistics", statistics_objects);
         constraints("Unique constraints", "= 'u'");
         constraints("Foreign keys", "= 'f'");
         constraints("Checks that older rows may break", "= 'c' AND NOT k.convalidated");

@@ -77,6 +77,8 @@
     X(pg_get_ruledef, "pg_get_ruledef", (oid), text, stable)                                   \
     X(pg_get_ruledef_pretty, "pg_get_ruledef", (oid, boolean), text, stable)                   \
     X(pg_get_partkeydef, "pg_get_partkeydef", (oid), text, stable)                             \
+    X(pg_statistics_obj_is_visible, "pg_statistics_obj_is_visible", (oid), boolean, stable)    \
+    X(pg_get_statisticsobjdef, "pg_get_statisticsobjdef", (oid), text, stable)                 \
     X(pg_get_statisticsobjdef_columns, "pg_get_statisticsobjdef_columns", (oid), text, stable) \
     X(pg_relation_is_publishable, "pg_relation_is_publishable", (regclass), boolean, stable)   \
     X(pg_indexes_size, "pg_indexes_size", (regclass), int8, volatile_)                         \

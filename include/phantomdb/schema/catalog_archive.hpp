@@ -128,10 +128,15 @@ void serialize(Archive& a, schema::foreign_key_descriptor& f, unsigned version) 
     if (version >= 1) a & f.validated;
 }
 template <class Archive>
+void serialize(Archive& a, schema::statistics_descriptor& s, unsigned) {
+    a & s.id & s.schema & s.name & s.columns & s.kinds & s.target & s.comment;
+}
+template <class Archive>
 void serialize(Archive& a, schema::table_descriptor& t, unsigned version) {
     a & t.id & t.schema & t.schema_name & t.name & t.columns & t.indexes & t.checks & t.foreign_keys & t.referenced_by &
         t.method & t.comment;
     serialize_access(a, t.access, version);
+    if (version >= 2) a & t.statistics;
 }
 template <class Archive>
 void serialize(Archive& a, schema::view_descriptor& v, unsigned version) {
@@ -195,7 +200,7 @@ BOOST_CLASS_VERSION(phantomdb::schema::column_descriptor, 3)
 BOOST_CLASS_VERSION(phantomdb::schema::index_descriptor, 1)
 BOOST_CLASS_VERSION(phantomdb::schema::check_descriptor, 3)
 BOOST_CLASS_VERSION(phantomdb::schema::foreign_key_descriptor, 1)
-BOOST_CLASS_VERSION(phantomdb::schema::table_descriptor, 1)
+BOOST_CLASS_VERSION(phantomdb::schema::table_descriptor, 2)
 BOOST_CLASS_VERSION(phantomdb::schema::type_descriptor, 2)
 BOOST_CLASS_VERSION(phantomdb::schema::view_descriptor, 1)
 BOOST_CLASS_VERSION(phantomdb::schema::sequence_descriptor, 1)

@@ -143,6 +143,19 @@ struct foreign_key_descriptor {
     bool validated = true;  ///< as check_descriptor's
 };
 
+/// What CREATE STATISTICS says. Kept with its table, whose owner it belongs to.
+struct statistics_descriptor {
+    object_id id = 0;
+    object_id schema = 0;  ///< need not be the table's
+    std::string name;
+    std::vector<std::int16_t> columns;  ///< ordinals, rising
+    std::string kinds;                  ///< letters of `statistics_kinds`
+    std::int32_t target = -1;           ///< -1: default_statistics_target
+    std::string comment;
+
+    bool has(char kind) const { return kinds.find(kind) != std::string::npos; }
+};
+
 /// A table. Row: key = id (4 bytes, big-endian) + encoded primary key columns, or + an 8-byte big-endian row number where
 /// there is no primary key; value = a stored row (codec/row.hpp) of all columns, dropped ones included (as nulls).
 struct table_descriptor {
@@ -161,6 +174,7 @@ struct table_descriptor {
     std::uint64_t version = 0;  ///< grows with every change
     std::string comment;
     object_access access;
+    std::vector<statistics_descriptor> statistics{};
 
     index_descriptor const* primary_key() const {
         return !indexes.empty() && indexes.front().primary ? &indexes.front() : nullptr;

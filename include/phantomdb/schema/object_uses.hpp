@@ -2,6 +2,7 @@
 #pragma once
 
 #include <phantomdb/schema/catalog.hpp>
+#include <phantomdb/schema/statistics_objects.hpp>
 
 #include <cstdint>
 #include <set>
@@ -12,7 +13,7 @@ namespace phantomdb::schema {
 
 /// A name in its name space.
 struct taken_name {
-    enum class space : char { relation = 'r', type = 'y', schema = 's', database = 'd', role = 'o' };
+    enum class space : char { relation = 'r', type = 'y', schema = 's', database = 'd', role = 'o', statistics = 'x' };
     space where = space::relation;
     object_id parent = 0;  ///< the schema, or a schema's database; else 0
     std::string text;
@@ -23,6 +24,8 @@ struct taken_name {
 inline std::set<taken_name> names_of(table_descriptor const& table) {
     std::set<taken_name> names{{taken_name::space::relation, table.schema, table.name}};
     for (auto const& index : table.indexes) names.insert({taken_name::space::relation, table.schema, index.name});
+    for (auto const& object : table.statistics)
+        names.insert({taken_name::space::statistics, object.schema, object.name});
     return names;
 }
 inline std::set<taken_name> names_of(view_descriptor const& view) {
@@ -51,6 +54,7 @@ inline object_id holder_of(catalog const& in, taken_name const& name) {
         case taken_name::space::schema: return id_of(in.find_schema(name.parent, name.text));
         case taken_name::space::database: return id_of(in.find_database(name.text));
         case taken_name::space::role: return id_of(in.find_role(name.text));
+        case taken_name::space::statistics: return id_of(find_statistics(in, name.parent, name.text));
     }
     return 0;
 }
@@ -84,6 +88,7 @@ inline std::set<object_id> uses_of(table_descriptor const& table) {
         detail::add_roles(uses, column.grants);
     }
     for (auto const& key : table.foreign_keys) uses.insert(key.referenced_table);
+    for (auto const& object : table.statistics) uses.insert(object.schema);
     return uses;
 }
 inline std::set<object_id> uses_of(view_descriptor const& view) {

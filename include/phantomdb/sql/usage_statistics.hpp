@@ -16,6 +16,8 @@ struct relation_statistics : exec::relation_usage {
     std::uint64_t modified_since_analyze = 0, inserted_since_vacuum = 0;
     std::int64_t last_vacuum = 0, last_analyze = 0;  ///< µs since 2000-01-01 UTC; 0: never
     std::uint64_t vacuums = 0, analyzes = 0;
+    std::int64_t last_sample = 0;  ///< that a plan asked for
+    std::uint64_t samples = 0;
     std::uint64_t replaced = 0;  ///< rows updated or deleted by commits since the last checkpoint, VACUUM or TRUNCATE
     std::uint64_t checkpoints = 0;  ///< that there had been when the last of them was counted
     std::uint64_t truncated = 0;    ///< of what the engine counts as buried, so much a TRUNCATE has erased
@@ -108,6 +110,13 @@ public:
         relation_statistics& one = relations_[table];
         one.last_analyze = now;
         ++one.analyzes;
+        one.modified_since_analyze = 0;
+    }
+    void sampled(schema::object_id table, std::int64_t now) {
+        std::lock_guard hold(mutex_);
+        relation_statistics& one = relations_[table];
+        one.last_sample = now;
+        ++one.samples;
         one.modified_since_analyze = 0;
     }
     /// Back to zero: a database with all that `is_its(relation)` says is in it.

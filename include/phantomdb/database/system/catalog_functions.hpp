@@ -4,6 +4,7 @@
 #include <phantomdb/database/catalog/catalog_text.hpp>
 #include <phantomdb/database/catalog/function_ids.hpp>
 #include <phantomdb/database/system/call.hpp>
+#include <phantomdb/schema/statistics_objects.hpp>
 #include <phantomdb/value/array.hpp>
 #include <phantomdb/value/text_io.hpp>
 
@@ -77,14 +78,16 @@ public:
             case function_id::pg_get_function_result:
             case function_id::pg_get_function_arguments:
             case function_id::pg_get_function_identity_arguments: return function_text(which);
-            // There are no partitions, triggers, rules or statistics objects to describe.
+            // There are no partitions, triggers or rules to describe.
             case function_id::pg_partition_ancestors:
             case function_id::pg_get_triggerdef:
             case function_id::pg_get_triggerdef_pretty:
             case function_id::pg_get_ruledef:
             case function_id::pg_get_ruledef_pretty:
-            case function_id::pg_get_partkeydef:
-            case function_id::pg_get_statisticsobjdef_columns: return nullable_datum{};
+            case function_id::pg_get_partkeydef: return nullable_datum{};
+            case function_id::pg_get_statisticsobjdef:
+            case function_id::pg_get_statisticsobjdef_columns: return statistics_text(which);
+            case function_id::pg_statistics_obj_is_visible: return statistics_visible();
             case function_id::pg_tablespace_location: return made("");
             case function_id::pg_relation_is_publishable: return boolean(catalog_.table(oid(0)) != nullptr);
             case function_id::pg_my_temp_schema: return number(0);
@@ -196,6 +199,36 @@ private:
         return {};
     }
 
+    nullable_datum statistics_visible() const {
+        auto const object = schema::find_statistics(catalog_, oid(0));
+        if (!object) return {};
+        auto const path = names().search_path;
+        for (schema::object_id home : path) {
+            if (schema::find_statistics(catalog_, home, object->name)) return boolean(home == object->schema);
+        }
+        return boolean(false);
+    }
+
+    nullable_datum statistics_text(function_id which) {
+        auto const object = schema::find_statistics(catalog_, oid(0));
+        if (!object) return {};
+        schema::table_descriptor const& table = *object.table;
+        std::string columns, kinds;
+        for (std::int16_t column : object->columns)
+            columns.append(columns.empty() ? "" : ", ")
+                .append(quote_name(table.columns[static_cast<std::size_t>(column)].name));
+        if (which == function_id::pg_get_statisticsobjdef_columns) return made(columns);
+        for (schema::statistics_kind const& kind : schema::statistics_kinds) {
+            if (object->has(kind.letter)) kinds.append(kinds.empty() ? " (" : ", ").append(kind.word);
+        }
+        bool const has_all = object->kinds.size() == std::size(schema::statistics_kinds);
+        auto const by_name = names().find({}, table.name);
+        return made("CREATE STATISTICS " + quote_name(catalog_.schema(object->schema)->name) + "." +
+                    quote_name(object->name) + (has_all ? "" : kinds + ")") + " ON " + columns + " FROM " +
+                    (by_name && by_name->id == table.id ? "" : quote_name(table.schema_name) + ".") +
+                    quote_name(table.name));
+    }
+
     nullable_datum comment_of(schema::object_id id) {
         auto shown = [&](std::string const& comment) { return comment.empty() ? nullable_datum{} : made(comment); };
         if (auto table = catalog_.table(id)) return shown(table->comment);
@@ -203,6 +236,7 @@ private:
         if (auto sequence = catalog_.sequence(id)) return shown(sequence->comment);
         if (auto schema = catalog_.schema(id)) return shown(schema->comment);
         if (auto type = catalog_.type(id)) return shown(type->comment);
+        if (auto statistics = schema::find_statistics(catalog_, id)) return shown(statistics->comment);
         for (auto const& [table_id, table] : catalog_.tables()) {
             for (auto const& index : table->indexes) {
                 if (index.id == id || derived_id(table_id, index.name) == id) return shown(index.comment);

@@ -369,6 +369,7 @@ private:
         for (auto const& [id, sequence] : session_.edit().now().sequences()) {
             if (sequence->owner_table == id_ && sequence->owner_column == ordinal) owned.push_back(id);
         }
+        std::erase_if(table.statistics, [&](auto const& object) { return uses(object.columns); });
         column.dropped = true;
         column.not_null = false;
         column.generated = schema::generation::none;

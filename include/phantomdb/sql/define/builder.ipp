@@ -2,6 +2,7 @@
 #include <phantomdb/sql/bind/immutability.hpp>
 #include <phantomdb/sql/define/ddl.hpp>
 #include <phantomdb/sql/define/domain.hpp>
+#include <phantomdb/sql/define/statistics.hpp>
 #include <phantomdb/sql/parse/source_text.hpp>
 #include <phantomdb/sql/parse/types.hpp>
 
@@ -353,7 +354,8 @@ void table_builder::add_check(ast constraint, std::string_view column) {
 
 void table_builder::add_like(ast clause) {
     std::int64_t options = clause.number("options");
-    constexpr std::int64_t comments = 1, constraints = 4, defaults = 8, generated = 16, identity = 32, indexes = 64;
+    constexpr std::int64_t comments = 1, constraints = 4, defaults = 8, generated = 16, identity = 32, indexes = 64,
+                           statistics = 128;
     auto name = name_of(clause["relation"]);
     auto found = find(session_, name);
     if (!found) {
@@ -400,6 +402,13 @@ void table_builder::add_like(ast clause) {
             check.validated = true;
             table.checks.push_back(check);
             new_checks.push_back(std::move(check));
+        }
+    }
+    if (options & statistics) {
+        for (schema::statistics_descriptor object : source.statistics) {
+            for (std::int16_t& column : object.columns) column = now[static_cast<std::size_t>(column)];
+            if (!(options & comments)) object.comment.clear();
+            copy_statistics(session_, table, std::move(object));
         }
     }
     if (options & indexes) {

@@ -2,6 +2,7 @@
 #include <phantomdb/sql/define/domain.hpp>
 #include <phantomdb/sql/define/enumeration.hpp>
 #include <phantomdb/sql/define/extensions.hpp>
+#include <phantomdb/sql/define/statistics.hpp>
 
 namespace phantomdb::sql::ddl {
 
@@ -39,6 +40,7 @@ std::optional<std::string> define(session_core& session, prepared_statement cons
     ast node = prepared.node();
     std::string_view text = prepared.text(), kind = node.kind();
     session.statement_ran = true;
+    if (auto tag = define_statistics(session, node, text)) return tag;
     if (kind == "CreateStmt") return create_table(session, node, text);
     if (kind == "CreateTableAsStmt" || kind == "SelectStmt") return create_table_as(session, prepared, parameters);
     if (kind == "IndexStmt") return create_index(session, node, text);
@@ -129,6 +131,7 @@ std::string_view object_word(std::string_view type) {
     if (type == "OBJECT_COLUMN") return "COLUMN";
     if (type == "OBJECT_TYPE") return "TYPE";
     if (type == "OBJECT_DOMAIN") return "DOMAIN";
+    if (type == "OBJECT_STATISTIC_EXT") return "STATISTICS";
     return "OBJECT";
 }
 

@@ -20,7 +20,8 @@ enum class object_kind : std::uint8_t {
     foreign_key,
     check,
     column_default,
-    domain_check
+    domain_check,
+    statistics
 };
 
 /// `id` is the table's or domain's for columns, constraints and defaults; `name` theirs.

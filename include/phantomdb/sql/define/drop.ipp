@@ -1,5 +1,6 @@
 #include <phantomdb/database/catalog/catalog_text.hpp>
 #include <phantomdb/database/catalog/quoting.hpp>
+#include <phantomdb/schema/statistics_objects.hpp>
 #include <phantomdb/schema/target_index.hpp>
 #include <phantomdb/sql/define/ddl.hpp>
 #include <phantomdb/sql/define/domain.hpp>
@@ -7,6 +8,7 @@
 #include <phantomdb/sql/define/enumeration.hpp>
 #include <phantomdb/sql/define/extensions.hpp>
 #include <phantomdb/sql/define/rows.hpp>
+#include <phantomdb/sql/define/statistics.hpp>
 #include <phantomdb/sql/parse/ast_walk.hpp>
 #include <phantomdb/sql/parse/parser.hpp>
 #include <phantomdb/sql/parse/types.hpp>
@@ -55,6 +57,11 @@ std::string dropping::description(dropped_object const& object) const {
             return "type " + format_type(names, {type_id::enumeration, static_cast<std::int32_t>(object.id)});
         case object_kind::column: return "column " + object.name + " of table " + table_name(object.id);
         case object_kind::domain_check: return "constraint " + object.name;
+        case object_kind::statistics: {
+            auto const statistics = schema::find_statistics(now, object.id);
+            return "statistics object " +
+                   shown(statistics->schema, now.schema(statistics->schema)->name, statistics->name);
+        }
     }
     return {};
 }
@@ -225,6 +232,10 @@ void dropping::follow(dropped_object const& object) {
         case object_kind::schema:
             for (auto const& [id, table] : now.tables()) {
                 if (table->schema == object.id) depend({object_kind::table, id, {}}, object);
+                for (auto const& statistics : table->statistics) {
+                    if (statistics.schema == object.id && !contains({object_kind::table, id, {}}))
+                        depend({object_kind::statistics, statistics.id, {}}, object);
+                }
             }
             for (auto const& [id, view] : now.views()) {
                 if (view->schema == object.id) depend({object_kind::view, id, {}}, object);
@@ -248,6 +259,7 @@ void dropping::follow(dropped_object const& object) {
         case object_kind::check:
         case object_kind::foreign_key:
         case object_kind::column_default:
+        case object_kind::statistics:
         case object_kind::domain_check: break;
     }
 }
@@ -296,6 +308,7 @@ void dropping::remove(dropped_object const& object) {
             forget_default_privileges(session_, object.id);
             return edit.erase(schema::record_kind::schema, object.id);
         case object_kind::type: return edit.erase(schema::record_kind::type, object.id);
+        case object_kind::statistics: return remove_statistics(session_, object.id);
         case object_kind::column: return remove_column(session_, object.id, object.name);
         case object_kind::foreign_key: return remove_foreign_key(session_, object.id, object.name);
         case object_kind::check: {

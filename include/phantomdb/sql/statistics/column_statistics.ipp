@@ -78,7 +78,9 @@ void mark_common(std::vector<cell_group>& groups, double average, bool is_whole,
         bool const stands_out = static_cast<double>(group.count) > average + 4 * std::sqrt(average) + 2;
         if (group.runs >= (takes_repeated ? 2 : stands_out ? few_runs : many_runs)) candidates.push_back(&group);
     }
-    std::ranges::stable_sort(candidates, std::greater{}, &cell_group::count);
+    std::ranges::sort(candidates, [](cell_group const* a, cell_group const* b) {
+        return a->count != b->count ? a->count > b->count : a->first < b->first;
+    });
     candidates.resize(std::min(candidates.size(), target));
     for (cell_group* group : candidates) group->is_common = true;
 }

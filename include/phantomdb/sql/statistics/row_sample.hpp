@@ -18,8 +18,9 @@
 namespace phantomdb::sql {
 
 struct sampled_row {
-    std::string bytes;      ///< a stored row (codec/row.hpp)
-    std::uint32_t run = 0;  ///< runs are numbered in the order of keys
+    std::string bytes;          ///< a stored row (codec/row.hpp)
+    std::uint32_t run = 0;      ///< runs are numbered in the order of keys
+    std::uint32_t arrival = 0;  ///< orders the rows of a run
 };
 
 struct row_sample {

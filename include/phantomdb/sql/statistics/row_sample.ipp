@@ -76,7 +76,7 @@ public:
         for (table_part const& part : parts_) {
             if (!is_full()) read(part);
         }
-        std::ranges::stable_sort(rows_, {}, &sampled_row::run);
+        std::ranges::sort(rows_, {}, [](sampled_row const& row) { return std::pair(row.run, row.arrival); });
         return result(table.rows);
     }
 
@@ -89,7 +89,8 @@ private:
 
     void keep(storage::slice const& row, std::size_t run) {
         check_cancelled();
-        rows_.push_back({std::string(row.value), static_cast<std::uint32_t>(run)});
+        rows_.push_back(
+            {std::string(row.value), static_cast<std::uint32_t>(run), static_cast<std::uint32_t>(rows_.size())});
         bytes_ += sizeof(sampled_row) + row.value.size();
     }
 
@@ -163,7 +164,8 @@ row_sample sample_rows(exec::sql_view const& view, schema::object_id table, std:
 }
 
 row_sample thinned(row_sample sample, std::size_t most_rows, std::size_t most_bytes) {
-    std::ranges::stable_sort(sample.rows, {}, [](sampled_row const& row) { return scattered(~row.run); });
+    std::ranges::sort(sample.rows, {},
+                      [](sampled_row const& row) { return std::pair(scattered(~row.run), row.arrival); });
     row_sample part{{}, sample.table_rows};
     for (sampled_row& row : sample.rows) {
         if (part.rows.size() == most_rows) break;

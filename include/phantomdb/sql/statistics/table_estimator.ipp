@@ -229,8 +229,11 @@ double table_estimator::estimate(query::query_view const& q, query::node source,
     auto const bounded = [&](double part) { return std::clamp(std::min(part, smallest), 1 / rows_, 1.0); };
     if (others.empty()) {
         if (conditions.size() == 1) return bounded(product);
+        // As in `share_of`: other parameters may find rows where these find none.
+        double const least =
+            std::ranges::any_of(conditions, &column_condition::has_parameters) ? product / stale_factor : 0;
         if (auto const count = count_in_index(layout_, *view_, conditions, planning_.parameters))
-            return bounded(*count / rows_);
+            return bounded(std::max(*count / rows_, least));
     }
     if (smallest * rows_ <= 1 && !conditions.empty()) return bounded(0);
     auto const trial = planning_.evaluator.hits(q, source, conjuncts, columns, layout_, sample_->kept);

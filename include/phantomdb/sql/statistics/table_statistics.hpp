@@ -20,7 +20,8 @@ class session_core;
 
 /// A table as it was when it was sampled. Immutable once made; any thread.
 struct table_sample {
-    std::uint64_t version = 0;    ///< of its descriptor
+    std::shared_ptr<schema::table_descriptor const> table;
+    std::size_t target = 0;       ///< most common values and buckets of a column
     std::uint64_t rows = 0;       ///< that it had
     std::uint64_t looked_at = 0;  ///< of those
     std::uint64_t changes = 0;    ///< of rows that had been counted since the instance was opened
@@ -29,7 +30,7 @@ struct table_sample {
     std::size_t bytes = 0;  ///< of memory, about
 };
 
-/// Keeps up to 128 MiB of samples; those that were used longest ago go first. Thread-safe.
+/// Keeps up to 128 MiB of samples; those that were used longest ago keep fewer rows, and then go. Thread-safe.
 class table_statistics {
 public:
     using sample = std::shared_ptr<table_sample const>;
@@ -50,6 +51,7 @@ private:
     };
 
     sample use(schema::object_id table, std::int64_t now);
+    void make_room(std::size_t wanted_bytes);
     sample keep(schema::object_id table, table_sample content, std::int64_t now);
 
     mutable std::mutex mutex_;

@@ -20,7 +20,7 @@ double numeric_setting(session_core const& session, std::string_view name) {
 
 bool is_recent(session_core const& session, table_sample const& sample, schema::table_descriptor const& table,
                exec::sql_view const& view) {
-    if (sample.version != table.version) return false;
+    if (sample.table->version != table.version) return false;
     std::uint64_t const rows = counted_rows(view, table.id), changes = session.shared.usage.changes(table.id);
     std::uint64_t const growth = rows > sample.rows ? rows - sample.rows : sample.rows - rows;
     std::uint64_t const writes =
@@ -50,16 +50,22 @@ struct sample_size {
     std::size_t least_target;
 };
 // Any role may cause a sample on demand, and all others plan with it: a session's low target must not spoil it.
-constexpr sample_size size_on_demand{10, 4, 40, 100}, size_of_analyze{40, 8, 80, 1};
+constexpr sample_size size_on_demand{10, 4, 40, 100}, size_of_analyze{40, 8, 80, 1}, size_for_objects{40, 8, 320, 100};
 
 table_sample take_sample(session_core const& session, schema::table_layout const& layout, exec::sql_view const& view,
                          sample_size size) {
     constexpr std::size_t kept_row_bytes = 256, most_kept_rows = 1 << 16;
     schema::table_descriptor const& table = *layout.table;
-    auto const target =
+    auto target =
         std::max(size.least_target, static_cast<std::size_t>(numeric_setting(session, "default_statistics_target")));
+    for (schema::statistics_descriptor const& object : table.statistics) {
+        if (object.target == 0) continue;
+        size = size_for_objects;
+        target = std::max({target, size.least_target, static_cast<std::size_t>(std::max(object.target, 0))});
+    }
     table_sample sample;
-    sample.version = table.version;
+    sample.table = layout.table;
+    sample.target = target;
     sample.changes = session.shared.usage.changes(table.id);
     row_sample rows = sample_rows(view, table.id, size.runs * target, size.run_rows);
     sample.rows = rows.table_rows;
@@ -91,19 +97,36 @@ table_statistics::sample table_statistics::use(schema::object_id table, std::int
     return place->second.content;
 }
 
+void table_statistics::make_room(std::size_t wanted_bytes) {
+    constexpr std::size_t most_tables = 10'000, most_bytes = 128 << 20, few_rows = 256, few_bytes = 64 << 10;
+    std::size_t bytes = wanted_bytes;
+    for (auto const& [id, other] : samples_) bytes += other.content->bytes;
+    while (!samples_.empty() && (bytes > most_bytes || samples_.size() >= most_tables)) {
+        auto const can_shrink = [&](entry const& other) {
+            return bytes > most_bytes && other.content->kept.rows.size() > few_rows;
+        };
+        auto const oldest = std::ranges::min_element(samples_, {}, [&](auto const& other) {
+            return std::pair(!can_shrink(other.second), other.second.last_use);
+        });
+        std::size_t const old_bytes = oldest->second.content->bytes;
+        if (can_shrink(oldest->second)) {
+            table_sample smaller = *oldest->second.content;
+            smaller.kept = thinned(std::move(smaller.kept), few_rows, few_bytes);
+            smaller.bytes = memory_of(smaller);
+            bytes += smaller.bytes;
+            oldest->second.content = std::make_shared<table_sample const>(std::move(smaller));
+        } else {
+            samples_.erase(oldest);
+        }
+        bytes -= old_bytes;
+    }
+}
+
 table_statistics::sample table_statistics::keep(schema::object_id table, table_sample content, std::int64_t now) {
-    constexpr std::size_t most_tables = 10'000, most_bytes = 128 << 20;
     auto newest = std::make_shared<table_sample const>(std::move(content));
     std::lock_guard const hold(mutex_);
     samples_.erase(table);
-    std::size_t bytes = newest->bytes;
-    for (auto const& [id, other] : samples_) bytes += other.content->bytes;
-    while (!samples_.empty() && (bytes > most_bytes || samples_.size() >= most_tables)) {
-        auto const oldest =
-            std::ranges::min_element(samples_, {}, [](auto const& other) { return other.second.last_use; });
-        bytes -= oldest->second.content->bytes;
-        samples_.erase(oldest);
-    }
+    make_room(newest->bytes);
     samples_[table] = {newest, now};
     return newest;
 }
@@ -113,7 +136,9 @@ table_statistics::sample table_statistics::of(session_core const& session, schem
     schema::table_descriptor const& table = *layout.table;
     std::int64_t const now = session.clock();
     if (sample last = use(table.id, now); last && is_recent(session, *last, table, view)) return last;
-    return keep(table.id, take_sample(session, layout, view, size_on_demand), now);
+    sample newest = keep(table.id, take_sample(session, layout, view, size_on_demand), now);
+    session.shared.usage.sampled(table.id, now);
+    return newest;
 }
 
 table_statistics::sample table_statistics::renew(session_core const& session, schema::table_layout const& layout,

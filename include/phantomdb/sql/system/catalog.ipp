@@ -4,6 +4,7 @@
 #include <phantomdb/schema/access_methods.hpp>
 #include <phantomdb/schema/target_index.hpp>
 #include <phantomdb/sql/define/extensions.hpp>
+#include <phantomdb/sql/system/planner_statistics.hpp>
 #include <phantomdb/sql/system/rows.hpp>
 #include <phantomdb/value/array.hpp>
 
@@ -260,11 +261,13 @@ void fill_depend(system_rows& rows) {
 }
 
 void fill_description(system_rows& rows) {
+    constexpr schema::object_id pg_statistic_ext_id = 3381;
     auto add = [&](schema::object_id id, schema::object_id of, std::size_t part, std::string const& comment) {
         if (!comment.empty()) rows.add(id, of, part, comment);
     };
     rows.each_table([&](schema::table_descriptor const& table) {
         add(table.id, pg_class_id, 0, table.comment);
+        for (auto const& object : table.statistics) add(object.id, pg_statistic_ext_id, 0, object.comment);
         for (std::size_t i = 0; i < table.columns.size(); ++i)
             add(table.id, pg_class_id, i + 1, table.columns[i].comment);
         for (auto const& index : table.indexes) {

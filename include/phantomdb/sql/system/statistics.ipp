@@ -1,7 +1,6 @@
 #include <phantomdb/mvcc/store_services.hpp>
+#include <phantomdb/sql/system/planner_statistics.hpp>
 #include <phantomdb/sql/system/rows.hpp>
-
-#include <cmath>
 
 namespace phantomdb::sql {
 
@@ -54,25 +53,8 @@ void fill_stat_tables(system_rows& rows) {
         rows.add(table.id, table.schema_name, table.name, counted.scans, counted.rows_read, index_scans, fetched,
                  counted.inserted, counted.updated, counted.deleted, 0, live_rows(rows, table.id),
                  dead_rows(rows, table.id), counted.modified_since_analyze, counted.inserted_since_vacuum,
-                 moment(counted.last_vacuum), nullptr, moment(counted.last_analyze), nullptr, counted.vacuums, 0,
-                 counted.analyzes, 0);
-    });
-}
-
-/// What is known of the values in columns. Where nobody has asked, nothing is.
-void fill_stats(system_rows& rows) {
-    rows.each_table([&](schema::table_descriptor const& table) {
-        auto const known = rows.session.shared.statistics.known(table.id);
-        if (!known || known->version != table.version || !rows.concerns_session(table)) return;
-        for (std::size_t i = 0; i < table.columns.size(); ++i) {
-            if (table.columns[i].dropped) continue;
-            column_statistics const& one = *known->columns[i];
-            // As PostgreSQL has it: where the number grows with the table, it is given as a share of the rows.
-            auto const all = static_cast<double>(std::max(known->rows, known->looked_at));
-            double const distinct = one.distinct > all / 10 ? -one.distinct / all : std::round(one.distinct);
-            rows.add(table.schema_name, table.name, table.columns[i].name, false, one.null_share,
-                     static_cast<std::int64_t>(std::lround(one.width)), distinct);
-        }
+                 moment(counted.last_vacuum), nullptr, moment(counted.last_analyze), moment(counted.last_sample),
+                 counted.vacuums, 0, counted.analyzes, counted.samples);
     });
 }
 
