@@ -13,8 +13,11 @@ namespace {
 struct orders : stage {
     orders() {
         REQUIRE(run("create table t (id int primary key, status text, day date, a int, b int, n int, lot int)").ok());
-        REQUIRE(run("insert into t select i, case when i % 5000 = 0 then 'rare' when i % 10 = 0 then 'open' else 'done' end, "
-                    "date '2020-01-01' + i / 100, i % 16, i % 16, case when i % 2 = 0 then i % 1000 end, i / 20 from generate_series(1, 40000) i").ok());
+        REQUIRE(run("insert into t select i, case when i % 5000 = 0 then 'rare' when i % 10 = 0 then 'open' else "
+                    "'done' end, "
+                    "date '2020-01-01' + i / 100, i % 16, i % 16, case when i % 2 = 0 then i % 1000 end, i / 20 from "
+                    "generate_series(1, 40000) i")
+                    .ok());
         REQUIRE(run("create index on t (status, n); create index on t (n)").ok());
     }
 
@@ -25,16 +28,22 @@ struct orders : stage {
         return std::stod(plan.substr(plan.find("rows=") + 5));
     }
     double expected_where(std::string const& condition) { return expected("select * from t where " + condition); }
-    int status_scans() { return std::stoi(rows("select idx_scan from pg_stat_user_indexes where indexrelname = 't_status_n_idx'")); }
-    std::string samples() { return rows("select autoanalyze_count, last_autoanalyze is not null from pg_stat_user_tables"); }
+    int status_scans() {
+        return std::stoi(rows("select idx_scan from pg_stat_user_indexes where indexrelname = 't_status_n_idx'"));
+    }
+    std::string samples() {
+        return rows("select autoanalyze_count, last_autoanalyze is not null from pg_stat_user_tables");
+    }
 };
 
 }  // namespace
 
 TEST_CASE("estimates are near the truth") {
     orders on;
-    for (std::string const condition : {"status = 'rare'", "status = 'done'", "day between '2020-03-01' and '2020-03-03'", "day < date '2020-01-01' + 20", "lot = 77",
-          "a = 0", "a in (1, 2, 3)", "a = any ('{1,2}')", "a = 0 and b = 0", "n > 990", "n is null", "status like '%pe%'", "status = 'open' and n < 20"}) {
+    for (std::string const condition :
+         {"status = 'rare'", "status = 'done'", "day between '2020-03-01' and '2020-03-03'",
+          "day < date '2020-01-01' + 20", "lot = 77", "a = 0", "a in (1, 2, 3)", "a = any ('{1,2}')", "a = 0 and b = 0",
+          "n > 990", "n is null", "status like '%pe%'", "status = 'open' and n < 20"}) {
         INFO(condition);
         double const truth = std::stod(on.rows("select count(*) from t where " + condition));
         CHECK(on.expected_where(condition) < 1.5 * truth);
@@ -49,7 +58,8 @@ TEST_CASE("rare and frequent values get plans of their own") {
     on.run("prepare first (text) as select id from t where status = $1 order by id limit 3");
     for (bool const is_prepared : {true, false, true, false}) {
         auto const first = [&](std::string const& status) {
-            return on.rows(is_prepared ? "execute first ('" + status + "')" : "select id from t where status = '" + status + "' order by id limit 3");
+            return on.rows(is_prepared ? "execute first ('" + status + "')"
+                                       : "select id from t where status = '" + status + "' order by id limit 3");
         };
         int const before = on.status_scans();
         CHECK(first("done") == "1|2|3");
@@ -76,7 +86,9 @@ TEST_CASE("a statement has up to four plans, and takes the nearest") {
 
 TEST_CASE("estimates tell nothing of rows that a view hides") {
     orders on;
-    REQUIRE(on.run("create role guest; create view v as select * from t where a >= 0; grant select on v to guest; set role guest").ok());
+    REQUIRE(on.run("create role guest; create view v as select * from t where a >= 0; grant select on v to guest; set "
+                   "role guest")
+                .ok());
     CHECK(on.expected("select * from v where status = 'rare'") == on.expected("select * from v where status = 'done'"));
     on.run("reset role");
     CHECK(on.expected("select * from v where status = 'rare'") < on.expected("select * from v where status = 'done'"));

@@ -38,7 +38,8 @@ inline statistics_reference find_statistics(catalog const& in, object_id id) {
 }
 
 inline statistics_reference find_statistics(catalog const& in, object_id home, std::string_view name) {
-    return find_statistics_if(in, [&](statistics_descriptor const& object) { return object.schema == home && object.name == name; });
+    return find_statistics_if(
+        in, [&](statistics_descriptor const& object) { return object.schema == home && object.name == name; });
 }
 
 }  // namespace phantomdb::schema

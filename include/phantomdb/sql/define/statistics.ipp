@@ -25,8 +25,9 @@ std::int16_t statistics_column(schema::table_descriptor const& table, ast elemen
     int const ordinal = table.find_column(name);
     if (ordinal < 0) throw error(errc::undefined_column, "column \"" + name + "\" does not exist");
     if (type_id const type = table.columns[static_cast<std::size_t>(ordinal)].type.id; !is_comparable(type)) {
-        throw error(errc::feature_not_supported, "column \"" + name + "\" cannot be used in statistics because its type " +
-            std::string(facts(type).name) + " has no default btree operator class");
+        throw error(errc::feature_not_supported,
+                    "column \"" + name + "\" cannot be used in statistics because its type " +
+                        std::string(facts(type).name) + " has no default btree operator class");
     }
     return static_cast<std::int16_t>(ordinal);
 }
@@ -35,9 +36,11 @@ std::vector<std::int16_t> statistics_columns(schema::table_descriptor const& tab
     if (elements.size() > 8) throw error(errc::too_many_columns, "cannot have more than 8 columns in statistics");
     std::vector<std::int16_t> columns;
     for (ast element : elements) columns.push_back(statistics_column(table, element));
-    if (columns.size() < 2) throw error(errc::invalid_object_definition, "extended statistics require at least 2 columns");
+    if (columns.size() < 2)
+        throw error(errc::invalid_object_definition, "extended statistics require at least 2 columns");
     std::ranges::sort(columns);
-    if (std::ranges::adjacent_find(columns) != columns.end()) throw error(errc::duplicate_column, "duplicate column name in statistics definition");
+    if (std::ranges::adjacent_find(columns) != columns.end())
+        throw error(errc::duplicate_column, "duplicate column name in statistics definition");
     return columns;
 }
 
@@ -71,7 +74,8 @@ void create_statistics(session_core& session, ast node, std::string_view text) {
     object.schema = statistics_schema(session, name);
     object.name = name.name;
     if (schema::find_statistics(session.edit().now(), object.schema, object.name))
-        return fail_or_skip(session, node.flag("if_not_exists"), errc::duplicate_object, statistics_called(name.name) + " already exists");
+        return fail_or_skip(session, node.flag("if_not_exists"), errc::duplicate_object,
+                            statistics_called(name.name) + " already exists");
     object.columns = statistics_columns(table, node.list("exprs"));
     object.kinds = statistics_letters(node.names("stat_types"));
     object.id = session.new_id();
@@ -86,7 +90,8 @@ schema::statistics_reference own_statistics(session_core& session, written_name 
     if (!name.schema.empty()) {
         auto const home = now.find_schema(session.database, name.schema);
         if (!home) {
-            fail_or_skip(session, missing_ok, errc::invalid_schema_name, "schema \"" + name.schema + "\" does not exist");
+            fail_or_skip(session, missing_ok, errc::invalid_schema_name,
+                         "schema \"" + name.schema + "\" does not exist");
             return {};
         }
         if (!session.may_use(now, *home)) refuse_access("schema", home->name);
@@ -105,8 +110,10 @@ schema::statistics_reference own_statistics(session_core& session, written_name 
 
 std::int32_t statistics_target(session_core& session, std::int64_t target) {
     constexpr std::int64_t highest = 10'000;
-    if (target < -1) throw error(errc::invalid_parameter_value, "statistics target " + std::to_string(target) + " is too low");
-    if (target > highest) session.note(severity::warning, errc::invalid_parameter_value, "lowering statistics target to 10000");
+    if (target < -1)
+        throw error(errc::invalid_parameter_value, "statistics target " + std::to_string(target) + " is too low");
+    if (target > highest)
+        session.note(severity::warning, errc::invalid_parameter_value, "lowering statistics target to 10000");
     return static_cast<std::int32_t>(std::min(target, highest));
 }
 
@@ -133,7 +140,8 @@ void alter_statistics(session_core& session, ast node) {
     } else if (node.is("RenameStmt")) {
         move_statistics(session, object, home, std::string(node.text("newname")));
     } else if (node.is("AlterOwnerStmt")) {
-        if (role_of(session, node["newowner"])->id != guarded_object_of(now, table).owner) note_no_effect(session, "OWNER TO of a statistics object");
+        if (role_of(session, node["newowner"])->id != guarded_object_of(now, table).owner)
+            note_no_effect(session, "OWNER TO of a statistics object");
         return;
     } else if (node.text("newschema") != home) {
         move_statistics(session, object, std::string(node.text("newschema")), object.name);
@@ -144,7 +152,8 @@ void alter_statistics(session_core& session, ast node) {
 void drop_statistics(session_core& session, ast node) {
     std::vector<schema::object_id> ids;
     for (ast name : node.list("objects")) {
-        if (auto const reference = own_statistics(session, name_of(name.list("items")), node.flag("missing_ok"))) ids.push_back(reference->id);
+        if (auto const reference = own_statistics(session, name_of(name.list("items")), node.flag("missing_ok")))
+            ids.push_back(reference->id);
     }
     for (schema::object_id id : ids) remove_statistics(session, id);
 }
@@ -163,7 +172,8 @@ std::optional<std::string> define_statistics(session_core& session, ast node, st
 
 void copy_statistics(session_core& session, schema::table_descriptor& table, schema::statistics_descriptor object) {
     std::string columns;
-    for (std::int16_t column : object.columns) columns.append(columns.empty() ? "" : "_").append(table.columns[static_cast<std::size_t>(column)].name);
+    for (std::int16_t column : object.columns)
+        columns.append(columns.empty() ? "" : "_").append(table.columns[static_cast<std::size_t>(column)].name);
     object.id = session.new_id();
     object.schema = table.schema;
     object.target = -1;

@@ -10,7 +10,8 @@
 
 namespace phantomdb::sql {
 
-column_group::column_group(schema::table_layout const& layout, row_sample const& sample, std::vector<std::int16_t> columns)
+column_group::column_group(schema::table_layout const& layout, row_sample const& sample,
+                           std::vector<std::int16_t> columns)
     : layout_(layout), sample_(sample), columns_(std::move(columns)) {
     places rows(sample.rows.size());
     std::iota(rows.begin(), rows.end(), std::size_t{0});
@@ -23,7 +24,8 @@ column_group::column_group(schema::table_layout const& layout, row_sample const&
         };
         std::ranges::sort(rows, is_lower);
         places& ranks = ranks_.emplace_back(rows.size());
-        for (std::size_t i = 1; i < rows.size(); ++i) ranks[rows[i]] = is_lower(rows[i - 1], rows[i]) ? i : ranks[rows[i - 1]];
+        for (std::size_t i = 1; i < rows.size(); ++i)
+            ranks[rows[i]] = is_lower(rows[i - 1], rows[i]) ? i : ranks[rows[i - 1]];
     }
 }
 
@@ -35,7 +37,8 @@ std::vector<column_group::places> column_group::subsets(std::size_t size) const 
     if (size == 0) return std::vector<places>(1);
     std::vector<places> all;
     for (places const& shorter : subsets(size - 1)) {
-        for (std::size_t next = shorter.empty() ? 0 : shorter.back() + 1; next < columns_.size(); ++next) all.emplace_back(shorter).push_back(next);
+        for (std::size_t next = shorter.empty() ? 0 : shorter.back() + 1; next < columns_.size(); ++next)
+            all.emplace_back(shorter).push_back(next);
     }
     return all;
 }
@@ -66,7 +69,8 @@ std::string column_group::distinct_counts() const {
             std::vector<std::int16_t> ordinals;
             for (std::size_t place : subset) ordinals.push_back(columns_[place]);
             text += text.empty() ? "{\"" : ", \"";
-            text += numbers_of(subset) + "\": " + std::to_string(std::llround(distinct_combinations(layout_, sample_, ordinals)));
+            text += numbers_of(subset) +
+                    "\": " + std::to_string(std::llround(distinct_combinations(layout_, sample_, ordinals)));
         }
     }
     return text + "}";
@@ -81,7 +85,9 @@ std::string column_group::dependencies() const {
                 if (std::ranges::count(subset, other) > 0) continue;
                 std::size_t determined = 0;
                 for (places const& rows : groups) {
-                    auto const agrees = [&](std::size_t row) { return ranks_[other][row] == ranks_[other][rows.front()]; };
+                    auto const agrees = [&](std::size_t row) {
+                        return ranks_[other][row] == ranks_[other][rows.front()];
+                    };
                     if (std::ranges::all_of(rows, agrees)) determined += rows.size();
                 }
                 if (determined == 0) continue;
@@ -89,7 +95,8 @@ std::string column_group::dependencies() const {
                 text += text.empty() ? "{\"" : ", \"";
                 text += numbers_of(subset) + " => " + numbers_of({other}) + "\": ";
                 char digits[16];
-                text.append(digits, std::to_chars(digits, digits + sizeof digits, degree, std::chars_format::fixed, 6).ptr);
+                text.append(digits,
+                            std::to_chars(digits, digits + sizeof digits, degree, std::chars_format::fixed, 6).ptr);
             }
         }
     }
@@ -109,7 +116,8 @@ std::vector<common_combination> column_group::common_combinations(std::size_t mo
         entry.share = static_cast<double>(rows.size()) / all;
         for (std::size_t place = 0; place < columns_.size(); ++place) {
             entry.cells.push_back(cell(rows.front(), place));
-            entry.independent_share *= static_cast<double>(std::ranges::count(ranks_[place], ranks_[place][rows.front()])) / all;
+            entry.independent_share *=
+                static_cast<double>(std::ranges::count(ranks_[place], ranks_[place][rows.front()])) / all;
         }
     }
     return list;

@@ -27,7 +27,9 @@ void add_as_text(array_builder& list, system_rows& rows, sql_type type, nullable
     list.add(datum{std::string_view(text)});
 }
 
-std::optional<std::string> list_or_null(array_builder const& list) { return list.size() == 0 ? std::nullopt : std::optional(list.take()); }
+std::optional<std::string> list_or_null(array_builder const& list) {
+    return list.size() == 0 ? std::nullopt : std::optional(list.take());
+}
 
 double rounded_to_float4(double number) { return static_cast<float>(number); }
 
@@ -41,11 +43,13 @@ struct shown_statistics {
     shown_statistics(system_rows& rows, column_statistics const& column, double table_rows)
         : null_share(rounded_to_float4(column.null_share)),
           // A number that grows with the table is given as a share of the rows.
-          distinct(rounded_to_float4(column.distinct > table_rows / 10 ? -column.distinct / table_rows : std::round(column.distinct))),
+          distinct(rounded_to_float4(column.distinct > table_rows / 10 ? -column.distinct / table_rows
+                                                                       : std::round(column.distinct))),
           width(static_cast<std::int64_t>(column.width)) {
         std::vector<common_value const*> by_share;
         for (common_value const& entry : column.common) by_share.push_back(&entry);
-        std::ranges::sort(by_share, {}, [](common_value const* entry) { return std::pair(-entry->share, entry->share_before); });
+        std::ranges::sort(by_share, {},
+                          [](common_value const* entry) { return std::pair(-entry->share, entry->share_before); });
         array_builder values(type_id::text), shares(type_id::float4), bounds(type_id::text);
         for (common_value const* entry : by_share) {
             add_as_text(values, rows, column.type, entry->content.get());
@@ -64,7 +68,8 @@ void each_sampled_column(system_rows& rows, Visit const& visit) {
     rows.each_table([&](schema::table_descriptor const& table) {
         auto const sample = shown_sample(rows, table);
         for (std::size_t i = 0; sample && i < sample->columns.size(); ++i) {
-            if (table.columns[i].dropped || !may_see_values(rows.session, table.id, {static_cast<std::int16_t>(i)})) continue;
+            if (table.columns[i].dropped || !may_see_values(rows.session, table.id, {static_cast<std::int16_t>(i)}))
+                continue;
             visit(table, i, shown_statistics(rows, *sample->columns[i], static_cast<double>(sample->rows)));
         }
     });
@@ -75,7 +80,8 @@ schema::object_id operator_between(std::string_view symbol, type_id type) {
     if (type == type_id::varchar) type = type_id::text;
     for (std::size_t i = 0; i < function_table.size(); ++i) {
         function_signature const& entry = function_table[i];
-        if (entry.arguments[0] == type && entry.arguments[1] == type && entry.name == symbol) return object_id_of(static_cast<function_id>(i));
+        if (entry.arguments[0] == type && entry.arguments[1] == type && entry.name == symbol)
+            return object_id_of(static_cast<function_id>(i));
     }
     return 0;
 }
@@ -92,7 +98,8 @@ std::array<statistic_slot, 3> statistic_slots(shown_statistics const& column, ty
     schema::object_id const collation = is_collated ? default_collation : 0, less = operator_between("<", type);
     std::array<statistic_slot, 3> slots;
     auto next = slots.begin();
-    if (column.common_values) *next++ = {1, operator_between("=", type), collation, column.common_shares, column.common_values};
+    if (column.common_values)
+        *next++ = {1, operator_between("=", type), collation, column.common_shares, column.common_values};
     if (column.histogram) *next++ = {2, less, collation, {}, column.histogram};
     if (!column.correlation.null) {
         array_builder number(type_id::float4);
@@ -108,16 +115,22 @@ std::string kinds_array(schema::statistics_descriptor const& object) {
     return kinds.take();
 }
 
-void add_column_group(system_rows& rows, schema::table_descriptor const& table, schema::statistics_descriptor const& object, table_sample const& sample) {
-    auto const column_at = [&](std::size_t place) -> auto const& { return table.columns[static_cast<std::size_t>(object.columns[place])]; };
-    array_builder names(type_id::name), values(type_id::text), nulls(type_id::boolean), shares(type_id::float8), independent(type_id::float8);
+void add_column_group(system_rows& rows, schema::table_descriptor const& table,
+                      schema::statistics_descriptor const& object, table_sample const& sample) {
+    auto const column_at = [&](std::size_t place) -> auto const& {
+        return table.columns[static_cast<std::size_t>(object.columns[place])];
+    };
+    array_builder names(type_id::name), values(type_id::text), nulls(type_id::boolean), shares(type_id::float8),
+        independent(type_id::float8);
     for (std::size_t place = 0; place < object.columns.size(); ++place) {
         if (!is_comparable(column_at(place).type.id)) return;
         names.add(datum{std::string_view(column_at(place).name)});
     }
     schema::table_layout const layout(sample.table);
     column_group const group(layout, sample.kept, object.columns);
-    std::size_t const most = !object.has('m') ? 0 : object.target < 0 ? sample.target : static_cast<std::size_t>(object.target);
+    std::size_t const most = !object.has('m')    ? 0
+                             : object.target < 0 ? sample.target
+                                                 : static_cast<std::size_t>(object.target);
     for (common_combination const& entry : group.common_combinations(most)) {
         for (std::size_t place = 0; place < entry.cells.size(); ++place) {
             add_as_text(values, rows, column_at(place).type, entry.cells[place]);
@@ -126,29 +139,37 @@ void add_column_group(system_rows& rows, schema::table_descriptor const& table, 
         shares.add(datum{entry.share});
         independent.add(datum{entry.independent_share});
     }
-    array_dimension const shape[] = {{static_cast<std::int32_t>(shares.size())}, {static_cast<std::int32_t>(names.size())}};
-    auto const matrix = [&](array_builder const& cells) { return cells.size() == 0 ? std::nullopt : std::optional(cells.take(shape)); };
+    array_dimension const shape[] = {{static_cast<std::int32_t>(shares.size())},
+                                     {static_cast<std::int32_t>(names.size())}};
+    auto const matrix = [&](array_builder const& cells) {
+        return cells.size() == 0 ? std::nullopt : std::optional(cells.take(shape));
+    };
     auto const text_or_null = [](std::string const& text) { return text.empty() ? std::nullopt : std::optional(text); };
-    rows.add(table.schema_name, table.name, rows.catalog.schema(object.schema)->name, object.name, rows.owner_name(table), names.take(), nullptr,
-             kinds_array(object), false, text_or_null(object.has('d') ? group.distinct_counts() : ""), text_or_null(object.has('f') ? group.dependencies() : ""),
-             matrix(values), matrix(nulls), list_or_null(shares), list_or_null(independent));
+    rows.add(table.schema_name, table.name, rows.catalog.schema(object.schema)->name, object.name,
+             rows.owner_name(table), names.take(), nullptr, kinds_array(object), false,
+             text_or_null(object.has('d') ? group.distinct_counts() : ""),
+             text_or_null(object.has('f') ? group.dependencies() : ""), matrix(values), matrix(nulls),
+             list_or_null(shares), list_or_null(independent));
 }
 
 }  // namespace
 
 void fill_stats(system_rows& rows) {
-    each_sampled_column(rows, [&](schema::table_descriptor const& table, std::size_t ordinal, shown_statistics const& column) {
-        rows.add(table.schema_name, table.name, table.columns[ordinal].name, false, column.null_share, column.width, column.distinct,
-                 column.common_values, column.common_shares, column.histogram, column.correlation, nullptr, nullptr, nullptr);
-    });
+    each_sampled_column(
+        rows, [&](schema::table_descriptor const& table, std::size_t ordinal, shown_statistics const& column) {
+            rows.add(table.schema_name, table.name, table.columns[ordinal].name, false, column.null_share, column.width,
+                     column.distinct, column.common_values, column.common_shares, column.histogram, column.correlation,
+                     nullptr, nullptr, nullptr);
+        });
 }
 
 void fill_statistic(system_rows& rows) {
     if (!rows.session.is_superuser()) refuse_access("table", "pg_statistic");
-    each_sampled_column(rows, [&](schema::table_descriptor const& table, std::size_t ordinal, shown_statistics const& column) {
+    each_sampled_column(rows, [&](schema::table_descriptor const& table, std::size_t ordinal,
+                                  shown_statistics const& column) {
         auto const [a, b, c] = statistic_slots(column, table.columns[ordinal].type.id);
-        rows.add(table.id, ordinal + 1, false, column.null_share, column.width, column.distinct, a.kind, b.kind, c.kind, 0, 0,
-                 a.operation, b.operation, c.operation, 0, 0, a.collation, b.collation, c.collation, 0, 0,
+        rows.add(table.id, ordinal + 1, false, column.null_share, column.width, column.distinct, a.kind, b.kind, c.kind,
+                 0, 0, a.operation, b.operation, c.operation, 0, 0, a.collation, b.collation, c.collation, 0, 0,
                  a.numbers, b.numbers, c.numbers, nullptr, nullptr, a.values, b.values, c.values, nullptr, nullptr);
     });
 }
@@ -158,7 +179,8 @@ void fill_statistic_ext(system_rows& rows) {
         for (schema::statistics_descriptor const& object : table.statistics) {
             array_builder numbers(type_id::int2);
             for (std::int16_t column : object.columns) numbers.add(datum{std::int64_t{column + 1}});
-            rows.add(object.id, table.id, object.name, object.schema, guarded_object_of(rows.catalog, table).owner, object.target, numbers.take(0), kinds_array(object), nullptr);
+            rows.add(object.id, table.id, object.name, object.schema, guarded_object_of(rows.catalog, table).owner,
+                     object.target, numbers.take(0), kinds_array(object), nullptr);
         }
     });
 }
@@ -168,7 +190,8 @@ void fill_stats_ext(system_rows& rows) {
         auto const sample = table.statistics.empty() ? nullptr : shown_sample(rows, table);
         if (!sample || !owns(rows.catalog, rows.session.role, guarded_object_of(rows.catalog, table))) return;
         for (schema::statistics_descriptor const& object : table.statistics) {
-            bool const was_sampled = std::ranges::count(sample->table->statistics, object.id, &schema::statistics_descriptor::id) > 0;
+            bool const was_sampled =
+                std::ranges::count(sample->table->statistics, object.id, &schema::statistics_descriptor::id) > 0;
             if (was_sampled && object.target != 0) add_column_group(rows, table, object, *sample);
         }
     });
