@@ -65,8 +65,8 @@ TEST_CASE("crc32c by instruction and by table agree with the published values") 
     REQUIRE(crc32c(std::string(32, '\0')) == 0x8a9136aau);  // RFC 3720, B.4
     REQUIRE(crc32c(std::string(32, '\xff')) == 0x62a8ab43u);
     std::string text;
-    for (int i = 0; i < 300; ++i) {
-        text += static_cast<char>(i * 37);
+    for (int i = 0; i < 2500; ++i) {  // long texts are summed in three chains
+        text += static_cast<char>(i * 37 + i / 7);
         REQUIRE(crc32c(text) == ~detail::crc32c_by_table(~0u, text.data(), text.size()));
         REQUIRE(crc32c(std::string_view(text).substr(text.size() / 3),
                        crc32c(std::string_view(text).substr(0, text.size() / 3))) == crc32c(text));

@@ -43,9 +43,34 @@ inline std::uint32_t crc32c_by_table(std::uint32_t crc, char const* at, std::siz
 }
 
 #if defined(__x86_64__)
+/// The instruction takes three cycles and can start in each, so three blocks of this size are summed side by side.
+inline constexpr std::size_t crc32c_block = 256;
+
+/// What a checksum becomes over one block of zeros. That is linear in its bits, so a table for each byte does.
+inline std::uint32_t crc32c_over_zeros(std::uint32_t crc) {
+    static auto const tables = [] {
+        std::array<std::array<std::uint32_t, 256>, 4> parts{};
+        char const zeros[crc32c_block] = {};
+        for (std::uint32_t i = 0; i < 4 * 256; ++i)
+            parts[i / 256][i % 256] = crc32c_by_table(i % 256 << (i / 256 * 8), zeros, crc32c_block);
+        return parts;
+    }();
+    return tables[0][crc & 0xff] ^ tables[1][crc >> 8 & 0xff] ^ tables[2][crc >> 16 & 0xff] ^ tables[3][crc >> 24];
+}
+
 __attribute__((target("sse4.2"))) inline std::uint32_t crc32c_by_instruction(std::uint32_t crc, char const* at,
                                                                              std::size_t size) {
     std::uint64_t wide = crc;
+    for (; size >= 3 * crc32c_block; at += 3 * crc32c_block, size -= 3 * crc32c_block) {
+        std::uint64_t second = 0, third = 0;
+        for (std::size_t i = 0; i < crc32c_block; i += 8) {
+            wide = __builtin_ia32_crc32di(wide, load_fixed<std::uint64_t>(at + i));
+            second = __builtin_ia32_crc32di(second, load_fixed<std::uint64_t>(at + crc32c_block + i));
+            third = __builtin_ia32_crc32di(third, load_fixed<std::uint64_t>(at + 2 * crc32c_block + i));
+        }
+        wide = crc32c_over_zeros(static_cast<std::uint32_t>(wide)) ^ second;
+        wide = crc32c_over_zeros(static_cast<std::uint32_t>(wide)) ^ third;
+    }
     for (; size >= 8; at += 8, size -= 8) wide = __builtin_ia32_crc32di(wide, load_fixed<std::uint64_t>(at));
     crc = static_cast<std::uint32_t>(wide);
     for (; size > 0; ++at, --size) crc = __builtin_ia32_crc32qi(crc, static_cast<unsigned char>(*at));
@@ -68,8 +93,7 @@ inline constexpr bool has_crc32c_instruction = false;
 
 }  // namespace detail
 
-/// The CRC32C of `bytes`; `so_far` continues the checksum of what came before. O(n), about 10 GB/s where the
-/// processor has an instruction for it.
+/// The CRC32C of `bytes`; `so_far` continues the checksum of what came before. O(n).
 inline std::uint32_t crc32c(std::string_view bytes, std::uint32_t so_far = 0) {
     std::uint32_t const crc = detail::has_crc32c_instruction
                                   ? detail::crc32c_by_instruction(~so_far, bytes.data(), bytes.size())
