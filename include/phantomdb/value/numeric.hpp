@@ -134,6 +134,15 @@ constexpr bool rescale(numeric n, int scale, int128& coefficient) {
     return !__builtin_mul_overflow(n.coefficient(), factor, &coefficient);
 }
 
+/// Whether a number is finite, with a coefficient of 56 bits and at most 17 fractional digits: prices and quantities are. Sums and products of
+/// two such numbers always fit.
+constexpr bool is_small(numeric n) { return n.bits == static_cast<std::int64_t>(n.bits) && n.scale() <= 17; }
+/// The coefficient of a small number at a scale of at most 17.
+constexpr int128 small_at(numeric n, int scale) {
+    return int128{static_cast<std::int64_t>(n.coefficient())} *
+           static_cast<std::int64_t>(power_of_ten(scale - n.scale()));
+}
+
 /// A sum where at least one scale differs or a number is not finite.
 constexpr numeric slow_sum(numeric a, numeric b) {
     if (a.is_nan() || b.is_nan()) return numeric_nan;
@@ -173,11 +182,18 @@ constexpr numeric sign(numeric n) { return n.is_nan() ? n : numeric::from(detail
 
 constexpr numeric operator+(numeric a, numeric b) {
     if (a.scale() == b.scale() && a.is_finite()) return detail::fit(a.coefficient() + b.coefficient(), a.scale());
-    return detail::slow_sum(a, b);
+    if (!detail::is_small(a) || !detail::is_small(b)) return detail::slow_sum(a, b);
+    int const scale = a.scale() > b.scale() ? a.scale() : b.scale();
+    return numeric::from(detail::small_at(a, scale) + detail::small_at(b, scale), scale);
 }
 constexpr numeric operator-(numeric a, numeric b) { return a + -b; }
 
 constexpr numeric operator*(numeric a, numeric b) {
+    if (detail::is_small(a) && detail::is_small(b)) {
+        return numeric::from(
+            int128{static_cast<std::int64_t>(a.coefficient())} * static_cast<std::int64_t>(b.coefficient()),
+            a.scale() + b.scale());
+    }
     if (a.is_nan() || b.is_nan()) return numeric_nan;
     if (!a.is_finite() || !b.is_finite()) {
         int sign = detail::sign_of(a) * detail::sign_of(b);
@@ -267,6 +283,7 @@ constexpr numeric whole_quotient(numeric a, numeric b) {
 /// Orders by value: 1.5 equals 1.50; NaN equals NaN and is above everything, infinity included.
 constexpr std::strong_ordering compare(numeric a, numeric b) {
     if (a.scale() == b.scale() && a.is_finite()) return a.coefficient() <=> b.coefficient();
+    if (detail::is_small(a) && detail::is_small(b)) return detail::small_at(a, 17) <=> detail::small_at(b, 17);
     if (a.is_nan() || b.is_nan()) return a.is_nan() <=> b.is_nan();
     int left_sign = detail::sign_of(a), right_sign = detail::sign_of(b);
     if (left_sign != right_sign || left_sign == 0) return left_sign <=> right_sign;
