@@ -30,6 +30,21 @@ TEST_CASE("a prepared statement runs often, and follows the catalog") {
     CHECK_THROWS_AS(s.session.bind(select, {}), error);
 }
 
+TEST_CASE("a text that is parsed again is the same statement, until it could mean something else") {
+    stage s;
+    s.run("create table t (a int)");
+    std::string const text = "select * from t where a = $1";
+    auto const first = s.session.prepare(text, {});
+    CHECK(s.session.prepare(text, {}) == first);
+    CHECK(s.session.prepare(text, std::vector<sql_type>{{type_id::int8}}) != first);
+    for (auto const& [name, id] : {std::pair("text", type_id::text), std::pair("bigint", type_id::int8)}) {
+        s.run("begin; alter table t alter a type " + std::string(name));
+        CHECK(s.session.describe(*s.session.prepare(text, {})).parameters.at(0).id == id);
+        s.run("rollback");
+    }
+    CHECK(s.session.describe(*s.session.prepare(text, {})).parameters.at(0).id == type_id::int4);
+}
+
 TEST_CASE("a portal gives its rows in portions") {
     stage s;
     collecting_sink sink(s.session);

@@ -250,6 +250,19 @@ std::shared_ptr<prepared_statement const> session::prepare(std::string_view text
     session_core& core = *state_;
     return guarded(core, nullptr, [&] {
         auto const alarm = core.limit_time();
+        bool const caches = core.settings.active().caches_statements && core.block != block_state::failed &&
+                            text.size() <= statement_cache::longest_text;
+        auto const cached = [&]() -> auto& {
+            std::string key =
+                std::to_string(core.catalog().version()) + ' ' + std::to_string(core.settings.binding_version());
+            for (sql_type const& type : parameter_types)
+                key += ' ' + std::to_string(static_cast<int>(type.id)) + ',' + std::to_string(type.modifier);
+            return core.statements.parsed(key.append(";").append(text));
+        };
+        if (caches) {
+            look_at_catalog(core);
+            if (auto known = cached()) return known;
+        }
         auto made = std::make_shared<prepared_statement>();
         made->script = parse(text);
         auto const& statements = made->script.statements();
@@ -262,6 +275,7 @@ std::shared_ptr<prepared_statement const> session::prepare(std::string_view text
         if (made->parsed && !ends_transaction(made->node())) core.refuse_failed();
         if (made->parsed && is_query(made->node())) {
             made->promise(*with_newest_catalog(core, [&] { return compile(core, *made); }));
+            if (caches && made->compiled->bound.cacheable) cached() = made;
         } else if (ast const part = made->parsed ? parametrized_part(made->node()) : ast()) {
             auto inner = std::make_shared<prepared_statement>(*inner_statement(*made, part));
             inner->given_types = made->given_types;

@@ -31,6 +31,10 @@ public:
     void add(literal_scan const& scan, std::shared_ptr<prepared_statement const> made);
     /// Forgets a statement `find` gave for this text.
     void forget(literal_scan const& scan, prepared_statement const& unwanted);
+    /// Statements that a Parse message made are kept by their whole text and all else that their meaning depends on. Many drivers send Parse
+    /// for each execution. Gives the place for the statement of `key`: null until it is filled, good until the next call.
+    std::shared_ptr<prepared_statement const>& parsed(std::string key);
+
     void clear();
     std::size_t size() const { return statements_; }
 
@@ -44,6 +48,8 @@ private:
     void drop(entries::iterator where, std::size_t nth);
 
     entries entries_;
+    /// When the first is full it becomes the second, whose statements go unless they are used again.
+    std::unordered_map<std::string, std::shared_ptr<prepared_statement const>> parsed_, parsed_before_;
     std::unordered_map<std::string_view, entries::iterator> by_key_;  ///< keys borrow from the entries
     std::size_t statements_ = 0, text_ = 0;
 };

@@ -65,7 +65,20 @@ void statement_cache::drop(entries::iterator where, std::size_t nth) {
     entries_.erase(where);
 }
 
+std::shared_ptr<prepared_statement const>& statement_cache::parsed(std::string key) {
+    constexpr std::size_t generation_size = 32;
+    if (auto const found = parsed_.find(key); found != parsed_.end()) return found->second;
+    auto older = parsed_before_.extract(key);
+    if (parsed_.size() >= generation_size) {
+        parsed_before_.swap(parsed_);
+        parsed_.clear();
+    }
+    return older ? parsed_.insert(std::move(older)).position->second : parsed_[std::move(key)];
+}
+
 void statement_cache::clear() {
+    parsed_.clear();
+    parsed_before_.clear();
     by_key_.clear();
     entries_.clear();
     statements_ = text_ = 0;
