@@ -51,7 +51,9 @@ if(PHANTOMDB_SQL AND sql_sources)
     set_target_properties(phantomdb_sql PROPERTIES EXPORT_NAME sql POSITION_INDEPENDENT_CODE ON)
     target_link_libraries(phantomdb_sql PUBLIC phantomdb ${sql_dependencies} PRIVATE $<BUILD_INTERFACE:phantomdb_strict>)
     if(PHANTOMDB_BUILD_ONCE)
-        set_target_properties(phantomdb_sql PROPERTIES UNITY_BUILD ON UNITY_BUILD_BATCH_SIZE 9)
+        set_target_properties(phantomdb_sql PROPERTIES UNITY_BUILD ON UNITY_BUILD_BATCH_SIZE 14)
+        # Names of one file would hide those of another that happens to stand before it.
+        target_compile_options(phantomdb_strict INTERFACE $<$<BOOL:$<TARGET_PROPERTY:UNITY_BUILD>>:-Wno-shadow>)
     endif()
 endif()
 

@@ -2,6 +2,7 @@
 
 #include "support/catch.hpp"
 
+#include <phantomdb/plan/cost_planner.hpp>
 #include <phantomdb/plan/explain.hpp>
 #include <phantomdb/plan/planner.hpp>
 
@@ -260,3 +261,38 @@ TEST_CASE("planner: explain shows access paths and conditions as PostgreSQL word
                                    {}, {.costs = false});
     CHECK(text == "Index Scan using pets_pkey on pets\n  Index Cond: (c = 7)\n  Filter: (pets.c = 1)\n");
 }
+
+TEST_CASE("planner: the search meets every pair of connected sets once") {
+    constexpr std::size_t n = 7;
+    std::vector<plan::leaf_set> chain(n), star(n, 1), clique(n);
+    for (std::size_t i = 0; i < n; ++i) {
+        chain[i] = (plan::only(i) << 1 | plan::only(i) >> 1) & 127;
+        clique[i] = 127 & ~plan::only(i);
+    }
+    star[0] = clique[0];
+    // The counts of Moerkotte and Neumann.
+    CHECK(plan::connected_pairs(chain, 10000).pairs.size() == (n * n * n - n) / 6);
+    CHECK(plan::connected_pairs(star, 10000).pairs.size() == (n - 1) << (n - 2));
+    CHECK(plan::connected_pairs(clique, 10000).pairs.size() == (2187 - 256 + 1) / 2);
+    CHECK_FALSE(plan::connected_pairs(clique, 200).is_complete());
+}
+
+namespace {
+
+/// a - b - c - d: each end leaves little of its large neighbour, and b and c share ten values.
+constexpr bool is_bushy() {
+    writer w;
+    node const a = w.table("a", 0, 5), b = w.table("b", 1, 5), c = w.table("c", 1, 5), d = w.table("d", 0, 5);
+    node rows = w.join(join_kind::inner, b, c, {w.compare(eq, w.col(b, 4), w.col(c, 4))});
+    rows = w.join(join_kind::inner, rows, a, {w.compare(eq, w.col(a, 4), w.col(b, 0))});
+    w.q.root = w.join(join_kind::inner, rows, d, {w.compare(eq, w.col(d, 4), w.col(c, 0))});
+    std::vector<plan::table_facts> tables{facts(100), facts(1e6)};
+    tables[1].distinct.resize(5, 10);
+    auto const p = plan::make_cheapest_plan(w.q.view(), tables);
+    auto const& root = p.nodes[p.root];
+    return p.nodes[root.left].kind == operator_kind::lookup_join &&
+           p.nodes[root.right].kind == operator_kind::lookup_join;
+}
+static_assert(is_bushy());
+
+}  // namespace

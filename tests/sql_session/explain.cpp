@@ -93,3 +93,93 @@ TEST_CASE("EXPLAIN (FORMAT JSON) has PostgreSQL's keys") {
     INFO(nodes);
     CHECK(nodes.find("Hash Join;Seq Scan;Seq Scan;") != std::string::npos);
 }
+
+namespace {
+
+struct shop : stage {
+    shop() {
+        REQUIRE(run("create table c (id int primary key, region int); create table o (id int primary key, cid int, "
+                    "placed int, n int);"
+                    "insert into c select i, i % 50 from generate_series(1, 2000) i;"
+                    "insert into o select i, i % 2000 + 1, nullif(i * 7 % 20000 * (i % 2), 0), i % 700 from "
+                    "generate_series(1, 20000) i;"
+                    "create index on o (cid); create index on o (placed)")
+                    .ok());
+    }
+
+    /// The rows that all scans of tables looked at.
+    std::int64_t rows_read(std::string const& query) {
+        return rows_read(
+            boost::json::parse(rows("explain (analyze, format json) " + query)).at(0).at("Plan").as_object());
+    }
+
+private:
+    static std::int64_t rows_read(boost::json::object const& node) {
+        auto const count = [&](char const* key) {
+            return node.contains(key) ? node.at(key).to_number<std::int64_t>() : 0;
+        };
+        std::int64_t sum = node.contains("Schema")
+                               ? (count("Actual Rows") + count("Rows Removed by Filter")) * count("Actual Loops")
+                               : 0;
+        if (auto const* inputs = node.if_contains("Plans")) {
+            for (auto const& input : inputs->as_array()) sum += rows_read(input.as_object());
+        }
+        return sum;
+    }
+};
+
+}  // namespace
+
+TEST_CASE("who asks for a few rows reads a few") {
+    shop on;
+    on.run("prepare page (int, int) as select * from o where (placed, id) > ($1, $2) order by placed, id limit 10");
+    for (std::string const query :
+         {"execute page (5000, 3)", "select * from o where cid in (select region from c where id < 4)",
+          "select * from o join c on c.id = o.cid order by placed limit 10",
+          "select * from o left join c on c.id = o.cid order by placed desc limit 10",
+          "select * from c join o on o.cid = c.id where c.id between 100 and 105",
+          "select max(placed) from o where placed > 5"}) {
+        INFO(on.rows("explain " + query));
+        CHECK(on.rows_read(query) < 100);
+    }
+}
+
+TEST_CASE("each rewrite spares rows, and can be switched off") {
+    shop on;
+    for (auto const& [rewrite, query] : std::vector<std::pair<std::string, std::string>>{
+             {"fold_projects",
+              "select * from (select o.id, placed from o join c on c.id = cid) v order by placed limit 3"},
+             {"split_conditions", "select * from o where (cid, n) in ((1, 2), (3, 4))"},
+             {"simplify_outer_joins", "select * from o left join c on c.id = o.cid where c.id = 5"},
+             {"spread_constants",
+              "select * from c join (select cid, count(*) from o group by cid) t on t.cid = c.id where c.id = 5"},
+             {"push_conditions", "select * from (select cid from o union select id from c) t where cid = 5"},
+             {"read_index_ends", "select min(placed), max(placed), max(id) from o"},
+             {"unnest_subqueries",
+              "select (select id from o where n = c.id order by cid + 1 limit 1) from c where id < 50"},
+             {"keep_cheap_subqueries",
+              "select id from c where (select count(*) from o where cid = c.id) > 1 limit 3"}}) {
+        on.run("reset phantomdb.skip_rewrites");
+        INFO(on.rows("explain " + query));
+        std::int64_t const with = on.rows_read(query);
+        REQUIRE(on.run("set phantomdb.skip_rewrites = '" + rewrite + "'").ok());
+        CHECK(on.rows_read(query) > 10 * with);
+    }
+    CHECK_FALSE(on.run("set phantomdb.skip_rewrites = 'push_condition'").ok());
+}
+
+TEST_CASE("joins of four tables are measured, where statistics of single ones mislead") {
+    shop on;
+    // One customer in 2,000 has half of the orders.
+    on.run("update c set region = -1 where id = 7; update o set cid = 7 where id % 2 = 0; analyze");
+    std::string const from =
+        " from c join o on o.cid = c.id join o p on p.id = o.id join o r on r.n = p.id where region = -1";
+    double const truth = std::stod(on.rows("select count(*)" + from));
+    auto const expected = boost::json::parse(on.rows("explain (format json) select 1" + from))
+                              .at(0)
+                              .at("Plan")
+                              .at("Plan Rows")
+                              .to_number<double>();
+    CHECK(expected > truth / 3);
+    CHECK(expected < truth * 3);
+}

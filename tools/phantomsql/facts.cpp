@@ -94,7 +94,7 @@ facts_export export_facts(target& from, std::string const& space) {
     }
     result.header =
         "// Written by phantomsql --facts. Tables use it by the option phantomdb::facts_from<" + space + "::facts>.\n";
-    result.header += "#pragma once\n\n#include <phantomdb/schema/stated_facts.hpp>\n\n#include <array>\n\n";
+    result.header += "#pragma once\n\n#include <phantomdb/database/stated_facts.hpp>\n\n#include <array>\n\n";
     result.header += "namespace " + space + " {\n\n// name, distinct values, share of nulls\n" + arrays;
     result.header += "\n// schema, name, rows, columns\n";
     result.header += "inline constexpr std::array<phantomdb::measured_table, " + std::to_string(count) + "> facts";

@@ -4,7 +4,7 @@
 ///     static_assert(not scans<find_user>);
 ///     static_assert(must_use_index<users_of_age, "by_age">);
 ///
-/// The planner is the one SQL has (plan/planner.hpp); at build time it knows keys, and the facts that tables state (schema/stated_facts.hpp).
+/// The planner is the one SQL has (plan/planner.hpp); at build time it knows keys, and the facts that tables state (database/stated_facts.hpp).
 #pragma once
 
 #include <phantomdb/plan/planner.hpp>
@@ -19,34 +19,8 @@ using plan::access;
 
 namespace detail {
 
-constexpr void add_measured(plan::table_facts& known, table_shape const& table, measured_table const& measured) {
-    known.rows = measured.rows;
-    for (std::size_t member = 0; member < known.distinct.size(); ++member) {
-        std::string_view const name = table.column_name(member);
-        for (measured_column const& column : measured.columns) {
-            if (column.name != name) continue;
-            known.distinct[member] = column.distinct;
-            known.null_shares[member] = column.null_share;
-            break;
-        }
-    }
-}
-
-constexpr void add_stated(plan::table_facts& known, table_shape const& table, fact_shape const& fact) {
-    using subject = fact_shape::subject;
-    known.distinct.resize(table.record->members.size());
-    known.null_shares.resize(table.record->members.size());
-    if (fact.about == subject::rows) known.rows = fact.number;
-    if (fact.column >= 0)
-        (fact.about == subject::distinct ? known.distinct : known.null_shares)[fact.column] = fact.number;
-    for (measured_table const& measured : fact.tables) {
-        if (measured.name == table.name && measured.schema == fact.schema) add_measured(known, table, measured);
-    }
-}
-
 constexpr plan::table_facts facts_of(table_shape const& table) {
     plan::table_facts made;
-    for (fact_shape const& fact : table.stated) add_stated(made, table, fact);
     for (auto const& key : table.keys) {
         plan::index_facts index;
         for (std::int16_t column : key.columns) {
@@ -79,8 +53,20 @@ struct planning {
     }
 };
 
+/// Defined where the options are by which tables state facts.
 template <auto const& Query>
-inline constexpr auto frozen_plan = plan::freeze(planning<Query>{});
+struct planning_by_facts;
+
+constexpr bool state_facts(array_view<table_shape const*> tables) {
+    for (table_shape const* table : tables) {
+        if (!table->stated.empty()) return true;
+    }
+    return false;
+}
+
+template <auto const& Query>
+inline constexpr auto frozen_plan = plan::freeze(
+    std::conditional_t<state_facts(query::lowered<Query>.tables), planning_by_facts<Query>, planning<Query>>{});
 template <auto const& Query>
 inline constexpr auto frozen_plan_without_keys = plan::freeze(planning<Query, false>{});
 

@@ -3,6 +3,7 @@
 
 #include <phantomdb/database/setting_table.hpp>
 #include <phantomdb/database/settings.hpp>
+#include <phantomdb/plan/rewrite_names.hpp>
 #include <phantomdb/schema/access_methods.hpp>
 #include <phantomdb/value/interval_text.hpp>
 #include <phantomdb/value/named_time_zone.hpp>
@@ -164,9 +165,23 @@ std::string shortest_real(double number) {
     return {text, problem == std::errc{} ? end : text};
 }
 
+std::string canonical_rewrites(setting_definition const& definition, std::string_view text) {
+    std::string known = "all", chosen;
+    for (std::string_view const name : plan::rewrite_names) known += ", " + std::string(name);
+    for (std::string const& name : split_identifiers(text)) {
+        if (name.empty()) continue;
+        if (name != "all" && std::ranges::count(plan::rewrite_names, std::string_view(name)) == 0) {
+            throw invalid_value(definition, text).with_hint("Available values: " + known + ".");
+        }
+        chosen += (chosen.empty() ? "" : ", ") + name;
+    }
+    return chosen;
+}
+
 std::string canonical(setting_definition const& definition, std::string_view text, std::string const& before) {
     if (definition.name == "DateStyle") return canonical_date_style(definition, text, before);
     if (definition.name == "default_table_access_method") return canonical_table_method(definition, text);
+    if (definition.name == "phantomdb.skip_rewrites") return canonical_rewrites(definition, text);
     if (definition.name == "default_tablespace" && !text.empty() && text != "pg_default") {
         throw invalid_value(definition, text).with_detail("Tablespace \"" + std::string(text) + "\" does not exist.");
     }

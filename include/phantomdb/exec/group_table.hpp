@@ -53,6 +53,13 @@ public:
         }
     }
 
+    void prefetch(std::uint64_t hash) const { __builtin_prefetch(&slots_[hash & mask()]); }
+    /// The number that a key with this hash will most likely have, or `none`.
+    std::uint32_t likely_group(std::uint64_t hash) const {
+        slot const& s = slots_[hash & mask()];
+        return s.tag == static_cast<std::uint32_t>(hash >> 32) ? s.number : none;
+    }
+
 private:
     Policy policy_;
 };

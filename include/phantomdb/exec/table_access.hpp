@@ -9,6 +9,7 @@
 #include <phantomdb/schema/table_layout.hpp>
 #include <phantomdb/storage/ordered_store.hpp>
 
+#include <algorithm>
 #include <array>
 #include <limits>
 #include <memory>
@@ -98,6 +99,16 @@ inline key_span make_key_span(schema::table_layout const& layout, schema::table_
     return made;
 }
 
+/// Takes the keys out of `span` that have null in the column after the equal prefix.
+inline void leave_out_nulls(key_span& span, schema::table_layout const& layout,
+                            schema::table_layout::index const& index, scan_bounds const& bounds) {
+    if (span.empty || index.parts[bounds.equal.size()].order.never_null) return;
+    std::string const prefix = make_key_span(layout, index, {bounds.equal, {}, {}}).from;
+    span.from = std::max(span.from, prefix + '\x01');  // the markers of codec/key.hpp
+    span.to = std::min(span.to, prefix + '\x02');
+    span.empty = span.from >= span.to;
+}
+
 /// The keys of all rows of a table.
 inline key_span whole_table(schema::table_layout const& layout) {
     key_span all;
@@ -146,10 +157,12 @@ class table_reader {
 public:
     static constexpr std::size_t batch = chunk_capacity;
 
-    table_reader(schema::table_layout const& layout, plan::access access, int index, bool reverse)
+    table_reader(schema::table_layout const& layout, plan::access access, int index, bool reverse,
+                 bool skips_nulls = false)
         : layout_(&layout),
           access_(access),
           reverse_(reverse),
+          skips_nulls_(skips_nulls),
           index_(index >= 0 ? &layout.indexes[static_cast<std::size_t>(index)] : layout.primary()) {}
 
     schema::table_layout const& layout() const { return *layout_; }
@@ -168,6 +181,7 @@ public:
             return walk(view, whole_table(*layout_), sink);
         }
         key_span span = make_key_span(*layout_, *index_, bounds);
+        if (skips_nulls_) leave_out_nulls(span, *layout_, *index_, bounds);
         if (span.empty) return flow_signal::more;
         if (!through_index) {
             if (!span.exact) return walk(view, span, sink);
@@ -185,7 +199,8 @@ public:
             return fetch(view, 1, sink);
         }
         auto step = [&](auto scan) {
-            while (std::size_t n = scan.next_chunk(std::span(entries))) {
+            for (std::size_t most = first_batch; std::size_t n = scan.next_chunk(std::span(entries).first(most));
+                 most = std::min(most * 3, entry_batch)) {
                 if (fetch(view, n, sink) == flow_signal::stop) return flow_signal::stop;
             }
             return flow_signal::more;
@@ -196,9 +211,13 @@ public:
 private:
     template <class View, class Sink>
     flow_signal walk(View const& view, key_span const& span, Sink& sink) {
-        if (slices_.size() < batch) slices_.resize(batch);
+        auto const room = [&](std::size_t rows) {
+            if (slices_.size() < rows) slices_.resize(rows);
+            return std::span(slices_).first(rows);
+        };
         auto step = [&](auto scan) {
-            while (std::size_t n = scan.next_chunk(std::span(slices_))) {
+            for (std::size_t most = first_batch; std::size_t n = scan.next_chunk(room(most));
+                 most = std::min(most * 3, batch)) {
                 if (sink(std::span<storage::slice const>(slices_.data(), n)) == flow_signal::stop)
                     return flow_signal::stop;
             }
@@ -207,6 +226,8 @@ private:
         return reverse_ ? step(view.scan_backward(span.from, span.to)) : step(view.scan(span.from, span.to));
     }
 
+    static constexpr std::size_t first_batch =
+        4;  ///< batches grow from this: a LIMIT or EXISTS above may soon have enough
     static constexpr std::size_t entry_batch = 128;
     struct index_buffers {
         std::array<storage::slice, entry_batch> entries;
@@ -240,7 +261,7 @@ private:
 
     schema::table_layout const* layout_;
     plan::access access_;
-    bool reverse_;
+    bool reverse_, skips_nulls_;
     schema::table_layout::index const* index_;
     std::vector<storage::slice> slices_;
     std::unique_ptr<index_buffers> index_buffers_;  // made when first needed

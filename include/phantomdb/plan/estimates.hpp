@@ -1,152 +1,188 @@
-/// @file Defines `estimates`: how many rows conditions let through, from what is known of the tables.
+/// @file Defines `estimates`: how many rows conditions let through, and how many values expressions have.
 ///
-/// An equality keeps one value of those that a column has; a join of two columns one of those that the side with more of them has.
-/// Where nothing is known, the shape of a condition decides (`selectivity`).
+/// Conditions on one table and constants are put to its statistics, all together. Of the others, an equality keeps one of the values of the
+/// side that has more of them. Where nothing is known, the shape of a condition decides (`selectivity`).
 #pragma once
 
 #include <phantomdb/base/array_view.hpp>
+#include <phantomdb/plan/access_path.hpp>
 #include <phantomdb/plan/expression_facts.hpp>
 #include <phantomdb/plan/facts.hpp>
 
 namespace phantomdb::plan {
 
-/// Share of rows a conjunct lets through, by its shape.
-constexpr double selectivity(query_view const& q, node conjunct) {
-    expression const& e = q.expressions[conjunct];
-    switch (comparison_of(q, e)) {
-        case comparison::equal: return 0.05;
-        case comparison::no: break;
-        default: return 0.33;
-    }
-    if (e.kind == expression_kind::in_list) return e.flag ? 0.9 : 0.05 * static_cast<double>(e.arguments.count);
-    if (e.kind == expression_kind::array_test) return e.flag ? 0.9 : 0.2;
-    if (e.kind == expression_kind::is_null) return 0.1;
-    return 0.5;
-}
+constexpr double lesser(double a, double b) { return a < b ? a : b; }
+constexpr double larger(double a, double b) { return a < b ? b : a; }
 
-/// Distinct values of a table's column; 0: not known.
-constexpr double distinct_values(table_facts const& table, node column) {
-    auto const at = static_cast<std::size_t>(column);
-    if (at < table.distinct.size() && table.distinct[at] > 0) return table.distinct[at];
-    if (table.rows <= 0) return 0;
-    for (index_facts const& index : table.indexes) {
-        if (index.unique && index.columns.size() == 1 && index.columns[0] == column) return table.rows;
-    }
-    return table.values == nullptr ? 0 : table.values->distinct(static_cast<std::int16_t>(column));
-}
-
-/// Of one query. Borrows both.
+/// Of one query. Borrows the query and the facts.
 class estimates {
 public:
-    constexpr estimates(query_view query, array_view<table_facts> tables) : q(query), tables_(tables) {
-        for (table_facts const& table : tables) knows_rows_ = knows_rows_ || table.rows > 0;
-    }
+    constexpr estimates(query_view query, array_view<table_facts> tables)
+        : q(query), tables_(tables), source_rows_(query.sources.size()) {}
 
-    /// Whether any table says how many rows it has.
-    constexpr bool knows_rows() const { return knows_rows_; }
+    /// The table that a source reads; null for other sources.
+    constexpr table_facts const* table_of(node source) const {
+        relation const* const r = definition(source);
+        return r != nullptr && r->kind == relation_kind::table ? &tables_[r->table] : nullptr;
+    }
+    static constexpr double rows_of(table_facts const& table) { return table.rows > 0 ? table.rows : default_rows; }
+
+    /// Records how many rows a source that is no table was found to have. Its columns have no more values than that.
+    constexpr void note_rows(node source, double rows) { source_rows_[source] = rows; }
 
     /// Distinct values of an expression; 0: not known.
     constexpr double distinct(node number) const {
-        expression const& e = q.expressions[without_relabels(q, number)];
-        if (!knows_rows_ || e.kind != expression_kind::column || q.is_row_key(e)) return 0;
-        node const home = q.sources[e.source].relation;
-        if (home == none || q.relations[home].source != e.source) return 0;
-        relation const& r = q.relations[home];
-        if (r.kind == relation_kind::table)
-            return distinct_values(tables_[static_cast<std::size_t>(r.table)], e.column);
-        bool const passes_on = r.kind == relation_kind::project || r.kind == relation_kind::aggregate;
-        return passes_on && e.column < r.expressions.count ? distinct(q.lists[r.expressions.first + e.column]) : 0;
-    }
-
-    /// Share of rows that a conjunct lets through.
-    constexpr double share(node conjunct) const {
-        double const known = known_share(conjunct);
-        return known > 0 ? known : selectivity(q, conjunct);
-    }
-
-    /// Share of all pairs of rows that the conditions of a join let through. Columns that refer to a key of several ones go together: each
-    /// pair of tables joins at least as if it had one such key.
-    constexpr double share_of_pairs(growing_array<node> const& conditions) const {
-        double all = 1;
-        growing_array<std::uint8_t> done;
-        done.resize(conditions.size());
-        for (std::size_t i = 0; i < conditions.size(); ++i) {
-            if (done[i] != 0) continue;
-            double together = share(conditions[i]);
-            table_pair const tables = joined_tables(conditions[i]);
-            if (tables.left != none) {
-                bool several = false;
-                for (std::size_t k = i + 1; k < conditions.size(); ++k) {
-                    table_pair const others = joined_tables(conditions[k]);
-                    if (others.left != tables.left || others.right != tables.right) continue;
-                    together *= share(conditions[k]);
-                    done[k] = 1;
-                    several = true;
-                }
-                double const least = 1 / smaller(rows_of(tables.left), rows_of(tables.right));
-                if (several && together < least) together = least;
-            }
-            all *= together;
+        expression const& e = q.expressions[number];
+        if (e.kind == expression_kind::column) return distinct(e.source, e.column);
+        if (e.kind == expression_kind::literal || e.kind == expression_kind::parameter) return 1;
+        if (e.type.id == type_id::boolean) return 2;
+        double most = 0;
+        for (node argument : q.list(e.arguments)) {
+            double const values = distinct(argument);
+            if (values <= 0) return 0;
+            most = larger(most, values);
         }
-        return all;
+        return most;
+    }
+
+    constexpr double distinct(node source, node column) const {
+        if (table_facts const* const table = table_of(source)) {
+            if (column == q.sources[source].columns.count) return rows_of(*table);  // the row key
+            for (index_facts const& index : table->indexes) {
+                if (index.unique && index.columns.size() == 1 && index.columns[0] == column) return rows_of(*table);
+            }
+            if (static_cast<std::size_t>(column) < table->distinct.size()) return table->distinct[column];
+            return table->values == nullptr ? 0 : table->values->distinct(static_cast<std::int16_t>(column));
+        }
+        relation const* const r = definition(source);
+        double const rows = source_rows_[source];
+        bool const computes =
+            r != nullptr && (r->kind == relation_kind::project || r->kind == relation_kind::aggregate);
+        if (!computes || column >= r->expressions.count) return rows;
+        // Only columns are followed: expressions over expressions can double the work at each level.
+        expression const& input = q.expressions[without_relabels(q, q.lists[r->expressions.first + column])];
+        double const values = input.kind == expression_kind::column ? distinct(input.source, input.column) : 0;
+        return values > 0 && (rows == 0 || values < rows) ? values : rows;
+    }
+
+    /// Distinct combinations of the values of expressions. Columns of one table are asked about together, as they often depend on each other.
+    constexpr double distinct_together(array_view<node> keys) const {
+        constexpr double unknown_values = 200;
+        double all = 1;
+        source_set counted;
+        for (node key : keys) {
+            expression const& e = q.expressions[without_relabels(q, key)];
+            table_facts const* const table = e.kind == expression_kind::column ? table_of(e.source) : nullptr;
+            if (table == nullptr) {
+                all *= distinct(key) > 0 ? distinct(key) : unknown_values;
+                continue;
+            }
+            if (counted.has(e.source)) continue;
+            counted.add(e.source);
+            growing_array<std::int16_t> columns;
+            double product = 1;
+            for (node other : keys) {
+                expression const& c = q.expressions[without_relabels(q, other)];
+                if (c.kind != expression_kind::column || c.source != e.source) continue;
+                if (!q.is_row_key(c)) columns.push_back(static_cast<std::int16_t>(c.column));
+                product *= distinct(other) > 0 ? distinct(other) : unknown_values;
+            }
+            bool const asks = columns.size() > 1 && table->values != nullptr;
+            double const known = asks ? table->values->distinct_together(columns) : 0;
+            all *= lesser(known > 0 ? known : product, rows_of(*table));
+        }
+        return lesser(all, 1e30);
+    }
+
+    /// Share of rows in which an expression is null; 0 where it is not a table's column.
+    constexpr double null_share(node number) const {
+        expression const& e = q.expressions[without_relabels(q, number)];
+        table_facts const* const table = e.kind == expression_kind::column ? table_of(e.source) : nullptr;
+        if (table == nullptr || q.is_row_key(e) || !q.columns_of(e.source)[e.column].nullable) return 0;
+        if (static_cast<std::size_t>(e.column) < table->null_shares.size()) return table->null_shares[e.column];
+        return table->values == nullptr ? 0 : table->values->null_share(static_cast<std::int16_t>(e.column));
+    }
+
+    /// Share of rows, or of pairs of rows, that a conjunct lets through, whatever its constants are.
+    constexpr double share(node conjunct) const {
+        expression const& e = q.expressions[conjunct];
+        array_view<node> const arguments = q.list(e.arguments);
+        switch (e.kind) {
+            case expression_kind::logical_not: return larger(1 - share(arguments[0]), 0.01);
+            case expression_kind::is_not_null: return 1 - null_share(arguments[0]);
+            case expression_kind::is_null: return null_share(arguments[0]) > 0 ? null_share(arguments[0]) : 0.1;
+            case expression_kind::logical_and:
+            case expression_kind::logical_or: {
+                bool const any = e.kind == expression_kind::logical_or;
+                double product = 1;
+                for (node part : arguments) product *= any ? 1 - share(part) : share(part);
+                return any ? 1 - product : product;
+            }
+            case expression_kind::in_list:
+            case expression_kind::array_test: {
+                double const listed = e.kind == expression_kind::in_list ? e.arguments.count - 1 : 10;
+                if (!e.flag && distinct(arguments[0]) > 0) return lesser(listed / distinct(arguments[0]), 1);
+                break;
+            }
+            case expression_kind::call:
+                if (signature_of(e.function).name == "<>") return 0.9;
+                if (comparison_of(q, e) != comparison::equal) break;
+                if (double const values = larger(distinct(arguments[0]), distinct(arguments[1])); values > 1) {
+                    return (1 - null_share(arguments[0])) * (1 - null_share(arguments[1])) / values;
+                }
+                if (distinct(arguments[0]) > 0 && distinct(arguments[1]) > 0) return 1;
+                break;
+            default: break;
+        }
+        return lesser(selectivity(q, conjunct), 1);
+    }
+
+    /// Share of the rows of the table `source` for which all conjuncts hold.
+    constexpr double share(node source, array_view<node> conjuncts) const {
+        source_set const own(source);
+        growing_array<node> asked, guessed;
+        for (node c : conjuncts) {
+            source_set const used = uses(q, c);
+            if (!used.has(source) && !is_volatile(q, c)) continue;  // holds for all rows or for none
+            (used.within(own) && !has_subquery(q, c) && !is_volatile(q, c) ? asked : guessed).push_back(c);
+        }
+        table_facts const* const table = table_of(source);
+        bool const asks = !asked.empty() && table != nullptr && table->values != nullptr;
+        double const known = asks ? table->values->share(q, source, asked) : 0;
+        if (known <= 0) guessed.append(asked);
+        return (known > 0 ? known : 1) * guessed_share(source, guessed);
     }
 
 private:
-    /// Sources of the two columns that an equality joins, the lower number first.
-    struct table_pair {
-        node left = none, right = none;
-    };
-
-    static constexpr double smaller(double a, double b) { return a < b ? a : b; }
-
-    constexpr double rows_of(node source) const {
-        relation const& r = q.relations[q.sources[source].relation];
-        double const rows = tables_[static_cast<std::size_t>(r.table)].rows;
-        return rows < 1 ? 1 : rows;
+    constexpr relation const* definition(node source) const {
+        node const home = q.sources[source].relation;
+        return home != none && q.relations[home].source == source ? &q.relations[home] : nullptr;
     }
 
-    constexpr node table_source(node number) const {
-        expression const& e = q.expressions[without_relabels(q, number)];
-        if (e.kind != expression_kind::column) return none;
-        node const home = q.sources[e.source].relation;
-        bool const is_table = home != none && q.relations[home].kind == relation_kind::table;
-        return is_table && q.relations[home].source == e.source ? e.source : none;
-    }
-
-    constexpr table_pair joined_tables(node conjunct) const {
-        expression const& e = q.expressions[conjunct];
-        if (!knows_rows_ || comparison_of(q, e) != comparison::equal) return {};
-        node const a = table_source(q.lists[e.arguments.first]), b = table_source(q.lists[e.arguments.first + 1]);
-        if (a == none || b == none || a == b) return {};
-        return a < b ? table_pair{a, b} : table_pair{b, a};
-    }
-
-    /// 0 where no table says more than the shape does.
-    constexpr double known_share(node conjunct) const {
-        if (!knows_rows_) return 0;
-        expression const& e = q.expressions[conjunct];
-        if (comparison_of(q, e) == comparison::equal) {
-            double const a = distinct(q.lists[e.arguments.first]), b = distinct(q.lists[e.arguments.first + 1]);
-            double const more = a > b ? a : b;
-            return more > 0 ? 1 / more : 0;
+    /// For conjuncts whose other side is not known before the scan starts.
+    constexpr double guessed_share(node source, array_view<node> conjuncts) const {
+        constexpr double second_bound = 0.015;  // a range with two ends is mostly narrow
+        double product = 1;
+        growing_array<node> bounded, fixed;
+        for (node c : conjuncts) {
+            auto const compared = as_comparison(q, c, source, source_set(source), true);
+            if (!compared) {
+                product *= share(c);
+            } else if (compared->op != comparison::equal) {
+                product *= contains(bounded, compared->column) ? second_bound : share(c);
+                bounded.push_back(compared->column);
+            } else if (!contains(fixed, compared->column)) {
+                double const values = distinct(source, compared->column);
+                product *= values > 0 ? 1 / values : 0.005;
+                fixed.push_back(compared->column);
+            }
         }
-        if (e.kind == expression_kind::in_list && !e.flag) {
-            double const values = distinct(q.lists[e.arguments.first]);
-            return values > 0 ? smaller(static_cast<double>(e.arguments.count - 1) / values, 1) : 0;
-        }
-        if (e.kind != expression_kind::logical_or && e.kind != expression_kind::logical_and) return 0;
-        bool const any = e.kind == expression_kind::logical_or;
-        double passed = 1;
-        for (node part : q.list(e.arguments)) {
-            double const one = share(part);
-            passed *= any ? 1 - one : one;
-        }
-        return any ? 1 - passed : passed;
+        return product;
     }
 
     query_view q;
     array_view<table_facts> tables_;
-    bool knows_rows_ = false;
+    growing_array<double> source_rows_;
 };
 
 }  // namespace phantomdb::plan

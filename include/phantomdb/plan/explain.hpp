@@ -1,7 +1,7 @@
 /// @file Defines `explain`: a plan as the lines EXPLAIN shows.
 ///
 /// The words are PostgreSQL's where an operator has a counterpart there ("Seq Scan on …", "Hash Join", "Sort Key: …").
-/// Costs are row visits, not PostgreSQL's pages.
+/// Costs are nanoseconds, not PostgreSQL's pages; in plans that were made by rule, row visits.
 #pragma once
 
 #include <phantomdb/base/array_view.hpp>
@@ -14,6 +14,7 @@
 #include <cstdint>
 #include <cstdio>
 #include <functional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -25,6 +26,7 @@ struct node_actuals {
     std::uint64_t rows = 0, loops = 0;
     std::uint64_t removed = 0;  ///< rows that did not pass its filter
     double milliseconds = 0;
+    double startup_milliseconds = 0;  ///< before the first row
 
     /// As PostgreSQL shows it: for one loop.
     constexpr double each(double of_all) const { return loops == 0 ? 0 : of_all / static_cast<double>(loops); }
@@ -43,7 +45,8 @@ struct explained_node {
     std::string index;                                                    ///< index name, "" where none
     std::vector<std::pair<std::string, std::vector<std::string>>> lists;  ///< ("Sort Key", {"age DESC", "name"})
     std::vector<std::pair<std::string, std::string>> details;             ///< ("Filter", "age >= $1")
-    std::int64_t rows = 0, cost = 0;
+    std::int64_t rows = 0, cost = 0, startup = 0;
+    std::int64_t width = 0;  ///< bytes of the columns that the statement uses; 32 for each of varying length
     node plan_node = none;
     std::vector<explained_node> children;
 };
@@ -185,7 +188,11 @@ namespace detail {
 class explainer {
 public:
     explainer(query::query_view query, plan_view plan, index_names const& names, format_settings const& settings)
-        : q_(query), plan_(plan), names_(names), text_(query, settings) {}
+        : q_(query), plan_(plan), names_(names), text_(query, settings) {
+        for (expression const& e : q_.expressions) {
+            if (e.kind == expression_kind::column) used_.emplace(e.source, e.column);
+        }
+    }
 
     explained_node explain(node number) {
         plan_node const& p = plan_.nodes[static_cast<std::size_t>(number)];
@@ -194,6 +201,7 @@ public:
         explained_node made;
         made.rows = p.rows;
         made.cost = p.cost;
+        made.startup = p.startup;
         made.plan_node = number;
         describe(p, r, made);
         if (p.filter.count != 0) {
@@ -203,6 +211,7 @@ public:
         }
         if (p.left != none) made.children.push_back(explain(p.left));
         if (p.right != none) made.children.push_back(explain(p.right));
+        made.width = width_of(p, r, made);
         // Each CTE is shown where it is read first, as it is computed once.
         if (p.kind == operator_kind::common && !shown_.again(r)) add_subplan(made, r.left, "CTE");
         subplans_of(p, r, made);
@@ -210,6 +219,19 @@ public:
     }
 
 private:
+    std::int64_t width_of(plan_node const& p, query::relation const& r, explained_node const& made) const {
+        std::int64_t width = 0;
+        bool const has_own = r.source != none && r.kind != relation_kind::join && p.kind != operator_kind::apply_join;
+        for (node c = 0; has_own && c < q_.sources[r.source].columns.count; ++c) {
+            if (r.kind == relation_kind::table && !used_.contains({r.source, c})) continue;
+            auto const size = facts(q_.columns_of(r.source)[c].type.id).size;
+            width += size > 0 ? size : 32;
+        }
+        if (has_own && r.kind != relation_kind::window) return width;
+        for (explained_node const& input : made.children) width += input.width;
+        return width;
+    }
+
     void add_subplan(explained_node& to, node relation, char const* what) {
         explained_node child = explain(plan_.subplan_of(relation));
         child.label = std::string(what) + ": " + child.label;
@@ -226,13 +248,17 @@ private:
         for (node e : {p.lower.expression, p.upper.expression}) {
             if (e != none) subplans_in(e, to);
         }
-        if (p.kind == operator_kind::project || p.kind == operator_kind::values || p.kind == operator_kind::update) {
-            for (node e : q_.list(r.expressions)) subplans_in(e, to);
+        for (slice keys : {p.left_keys, p.right_keys}) {
+            for (node e : plan_.list(keys)) subplans_in(e, to);
         }
+        if (p.right == none) for_each_expression(q_, r, [&](node e) { subplans_in(e, to); });
     }
+
     std::string join_label(plan_node const& p, char const* method) const {
-        constexpr char const* kinds[] = {"", " Left", " Right", " Full", " Semi", " Anti"};
+        constexpr char const* kinds[] = {"", " Left", " Right", " Full", " Semi", " Anti", " Left"};
         std::string label(method);
+        if (p.mirrored) label += " Right";
+        if (p.mirrored && p.join == query::join_kind::left_outer) return label + " Join";
         bool loop = label == "Nested Loop";
         return label + kinds[static_cast<int>(p.join)] + (loop && p.join == query::join_kind::inner ? "" : " Join");
     }
@@ -288,6 +314,7 @@ private:
                     condition += (i == 0 ? "(" : " AND (") + text_.write(left[i]) + " = " + text_.write(right[i]) + ")";
                 }
                 made.details.emplace_back("Hash Cond", condition);
+                if (r.detail != none) made.lists.emplace_back("Domain", text_.each(q_.list(r.partition).subspan(1)));
                 break;
             }
             case operator_kind::loop_join:
@@ -313,7 +340,10 @@ private:
             }
             case operator_kind::common: made.label = "CTE Scan"; break;
             case operator_kind::recursive: made.label = "Recursive Union"; break;
-            case operator_kind::working: made.label = "WorkTable Scan"; break;
+            case operator_kind::working:
+                made.label = "WorkTable Scan";
+                made.on = text_.source_name(r.source);
+                break;
             case operator_kind::lock_rows: made.label = "LockRows"; break;
             case operator_kind::insert: made.label = "Insert"; break;
             case operator_kind::update: made.label = "Update"; break;
@@ -334,6 +364,7 @@ private:
     index_names const& names_;
     expression_writer text_;
     common_tables_seen shown_;
+    std::set<std::pair<node, node>> used_;
 };
 
 inline void write_text(std::string& out, explained_node const& n, int depth, array_view<node_actuals> actuals,
@@ -345,8 +376,9 @@ inline void write_text(std::string& out, explained_node const& n, int depth, arr
     if (!n.on.empty()) out += " on " + n.on;
     char numbers[160];
     if (shown.costs) {
-        std::snprintf(numbers, sizeof numbers, "  (cost=%lld rows=%lld)", static_cast<long long>(n.cost),
-                      static_cast<long long>(n.rows));
+        std::snprintf(numbers, sizeof numbers, "  (cost=%lld.00..%lld.00 rows=%lld width=%lld)",
+                      static_cast<long long>(n.startup), static_cast<long long>(n.cost), static_cast<long long>(n.rows),
+                      static_cast<long long>(n.width));
         out += numbers;
     }
     auto place = static_cast<std::size_t>(n.plan_node);
@@ -357,7 +389,8 @@ inline void write_text(std::string& out, explained_node const& n, int depth, arr
         } else {
             out += " (actual ";
             if (shown.times) {
-                std::snprintf(numbers, sizeof numbers, "time=%.3f ", a.each(a.milliseconds));
+                std::snprintf(numbers, sizeof numbers, "time=%.3f..%.3f ", a.each(a.startup_milliseconds),
+                              a.each(a.milliseconds));
                 out += numbers;
             }
             std::snprintf(numbers, sizeof numbers, "rows=%.0f loops=%llu)", a.each(static_cast<double>(a.rows)),

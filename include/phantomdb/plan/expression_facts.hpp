@@ -1,6 +1,7 @@
 /// @file Defines what the planner asks of expressions: which sources they use, what kind of comparison they are.
 #pragma once
 
+#include <phantomdb/base/cancellation.hpp>
 #include <phantomdb/base/growing_array.hpp>
 #include <phantomdb/query/ir.hpp>
 
@@ -33,6 +34,9 @@ public:
     }
     constexpr void remove(source_set const& other) {
         for (std::size_t i = 0; i < words_.size() && i < other.words_.size(); ++i) words_[i] &= ~other.words_[i];
+    }
+    constexpr void intersect(source_set const& other) {
+        for (std::size_t i = 0; i < words_.size(); ++i) words_[i] &= i < other.words_.size() ? other.words_[i] : 0;
     }
     constexpr bool has(node number) const {
         std::size_t word = static_cast<std::size_t>(number) / 64;
@@ -169,13 +173,11 @@ constexpr source_set defined_in(query_view const& q, node number) {
 
 /// What a CTE takes from outside is defined outside of all that read it, so one look at it is enough.
 constexpr source_set uses_of_relation(query_view const& q, node number, common_tables_seen& seen) {
-    relation const& r = q.relations[number];
+    check_cancelled();
     source_set found;
-    for_each_expression(q, r, [&](node e) { found.add(uses(q, e, seen)); });
-    if (!seen.again(r)) {
-        if (r.left != none) found.add(uses_of_relation(q, r.left, seen));
-        if (r.right != none) found.add(uses_of_relation(q, r.right, seen));
-    }
+    for_each_relation(
+        q, number, [&](relation const& r) { for_each_expression(q, r, [&](node e) { found.add(uses(q, e, seen)); }); },
+        seen);
     found.remove(defined_in(q, number));
     return found;
 }
@@ -202,53 +204,6 @@ constexpr bool has_subquery(query_view const& q, node number) {
     return found;
 }
 
-/// Whether computing an expression raises no error, whatever its columns hold: it may be computed for rows that nobody asked about.
-constexpr bool cannot_fail(query_view const& q, node number) {
-    using enum expression_kind;
-    expression const& e = q.expressions[number];
-    if (e.relation != none) return false;
-    if (uses(q, number).empty() && !has_subquery(q, number)) return !is_volatile(q, number);  // computed before any row
-    bool is_safe = false;
-    switch (e.kind) {
-        case column:
-        case literal:
-        case parameter: return true;
-        case cast: {
-            type_id const from = q.expressions[q.lists[e.arguments.first]].type.id;
-            bool const widens = is_integer(from) && e.type.modifier < 0 &&
-                                (physical_of(e.type.id) == physical::numeric || e.type.id == type_id::float8);
-            is_safe = widens || from == e.type.id;
-            if (!is_safe && is_integer(from) && is_integer(e.type.id)) is_safe = from < e.type.id;
-            break;
-        }
-        case call: {
-            auto const& signature = signature_of(e.function);
-            bool const compares = signature.name == "=" || signature.name == "<>" || signature.name == "<" ||
-                                  signature.name == "<=" || signature.name == ">" || signature.name == ">=";
-            bool const computes = signature.name == "+" || signature.name == "-" || signature.name == "*";
-            bool const has_room = physical_of(e.type.id) == physical::numeric;  // whole numbers overflow sooner
-            is_safe = signature.is_operator() && (compares || (computes && has_room));
-            break;
-        }
-        case logical_and:
-        case logical_or:
-        case logical_not:
-        case is_null:
-        case is_not_null:
-        case is_truth:
-        case is_distinct:
-        case in_list:
-        case coalesce:
-        case nullif:
-        case greatest:
-        case least:
-        case case_when: is_safe = true; break;
-        default: break;
-    }
-    for_each_operand(q, e, [&](node operand) { is_safe = is_safe && cannot_fail(q, operand); });
-    return is_safe;
-}
-
 /// Whether two expressions, neither of them volatile, are one and the same computation. Equal literals are not: the plan serves other
 /// literals, too.
 constexpr bool same_expression(query_view const& q, node a, node b) {
@@ -263,6 +218,13 @@ constexpr bool same_expression(query_view const& q, node a, node b) {
         if (!same_expression(q, q.lists[x.arguments.first + i], q.lists[y.arguments.first + i])) return false;
     }
     return true;
+}
+
+/// The value of a LIMIT or OFFSET that is written as a number; negative for none and for any other.
+constexpr std::int64_t literal_count(query_view const& q, node number) {
+    if (number == none || q.expressions[number].kind != expression_kind::literal) return -1;
+    query::literal const& count = q.literals[q.expressions[number].detail];
+    return count.null ? -1 : static_cast<std::int64_t>(count.low);
 }
 
 enum class comparison : std::uint8_t { no, equal, less, less_equal, greater, greater_equal };
@@ -298,6 +260,11 @@ constexpr bool seekable(type_id column, type_id other) {
     };
     return column == other || (is_integer(column) && is_integer(other)) || (plain_text(column) && plain_text(other)) ||
            (is_object_id(column) && is_object_id(other));
+}
+
+/// Whether equal values of the two types have equal hashes.
+constexpr bool hashable(type_id a, type_id b) {
+    return seekable(a, b) || (physical_of(a) == physical::floating && physical_of(b) == physical::floating);
 }
 
 /// The expression below casts that keep both value and order (varchar to text, int4 to int8).

@@ -14,8 +14,9 @@ struct index_facts {
     growing_array<std::uint8_t> descending;  ///< truth values
     growing_array<std::uint8_t> nulls_first;
     bool unique = false;
-    bool primary = false;  ///< the table itself is ordered by this key
-    bool hashed = false;   ///< finds rows by equality on all columns and in no other way
+    bool primary = false;            ///< the table itself is ordered by this key
+    bool hashed = false;             ///< finds rows by equality on all columns and in no other way
+    bool ends_with_row_key = false;  ///< the key of the row follows `columns` in each entry
 };
 
 /// What is known of the values in a table. Asked only where a plan depends on it, as finding it out takes time.

@@ -8,9 +8,12 @@
 
 namespace phantomdb::plan {
 
+class join_probe;
+
 struct optimizer_options {
     std::string_view skipped_rewrites{};  ///< names separated by commas, or "all"
     double wanted_share = 1;              ///< of the result: a cursor may never be read to its end
+    join_probe* probe = nullptr;
 };
 
 /// Rewrites `query` in place and gives its plan. Tables, sources and parameters keep their numbers. `tables` as `make_plan` takes them.

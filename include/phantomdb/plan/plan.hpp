@@ -27,12 +27,12 @@ enum class operator_kind : std::uint8_t {
     hash_join,    ///< build on `right`: `left_keys` = `right_keys`; `filter`: the rest of the join condition
     loop_join,    ///< `right` is run once and kept; `filter`: the join condition
     lookup_join,  ///< `right` is a table_scan whose bounds refer to the left row; `filter`: the rest
-    apply_join,   ///< `right` is run anew for each left row (lateral); `filter`: the join condition
+    apply_join,  ///< `right`, the plan of `relation`, is run anew for each left row (lateral); `filter`: the join condition
     aggregate,
     window,
     sort,  ///< keeps only the first `bound` rows where given
     limit,
-    distinct,
+    distinct,  ///< by `left_keys` where there are any
     set_operation,
     common,
     recursive,
@@ -63,7 +63,9 @@ struct key_bound {
 struct plan_node {
     operator_kind kind = operator_kind::one_row;
     plan::access access = plan::access::absent;
-    bool reverse = false;  ///< table_scan: from the last key to the first
+    bool reverse = false;      ///< table_scan: from the last key to the first
+    bool skips_nulls = false;  ///< table_scan: leaves out keys that have null in the column after `equal`
+    bool mirrored = false;     ///< hash_join: the outer, semi or anti join keeps rows of `right`, the hashed side
     query::join_kind join = query::join_kind::inner;
     node relation = none;            ///< the relation of the query this node stands for
     node left = none, right = none;  ///< plan nodes
@@ -77,7 +79,8 @@ struct plan_node {
     slice left_keys{}, right_keys{};         ///< into `lists`
     node bound = none, bound_offset = none;  ///< sort: LIMIT and OFFSET expressions above it
     std::int64_t rows = 0;                   ///< estimate
-    std::int64_t cost = 0;                   ///< estimate, in row visits
+    std::int64_t cost = 0;                   ///< estimate: nanoseconds; row visits in a plan made by rule
+    std::int64_t startup = 0;                ///< the part of `cost` before the first row
     friend constexpr bool operator==(plan_node const&, plan_node const&) = default;
 };
 

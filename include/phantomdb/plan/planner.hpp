@@ -1,4 +1,7 @@
-/// @file Defines `make_plan`, the one planner: it runs inside the compiler for typed queries and at run time for SQL.
+/// @file Defines `planner`, which turns relations into operators, inside the compiler for typed queries and at run time for SQL.
+///
+/// Where nothing is known of the tables' values it chooses by rule (`make_plan`), and programs assert what the rules give: they must stay as
+/// they are. With statistics plan/cost_planner.hpp takes over steps 2 to 4.
 ///
 /// 1. A tree of inner joins and filters is taken apart into leaves and a pool of conjuncts.
 /// 2. A conjunct that concerns one leaf goes to it; there it may become part of an access path.
@@ -12,7 +15,6 @@
 #include <phantomdb/base/growing_array.hpp>
 #include <phantomdb/plan/access_path.hpp>
 #include <phantomdb/plan/conjuncts.hpp>
-#include <phantomdb/plan/estimates.hpp>
 #include <phantomdb/plan/expression_facts.hpp>
 #include <phantomdb/plan/facts.hpp>
 #include <phantomdb/plan/plan.hpp>
@@ -23,18 +25,18 @@ namespace detail {
 
 class planner {
 public:
-    constexpr planner(query_view query, array_view<table_facts> facts)
-        : q(query), tables(facts), estimate(query, facts) {}
+    constexpr planner(query_view query, array_view<table_facts> facts) : q(query), tables(facts) {}
 
     constexpr plan make() {
         out.root = plan_relation(q.root, {});
+        hurried = false;
         for (auto const& e : q.expressions) {
             if (e.relation != none) plan_subquery(e.relation);
         }
         return kept();
     }
 
-private:
+protected:
     struct leaf {
         node relation;
         growing_array<node> conjuncts;
@@ -43,10 +45,49 @@ private:
 
     query_view q;
     array_view<table_facts> tables;
-    estimates estimate;
     plan out;
     array_view<query::sort_key> wanted_order;
     bool hurried = false;
+    node limiting = none;  ///< where `hurried`: the limit relation above
+    bool trusts_outer_order = false;
+
+    /// Estimates and adds an operator that is neither a scan nor a join.
+    constexpr virtual node add(plan_node p) {
+        std::int64_t const below = p.left == none ? 1 : at(p.left).rows;
+        if (p.left != none) p.cost = at(p.left).cost + below;
+        if (p.right != none) p.cost += at(p.right).cost;
+        if (p.kind != operator_kind::common) p.rows = below;
+        if (p.kind == operator_kind::filter) {
+            double rows = static_cast<double>(below);
+            for (node c : out.view().list(p.filter)) rows *= selectivity(q, c);
+            p.rows = rows < 1 ? 1 : static_cast<std::int64_t>(rows);
+            return out.add(p);
+        }
+        relation const& r = rel(p.relation);
+        switch (r.kind) {
+            case relation_kind::values: p.rows = r.width == 0 ? 1 : r.expressions.count / r.width; break;
+            case relation_kind::function_scan:
+            case relation_kind::working: p.rows = 100; break;
+            case relation_kind::aggregate: p.rows = r.expressions.count == 0 ? 1 : below / 5 + 1; break;
+            case relation_kind::distinct: p.rows = below / 2 + 1; break;
+            case relation_kind::set_operation:
+                p.rows += at(p.right).rows;
+                p.cost += at(p.right).rows;
+                break;
+            case relation_kind::sort: {
+                std::int64_t log = 1;
+                for (std::int64_t n = below; n > 1; n /= 2) ++log;
+                p.cost += below * log / 4 - below;
+                break;
+            }
+            case relation_kind::limit:
+                if (std::int64_t const most = literal_count(q, r.limit); most >= 0 && most < below) p.rows = most;
+                p.cost -= below;
+                break;
+            default: break;
+        }
+        return out.add(p);
+    }
 
     constexpr relation const& rel(node number) const { return q.relations[number]; }
     constexpr plan_node const& at(node number) const { return out.nodes[number]; }
@@ -81,11 +122,7 @@ private:
         made.kind = operator_kind::filter;
         made.left = child;
         made.filter = out.add_list(conjuncts);
-        double rows = static_cast<double>(at(child).rows);
-        for (node c : conjuncts) rows *= estimate.share(c);
-        made.rows = rows < 1 ? 1 : static_cast<std::int64_t>(rows);
-        made.cost = at(child).cost + at(child).rows;
-        return out.add(made);
+        return add(made);
     }
 
     /// A plan for a relation with `conjuncts` applied to its rows.
@@ -152,40 +189,7 @@ private:
         }
         wanted_order = saved;
         hurried = saved_hurry;
-        std::int64_t below = made.left == none ? 1 : at(made.left).rows;
-        if (made.left != none) made.cost = at(made.left).cost;
-        if (made.right != none) made.cost += at(made.right).cost;
-        switch (r.kind) {
-            case relation_kind::values: made.rows = r.width == 0 ? 1 : r.expressions.count / r.width; break;
-            case relation_kind::function_scan: made.rows = 100; break;
-            case relation_kind::working: made.rows = 100; break;
-            case relation_kind::aggregate:
-                made.rows = r.expressions.count == 0 ? 1 : groups(q.list(r.expressions), below);
-                made.cost += below;
-                break;
-            case relation_kind::distinct:
-                made.rows = below / 2 + 1;
-                made.cost += below;
-                break;
-            case relation_kind::set_operation:
-                made.rows = below + at(made.right).rows;
-                made.cost += made.rows;
-                break;
-            case relation_kind::common: break;
-            default: made.rows = below; made.cost += below;
-        }
-        return out.add(made);
-    }
-
-    /// How many groups rows make by `keys`.
-    constexpr std::int64_t groups(array_view<node> keys, std::int64_t rows) const {
-        double all = 1;
-        for (node key : keys) {
-            double const values = estimate.distinct(key);
-            if (values <= 0) return rows / 5 + 1;
-            all *= values;
-        }
-        return all < static_cast<double>(rows) ? static_cast<std::int64_t>(all) : rows;
+        return add(made);
     }
 
     constexpr node plan_sort(node number, bool under_limit) {
@@ -203,18 +207,17 @@ private:
         made.kind = operator_kind::sort;
         made.relation = number;
         made.left = child;
-        made.rows = at(child).rows;
-        std::int64_t log = 1;
-        for (std::int64_t n = made.rows; n > 1; n /= 2) ++log;
-        made.cost = at(child).cost + made.rows * log / 4;
-        return out.add(made);
+        return add(made);
     }
 
     constexpr node plan_limit(node number) {
         relation const& r = rel(number);
         bool saved = hurried;
+        node const saved_limit = limiting;
         hurried = r.limit != none;
+        limiting = number;
         node child = plan_relation(r.left, {});
+        limiting = saved_limit;
         hurried = saved;
         if (r.limit != none && !r.with_ties) {
             node sort = child;  // a project keeps order and count: the limit may reach the sort below it
@@ -228,13 +231,7 @@ private:
         made.kind = operator_kind::limit;
         made.relation = number;
         made.left = child;
-        made.rows = at(child).rows;
-        if (r.limit != none && q.expressions[r.limit].kind == expression_kind::literal) {
-            auto const& l = q.literals[q.expressions[r.limit].detail];
-            if (!l.null && static_cast<std::int64_t>(l.low) < made.rows) made.rows = static_cast<std::int64_t>(l.low);
-        }
-        made.cost = at(child).cost;
-        return out.add(made);
+        return add(made);
     }
 
     /// Whether the rows of a planned node come in the order of `keys`.
@@ -242,13 +239,13 @@ private:
         plan_node const& p = at(number);
         switch (p.kind) {
             case operator_kind::filter: return comes_ordered(p.left, keys);
-            // The left side drives these joins. Rows an outer join completes may come out of turn.
+            // The left side drives these joins.
             case operator_kind::lookup_join:
             case operator_kind::loop_join:
             case operator_kind::apply_join:
             case operator_kind::hash_join:
-                return p.join != query::join_kind::left_outer && p.join != query::join_kind::full_outer &&
-                       comes_ordered(p.left, keys);
+                return (trusts_outer_order || p.join != query::join_kind::left_outer) && !p.mirrored &&
+                       p.join != query::join_kind::full_outer && comes_ordered(p.left, keys);
             case operator_kind::table_scan: {
                 if (p.any_of != none) return false;
                 node source = rel(p.relation).source;
@@ -266,7 +263,8 @@ private:
                 for (node i = 0; i < p.equal.count; ++i) {
                     fixed.push_back(indexes[static_cast<std::size_t>(index)].columns[static_cast<std::size_t>(i)]);
                 }
-                auto reverse = order_of_index(q, indexes[static_cast<std::size_t>(index)], source, keys, fixed);
+                auto reverse =
+                    order_of_index(q, with_row_key(tables[rel(p.relation).table], indexes[index]), source, keys, fixed);
                 return reverse && *reverse == p.reverse;
             }
             default: return false;
@@ -284,6 +282,7 @@ private:
         made.lower = choice.lower;
         made.upper = choice.upper;
         made.any_of = choice.any_of;
+        made.skips_nulls = choice.skips_nulls;
         made.filter = out.add_list(choice.residual);
         made.rows = static_cast<std::int64_t>(choice.rows);
         bool primary =
@@ -296,8 +295,7 @@ private:
         relation const& r = rel(l.relation);
         if (r.kind != relation_kind::table) return plan_relation(l.relation, l.conjuncts);
         table_facts const& table = tables[static_cast<std::size_t>(r.table)];
-        return scan(l.relation, choose_access(q, estimate, table, r.source, l.conjuncts, block, wanted_order, hurried,
-                                              table.takes_any_bound));
+        return scan(l.relation, choose_access(q, table, r.source, l.conjuncts, block, wanted_order, hurried));
     }
 
     /// Conditions that stand further below come first: what they keep out, the others need not look at.
@@ -336,11 +334,7 @@ private:
                     std::swap(ua, ub);
                 }
                 bool clean = !ua.touches(right) && !ub.touches(left) && ub.touches(right) && ua.touches(left);
-                type_id ta = q.expressions[a].type.id, tb = q.expressions[b].type.id;
-                bool hashable = ta == tb || (is_integer(ta) && is_integer(tb)) ||
-                                (physical_of(ta) == physical::floating && physical_of(tb) == physical::floating) ||
-                                (ta != type_id::bpchar && seekable(ta, tb));
-                if (clean && hashable) {
+                if (clean && hashable(q.expressions[a].type.id, q.expressions[b].type.id)) {
                     into.left_keys.push_back(a);
                     into.right_keys.push_back(b);
                     continue;
@@ -350,14 +344,14 @@ private:
         }
     }
 
-    /// The best way to join `right` (with its own conjuncts) to rows of `left_sources`. `prefers_lookup`: only a few of the left rows may
-    /// be wanted, so that nothing should be read beforehand.
+    /// The best way to join `right` (with its own conjuncts) to rows of `left_sources`.
     constexpr step choose_step(double left_rows, source_set const& left_sources, leaf const& right, double right_rows,
                                double right_cost, growing_array<node> const& conditions, source_set const& unbound,
-                               bool may_look_up, bool prefers_lookup = false) {
+                               bool may_look_up) {
         step best;
         split_keys(conditions, left_sources, right.sources, best);
-        double const matches = right_rows * estimate.share_of_pairs(conditions);
+        double matches = right_rows;
+        for (node c : conditions) matches *= selectivity(q, c);
         if (best.left_keys.empty()) {
             best.cost = right_cost + left_rows * right_rows * 0.5;
         } else {
@@ -370,20 +364,17 @@ private:
             growing_array<node> all = right.conjuncts;
             all.append(conditions);
             table_facts const& table = tables[static_cast<std::size_t>(r.table)];
-            access_choice choice = choose_access(q, estimate, table, r.source, all, unbound, {}, false);
+            access_choice choice = choose_access(q, table, r.source, all, unbound, {}, false);
             bool driven = false;
             for (node e : choice.equal) driven = driven || uses(q, e).touches(left_sources);
             if (driven) {
                 bool primary = choice.kind == access::primary_equal || choice.kind == access::primary_range;
                 double cost = left_rows * (3 + choice.visited * (primary ? 1 : 4));
-                bool const is_known = table.rows > 0;
-                if (!is_known && (choice.kind == access::primary_equal || choice.kind == access::index_equal)) {
-                    best.rows = left_rows;
-                }
-                if (cost < best.cost || prefers_lookup) {
+                if (choice.kind == access::primary_equal || choice.kind == access::index_equal) best.rows = left_rows;
+                if (cost < best.cost) {
                     best.kind = operator_kind::lookup_join;
                     best.cost = cost;
-                    if (!is_known) best.rows = left_rows * choice.rows;
+                    best.rows = left_rows * choice.rows;
                     best.lookup = choice;
                 }
             }
@@ -407,7 +398,7 @@ private:
         return out.add(made);
     }
 
-    constexpr node plan_block(node number, growing_array<node> const& above) {
+    constexpr virtual node plan_block(node number, growing_array<node> const& above) {
         growing_array<leaf> leaves;
         growing_array<node> pool;
         gather(number, leaves, pool);
@@ -474,9 +465,7 @@ private:
                                      static_cast<double>(at(planned[i]).rows), static_cast<double>(at(planned[i]).cost),
                                      conditions, unbound, true);
                 bool connected = !conditions.empty();
-                // Each side has to be read some time: what counts is what joining it now costs beyond that.
-                double const cost =
-                    s.cost + s.rows - (estimate.knows_rows() ? static_cast<double>(at(planned[i]).cost) : 0);
+                double const cost = s.cost + s.rows;
                 bool better = chosen == leaves.size() || (connected && !chosen_connected) ||
                               (connected == chosen_connected && cost < chosen_cost);
                 if (better) {
@@ -511,7 +500,7 @@ private:
     }
 
     /// Left, right, full, semi, anti and lateral joins: the sides stay where they are.
-    constexpr node plan_outer(node number, growing_array<node> conjuncts) {
+    constexpr virtual node plan_outer(node number, growing_array<node> conjuncts) {
         relation const& r = rel(number);
         query::join_kind kind = r.join;
         node l = r.left, right_relation = r.right;
@@ -545,7 +534,7 @@ private:
             node right = plan_relation(right_relation, std::move(into_right));
             s.rows = static_cast<double>(at(left).rows * at(right).rows);
             s.cost = static_cast<double>(at(left).rows * at(right).cost);
-            made = join_node(kind, number, left, right, s);
+            made = join_node(kind, right_relation, left, right, s);
         } else {
             node base = right_relation;
             while (rel(base).kind == relation_kind::filter) {
@@ -556,9 +545,9 @@ private:
             node right = plan_relation(base, into_right);
             bool may_look_up = kind != query::join_kind::full_outer;
             bool const tests = kind == query::join_kind::semi || kind == query::join_kind::anti;
-            step s = choose_step(static_cast<double>(at(left).rows), left_sources, side,
-                                 static_cast<double>(at(right).rows), static_cast<double>(at(right).cost), conditions,
-                                 right_sources, may_look_up, tests && hurried && saved_order.empty());
+            step s =
+                choose_step(static_cast<double>(at(left).rows), left_sources, side, static_cast<double>(at(right).rows),
+                            static_cast<double>(at(right).cost), conditions, right_sources, may_look_up);
             if (tests || s.rows < static_cast<double>(at(left).rows)) s.rows = static_cast<double>(at(left).rows);
             if (s.kind == operator_kind::lookup_join) {
                 right = scan(base, s.lookup);
@@ -575,7 +564,7 @@ private:
 
 }  // namespace detail
 
-/// Chooses operators for a query. `tables` holds the facts of each table of the statement, by `relation::table`.
+/// Chooses operators for a query, by rule. `tables` holds the facts of each table of the statement, by `relation::table`.
 ///
 /// Deterministic; usable in constant expressions. Time: quadratic in joined relations, linear in the rest.
 constexpr plan make_plan(query_view query, array_view<table_facts> tables) {

@@ -22,6 +22,10 @@
 /// A column whose source is defined outside the subtree it is used in makes a subquery correlated; nothing else marks it.
 /// `join` with `left_outer` makes the right side's columns null where nothing matches, and so on; `lateral` right sides
 /// may refer to sources of the left side.
+///
+/// A join with a `detail` is a **domain join**, made of a correlated subquery. Its `partition` is a guard and then columns of the left side.
+/// The distinct values of these columns, in rows where the guard holds, are numbered. `working` relations with the same `detail` on the
+/// right side read (values…, number); the join's own `source` has each left row's number, for its condition.
 #pragma once
 
 #include <phantomdb/base/array_view.hpp>
@@ -145,7 +149,8 @@ enum class relation_kind : std::uint8_t {
     erase,   ///< `left`: rows that contain source `target`
 };
 
-enum class join_kind : std::uint8_t { inner, left_outer, right_outer, full_outer, semi, anti };
+/// `single` is a left outer join that raises 21000 where a row has two partners.
+enum class join_kind : std::uint8_t { inner, left_outer, right_outer, full_outer, semi, anti, single };
 enum class set_kind : std::uint8_t { union_, intersect, except };
 enum class lock_strength : std::uint8_t { key_share, share, no_key_update, update };
 enum class lock_wait : std::uint8_t { wait, skip, fail };

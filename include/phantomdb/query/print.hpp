@@ -209,7 +209,7 @@ inline void printer::relation_line(node number, int depth) {
     depth_ = depth;
     out_.append(static_cast<std::size_t>(depth) * 2, ' ');
     if (r.kind == relation_kind::join) {
-        constexpr std::string_view joins[] = {"", "left ", "right ", "full ", "semi ", "anti "};
+        constexpr std::string_view joins[] = {"", "left ", "right ", "full ", "semi ", "anti ", "single "};
         out_ += joins[static_cast<std::size_t>(r.join)];
     }
     if (r.kind == relation_kind::set_operation) {

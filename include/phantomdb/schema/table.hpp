@@ -12,9 +12,9 @@
 
 #include <phantomdb/base/array_view.hpp>
 #include <phantomdb/base/fixed_string.hpp>
+#include <phantomdb/schema/fact_shape.hpp>
 #include <phantomdb/schema/record.hpp>
 #include <phantomdb/schema/sentence.hpp>
-#include <phantomdb/schema/stated_facts.hpp>
 #include <phantomdb/schema/table_options.hpp>
 
 #include <array>

@@ -34,7 +34,7 @@ static_assert(pdb::must_use_index<wanted<exported, pdb::distinct_count<&ticket::
 
 template <class... Facts>
 constexpr auto facts_with() {
-    return pdb::detail::facts_of(tickets<Facts...>::shape);
+    return pdb::detail::stated_facts_of(tickets<Facts...>::shape);
 }
 static_assert(facts_with<exported>().rows == 10000);
 static_assert(facts_with<exported>().distinct[0] == 10000);

@@ -53,6 +53,7 @@ struct hash_aggregate {
                     return flow_signal::more;
                 }
                 keys.prepare(context, unit);
+                if constexpr (requires { keys.prefetch(groups, unit); }) keys.prefetch(groups, unit);
                 Child::flow::for_each(unit, [&](auto const& row) {
                     auto [group, fresh] = groups.insert(keys.get(context, row));
                     if (fresh) state.grow(groups.size());

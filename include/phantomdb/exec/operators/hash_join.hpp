@@ -13,7 +13,7 @@ namespace phantomdb::exec {
 /// 1. Run the right side; keep its rows, chained per distinct key. Rows with a null in the key match nothing.
 /// 2. Run the left side; each row's key leads to its chain; every link is a candidate for the joiner, which knows the kind of
 ///    join and the rest of the condition.
-/// 3. A full join then passes on the right rows nothing matched.
+/// 3. A full or mirrored join then passes on the right rows nothing matched.
 template <class Left, class Right, class LeftKeys, class RightKeys, class Rows, class Joiner>
 struct hash_join {
     using flow = typename Joiner::flow;
@@ -33,6 +33,7 @@ struct hash_join {
         row_chains chains;
         right.run(context, [&](auto& unit) {
             right_keys.prepare(context, unit);
+            if constexpr (requires { right_keys.prefetch(groups, unit); }) right_keys.prefetch(groups, unit);
             Right::flow::for_each(unit, [&](auto const& row) {
                 auto&& key = right_keys.get(context, row);
                 bool null = RightKeys::is_null(key);
@@ -46,8 +47,12 @@ struct hash_join {
         chains.settle();
 
         auto pairs = joiner.make();
+        if constexpr (requires { pairs.needs_right(); }) {
+            if (kept.size() == 0 && pairs.needs_right()) return flow_signal::more;
+        }
         flow_signal answer = left.run(context, [&](auto& unit) {
             left_keys.prepare(context, unit);
+            if constexpr (requires { left_keys.prefetch(groups, unit); }) left_keys.prefetch(groups, unit);
             pairs.begin(unit);
             flow_signal signal = flow_signal::more;
             Left::flow::for_each(unit, [&](auto const& row) {

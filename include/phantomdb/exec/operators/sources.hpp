@@ -52,7 +52,10 @@ struct function_rows {
     flow_signal run(dynamic_context& context, Sink&& sink) {
         chunk nothing;
         nothing.count = 1;
-        arguments.prepare(context, nothing);
+        arena
+            own_memory;  // of the function and its arguments: that of the operators above is taken back for each chunk
+        dynamic_context own = context.with_memory(own_memory);
+        arguments.prepare(own, nothing);
         auto row = arguments.get(0);
         std::vector<nullable_datum> cells(row.begin(), row.end());
         if (signature_of(function).is_strict() && has_null(cells)) return flow_signal::more;
@@ -77,10 +80,11 @@ struct function_rows {
                 signal = sink(out.take());
                 out.clear();
                 memory.reset();
+                context.call.memory.reset();
             }
             return signal == flow_signal::more;
         };
-        row_function_of(function)(context.call, {cells.data(), inputs.data(), cells.size()}, emit);
+        row_function_of(function)(own.call, {cells.data(), inputs.data(), cells.size()}, emit);
         if (signal == flow_signal::stop || out.size() == 0) return signal;
         return sink(out.take());
     }

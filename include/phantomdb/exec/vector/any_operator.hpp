@@ -35,13 +35,15 @@ public:
     using flow = chunk_flow;
 
     any_operator() = default;
-    /// `plan_node` is where EXPLAIN ANALYZE counts its rows.
+    /// `plan_node` is where EXPLAIN ANALYZE counts its rows; none: nowhere.
     template <class Operator>
     any_operator(std::unique_ptr<Operator> made, query::node plan_node)
         : held_(std::make_unique<model<Operator>>(std::move(made))), plan_node_(plan_node) {}
 
     /// What it makes goes to the filter of a plan node, which may be its own: that one counts its rows then.
     void feed_filter(query::node plan_node) { filter_ = plan_node; }
+    /// It is a part of another operator, which counts for both.
+    void leave_uncounted() { plan_node_ = query::none; }
 
     template <class Sink>
     flow_signal run(dynamic_context& context, Sink&& sink) {
@@ -67,9 +69,11 @@ private:
         using clock = std::chrono::steady_clock;
         std::int64_t above = 0;
         std::uint64_t rows = 0;
+        clock::time_point first_row;
         auto watched = [&](chunk& unit) {
-            rows += unit.count;
             auto entered = clock::now();
+            if (rows == 0) first_row = entered;
+            rows += unit.count;
             flow_signal signal = sink(unit);
             above += std::chrono::duration_cast<std::chrono::nanoseconds>(clock::now() - entered).count();
             return signal;
@@ -85,6 +89,7 @@ private:
         operator_counters& counters = counters_of(plan_node_);
         counters.rows += rows;
         counters.loops += 1;
+        counters.startup_nanoseconds += rows == 0 ? whole - above : std::chrono::nanoseconds(first_row - begun).count();
         counters.nanoseconds += whole - above;
         return signal;
     }

@@ -44,7 +44,10 @@ public:
 
 private:
     void reserve() {
-        if (values_) return;
+        if (!values_) [[unlikely]]
+            allocate();
+    }
+    [[gnu::noinline]] void allocate() {
         // Left uninitialised: rows that are not selected are never read.
         values_.reset(static_cast<datum*>(::operator new(chunk_capacity * sizeof(datum), std::align_val_t{16})));
         nulls_.reset(new std::uint8_t[chunk_capacity]);
@@ -93,52 +96,62 @@ private:
 };
 
 /// Rows kept beyond their chunk: fixed-width tuples in an arena, text copied. Row numbers count from 0.
+///
+/// Tuples lie in blocks, so that the place of a row is computed from a list that stays in the processor's cache.
 class tuple_store {
 public:
-    explicit tuple_store(std::vector<sql_type> types = {}) : types_(std::move(types)) {
-        for (auto const& t : types_) textual_.push_back(physical_of(t.id) == physical::text);
-    }
+    explicit tuple_store(std::vector<sql_type> types = {})
+        : types_(std::move(types)), row_bytes_(types_.size() * cell_bytes) {}
 
-    std::size_t size() const { return rows_.size(); }
+    std::size_t size() const { return size_; }
     std::vector<sql_type> const& types() const { return types_; }
 
     /// Copies one row of a chunk of the same shape.
     std::size_t push(chunk_row row) {
-        datum* cells = make_row();
-        for (std::size_t i = 0; i < types_.size(); ++i) put(cells, i, row.at(i));
-        return rows_.size() - 1;
+        return push_cells([&](std::size_t i) { return row.at(i); });
     }
     std::size_t push(std::vector<nullable_datum> const& row) {
-        datum* cells = make_row();
-        for (std::size_t i = 0; i < types_.size(); ++i) put(cells, i, row[i]);
-        return rows_.size() - 1;
+        return push_cells([&](std::size_t i) { return row[i]; });
     }
+    /// Copies the row whose columns `cell_of(column)` gives.
+    template <class CellOf>
+    std::size_t push_cells(CellOf const& cell_of) {
+        if (size_ == blocks_.size() * block_rows) blocks_.push_back(memory_.allocate(block_rows * row_bytes_));
+        char* to = place(size_);
+        for (std::size_t i = 0; i < types_.size(); ++i, to += cell_bytes) {
+            nullable_datum cell = cell_of(i);
+            if (!cell.null && physical_of(types_[i].id) == physical::text)
+                cell.value = datum{memory_.copy(cell.value.t)};
+            std::memcpy(to, &cell.value, sizeof(datum));
+            to[sizeof(datum)] = cell.null;
+        }
+        return size_++;
+    }
+
     nullable_datum at(std::size_t row, std::size_t column) const {
-        datum const* cells = rows_[row];
-        if (reinterpret_cast<std::uint8_t const*>(cells + types_.size())[column] != 0) return {};
-        return cells[column];
+        char const* const from = place(row) + column * cell_bytes;
+        if (from[sizeof(datum)] != 0) return {};
+        datum value;
+        std::memcpy(&value, from, sizeof(datum));
+        return value;
     }
+    void prefetch(std::size_t row) const { __builtin_prefetch(place(row)); }
+
     void clear() {
-        rows_.clear();
+        blocks_.clear();
+        size_ = 0;
         memory_.reset();
     }
-    std::size_t bytes() const { return memory_.reserved() + rows_.capacity() * sizeof(datum*); }
+    std::size_t bytes() const { return memory_.reserved() + blocks_.capacity() * sizeof(char*); }
 
 private:
-    datum* make_row() {
-        auto* cells = reinterpret_cast<datum*>(memory_.allocate(types_.size() * (sizeof(datum) + 1)));
-        rows_.push_back(cells);
-        return cells;
-    }
-    void put(datum* cells, std::size_t column, nullable_datum cell) {
-        reinterpret_cast<std::uint8_t*>(cells + types_.size())[column] = cell.null;
-        if (!cell.null && textual_[column]) cell.value = datum{memory_.copy(cell.value.t)};
-        cells[column] = cell.value;
-    }
+    static constexpr std::size_t cell_bytes = sizeof(datum) + 1, block_rows = 64;
+
+    char* place(std::size_t row) const { return blocks_[row / block_rows] + row % block_rows * row_bytes_; }
 
     std::vector<sql_type> types_;
-    std::vector<bool> textual_;
-    std::vector<datum*> rows_;
+    std::size_t row_bytes_, size_ = 0;
+    std::vector<char*> blocks_;
     arena memory_;
 };
 

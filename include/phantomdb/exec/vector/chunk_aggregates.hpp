@@ -38,7 +38,8 @@ struct chunk_aggregates {
 
     class states {
     public:
-        explicit states(chunk_aggregates& from) : recipe_(from), columns_(from.calls.size()), numbers_(chunk_capacity) {
+        explicit states(chunk_aggregates& from)
+            : recipe_(from), columns_(from.calls.size()), numbers_(from.key_types.empty() ? 0 : chunk_capacity) {
             for (std::size_t i = 0; i < columns_.size(); ++i) {
                 chunk_aggregate const& call = recipe_.calls[i];
                 columns_[i].kernel = call.kernel;
@@ -73,23 +74,22 @@ struct chunk_aggregates {
         void add(dynamic_context& context, chunk const& unit) { add(context, unit, numbers_.data()); }
         void add_all(dynamic_context& context, chunk const& unit) { add(context, unit, nullptr); }
 
-        /// The columns of a group: its keys, then the results.
+        /// The columns of a group: its keys, then the results. Good until the next group is asked for.
         struct group_row {
             states* of;
             tuple_store const* keys;
             std::size_t number;
-            std::vector<nullable_datum> results;
             nullable_datum at(std::size_t column) const {
                 std::size_t width = of->recipe_.key_types.size();
-                return column < width ? keys->at(number, column) : results[column - width];
+                return column < width ? keys->at(number, column) : of->results_[column - width];
             }
         };
         template <class Groups>
         group_row row(dynamic_context& context, Groups const& groups, std::size_t number) {
             if (!ordered_done_) finish_ordered(context);
-            group_row made{this, &groups.policy().kept(), number, {}};
-            for (auto& c : columns_) made.results.push_back(c.kernel->finish(context.call, c.at(number)));
-            return made;
+            results_.clear();
+            for (auto& c : columns_) results_.push_back(c.kernel->finish(context.call, c.at(number)));
+            return {this, &groups.policy().kept(), number};
         }
 
     private:
@@ -200,6 +200,7 @@ struct chunk_aggregates {
         chunk_aggregates& recipe_;
         std::vector<column> columns_;
         std::vector<std::uint32_t> numbers_;
+        std::vector<nullable_datum> results_;
         std::size_t size_ = 0;
         bool ordered_done_ = false;
     };

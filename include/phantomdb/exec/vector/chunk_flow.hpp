@@ -4,6 +4,7 @@
 #include <phantomdb/codec/key.hpp>
 #include <phantomdb/exec/flow.hpp>
 #include <phantomdb/exec/vector/any_operator.hpp>
+#include <phantomdb/exec/vector/chunk_joiner.hpp>
 #include <phantomdb/exec/vector/datum_key.hpp>
 #include <phantomdb/exec/vector/dynamic_expression.hpp>
 #include <phantomdb/query/ir.hpp>
@@ -139,15 +140,36 @@ struct chunk_flow {
         key_reader() = default;
         key_reader(expression_row expressions, std::vector<sql_type> types)
             : expressions_(std::move(expressions)), types_(std::move(types)) {}
-        void prepare(context& c, chunk const& unit) { expressions_.prepare(c, unit); }
-        std::span<nullable_datum const> get(context&, chunk_row const& r) { return expressions_.get(r.number); }
+        void prepare(context& c, chunk const& unit) {
+            expressions_.prepare(c, unit);
+            hash_keys(expressions_.inputs(), types_, unit, hashes_);
+        }
+        /// Has the processor fetch what looking for the prepared keys in a large table will read.
+        void prefetch(group_table<datum_keys> const& table, chunk const& unit) const {
+            constexpr std::uint32_t cached_keys = 8192;
+            if (table.size() < cached_keys) return;
+            for (std::size_t i = 0; i < unit.count; ++i) table.prefetch(hashes_[unit.row(i)]);
+            for (std::size_t i = 0; i < unit.count; ++i) {
+                std::uint32_t const group = table.likely_group(hashes_[unit.row(i)]);
+                if (group != table.none) table.policy().kept().prefetch(group);
+            }
+        }
+        hashed_key get(context&, chunk_row const& r) const {
+            return {expressions_.inputs(), r.number, hashes_[r.number]};
+        }
         group_table<datum_keys> make_table() const { return group_table<datum_keys>(datum_keys(types_)); }
         std::size_t size() const { return types_.size(); }
-        static bool is_null(std::span<nullable_datum const> key) { return has_null(key); }
+        static bool is_null(hashed_key const& key) {
+            for (kernel_input const& column : key.columns) {
+                if (is_null_at(column, key.row)) return true;
+            }
+            return false;
+        }
 
     private:
         expression_row expressions_;
         std::vector<sql_type> types_;
+        std::vector<std::uint64_t> hashes_;  ///< by row
     };
 
     /// Sort keys as bytes that memcmp orders.
@@ -168,11 +190,14 @@ struct chunk_flow {
         std::vector<std::pair<type_id, codec::key_order>> parts_;
     };
 
-    /// Keeps whole rows.
+    /// Keeps the columns of rows that are at `positions`; without any, the first ones.
     class row_store {
     public:
-        explicit row_store(std::vector<sql_type> types) : kept_(std::move(types)) {}
-        std::size_t push(context&, chunk_row const& r) { return kept_.push(r); }
+        row_store(std::vector<sql_type> types, std::span<std::size_t const> positions)
+            : kept_(std::move(types)), positions_(positions) {}
+        std::size_t push(context&, chunk_row const& r) {
+            return kept_.push_cells([&](std::size_t i) { return r.at(positions_.empty() ? i : positions_[i]); });
+        }
         std::size_t size() const { return kept_.size(); }
         kept_row operator[](std::size_t number) const { return {&kept_, number}; }
         void clear() { kept_.clear(); }
@@ -180,6 +205,7 @@ struct chunk_flow {
 
     private:
         tuple_store kept_;
+        std::span<std::size_t const> positions_;
     };
 
     /// Passes kept rows on, 2048 at a time.
@@ -209,177 +235,21 @@ struct chunk_flow {
         chunk_builder out_;
     };
 
-    /// Pairs rows of a unit with rows from elsewhere and does what the join's kind asks for.
-    ///
-    /// For each unit: `begin`, then for each row any number of `candidate`s, then `end`. `condition` is over both sides' columns.
-    /// Right rows have `at(column)`; their number (for full joins) is told by the caller. Where a right row `is_borrowed`, its text is
-    /// gone with the next candidate, and is copied.
-    class joiner {
-    public:
-        joiner(query::join_kind kind, std::size_t left_width, std::vector<sql_type> columns, conjunction& condition)
-            : kind_(kind),
-              left_width_(left_width),
-              right_width_(columns.size() - left_width),
-              condition_(condition),
-              out_(std::move(columns)),
-              left_rows_(chunk_capacity),
-              right_rows_(chunk_capacity) {}
-
-        void begin(chunk const& unit) {
-            unit_ = &unit;
-            if (kind_ != query::join_kind::inner) matched_.assign(chunk_capacity, 0);
-        }
-
-        /// Whether more candidates for this row could change anything.
-        bool wants_more(chunk_row const& left) const {
-            bool existence = kind_ == query::join_kind::semi || kind_ == query::join_kind::anti;
-            return !existence || matched_[left.number] == 0;
-        }
-
-        template <class Right, class Sink>
-        flow_signal candidate(context& c, chunk_row const& left, Right const& right, std::size_t right_number,
-                              Sink& sink) {
-            bool existence = kind_ == query::join_kind::semi || kind_ == query::join_kind::anti;
-            if (existence && condition_.empty()) {
-                matched_[left.number] = 1;
-                return flow_signal::more;
-            }
-            for (std::size_t i = 0; i < left_width_; ++i) out_.put(i, left.at(i));
-            for (std::size_t i = 0; i < right_width_; ++i) {
-                nullable_datum cell = right.at(i);
-                if constexpr (is_borrowed<Right>) {
-                    if (!cell.null && out_.is_textual(left_width_ + i)) {
-                        cell.value = datum{texts_.copy(cell.value.t)};
-                        text_bytes_ += cell.value.t.size();
-                    }
-                }
-                out_.put(left_width_ + i, cell);
-            }
-            left_rows_[out_.size()] = static_cast<std::uint16_t>(left.number);
-            right_rows_[out_.size()] = static_cast<std::uint32_t>(right_number);
-            out_.next_row();
-            return out_.full() || text_bytes_ >= most_text_bytes ? judge(c, sink) : flow_signal::more;
-        }
-
-        /// Passes on what was paired so far.
-        template <class Sink>
-        flow_signal settle(context& c, Sink& sink) {
-            return judge(c, sink);
-        }
-
-        template <class Sink>
-        flow_signal end(context& c, Sink& sink) {
-            if (judge(c, sink) == flow_signal::stop) return flow_signal::stop;
-            switch (kind_) {
-                case query::join_kind::left_outer:
-                case query::join_kind::full_outer:
-                    for (std::size_t i = 0; i < unit_->count; ++i) {
-                        std::size_t row = unit_->row(i);
-                        if (matched_[row] != 0) continue;
-                        for (std::size_t k = 0; k < left_width_; ++k) out_.put(k, unit_->at(k, row));
-                        for (std::size_t k = 0; k < right_width_; ++k) out_.put(left_width_ + k, {});
-                        out_.next_row();
-                        if (out_.full() && pass(sink) == flow_signal::stop) return flow_signal::stop;
-                    }
-                    return pass(sink);
-                case query::join_kind::semi:
-                case query::join_kind::anti: {
-                    std::vector<std::uint16_t> kept;
-                    for (std::size_t i = 0; i < unit_->count; ++i) {
-                        std::size_t row = unit_->row(i);
-                        if ((matched_[row] != 0) == (kind_ == query::join_kind::semi)) {
-                            kept.push_back(static_cast<std::uint16_t>(row));
-                        }
-                    }
-                    return chunk_flow::pass(*unit_, kept, sink);
-                }
-                default: return flow_signal::more;
-            }
-        }
-
-        /// Full joins: the right rows nothing matched, of `count` in all.
-        template <class Store, class Sink>
-        flow_signal unmatched_right(context&, Store const& rows, Sink& sink) {
-            right_matched_.resize(rows.size());
-            for (std::size_t n = 0; n < rows.size(); ++n) {
-                if (right_matched_[n]) continue;
-                for (std::size_t k = 0; k < left_width_; ++k) out_.put(k, {});
-                for (std::size_t k = 0; k < right_width_; ++k) out_.put(left_width_ + k, rows[n].at(k));
-                out_.next_row();
-                if (out_.full() && pass(sink) == flow_signal::stop) return flow_signal::stop;
-            }
-            return pass(sink);
-        }
-
-    private:
-        static constexpr std::size_t most_text_bytes = std::size_t{1} << 20;
-
-        template <class Right>
-        static constexpr bool is_borrowed = requires { requires Right::is_borrowed; };
-
-        template <class Sink>
-        flow_signal pass(Sink& sink) {
-            if (out_.size() == 0) return flow_signal::more;
-            flow_signal signal = sink(out_.take());
-            out_.clear();
-            return signal;
-        }
-        /// Applies the condition to the candidates gathered so far.
-        template <class Sink>
-        flow_signal judge(context& c, Sink& sink) {
-            if (out_.size() == 0) return flow_signal::more;
-            c.call.check_cancelled();  // a join that finds nothing has nobody above it who looks
-            chunk& candidates = out_.take();
-            condition_.narrow(c, candidates);
-            if (kind_ != query::join_kind::inner) {
-                for (std::size_t i = 0; i < candidates.count; ++i) {
-                    std::size_t place = candidates.row(i);
-                    matched_[left_rows_[place]] = 1;
-                    if (kind_ == query::join_kind::full_outer) {
-                        if (right_rows_[place] >= right_matched_.size()) right_matched_.resize(right_rows_[place] + 1);
-                        right_matched_[right_rows_[place]] = true;
-                    }
-                }
-            }
-            bool existence = kind_ == query::join_kind::semi || kind_ == query::join_kind::anti;
-            flow_signal signal = existence || candidates.count == 0 ? flow_signal::more : sink(candidates);
-            out_.clear();
-            texts_.reset();
-            text_bytes_ = 0;
-            return signal;
-        }
-
-        query::join_kind kind_;
-        std::size_t left_width_, right_width_;
-        conjunction& condition_;
-        chunk_builder out_;
-        arena texts_;  // of the candidates in `out_`, `text_bytes_` in all
-        std::size_t text_bytes_ = 0;
-        chunk const* unit_ = nullptr;
-        std::vector<std::uint16_t> left_rows_;
-        std::vector<std::uint32_t> right_rows_;
-        std::vector<std::uint8_t> matched_;
-        std::vector<bool> right_matched_;
-    };
-
     // What operators keep between runs: recipes that `make` the above anew for each run.
 
     struct row_stores {
         std::vector<sql_type> types;
-        row_store make() const { return row_store(types); }
+        std::vector<std::size_t> positions{};
+        row_store make() const { return row_store(types, positions); }
     };
     struct emitters {
         using flow = chunk_flow;
         std::vector<sql_type> types;
         emitter make() const { return emitter(types); }
     };
-    struct joiners {
+    struct joiners : join_recipe {
         using flow = chunk_flow;
-        query::join_kind kind;
-        std::size_t left_width;
-        std::vector<sql_type> columns;  ///< left, then right; for semi and anti joins too
-        conjunction condition;
-        joiner make() { return joiner(kind, left_width, columns, condition); }
+        chunk_joiner make() { return chunk_joiner(*this); }
     };
 
     /// The columns of a project.

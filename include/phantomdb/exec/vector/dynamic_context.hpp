@@ -26,6 +26,7 @@ struct operator_counters {
     std::uint64_t rows = 0, loops = 0;
     std::uint64_t unfiltered = 0;  ///< rows that its filter looked at
     std::int64_t nanoseconds = 0;
+    std::int64_t startup_nanoseconds = 0;  ///< of these, before the first row
 };
 
 /// One per statement. Not thread-safe.

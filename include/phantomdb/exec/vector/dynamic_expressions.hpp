@@ -127,14 +127,17 @@ public:
         : computed_expression(to), operand_(std::move(operand)), from_(from), explicit_(is_explicit) {}
     kernel_input evaluate(dynamic_context& context, chunk const& rows) override {
         kernel_input in = operand_->evaluate(context, rows);
-        for (std::size_t i = 0; i < rows.count; ++i) {
-            std::size_t row = rows.row(i);
+        bool const is_one_value = in.stride == 0 && rows.count > 0;
+        for (std::size_t i = 0; i < (is_one_value ? 1 : rows.count); ++i) {
+            std::size_t row = is_one_value ? 0 : rows.row(i);
             if (is_null_at(in, row)) put(row, {});
             else
                 put(row, cast(value_at(in, row), from_, type_, context.call.memory, context.call.settings,
                               explicit_ ? cast_context::explicit_only : cast_context::assignment));
         }
-        return out_.view(type_);
+        kernel_input result = out_.view(type_);
+        if (is_one_value) result.stride = 0;
+        return result;
     }
 
 private:
@@ -370,7 +373,8 @@ public:
 
 private:
     kernel_input probe(dynamic_context& context, kernel_input const& in, chunk const& rows) {
-        if (!set_) {
+        if (!set_ || made_for_ != context.shared.execution) {  // items may be parameters
+            null_item_ = false;
             set_.emplace(datum_keys({*hashed_as_}));
             chunk one;
             one.count = 1;
@@ -379,6 +383,7 @@ private:
                 if (cell.null) null_item_ = true;
                 else set_->insert(std::span<nullable_datum const>(&cell, 1));
             }
+            made_for_ = context.shared.execution;
         }
         for (std::size_t i = 0; i < rows.count; ++i) {
             std::size_t row = rows.row(i);
@@ -405,6 +410,7 @@ private:
     bool negated_;
     std::optional<sql_type> hashed_as_;
     std::optional<group_table<datum_keys>> set_;
+    std::uint64_t made_for_ = 0;
     bool null_item_ = false;
     column_buffer held_;
 };

@@ -14,7 +14,7 @@
 
 namespace phantomdb::exec {
 
-/// `x IN (…)` with more arguments than this, x included, is hashed if all others are literals of the type of x. (Whoever
+/// `x IN (…)` with more arguments than this, x included, is hashed if all others are constants of the type of x. (Whoever
 /// turns literals into parameters leaves those alone.)
 inline constexpr int longest_list_not_hashed = 8;
 

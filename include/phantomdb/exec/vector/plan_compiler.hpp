@@ -52,6 +52,16 @@ struct compiled {
     output_layout layout;
 };
 
+namespace detail {
+
+/// Puts an operator template's fields in place and erases its type.
+template <class Operator, class... Fields>
+any_operator erased(node plan_node, Fields&&... fields) {
+    return any_operator(std::unique_ptr<Operator>(new Operator{std::forward<Fields>(fields)...}), plan_node);
+}
+
+}  // namespace detail
+
 /// Bounds of an access path, evaluated for one row of a chunk (or for none, when they use no columns).
 struct dynamic_bounds {
     expression_row equal;
@@ -198,7 +208,6 @@ private:
 
     // operators (plan_compiler_operators.ipp, plan_compiler_changes.ipp)
     compiled scan(node number);
-    compiled joined(node number);
     compiled simple(node number);
     compiled aggregated(node number);
     compiled changing(node number);
@@ -210,6 +219,32 @@ private:
     table_reader reader_of(plan::plan_node const& p) const;
     stored_chunks chunks_of(output_layout const& layout, node source) const;
     void find_needed_columns();
+
+    // joins (plan_compiler_joins.ipp)
+    compiled joined(node number);
+    compiled looked_up(node number, compiled left);
+    compiled paired(node number, compiled left, compiled right);
+    compiled over_domain(node number, compiled left, compiled right);
+    /// Takes the columns out of `layout` that no operator above reads; gives the positions that the others had.
+    std::vector<std::size_t> keep_read_columns(output_layout& layout) const;
+
+    /// While it lives, the columns that it was told of count as read above.
+    class reading {
+    public:
+        explicit reading(plan_compiler& compiler) : compiler_(compiler) {}
+        /// What an operator reads of its input; of a join, its condition.
+        reading(plan_compiler& compiler, plan::plan_node const& operation);
+        reading(reading const&) = delete;
+        reading& operator=(reading const&) = delete;
+        ~reading();
+        void add(std::span<node const> expressions, node relation = none);
+
+    private:
+        void add_column(node source, node column);
+
+        plan_compiler& compiler_;
+        std::vector<std::pair<node, node>> added_;
+    };
 
     query::query_view q_;
     plan::plan_view plan_;
@@ -225,6 +260,8 @@ private:
         bool repeated = false;  ///< it may run any number of times
     };
     surroundings above_;
+    std::set<std::pair<node, node>> read_above_;  // kept where `has_joins_`
+    bool has_joins_ = false;
     compiled compile(node plan_node, surroundings above);
 };
 

@@ -54,7 +54,7 @@ bool plan_compiler::reads_round_outside(node relation) const {
     std::set<node> read, inside;
     visit_relations(q_, relation, [&](query::relation const& r) {
         if (r.kind == query::relation_kind::working) read.insert(r.detail);
-        if (r.kind == query::relation_kind::recursive) inside.insert(r.detail);
+        if (r.kind != query::relation_kind::working) inside.insert(r.detail);
     });
     return !std::includes(inside.begin(), inside.end(), read.begin(), read.end());
 }
@@ -160,7 +160,8 @@ any_expression plan_compiler::expression(node number, output_layout const& in) {
                 hashed = argument_type(0);
                 for (std::size_t i = 1; i < arguments.size(); ++i) {
                     auto const& item = q_.expressions[static_cast<std::size_t>(arguments[i])];
-                    if (item.kind != kind::literal || item.type.id != argument_type(0).id) hashed.reset();
+                    if (!is_constant(arguments[i]) || !plan::seekable(item.type.id, argument_type(0).id))
+                        hashed.reset();
                     if (!hashed) break;
                 }
             }

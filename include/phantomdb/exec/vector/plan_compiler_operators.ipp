@@ -1,15 +1,11 @@
-/// @file Defines the operator half of `plan_compiler`: everything that reads.
+/// @file Defines the operator half of `plan_compiler`: everything that reads, but joins.
 #pragma once
 
 #include <phantomdb/exec/operators/aggregate.hpp>
-#include <phantomdb/exec/operators/apply_join.hpp>
 #include <phantomdb/exec/operators/common.hpp>
 #include <phantomdb/exec/operators/distinct.hpp>
 #include <phantomdb/exec/operators/filter.hpp>
-#include <phantomdb/exec/operators/hash_join.hpp>
 #include <phantomdb/exec/operators/limit.hpp>
-#include <phantomdb/exec/operators/lookup_join.hpp>
-#include <phantomdb/exec/operators/loop_join.hpp>
 #include <phantomdb/exec/operators/project.hpp>
 #include <phantomdb/exec/operators/set_operation.hpp>
 #include <phantomdb/exec/operators/sort.hpp>
@@ -17,87 +13,15 @@
 #include <phantomdb/exec/operators/table_scan.hpp>
 #include <phantomdb/exec/vector/listed_scan.hpp>
 #include <phantomdb/exec/vector/plan_compiler.hpp>
-#include <phantomdb/plan/access_path.hpp>
 #include <phantomdb/plan/expression_facts.hpp>
+#include <phantomdb/plan/index_conditions.hpp>
 
 namespace phantomdb::exec {
-
-namespace detail {
-
-/// Puts an operator template's fields in place and erases its type.
-template <class Operator, class... Fields>
-any_operator erased(node plan_node, Fields&&... fields) {
-    return any_operator(std::unique_ptr<Operator>(new Operator{std::forward<Fields>(fields)...}), plan_node);
-}
-
-inline std::int64_t nanoseconds_now() {
-    auto const now = std::chrono::steady_clock::now().time_since_epoch();
-    return std::chrono::duration_cast<std::chrono::nanoseconds>(now).count();
-}
-
-/// The rows of an index lookup, decoded column by column into the joiner's output.
-struct chunk_lookup {
-    table_reader reader;
-    dynamic_bounds bounds;
-    std::vector<std::size_t> columns;
-    node plan_node;
-    usage_slot counted{};
-
-    /// The key lies in a buffer that the next lookup fills again, the row in a page that is pinned for as long as it is visited.
-    struct match {
-        static constexpr bool is_borrowed = true;
-        chunk_lookup const* of;
-        storage::slice stored;
-        nullable_datum at(std::size_t column) const {
-            auto const& layout = of->reader.layout();
-            std::size_t ordinal = of->columns[column];
-            if (ordinal == layout.rows.size()) return datum{stored.key};
-            return layout.read(stored.value, ordinal);
-        }
-    };
-
-    void prepare(dynamic_context& context, chunk const& unit) { bounds.prepare(context, unit); }
-    template <class F>
-    void visit(dynamic_context& context, chunk_row const& row, F&& f) {
-        operator_counters* const explained = context.shared.counters == nullptr
-                                                 ? nullptr
-                                                 : &(*context.shared.counters)[static_cast<std::size_t>(plan_node)];
-        auto const clock = [&] { return explained == nullptr ? 0 : nanoseconds_now(); };
-        std::uint64_t met = 0;
-        std::int64_t spent = -clock();
-        request_meter meter;
-        reader.read(context.shared.view, bounds.at(row.number), [&](std::span<storage::slice const> found) {
-            meter.pause();
-            spent += clock();
-            met += found.size();
-            flow_signal signal = flow_signal::more;
-            for (auto const& stored : found) {
-                signal = f(match{this, stored});
-                if (signal == flow_signal::stop) break;
-            }
-            spent -= clock();
-            meter.resume();
-            return signal;
-        });
-        spent += clock();
-        if (explained != nullptr) {
-            ++explained->loops;
-            explained->rows += met;
-            explained->nanoseconds += spent;
-        }
-        if (context.shared.usage == nullptr) return;
-        relation_usage& here = counted.of(*context.shared.usage, reader.counted_as());
-        ++here.scans;
-        here.rows_read += met;
-        meter.add_to(here);
-    }
-};
-
-}  // namespace detail
 
 plan_compiler::plan_compiler(query::query_view query, plan::plan_view plan, std::vector<table_binding> const& tables)
     : q_(query), plan_(plan), tables_(tables), needed_(query.sources.size()) {
     find_needed_columns();
+    has_joins_ = std::ranges::count(q_.relations, query::relation_kind::join, &query::relation::kind) != 0;
 }
 
 void plan_compiler::find_needed_columns() {
@@ -138,7 +62,8 @@ stored_chunks plan_compiler::chunks_of(output_layout const& layout, node) const 
 
 table_reader plan_compiler::reader_of(plan::plan_node const& p) const {
     auto const& r = q_.relations[static_cast<std::size_t>(p.relation)];
-    return table_reader(*tables_[static_cast<std::size_t>(r.table)].layout, p.access, p.index, p.reverse);
+    return table_reader(*tables_[static_cast<std::size_t>(r.table)].layout, p.access, p.index, p.reverse,
+                        p.skips_nulls);
 }
 
 dynamic_bounds plan_compiler::bounds_of(plan::plan_node const& p, output_layout const& in) {
@@ -193,68 +118,6 @@ compiled plan_compiler::scan(node number) {
     return filtered(std::move(made), p.filter, number);
 }
 
-compiled plan_compiler::joined(node number) {
-    using plan::operator_kind;
-    plan::plan_node const& p = plan_.nodes[static_cast<std::size_t>(number)];
-    bool const repeated = above_.repeated;
-    compiled left = compile(p.left);
-    bool existence = p.join == query::join_kind::semi || p.join == query::join_kind::anti;
-    bool full = p.join == query::join_kind::full_outer;
-
-    if (p.kind == operator_kind::lookup_join) {
-        plan::plan_node const& inner = plan_.nodes[static_cast<std::size_t>(p.right)];
-        auto const& r = q_.relations[static_cast<std::size_t>(inner.relation)];
-        auto const& binding = tables_[static_cast<std::size_t>(r.table)];
-        require_compilable(!binding.produce, "a system table is looked up by key");
-        output_layout right = table_columns(r.source);
-        std::vector<std::size_t> ordinals;
-        for (auto const& c : right.columns) ordinals.push_back(static_cast<std::size_t>(c.second));
-        output_layout both = left.layout + right;
-        std::vector<node> conjuncts(plan_.list(inner.filter).begin(), plan_.list(inner.filter).end());
-        for (node c : plan_.list(p.filter)) conjuncts.push_back(c);
-        detail::chunk_lookup lookup{reader_of(inner), bounds_of(inner, left.layout), std::move(ordinals), p.right};
-        chunk_flow::joiners pairs{p.join, left.layout.types.size(), both.types, condition(conjuncts, both)};
-        using operation = lookup_join<any_operator, detail::chunk_lookup, chunk_flow::joiners>;
-        return {detail::erased<operation>(number, std::move(left.run), std::move(lookup), std::move(pairs)),
-                existence ? left.layout : both};
-    }
-
-    compiled right = compile(p.right, {.repeated = repeated || p.kind == operator_kind::apply_join});
-    output_layout both = left.layout + right.layout;
-    output_layout out = existence ? left.layout : both;
-    chunk_flow::joiners pairs{p.join, left.layout.types.size(), both.types, condition(plan_.list(p.filter), both)};
-    chunk_flow::row_stores rows{right.layout.types};
-    if (p.kind == operator_kind::hash_join) {
-        // Both sides hash as the type of the right keys; the planner took only pairs for which that is sound.
-        auto right_keys = keys(plan_.list(p.right_keys), right.layout);
-        auto left_keys = keys(plan_.list(p.left_keys), left.layout);
-        using operation = hash_join<any_operator, any_operator, chunk_flow::key_reader, chunk_flow::key_reader,
-                                    chunk_flow::row_stores, chunk_flow::joiners>;
-        return {detail::erased<operation>(number, std::move(left.run), std::move(right.run), std::move(left_keys),
-                                          std::move(right_keys), std::move(rows), std::move(pairs), full),
-                out};
-    }
-    if (p.kind == operator_kind::apply_join) {
-        // The right side reads the left row's columns through outer slots.
-        outer_bindings bindings;
-        plan::source_set bound;
-        for (std::size_t i = 0; i < left.layout.columns.size(); ++i) {
-            auto slot = slots_.find(left.layout.columns[i]);
-            if (slot == slots_.end()) continue;
-            bindings.columns.push_back({slot->second, i});
-            bound.add(left.layout.columns[i].first);
-        }
-        bindings.renewed = tables_reading(q_.relations[static_cast<std::size_t>(p.relation)].right, bound, none);
-        return {detail::erased<apply_join>(number, std::move(left.run), std::move(right.run), std::move(bindings),
-                                           std::move(pairs)),
-                out};
-    }
-    using operation = loop_join<any_operator, any_operator, chunk_flow::row_stores, chunk_flow::joiners>;
-    return {detail::erased<operation>(number, std::move(left.run), std::move(right.run), std::move(rows),
-                                      std::move(pairs), full),
-            out};
-}
-
 compiled plan_compiler::aggregated(node number) {
     plan::plan_node const& p = plan_.nodes[static_cast<std::size_t>(number)];
     auto const& r = q_.relations[static_cast<std::size_t>(p.relation)];
@@ -274,7 +137,8 @@ compiled plan_compiler::aggregated(node number) {
 compiled plan_compiler::simple(node number) {
     using plan::operator_kind;
     plan::plan_node const& p = plan_.nodes[static_cast<std::size_t>(number)];
-    query::relation const& r = q_.relations[static_cast<std::size_t>(p.relation)];
+    static constexpr query::relation no_relation;
+    query::relation const& r = p.relation == none ? no_relation : q_.relations[static_cast<std::size_t>(p.relation)];
     auto optional = [&](node e) { return e == none ? any_expression() : expression(e, {}); };
     switch (p.kind) {
         case operator_kind::project: {
@@ -318,7 +182,9 @@ compiled plan_compiler::simple(node number) {
         case operator_kind::distinct: {
             compiled child = compile(p.left);
             chunk_flow::key_reader reader;
-            if (r.expressions.count != 0) {
+            if (p.left_keys.count != 0) {
+                reader = keys(plan_.list(p.left_keys), child.layout);
+            } else if (r.expressions.count != 0) {
                 reader = keys(q_.list(r.expressions), child.layout);
             } else {
                 std::vector<any_expression> all;
@@ -390,6 +256,7 @@ compiled plan_compiler::compile(node number) {
     using plan::operator_kind;
     require_compilable(number != none, "a part is missing");
     plan::plan_node const& p = plan_.nodes[static_cast<std::size_t>(number)];
+    reading const own(*this, p);
     switch (p.kind) {
         case operator_kind::table_scan: return scan(number);
         case operator_kind::filter: return filtered(compile(p.left), p.filter, number);

@@ -1,155 +1,129 @@
-/// @file Defines `push_conditions`, which takes conditions on views and subqueries to where their rows come from.
+/// @file Defines the rewrite `push_conditions`, which takes conditions to where their rows come from.
 ///
 /// `select * from (select customer, sum(total) from orders group by customer) t where customer = 5` groups all orders, and keeps one group. Below
-/// the grouping the same condition finds the orders of one customer, by an index where there is one. It passes projects, groups by
-/// what it asks for, windows over partitions of that, DISTINCT and orders; it stops at a LIMIT.
+/// the grouping the same condition finds the orders of one customer, by an index where there is one. Conditions pass joins, projects, orders and
+/// set operations; groups, windows and DISTINCT where they ask about the keys alone. They stop at a LIMIT.
 #pragma once
 
-#include <phantomdb/plan/expression_facts.hpp>
-#include <phantomdb/plan/rewrite/filtered.hpp>
+#include <phantomdb/plan/rewrite/query_editor.hpp>
 
 namespace phantomdb::plan {
 
-namespace detail {
-
-class condition_pusher {
+class condition_pusher : query_editor {
 public:
-    explicit condition_pusher(query::query_builder& query)
-        : q_(query), most_expressions_(query.expressions.size() * 4 + 1000) {}
+    using query_editor::query_editor;
 
     void run() {
-        for (std::size_t i = 0, before = q_.relations.size(); i < before; ++i) {
-            if (q_.relations[i].kind != relation_kind::filter) continue;
-            growing_array<node> kept;
-            growing_array<node> const conditions(q_.view().list(q_.relations[i].expressions));
-            for (node condition : conditions) {
-                if (!push(q_.relations[i].left, condition)) kept.push_back(condition);
-            }
-            if (kept.size() < conditions.size()) q_.relations[i].expressions = q_.add_list(kept);
-        }
+        most_expressions_ = q.expressions.size() * 4 + 1000;
+        rewrite_each_query([&](node top, bool) { return push(top, {}); });
     }
 
 private:
-    /// The only source that a condition uses; none for several, and for conditions that have to stay.
-    node only_source(node condition) const {
-        if (is_volatile(q_.view(), condition) || has_subquery(q_.view(), condition)) return none;
-        source_set const used = uses(q_.view(), condition);
-        node found = none;
-        for (std::size_t s = 0; s < q_.sources.size(); ++s) {
-            if (!used.has(static_cast<node>(s))) continue;
-            if (found != none) return none;
-            found = static_cast<node>(s);
+    /// The relation with `conditions` applied to its rows.
+    node push(node number, nodes conditions) {
+        check_cancelled();
+        relation const r = rel(number);
+        if (r.kind == relation_kind::filter) {
+            nodes all = list(r.expressions);  // first: they may guard those from above
+            append(all, conditions);
+            return push(r.left, std::move(all));
         }
-        return found;
-    }
-
-    /// The project below `from` that defines `source`, where rows of it can be left out before what lies between.
-    node defining_project(node from, node source) const {
-        if (from == none) return none;
-        relation const& r = q_.relations[from];
-        switch (r.kind) {
-            case relation_kind::project: return r.source == source ? from : none;
-            case relation_kind::filter:
-            case relation_kind::sort: return defining_project(r.left, source);
-            case relation_kind::distinct: return r.expressions.count == 0 ? defining_project(r.left, source) : none;
-            case relation_kind::join: break;
-            default: return none;
-        }
-        if (r.join == query::join_kind::full_outer) return none;
-        if (r.join != query::join_kind::right_outer) {
-            node const found = defining_project(r.left, source);
-            if (found != none) return found;
-        }
-        bool const has_right = r.join == query::join_kind::inner || r.join == query::join_kind::right_outer;
-        return has_right ? defining_project(r.right, source) : none;
-    }
-
-    /// `e` with what defines the columns of `source` in their place. `most`: columns from there on have no definition; then none.
-    node replaced(node number, node source, query::slice definitions, node most) {
-        expression e = q_.expressions[number];
-        if (e.kind == expression_kind::column && e.source == source) {
-            if (e.column >= most) return none;
-            node const by = q_.lists[definitions.first + e.column];
-            return is_volatile(q_.view(), by) || has_subquery(q_.view(), by) ? none : by;
-        }
-        growing_array<node> parts;
-        for (node part : growing_array<node>(q_.view().list(e.arguments))) {
-            parts.push_back(replaced(part, source, definitions, most));
-            if (parts.back() == none) return none;
-        }
-        if (parts.empty()) return number;
-        // `x + x` of an `x + x` … doubles with each subquery.
-        if (q_.expressions.size() > most_expressions_) return none;
-        e.arguments = q_.add_list(parts);
-        return q_.add(e);
-    }
-
-    /// Whether all columns in `e` are among the expressions by which a window parts its rows.
-    bool is_parted_by(relation const& window, node number) const {
-        for (node part : q_.view().list(window.partition)) {
-            if (same_expression(q_.view(), part, number)) return true;
-        }
-        expression const& e = q_.expressions[number];
-        if (e.kind == expression_kind::column) return false;
-        for (node part : q_.view().list(e.arguments)) {
-            if (!is_parted_by(window, part)) return false;
-        }
-        return true;
-    }
-
-    bool push(node below, node condition) {
-        node const source = only_source(condition);
-        node const project = source == none ? none : defining_project(below, source);
-        if (project == none) return false;
-        // Above the filters that stand last: what they keep out is not to be looked at by the new one.
-        node parent = project, place = none;
-        node asked =
-            replaced(condition, source, q_.relations[project].expressions, q_.relations[project].expressions.count);
-        while (asked != none) {
-            node const next = q_.relations[parent].left;
-            if (next == none) return false;
-            relation const r = q_.relations[next];
-            switch (r.kind) {
-                case relation_kind::sort: break;
-                case relation_kind::filter:
-                    if (place == none) place = parent;
-                    break;
-                case relation_kind::project:
-                case relation_kind::aggregate:
-                    if (!uses(q_.view(), asked).within(source_set(r.source))) return false;
-                    // What filters keep out above a grouping, they would not keep out below it.
-                    if (place != none && !cannot_fail(q_.view(), asked)) return insert(place, asked);
-                    asked = replaced(asked, r.source, r.expressions, r.expressions.count);
-                    place = none;
-                    break;
-                case relation_kind::window:
-                    if (!is_parted_by(r, asked)) return false;
-                    if (place != none && !cannot_fail(q_.view(), asked)) return insert(place, asked);
-                    place = none;
-                    break;
-                case relation_kind::table:
-                case relation_kind::join: return insert(place == none ? parent : place, asked);
-                default: return false;
+        if (r.kind == relation_kind::common || r.left == none) return filtered(number, conditions);
+        if (r.kind == relation_kind::join) return push_into_join(number, conditions);
+        nodes left, right, staying;
+        for (node c : conditions) {
+            // What stays may keep rows from a later condition for which it fails.
+            if (!passes(r, c) || (!staying.empty() && !cannot_fail(view(), c))) {
+                staying.push_back(c);
+            } else if (r.kind == relation_kind::set_operation) {
+                left.push_back(copied(c, r.source, columns(result_source(view(), r.left))));
+                right.push_back(copied(c, r.source, columns(result_source(view(), r.right))));
+            } else {
+                bool const computes = r.kind == relation_kind::project || r.kind == relation_kind::aggregate;
+                left.push_back(computes ? copied(c, r.source, list(r.expressions)) : c);
             }
-            parent = next;
         }
-        return false;
+        rel(number).left = push(r.left, left);
+        if (r.right != none) rel(number).right = push(r.right, right);
+        return filtered(number, staying);
     }
 
-    bool insert(node above, node condition) {
-        if (uses(q_.view(), condition).empty()) return false;
-        node const below = filtered(q_, q_.relations[above].left, {condition});
-        q_.relations[above].left = below;
-        return true;
+    node push_into_join(node number, nodes const& conditions) {
+        relation const r = rel(number);
+        source_set const left_sources = visible(view(), r.left), right_sources = visible(view(), r.right);
+        nodes left, right, on, staying;
+        auto const place = [&](node c, bool may_go_left, bool may_go_right, nodes& otherwise) {
+            source_set const used = uses(view(), c);
+            bool const is_left = used.touches(left_sources), is_right = used.touches(right_sources);
+            bool const moves = is_left != is_right && (is_left ? may_go_left : may_go_right) && is_movable(view(), c);
+            (!moves ? otherwise : is_left ? left : right).push_back(c);
+        };
+        bool const is_inner = r.join == join_kind::inner;
+        bool const keeps_left = r.join == join_kind::left_outer, keeps_right = r.join == join_kind::right_outer;
+        for (node c : list(r.expressions)) place(c, is_inner || keeps_right, is_inner || keeps_left, on);
+        for (node c : conditions) place(c, is_inner || keeps_left, is_inner || keeps_right, staying);
+        rel(number).expressions = q.add_list(on);
+        rel(number).left = push(r.left, left);
+        rel(number).right = push(r.right, right);
+        return filtered(number, staying);
     }
 
-    query::query_builder& q_;
-    std::size_t most_expressions_;
+    bool passes(relation const& r, node condition) const {
+        if (!is_movable(view(), condition) || uses(view(), condition).empty()) return false;
+        switch (r.kind) {
+            case relation_kind::sort: return true;
+            case relation_kind::project: return has_definitions(r, condition);
+            case relation_kind::aggregate:
+                return r.expressions.count != 0 && has_definitions(r, condition) && treats_equals_alike(condition);
+            case relation_kind::window:
+                return !uses(view(), condition).has(r.source) && treats_equals_alike(condition) &&
+                       asks_keys(list(r.partition), visible(view(), r.left), condition);
+            case relation_kind::distinct:
+                return treats_equals_alike(condition) &&
+                       (r.expressions.count == 0 || asks_keys(list(r.expressions), visible(view(), r.left), condition));
+            case relation_kind::set_operation:
+                if (q.expressions.size() > most_expressions_) return false;
+                // The other side of INTERSECT and EXCEPT may remove the rows for which it fails.
+                return r.set == query::set_kind::union_ ? r.all || treats_equals_alike(condition)
+                                                        : cannot_fail(view(), condition);
+            default: return false;
+        }
+    }
+
+    /// Whether the columns of `r` in a condition can be computed below it, and there is room for that.
+    bool has_definitions(relation const& r, node condition) const {
+        bool has_all = true;
+        std::size_t size = q.expressions.size();
+        column_walk(view(), [&](node e) {
+            if (!has_all || expr(e).source != r.source) return;
+            node const definition =
+                expr(e).column < r.expressions.count ? q.lists[r.expressions.first + expr(e).column] : none;
+            has_all = definition != none && is_movable(view(), definition) &&
+                      expr(definition).type.id == expr(e).type.id &&
+                      (size += size_of(view(), definition)) <= most_expressions_;
+        }).from_expression(condition);
+        return has_all;
+    }
+
+    /// Whether a condition cannot split a group, as `x::text = '1.0'` would that of 1.0 and 1.00.
+    bool treats_equals_alike(node condition) const {
+        bool is_exact = true;
+        column_walk(view(), [&](node e) {
+            type_id const type = expr(e).type.id;
+            is_exact = is_exact && (physical_of(type) == physical::integer || seekable(type, type_id::text) ||
+                                    type == type_id::uuid);
+        }).from_expression(condition);
+        return is_exact || cannot_fail(view(), condition);
+    }
+
+    /// Whether an expression reads `sources` through `keys` alone.
+    bool asks_keys(nodes const& keys, source_set const& sources, node number) const {
+        if (std::ranges::any_of(keys, [&](node key) { return same_expression(view(), key, number); })) return true;
+        if (expr(number).kind == expression_kind::column) return !sources.has(expr(number).source);
+        return std::ranges::all_of(arguments(number), [&](node part) { return asks_keys(keys, sources, part); });
+    }
+
+    std::size_t most_expressions_ = 0;
 };
-
-}  // namespace detail
-
-/// Changes relations of `q` in place; sources and tables keep their numbers.
-inline void push_conditions(query::query_builder& q) { detail::condition_pusher(q).run(); }
 
 }  // namespace phantomdb::plan

@@ -2,6 +2,7 @@
 #include <phantomdb/plan/optimizer.hpp>
 #include <phantomdb/sql/session/compiled_query.hpp>
 #include <phantomdb/sql/session/core.hpp>
+#include <phantomdb/sql/statistics/join_sampler.hpp>
 #include <phantomdb/sql/statistics/table_estimator.hpp>
 #include <phantomdb/sql/system/tables.hpp>
 
@@ -21,9 +22,10 @@ plan::table_facts facts_of(schema::table_layout const& layout, exec::sql_view co
         one.unique = index.unique;
         one.primary = index.primary;
         one.hashed = index.hashed;
+        one.ends_with_row_key = !index.unique && !index.hashed;
         for (auto const& part : index.parts) {
             if (part.type == type_id::jsonb && part.order.documents_by_bytes) {
-                one.unique = false;  // neither equality nor order of such keys is that of SQL
+                one.unique = one.ends_with_row_key = false;  // neither equality nor order of such keys is that of SQL
                 break;
             }
             one.columns.push_back(part.column);
@@ -109,6 +111,13 @@ void list_written_tables(compiled_query& query) {
     }
 }
 
+/// Whether a plan for the first rows might give them much sooner.
+bool starts_slowly(compiled_query const& query) {
+    constexpr std::int64_t noticeable_ns = 1'000'000;
+    plan::plan_node const& root = query.plan.nodes[query.plan.root];
+    return !query.is_cursor && root.rows > 1 && root.startup > noticeable_ns;
+}
+
 /// Gives a bound statement its plan and its operators. `parameters` is empty if their values are not known.
 void add_plan(session_core& session, compiled_query& query, parameter_values parameters) {
     exec::sql_view const view = session.transaction ? session.transaction->view() : session.shared.shard->view();
@@ -124,20 +133,24 @@ void add_plan(session_core& session, compiled_query& query, parameter_values par
     }
     query::query_builder as_written = query.bound.query;
     query.runs_backwards = runs_backwards(as_written.view(), as_written.root);
+    constexpr double cursor_share = 0.001;  // who declares a cursor waits for its first rows
     std::string const skipped = session.settings.raw("phantomdb.skip_rewrites");
-    query.plan = plan::optimize(query.bound.query, query.facts, {.skipped_rewrites = skipped});
+    join_sampler sampler(planning, query.tables);
+    query.plan =
+        plan::optimize(query.bound.query, query.facts, {skipped, query.is_cursor ? cursor_share : 1, &sampler});
     for (plan::table_facts& table : query.facts) table.values = nullptr;
-    if (query.assumptions.depend_on_execution()) query.as_written = std::move(as_written);
+    if (query.assumptions.depend_on_execution() || starts_slowly(query)) query.as_written = std::move(as_written);
     list_written_tables(query);
     query.executable.emplace(query.bound.query.view(), query.plan.view(), query.tables);
 }
 
 std::shared_ptr<compiled_query const> plan_again(session_core& session, compiled_query const& model,
-                                                 parameter_values parameters) {
+                                                 parameter_values parameters, bool for_cursor = false) {
     auto query = std::make_shared<compiled_query>();
     query->bound = model.bound;
     query->bound.query = model.as_written;
     query->literals = model.literals;
+    query->is_cursor = model.is_cursor || for_cursor;
     query->settings_version = model.settings_version;
     query->statistics_version = model.statistics_version;
     add_plan(session, *query, parameters);
@@ -193,6 +206,7 @@ std::shared_ptr<compiled_query const> compile(session_core& session, prepared_st
         if (!made->literals.fill(session.running_text, memory, session.settings.active().formats, constants))
             constants.clear();
     }
+    made->is_cursor = prepared.is_cursor;
     add_plan(session, *made, constants);
     prepared.compiled = made;
     return made;
@@ -220,6 +234,14 @@ std::shared_ptr<compiled_query const> fit_plan(session_core& session, prepared_s
     prepared.compiled = std::exchange(*nearest, query);
     prepared.compiled->other_plans.swap(others);
     return prepared.compiled;
+}
+
+std::shared_ptr<compiled_query const> plan_for_portal(session_core& session,
+                                                      std::shared_ptr<compiled_query const> query,
+                                                      parameter_values parameters) {
+    if (!starts_slowly(*query)) return query;
+    if (!query->portal_plan) query->portal_plan = plan_again(session, *query, parameters, true);
+    return query->portal_plan;
 }
 
 void require_rights(session_core const& session, compiled_query const& query) {

@@ -31,6 +31,8 @@ struct compiled_query {
     std::uint64_t settings_version = 0;
     std::uint64_t statistics_version = 0;  ///< as `table_statistics` counts
     bool runs_backwards = false;           ///< a cursor that was not told may go back
+    bool is_cursor = false;                ///< planned for its first rows
+    mutable std::shared_ptr<compiled_query const> portal_plan;
     mutable std::uint64_t uses = 0;
     mutable schema::object_id allowed_to = 0;  ///< the role whose rights on the tables were found to be enough
     plan_assumptions assumptions;
@@ -46,6 +48,11 @@ struct compiled_query {
 std::shared_ptr<compiled_query const> fit_plan(session_core& session, prepared_statement const& prepared,
                                                std::shared_ptr<compiled_query const> query,
                                                parameter_values parameters);
+
+/// The plan for a portal with a row limit: `query`, or one that gives its first rows sooner.
+std::shared_ptr<compiled_query const> plan_for_portal(session_core& session,
+                                                      std::shared_ptr<compiled_query const> query,
+                                                      parameter_values parameters);
 
 /// Passes chunks on as the dense blocks sinks take.
 class row_forwarder {

@@ -45,8 +45,9 @@ void run_portal(portal& into, result_sink& sink, std::function<std::string(resul
 }
 
 /// Opens `query` for a portal without computing a row.
-void open_lazily(session_core& session, portal& into, std::shared_ptr<compiled_query const> const& query,
+void open_lazily(session_core& session, portal& into, std::shared_ptr<compiled_query const> query,
                  std::span<nullable_datum const> parameters, portal_rows::way_back way) {
+    query = plan_for_portal(session, fit_plan(session, *into.statement, std::move(query), parameters), parameters);
     into.columns = {query, &query->bound.columns};
     into.rows =
         std::make_shared<portal_rows>(into.columns, std::make_unique<lazy_query>(session, query, parameters), way);

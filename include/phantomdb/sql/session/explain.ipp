@@ -35,10 +35,10 @@ public:
         if (!node.index.empty()) made["Index Name"] = node.index;
         write_relation(made, node);
         if (shown_.costs) {
-            made["Startup Cost"] = 0.0;
+            made["Startup Cost"] = static_cast<double>(node.startup);
             made["Total Cost"] = static_cast<double>(node.cost);
             made["Plan Rows"] = node.rows;
-            made["Plan Width"] = 0;
+            made["Plan Width"] = node.width;
         }
         write_actuals(made, node);
         for (auto const& [what, texts] : node.lists) made[what] = boost::json::array(texts.begin(), texts.end());
@@ -57,7 +57,7 @@ private:
         bool const is_loop = label.starts_with("Nested Loop");
         if (is_loop || (label.starts_with("Hash ") && label.ends_with(" Join"))) {
             std::string_view join = "Inner";
-            for (std::string_view const one : {"Left", "Right", "Full", "Semi", "Anti"}) {
+            for (std::string_view const one : {"Left", "Right", "Full", "Semi", "Anti", "Right Semi", "Right Anti"}) {
                 if (label.find(one) != std::string_view::npos) join = one;
             }
             type = is_loop ? "Nested Loop" : "Hash Join";
@@ -95,7 +95,7 @@ private:
         if (place >= actuals_.size()) return;
         plan::node_actuals const& a = actuals_[place];
         if (shown_.times) {
-            made["Actual Startup Time"] = 0.0;
+            made["Actual Startup Time"] = a.each(a.startup_milliseconds);
             made["Actual Total Time"] = a.each(a.milliseconds);
         }
         made["Actual Rows"] = std::llround(a.each(static_cast<double>(a.rows)));
@@ -120,6 +120,7 @@ std::string run_explain(session_core& session, prepared_statement const& prepare
     ast node = prepared.node();
     bool analyze = false, costs = true, json = false, summary = false, timing = true;
     bool summary_said = false, wal = false, timing_said = false, buffers = false;
+    std::string skipped;  // the one setting that changes plans
     for (ast option : node.list("options")) {
         std::string_view name = option.text("defname");
         if (name == "analyze") analyze = option_flag(option);
@@ -136,7 +137,9 @@ std::string run_explain(session_core& session, prepared_statement const& prepare
             json = format == "json";
         } else if (name == "verbose") {
             if (option_flag(option)) ddl::note_no_effect(session, "EXPLAIN option VERBOSE");
-        } else if (name != "settings") {  // no setting changes a plan, so there are none to name
+        } else if (name == "settings") {
+            skipped = option_flag(option) ? session.settings.raw("phantomdb.skip_rewrites") : "";
+        } else {
             throw error(errc::syntax_error, "unrecognized EXPLAIN option \"" + std::string(name) + "\"");
         }
     }
@@ -154,7 +157,6 @@ std::string run_explain(session_core& session, prepared_statement const& prepare
         }
         inner = found->second;
         require_arguments(node["query"], compile(session, *inner)->bound.parameters.size());
-        if (analyze) throw error(errc::feature_not_supported, "EXPLAIN ANALYZE EXECUTE is not supported");
     } else if (node["query"].is("CreateTableAsStmt")) {
         if (!prepared.inner) inner = inner_statement(prepared, node["query"]["query"]);
         if (analyze) throw error(errc::feature_not_supported, "EXPLAIN ANALYZE CREATE TABLE AS is not supported");
@@ -189,7 +191,8 @@ std::string run_explain(session_core& session, prepared_statement const& prepare
         touched.reads -= before.reads;
         for (auto const& one : counters) {
             std::uint64_t const removed = one.unfiltered > one.rows ? one.unfiltered - one.rows : 0;
-            actuals.push_back({one.rows, one.loops, removed, static_cast<double>(one.nanoseconds) / 1e6});
+            actuals.push_back({one.rows, one.loops, removed, static_cast<double>(one.nanoseconds) / 1e6,
+                               static_cast<double>(one.startup_nanoseconds) / 1e6});
         }
     }
     auto shown = [](double ms) {
@@ -206,6 +209,7 @@ std::string run_explain(session_core& session, prepared_statement const& prepare
             written["Shared Read Blocks"] = touched.reads;
         }
         top["Plan"] = std::move(written);
+        if (!skipped.empty()) top["Settings"].emplace_object()["phantomdb.skip_rewrites"] = skipped;
         if (summary) top["Planning Time"] = planning;
         if (analyze) top["Execution Time"] = running;
         rows.push_back({boost::json::serialize(boost::json::array{top})});
@@ -219,6 +223,7 @@ std::string run_explain(session_core& session, prepared_statement const& prepare
         root.details.emplace_back("Buffers", std::move(counted));
     }
     std::string text = plan::explain_text(root, actuals, numbers);
+    if (!skipped.empty()) text += "Settings: phantomdb.skip_rewrites = '" + skipped + "'\n";
     if (summary) text += "Planning Time: " + shown(planning) + " ms\n";
     if (summary && analyze) text += "Execution Time: " + shown(running) + " ms\n";
     for (std::size_t at = 0; at < text.size();) {

@@ -29,8 +29,7 @@ bool row_forwarder::take(exec::chunk const& unit) {
             continue;
         }
         if (values_.size() < width) values_.resize(width), nulls_.resize(width);
-        values_[c].resize(chunk_capacity);
-        nulls_[c].resize(chunk_capacity);
+        if (values_[c].size() < unit.count) values_[c].resize(unit.count), nulls_[c].resize(unit.count);
         for (std::size_t i = 0; i < unit.count; ++i) {
             std::size_t row = in.stride ? unit.row(i) : 0;
             values_[c][i] = in.values[row];

@@ -1,0 +1,146 @@
+/// @file Defines `access_paths`, which prices each way into a table by what its statistics say.
+#pragma once
+
+#include <phantomdb/plan/access_path.hpp>
+#include <phantomdb/plan/costs.hpp>
+#include <phantomdb/plan/estimates.hpp>
+#include <phantomdb/plan/index_conditions.hpp>
+
+#include <optional>
+
+namespace phantomdb::plan {
+
+struct priced_access {
+    access_choice choice;
+    double cost = 0;  ///< nanoseconds, to the last row
+};
+
+/// The ways into one table under some conjuncts. Borrows its arguments.
+class access_paths {
+public:
+    /// `unbound`: the sources whose columns are not known when the scan starts. A lookup of a join reads one span of keys, never a list.
+    constexpr access_paths(query_view const& query, estimates const& estimate, table_facts const& table, node source,
+                           growing_array<node> const& conjuncts, source_set const& unbound, bool is_lookup)
+        : q(query),
+          estimate_(estimate),
+          table_(table),
+          source_(source),
+          conjuncts_(conjuncts),
+          unbound_(unbound),
+          takes_lists_(table.takes_any_bound && !is_lookup) {
+        for (node c : conjuncts) {
+            if (auto compared = as_comparison(q, c, source, unbound, takes_lists_)) usable_.push_back(*compared);
+        }
+        for (node c : conjuncts) {
+            if (takes_lists_ && q.expressions[c].kind == expression_kind::logical_or) add_bounds_of_or(c);
+        }
+    }
+
+    /// The cheapest way whose rows come in `order`; there is always one for no order.
+    constexpr std::optional<priced_access> cheapest(array_view<query::sort_key> order = {}) const {
+        growing_array<index_match> matches;
+        for (std::size_t i = 0; i < table_.indexes.size(); ++i) {
+            matches.push_back(match_index(q, table_, i, source_, usable_));
+            // One row by its key needs no statistics, and stays right however the table grows.
+            if (matches.back().whole) return priced(matches.back(), 1, 1);
+        }
+        double const total = estimates::rows_of(table_);
+        priced_access best = priced({}, 1, total);
+        bool has_best = order.empty();
+        auto const consider = [&](index_match const& match, double seeks, double visited) {
+            priced_access const candidate = priced(match, seeks, larger(visited, 1));
+            if (!has_best || candidate.cost <= best.cost) best = candidate;
+            has_best = true;
+        };
+        for (index_match& match : matches) {
+            index_facts const& index = table_.indexes[match.choice.index];
+            if (takes_lists_ && order.empty()) for_each_list(match, consider);
+            if (index.hashed && match.fixed.size() < index.columns.size()) continue;
+            auto const reverse = order_of_index(q, with_row_key(table_, index), source_, order, match.fixed);
+            if (!reverse || (match.bounding.empty() && order.empty())) continue;
+            match.choice.reverse = *reverse;
+            match.choice.skips_nulls = table_.takes_any_bound && refuses_nulls(index, match);
+            if (match.bounding.empty() && index.primary) match.choice.kind = access::full;
+            consider(match, 1, total * estimate_.share(source_, match.bounding));
+        }
+        if (!has_best) return std::nullopt;
+        if (!best.choice.residual.empty()) {
+            best.choice.rows = larger(lesser(total * estimate_.share(source_, conjuncts_), best.choice.visited), 1);
+        }
+        return best;
+    }
+
+private:
+    constexpr void add_bounds_of_or(node conjunct) {
+        std::size_t const before = usable_.size();
+        add_implied(q, conjunct, source_, unbound_, usable_);
+        for (std::size_t i = before; i < usable_.size(); ++i) usable_[i].conjunct = conjunct;
+    }
+
+    /// Whether the column after the equal prefix may hold nulls that no wanted row has.
+    constexpr bool refuses_nulls(index_facts const& index, index_match const& match) const {
+        if (match.fixed.size() == index.columns.size()) return false;
+        node const column = index.columns[match.fixed.size()];
+        if (!q.columns_of(source_)[column].nullable) return false;
+        for (node c : conjuncts_) {
+            if (q.expressions[c].kind != expression_kind::is_not_null) continue;
+            expression const& e = q.expressions[without_relabels(q, q.lists[q.expressions[c].arguments.first])];
+            if (e.kind == expression_kind::column && e.source == source_ && e.column == column) return true;
+        }
+        return match.bounding.size() > match.fixed.size();
+    }
+
+    /// Calls `consider` for each conjunct that lists values of the column after the equal prefix.
+    template <class Consider>
+    constexpr void for_each_list(index_match const& prefix, Consider const& consider) const {
+        index_facts const& index = table_.indexes[prefix.choice.index];
+        std::size_t const place = prefix.fixed.size();
+        bool const is_last = place + 1 == index.columns.size();
+        if (place == index.columns.size() || (index.hashed && !is_last)) return;
+        for (node c : conjuncts_) {
+            auto const list = as_alternatives(q, c, source_, unbound_);
+            if (!list || list->column != index.columns[place]) continue;
+            index_match match = prefix;
+            match.choice.lower = match.choice.upper = {};
+            match.choice.any_of = c;
+            match.bounding.resize(place);
+            match.bounding.push_back(c);
+            match.decided = match.bounding;
+            if (is_last && index.unique) {
+                match.choice.kind = index.primary ? access::primary_equal : access::index_equal;
+                consider(match, list->count(), list->count());
+            } else {
+                consider(match, list->count(), estimates::rows_of(table_) * estimate_.share(source_, match.bounding));
+            }
+        }
+    }
+
+    constexpr priced_access priced(index_match const& match, double seeks, double visited) const {
+        priced_access path{match.choice, 0};
+        for (node c : conjuncts_) {
+            // An OR says more than the bounds it gave.
+            bool const is_wider = q.expressions[c].kind == expression_kind::logical_or && c != match.choice.any_of;
+            if (is_wider || !contains(match.decided, c)) path.choice.residual.push_back(c);
+        }
+        path.choice.rows = path.choice.visited = visited;
+        double each = costs::scanned_row + costs::condition * static_cast<double>(path.choice.residual.size());
+        if (match.choice.index != none) {
+            index_facts const& index = table_.indexes[match.choice.index];
+            if (!index.primary) each += costs::fetched_row;
+            if (index.hashed) seeks *= 0.9;
+        }
+        path.cost = seeks * costs::seek + visited * each;
+        return path;
+    }
+
+    query_view const& q;
+    estimates const& estimate_;
+    table_facts const& table_;
+    node source_;
+    growing_array<node> const& conjuncts_;
+    source_set const& unbound_;
+    bool takes_lists_;
+    growing_array<column_comparison> usable_;
+};
+
+}  // namespace phantomdb::plan

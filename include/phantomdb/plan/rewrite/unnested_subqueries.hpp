@@ -1,0 +1,337 @@
+/// @file Defines the rewrite `unnest_subqueries`, which makes joins of subqueries, outer ones first.
+///
+/// 1. Where only filters and joins lie between a subquery and its conditions on outer columns, these move up: EXISTS and IN become semi joins,
+///    NOT EXISTS an anti join, a LATERAL join an ordinary one.
+/// 2. Any other correlated subquery becomes a domain join (plan/rewrite/domain_joins.hpp), and its expression a column of that.
+///
+/// A subquery that runs for each row can be the cheaper way, where an index leads to its rows. So the caller says which ones are joined.
+#pragma once
+
+#include <phantomdb/plan/rewrite/domain_joins.hpp>
+
+#include <map>
+#include <set>
+
+namespace phantomdb::plan {
+
+/// Which subqueries become joins; they are named by their relations.
+struct unnesting_choice {
+    bool joins = false;
+    std::set<node> exceptions{};
+};
+
+class subquery_unnester : query_editor {
+public:
+    subquery_unnester(query::query_builder& query, unnesting_choice const& choice)
+        : query_editor(query, {}), choice_(choice) {}
+
+    /// Returns the subqueries about which the choice was asked.
+    std::set<node> run() {
+        q.root = visit(q.root, {.is_positional = true});
+        return candidates_;
+    }
+
+private:
+    struct surroundings {
+        bool is_positional = false;
+        bool is_repeated = false;  ///< runs for each row of something
+    };
+
+    bool is_chosen(node subquery) {
+        candidates_.insert(subquery);
+        return choice_.joins != choice_.exceptions.contains(subquery);
+    }
+
+    node visit(node number, surroundings around) {
+        check_cancelled();
+        relation const r = rel(number);
+        if (r.kind == relation_kind::common) {
+            auto const [body, is_new] = bodies_.try_emplace(r.left);
+            if (is_new) body->second = visit(r.left, {.is_positional = true});
+            rel(number).left = body->second;
+            return number;
+        }
+        around.is_positional = has_positional_inputs(r, around.is_positional);
+        if (r.left != none) rel(number).left = visit(r.left, around);
+        if (r.kind == relation_kind::join) return visit_join(number, around);
+        if (r.kind == relation_kind::filter && !around.is_positional)
+            return with_conditions(rel(number).left, list(r.expressions), around);
+        if (r.right != none) {
+            rel(number).right = visit(r.right, {true, around.is_repeated || r.kind == relation_kind::recursive});
+        }
+        nodes per_row = list(r.expressions);
+        append(per_row, list(r.aggregates));
+        append(per_row, list(r.partition));
+        for (auto const& key : view().keys(r.sort)) per_row.push_back(key.expression);
+        node input = around.is_positional ? none : rel(number).left;
+        for (node e : per_row) visit_expression(e, input, {}, around);
+        if (input != none) rel(number).left = input;
+        return number;
+    }
+
+    node visit_join(node number, surroundings around) {
+        relation const r = rel(number);
+        nodes on = list(r.expressions), above;
+        if (r.join == join_kind::inner && !around.is_positional) {
+            for (node c : std::exchange(on, {})) (has_subquery(view(), c) ? above : on).push_back(c);
+        }
+        node no_input = none;
+        for (node c : on) visit_expression(c, no_input, {}, around);
+        rel(number).expressions = q.add_list(on);
+        if (r.lateral) number = unnest_lateral(number);
+        bool const is_repeated = around.is_repeated || (rel(number).lateral && rel(number).detail == none);
+        rel(number).right = visit(rel(number).right, {around.is_positional, is_repeated});
+        return with_conditions(number, above, around);
+    }
+
+    node unnest_lateral(node number) {
+        relation const r = rel(number);
+        auto const is_function = [](relation const& part) { return part.kind == relation_kind::function_scan; };
+        // People count on the order in which a function's rows follow their left row.
+        if (has_relation(view(), r.right, is_function) || !can_join(r.left, r.right)) return number;
+        source_set const outer = visible(view(), r.left);
+        nodes ties, on = list(r.expressions);
+        bool const can_pull = find_ties(r.right, outer, ties);
+        if (!(can_pull && (ties.empty() || is_one_table(r.right))) && !is_chosen(r.right)) return number;
+        if (can_pull) {
+            remove_ties(r.right, outer);
+            append(ties, on);
+            return joined(r.join, r.left, r.right, ties);
+        }
+        domain_joiner joiner(q, r.left, r.right);
+        auto const rows = joiner.lift(r.right);
+        return joiner.join(r.join, rows, constant(type_id::boolean, 1), on);
+    }
+
+    /// `input` where the conjuncts hold.
+    node with_conditions(node input, nodes const& conjuncts, surroundings around) {
+        nodes plain, nested;
+        for (node c : conjuncts) (has_subquery(view(), c) ? nested : plain).push_back(c);
+        input = filtered(input, plain);
+        for (node c : nested) {
+            if (node const join = as_semi_join(input, c, around); join != none) {
+                rel(join).right = visit(rel(join).right, around);
+                input = join;
+                continue;
+            }
+            visit_expression(c, input, {}, around);
+            input = filtered(input, {c});
+        }
+        return input;
+    }
+
+    bool is_one_table(node number) const {
+        nodes conditions;
+        return rel(below_filters(number, conditions)).kind == relation_kind::table;
+    }
+
+    /// A domain join reads all outer rows first, and a recursion may be endless. Uses of a correlated CTE would need a domain each.
+    bool can_join(node input, node subquery) const {
+        source_set const outer = visible(view(), input);
+        auto const must_stream = [](relation const& r) {
+            return changes_or_locks(r) || r.kind == relation_kind::recursive;
+        };
+        auto const must_stay = [&](relation const& r) {
+            return r.kind == relation_kind::recursive ||
+                   (r.kind == relation_kind::common && uses_of_relation(view(), r.left).touches(outer));
+        };
+        return !has_effects(view(), subquery) && !has_relation(view(), subquery, must_stay) &&
+               !has_relation(view(), input, must_stream);
+    }
+
+    static bool holds_for_all_rows(relation const& r) {
+        return r.kind == relation_kind::filter || (r.kind == relation_kind::join && r.join == join_kind::inner);
+    }
+
+    /// Collects the conjuncts that use `outer`. Returns false if anything else does, or they cannot move to the top.
+    bool find_ties(node number, source_set const& outer, nodes& ties) const {
+        relation const& r = rel(number);
+        bool const is_left_join = r.kind == relation_kind::join && r.join == join_kind::left_outer;
+        if (!holds_for_all_rows(r) && !is_left_join) return !uses_of_relation(view(), number).touches(outer);
+        if (!find_ties(r.left, outer, ties)) return false;
+        if (is_left_join ? uses_of_relation(view(), r.right).touches(outer)
+                         : r.right != none && !find_ties(r.right, outer, ties)) {
+            return false;
+        }
+        for (node c : list(r.expressions)) {
+            if (!uses(view(), c).touches(outer)) continue;
+            if (is_left_join || has_subquery(view(), c)) return false;
+            ties.push_back(c);
+        }
+        return true;
+    }
+
+    void remove_ties(node number, source_set const& outer) {
+        relation const r = rel(number);
+        if (r.kind != relation_kind::filter && r.kind != relation_kind::join) return;
+        nodes conjuncts = list(r.expressions);
+        std::erase_if(conjuncts, [&](node c) { return uses(view(), c).touches(outer); });
+        rel(number).expressions = q.add_list(conjuncts);
+        remove_ties(r.left, outer);
+        if (r.right != none) remove_ties(r.right, outer);
+    }
+
+    /// What decides whether a relation has any row.
+    node deciding_rows(node number) const {
+        for (;; number = rel(number).left) {
+            relation const& r = rel(number);
+            bool const keeps_one =
+                r.kind == relation_kind::limit && r.offset == none && literal_count(view(), r.limit) > 0;
+            bool const keeps_some =
+                r.kind == relation_kind::project || r.kind == relation_kind::sort || r.kind == relation_kind::distinct;
+            if (!keeps_one && !keeps_some) return number;
+        }
+    }
+
+    /// The conjuncts that hold for the rows that `x = any (subquery)` is true of. `rows` is set to what they are conditions on.
+    nodes membership(expression const& test, node& rows) {
+        node const operand = q.lists[test.arguments.first];
+        rows = test.relation;
+        node value = column(result_source(view(), rows), 0);
+        while (rel(rows).kind == relation_kind::project && uses(view(), value).has(rel(rows).source)) {
+            nodes const definitions = list(rel(rows).expressions);
+            auto const is_small = [&](node e) {
+                return is_movable(view(), e) && size_of(view(), e) * size_of(view(), value) < 1000;
+            };
+            if (!std::ranges::all_of(definitions, is_small)) break;
+            value = copied(value, rel(rows).source, definitions);
+            rows = rel(rows).left;
+        }
+        // A row's IN is bound as `true = any (select <comparison> …)`.
+        bool const is_row = expr(operand).type.id == type_id::boolean && literal_count(view(), operand) == 1 &&
+                            signature_of(test.function).name == "=";
+        nodes conjuncts;
+        flatten(expression_kind::logical_and, is_row ? value : compared(test.function, operand, value), conjuncts);
+        return conjuncts;
+    }
+
+    /// Step 1 for a conjunct over `input`; none where it does not apply.
+    node as_semi_join(node input, node conjunct, surroundings around) {
+        bool is_negated = false;
+        for (; expr(conjunct).kind == expression_kind::logical_not; is_negated = !is_negated)
+            conjunct = arguments(conjunct)[0];
+        expression const e = expr(conjunct);
+        bool const is_in = e.kind == expression_kind::quantified && !e.flag && !is_negated &&
+                           is_movable(view(), arguments(conjunct)[0]);
+        if ((!is_in && e.kind != expression_kind::exists) || has_effects(view(), e.relation)) return none;
+        // By itself it is computed once a statement, as a join once a run.
+        if (around.is_repeated && uses_of_relation(view(), e.relation).empty()) return none;
+        source_set const outer = visible(view(), input);
+        node rows = deciding_rows(e.relation);
+        nodes const tests = is_in ? membership(e, rows) : nodes();
+        nodes ties;
+        if (!find_ties(rows, outer, ties)) return none;
+        if (is_in && !ties.empty()) {  // the ties may keep rows away for which the rest fails
+            nodes all = tests;
+            below_filters(rows, all);
+            if (!std::ranges::all_of(all, [&](node c) { return cannot_fail(view(), c); })) return none;
+        }
+        append(ties, tests);
+        source_set const inner = visible(view(), rows);
+        bool const has_key = std::ranges::any_of(ties, [&](node c) {
+            return comparison_of(view(), expr(c)) == comparison::equal && uses(view(), c).touches(outer) &&
+                   uses(view(), c).touches(inner);
+        });
+        // One table can be looked up by the join as well.
+        if (!has_key || (!is_one_table(rows) && !is_chosen(e.relation))) return none;
+        remove_ties(rows, outer);
+        return joined(is_negated != e.flag ? join_kind::anti : join_kind::semi, input, rows, ties);
+    }
+
+    /// An expression is computed where earlier operands of `parent` leave the result open.
+    struct guard {
+        node parent;
+        std::size_t operand;
+    };
+
+    /// Step 2 for the subqueries in an expression over `input`, which grows by their joins. None: they stay.
+    void visit_expression(node number, node& input, std::vector<guard> guards, surroundings around) {
+        if (!has_subquery(view(), number)) return;
+        check_cancelled();
+        if (expr(number).filter != none) visit_expression(expr(number).filter, input, guards, around);
+        guards.push_back({number, 0});
+        for (node operand : arguments(number)) {
+            visit_expression(operand, input, guards, around);
+            ++guards.back().operand;
+        }
+        guards.pop_back();
+        expression const e = expr(number);
+        if (e.relation == none) return;
+        source_set const used = uses_of_relation(view(), e.relation);
+        nodes conditions;
+        bool const joins = input != none && used.touches(visible(view(), input)) && can_join(input, e.relation) &&
+                           (e.arguments.count == 0 || is_movable(view(), arguments(number)[0])) &&
+                           std::ranges::all_of(guards, [&](guard const& g) { return add_conditions(g, conditions); });
+        if (joins && is_chosen(e.relation)) {
+            input = join_subquery(number, input, combined(expression_kind::logical_and, conditions));
+            rel(input).right = visit(rel(input).right, around);
+        } else {
+            expr(number).relation = visit(e.relation, {e.kind != expression_kind::exists, !used.empty()});
+        }
+    }
+
+    /// Adds what has to hold for an operand to be computed. Returns false if that cannot be asked a second time.
+    bool add_conditions(guard const& g, nodes& into) {
+        using enum query::truth_test;
+        expression const e = expr(g.parent);
+        nodes const operands = arguments(g.parent);
+        nodes tests;
+        if (e.filter != none) tests.push_back(e.filter);
+        for (std::size_t i = 0; i < operands.size(); ++i) {
+            bool const is_logical = e.kind == expression_kind::logical_and || e.kind == expression_kind::logical_or;
+            if (is_logical &&
+                (i < g.operand || (uses(view(), operands[i]).empty() && is_movable(view(), operands[i])))) {
+                tests.push_back(
+                    tested(e.kind == expression_kind::logical_or ? is_not_true : is_not_false, operands[i]));
+            } else if (i < g.operand && e.kind == expression_kind::coalesce) {
+                tests.push_back(operation(expression_kind::is_null, {operands[i]}));
+            } else if (i < g.operand && e.kind == expression_kind::case_when && i % 2 == 0) {
+                tests.push_back(tested(i + 1 == g.operand ? is_true : is_not_true, operands[i]));
+            }
+        }
+        append(into, tests);
+        return std::ranges::all_of(tests, [&](node test) { return is_movable(view(), test); });
+    }
+
+    /// ANY and ALL as a relation of one row and column. One comparison decides, or else one that is null does.
+    node verdict_of(expression const& test) {
+        node const operand = q.lists[test.arguments.first];
+        node const held = compared(test.function, operand, column(result_source(view(), test.relation), 0));
+        nodes calls;
+        for (auto const outcome :
+             {test.flag ? query::truth_test::is_false : query::truth_test::is_true, query::truth_test::is_unknown}) {
+            calls.push_back(operation(expression_kind::aggregate, {tested(outcome, copied(held))}));
+            expr(calls.back()).aggregate = aggregate_id::bool_or;
+        }
+        node const counted = with_source(
+            {.kind = relation_kind::aggregate, .left = test.relation, .aggregates = q.add_list(calls)}, calls);
+        nodes const seen = columns(rel(counted).source);
+        return projected(counted, {operation(expression_kind::case_when,
+                                             {seen[0], constant(type_id::boolean, !test.flag), seen[1],
+                                              null_of({type_id::boolean}), constant(type_id::boolean, test.flag)})});
+    }
+
+    node join_subquery(node number, node input, node condition) {
+        expression const e = expr(number);
+        bool const is_exists = e.kind == expression_kind::exists;
+        node const subquery = is_exists                               ? deciding_rows(e.relation)
+                              : e.kind == expression_kind::quantified ? verdict_of(e)
+                                                                      : e.relation;
+        node answer = is_exists ? none : column(result_source(view(), subquery), 0);
+        domain_joiner joiner(q, input, subquery);
+        auto rows = joiner.lift(subquery);
+        if (is_exists) {
+            node const numbers = projected(rows.relation, {copied(rows.number)});
+            rows = {q.add(relation{.kind = relation_kind::distinct, .left = numbers}), column(rel(numbers).source, 0)};
+            answer = operation(e.flag ? expression_kind::is_null : expression_kind::is_not_null, {rows.number});
+        }
+        expr(number) = expr(answer);
+        return joiner.join(join_kind::single, rows, condition);
+    }
+
+    unnesting_choice const& choice_;
+    std::set<node> candidates_;
+    std::map<node, node> bodies_;  ///< of CTEs: before and after
+};
+
+}  // namespace phantomdb::plan

@@ -1,0 +1,1 @@
+#include <phantomdb/exec/vector/plan_compiler_joins.ipp>

@@ -1,0 +1,1 @@
+#include <phantomdb/sql/statistics/join_sampler.ipp>
