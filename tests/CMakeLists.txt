@@ -26,7 +26,7 @@ set_target_properties(stalling_disk PROPERTIES LIBRARY_OUTPUT_DIRECTORY "${CMAKE
 file(GLOB comparison_sources CONFIGURE_DEPENDS compare/*/*.cpp)
 add_library(statement_comparison STATIC ${comparison_sources})
 target_compile_features(statement_comparison PUBLIC cxx_std_20)
-target_include_directories(statement_comparison PUBLIC "${CMAKE_CURRENT_SOURCE_DIR}")
+target_include_directories(statement_comparison PUBLIC "${CMAKE_CURRENT_SOURCE_DIR}" PRIVATE "${PROJECT_SOURCE_DIR}/include")
 target_compile_definitions(statement_comparison PUBLIC PHANTOMDB_BINARY_FOLDER="${PROJECT_BINARY_DIR}")
 target_link_libraries(statement_comparison PUBLIC PkgConfig::libpq Threads::Threads PRIVATE phantomdb_strict)
 

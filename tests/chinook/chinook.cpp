@@ -2,6 +2,8 @@
 
 #include "chinook/stores.hpp"
 
+#include <phantomdb/plan/rewrite_names.hpp>
+
 #include <algorithm>
 #include <random>
 #include <string>
@@ -15,9 +17,11 @@ two_stores& stores() {
     return made;
 }
 
-void compare(std::string const& file, bool messages) {
+void compare(std::string const& file, bool messages, std::string_view skipped = "") {
     auto mine = stores().ask_phantom();
     auto theirs = stores().ask_oracle();
+    INFO("without " << skipped);
+    REQUIRE(mine.query("set phantomdb.skip_rewrites = '" + std::string(skipped) + "'").ok());
     for (auto const& statement : statements_of(file)) {
         sql_result a = mine.query(statement.text), b = theirs.query(statement.text);
         if (statement.name.find("(any order)") != std::string::npos) {
@@ -40,6 +44,8 @@ TEST_CASE("chinook: queries answer as PostgreSQL's") {
     if (!can_run()) return;
     CHECK(statements_of("queries.sql").size() >= 60);
     compare("queries.sql", false);
+    compare("queries.sql", false, "all");
+    for (std::string_view const rewrite : phantomdb::plan::rewrite_names) compare("queries.sql", false, rewrite);
 }
 
 TEST_CASE("chinook: mistakes have PostgreSQL's SQLSTATE and place") {

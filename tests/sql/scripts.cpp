@@ -6,6 +6,8 @@
 #include "support/phantomd.hpp"
 #include "support/postgres.hpp"
 
+#include <phantomdb/plan/rewrite_names.hpp>
+
 #include <algorithm>
 #include <future>
 #include <map>
@@ -85,9 +87,11 @@ void compare(script_statement const& statement, sql_result ours, sql_result thei
     CHECK(shown(ours) == shown(theirs));
 }
 
-void run_script(std::vector<script_statement> const& statements, stage& ours, stage& theirs) {
+/// Returns what `theirs` answered to the statements that do not wait.
+std::vector<sql_result> run_script(std::vector<script_statement> const& statements, stage& ours, stage& theirs) {
     static std::regex const ends_transaction("^(commit|rollback)", std::regex::icase);
     std::map<std::string, script_statement> waiting;
+    std::vector<sql_result> answers;
     auto const settle = [&](std::string const& client) {
         auto const found = waiting.find(client);
         if (found == waiting.end()) return;
@@ -97,7 +101,8 @@ void run_script(std::vector<script_statement> const& statements, stage& ours, st
     for (auto const& statement : statements) {
         settle(statement.client);
         if (!statement.waits) {
-            compare(statement, ours.run(statement), theirs.run(statement));
+            answers.push_back(theirs.run(statement));
+            compare(statement, ours.run(statement), answers.back());
             if (std::regex_search(statement.text, ends_transaction)) ours.let_go_on(), theirs.let_go_on();
             continue;
         }
@@ -107,6 +112,23 @@ void run_script(std::vector<script_statement> const& statements, stage& ours, st
         waiting.emplace(statement.client, statement);
     }
     while (!waiting.empty()) settle(waiting.begin()->first);
+    return answers;
+}
+
+/// Runs a script without any rewrite, and without each single one, in the database `name`, which is made anew each time.
+void run_without_rewrites(std::vector<script_statement> const& statements, std::vector<sql_result> const& answers,
+                          phantomd_server const& server, std::string const& name) {
+    std::vector<std::string> settings{"all"};
+    for (std::string_view const rewrite : phantomdb::plan::rewrite_names) settings.emplace_back(rewrite);
+    sql_client owner(server.connection());
+    for (std::string const& skipped : settings) {
+        INFO("without " << skipped);
+        REQUIRE(owner.query("drop database " + name + " with (force)").ok());
+        REQUIRE(owner.query("create database " + name).ok());
+        stage ours(server.connection("options='-c synchronous_commit=off -c phantomdb.skip_rewrites=" + skipped +
+                                     "' dbname=" + name));
+        for (std::size_t i = 0; i < statements.size(); ++i) compare(statements[i], ours.run(statements[i]), answers[i]);
+    }
 }
 
 }  // namespace
@@ -138,7 +160,9 @@ TEST_CASE("scripts: every statement answers as PostgreSQL's, whatever keeps the 
                 stage here(
                     phantom.connection("options='-c default_table_access_method=" + engine + "' dbname=" + name));
                 stage there(oracle->connection(name));
-                run_script(statements, here, there);
+                auto const answers = run_script(statements, here, there);
+                if (engine == "lsm" && answers.size() == statements.size())
+                    run_without_rewrites(statements, answers, phantom, name);
             }
         }
     }

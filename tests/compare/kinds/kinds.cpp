@@ -18,6 +18,7 @@ std::vector<kind> const& kinds() {
         {"move rows", move_rows},
         {"select joined", select_joined},
         {"select subqueries", select_subqueries},
+        {"select nested", select_nested, place::alone},
         {"select ordered", select_ordered},
         {"select distinct", select_distinct},
         {"select aggregates", select_aggregates},

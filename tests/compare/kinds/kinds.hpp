@@ -69,6 +69,13 @@ void select_recursive(round&);
 void select_for_update(round&);
 /// @}
 
+/// @name nested_queries.cpp
+/// @{
+void select_nested(round&);
+/// Switches some of the planner's rewrites off, by chance.
+void choose_rewrites(round&);
+/// @}
+
 /// @name prepared.cpp
 /// @{
 void parameters_in_query(round&);

@@ -177,6 +177,7 @@ void round::keep_sizes() {
 
 std::optional<difference> round::play(int statements) {
     try {
+        choose_rewrites(*this);
         create_tables(*this);
         compare_tables();
         std::size_t compared_at = script_.size();

@@ -85,7 +85,8 @@ void twin_databases::clear() {
         one = idle ? std::next(one) : sessions_.erase(one);
     }
     session& in = session_numbered(0);
-    std::vector<std::string> const texts{"deallocate all", "drop schema public cascade", "create schema public"};
+    std::vector<std::string> const texts{"reset all", "deallocate all", "drop schema public cascade",
+                                         "create schema public"};
     for (auto* client : {in.reference.get(), in.subject.get()}) {
         for (std::string const& text : texts) client->send_next(text);
     }

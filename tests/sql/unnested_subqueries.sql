@@ -1,0 +1,52 @@
+-- Correlated subqueries of every shape. Without keep_cheap_subqueries they become domain joins, and answer the same.
+
+create table o(id int primary key, k int, n numeric, j json);
+insert into o values (1, 1, 1.0, '{"a": 1}'), (2, 1, 1.00, '{"a": 2}'), (3, 2, 2, null), (4, null, null, '[]'), (5, 9, 0, '1');
+create table i(id int primary key, k int, v int, t text);
+insert into i values (1, 1, 10, '1'), (2, 1, 20, '2'), (3, 2, null, '3'), (4, null, 5, '4'), (5, 7, 0, 'x'), (6, 1, 20, '6');
+
+-- Empty groups, and nulls among the outer values.
+select id, (select count(*) from i where i.k = o.k), (select sum(v) from i where i.k is not distinct from o.k) from o;
+select id, (select count(*) + o.id from i where i.k = o.k having count(*) < 2) from o;
+select id from o where 0 = (select count(v) from i where i.k = o.k);
+
+-- Equal values that can be told apart, and values without equality.
+select id, (select o.n::text || max(v) from i where i.k = o.n), (select o.j::text || count(*) from i) from o;
+
+-- A second row is an error, but only for rows that ask.
+select id, (select v from i where i.k = o.k) from o;
+select id, (select v from i where i.k = o.k) from o where id > 2;
+select id, case when id > 2 then (select id from i where i.k = o.k) end from o;
+select id from o where k = 1 or (select id from i where i.k = o.k) = 3;
+select coalesce(nullif(k, 2), (select id from i where i.k = o.k)) from o;
+select sum((select id from i where i.k = o.k)) filter (where id > 2) from o;
+
+-- Rows that nobody asks for cannot fail.
+select id, (select sum(100 / v) from i where i.k = o.k) from o;
+select id, (select count(*) from i where i.k = o.k and t::int > 1) from o;
+select id from o where id in (select t::int from i where i.k = o.k);
+select id, case when n <> 0 then (select max(v / o.n)::int from i) end from o;
+
+-- ANY and ALL are true, false or null.
+select id, 20 in (select v from i where i.k = o.k), 5 not in (select v from i where i.k = o.k), k < all (select v from i where i.k = o.k) from o;
+select id, (k, 20) not in (select k, v from i) from o;
+
+-- Orders, limits, windows, sets, joins.
+select id, array(select t from i where i.k = o.k order by v desc, t) from o order by id desc;
+select o.id, s.* from o left join lateral (select v from i where i.k = o.k order by v desc fetch first 1 row with ties) s on true;
+select o.id, s.* from o, lateral (select id, sum(v) over (order by id) from i where i.k <= o.k order by id limit 2 offset 1) s;
+select o.id, s.* from o, lateral (select v from i where i.k = o.k union select o.id except select 2) s;
+select id, (select count(*) from (select * from i where k = o.k) a full join (select * from i where id > o.id) b on a.id = b.id) from o;
+select id from o where exists (select from i where i.k = o.k and not exists (select from i m where m.v > i.v and m.id > o.id));
+select id, (select sum(g) from generate_series(1, o.k) g), (with c as (select v from i where i.k = o.k) select count(*) from c, c d) from o;
+select count(*) from o a, i b join lateral (values (a.k)) s(x) on b.k = s.x;
+
+-- One subquery that the statement names twice.
+select id, (select count(*) from i where i.k = o.k) c from o order by c, id;
+select id from o where (select max(v) from i where i.k = o.k) between 5 and 30;
+
+-- Conditions do not split groups of equal values.
+select * from (select min(id), count(*) over (partition by n) c, n from o group by id) s where n::text = '1.00';
+
+update o set (k, n) = (select count(*), max(v) from i where i.k = o.k) where not exists (select from i where i.v < o.id - 4) returning id, k, n;
+delete from i where v < (select avg(v) from i m where m.k = i.k) returning id;
