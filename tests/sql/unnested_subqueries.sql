@@ -45,8 +45,19 @@ select count(*) from o a, i b join lateral (values (a.k)) s(x) on b.k = s.x;
 select id, (select count(*) from i where i.k = o.k) c from o order by c, id;
 select id from o where (select max(v) from i where i.k = o.k) between 5 and 30;
 
--- Conditions do not split groups of equal values.
-select * from (select min(id), count(*) over (partition by n) c, n from o group by id) s where n::text = '1.00';
+-- What runs once for each distinct outer value.
+select id, (select max(v) from (values (o.id), (o.k)) t(v)) from o;
+select o.id, s.id from o, lateral (select id from i where i.id > o.id order by id limit o.k) s;
+select id, (select sum(v) over (order by id rows o.id preceding) from i order by id desc limit 1) from o;
+
+-- Conditions that guard others, volatile ones, and casts that cut.
+select id, (select count(*) from i where i.k = o.k and t::int = o.id) from o;
+create sequence s;
+select count(*) from (select * from o where nextval('s') > 0) a join i on i.k = a.k;
+select currval('s');
+create table w(s text primary key);
+insert into w values ('ab'), ('ac');
+select count(*) from w, w u where w.s::"char" = u.s::"char" and w.s = 'ab';
 
 update o set (k, n) = (select count(*), max(v) from i where i.k = o.k) where not exists (select from i where i.v < o.id - 4) returning id, k, n;
 delete from i where v < (select avg(v) from i m where m.k = i.k) returning id;

@@ -122,9 +122,12 @@ private:
     constexpr void gather(node number) {
         relation const& r = q.relations[number];
         leaf_set owner = 0;
-        if (r.kind == relation_kind::filter) {
+        // A volatile condition has to see the rows of its own input, and not those of later joins.
+        bool is_fixed = false;
+        for (node c : q.list(r.expressions)) is_fixed = is_fixed || (joins_ > 0 && is_volatile(q, c));
+        if (r.kind == relation_kind::filter && !is_fixed) {
             gather(r.left);
-        } else if (is_movable_join(r) && joins_ < 63) {
+        } else if (is_movable_join(r) && joins_ < 63 && !is_fixed) {
             ++joins_;
             bool const is_right = r.join == join_kind::right_outer;
             gather(is_right ? r.right : r.left);

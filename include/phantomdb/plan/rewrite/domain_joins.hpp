@@ -37,6 +37,9 @@ public:
         for (node& e : outer_columns_) e = copied(e);
     }
 
+    /// Whether a relation is a domain. What `lift` has joined laterally to one cannot be lifted any further.
+    static bool is_domain(relation const& r) { return r.kind == relation_kind::working && r.detail >= first_detail; }
+
     numbered_rows lift(node number) {
         if (!is_correlated(number)) return beside_domain(number);
         relation const r = rel(number);
@@ -180,9 +183,12 @@ private:
         bool const is_over_join = rel(below_filters(number, ignored)).kind == relation_kind::join;
         numbered_rows const rows = lift_input(number);
         nodes conditions = list(rel(number).expressions);
+        bool has_tie = false;
         for (node& c : conditions) {
-            if (is_over_join || cannot_fail(view(), c) || has_subquery(view(), c)) continue;
-            if (rows.domain != none && uses(view(), c).has(rows.domain)) continue;
+            bool const is_tie = rows.domain != none && uses(view(), c).has(rows.domain);
+            // The first tie may be a hash key, which is computed for all rows. So may a join's condition.
+            bool const sees_all_rows = is_tie ? !std::exchange(has_tie, true) : is_over_join;
+            if (sees_all_rows || cannot_fail(view(), c) || has_subquery(view(), c)) continue;
             c = operation(expression_kind::logical_or, {operation(expression_kind::is_null, {copied(rows.number)}), c});
         }
         rel(number).expressions = q.add_list(conditions);

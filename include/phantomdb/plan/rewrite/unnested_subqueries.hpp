@@ -86,6 +86,7 @@ private:
 
     node unnest_lateral(node number) {
         relation const r = rel(number);
+        if (domain_joiner::is_domain(rel(r.left))) return number;
         auto const is_function = [](relation const& part) { return part.kind == relation_kind::function_scan; };
         // People count on the order in which a function's rows follow their left row.
         if (has_relation(view(), r.right, is_function) || !can_join(r.left, r.right)) return number;
