@@ -1,6 +1,10 @@
 /// @file Includes the embedding API: schemas, typed queries, documents, databases. SQL and the server are apart (sql/, server/).
 #pragma once
 
+// Parts of a query are numbered by `int`, with -1 for none, and index arrays so. The program's own code keeps its warnings.
+#pragma GCC diagnostic push
+#pragma GCC diagnostic ignored "-Wsign-conversion"
+
 #include <phantomdb/base/config.hpp>
 #include <phantomdb/database/database.hpp>
 #include <phantomdb/database/text.hpp>
@@ -8,3 +12,5 @@
 #include <phantomdb/query/verbs.hpp>
 #include <phantomdb/schema/document.hpp>
 #include <phantomdb/schema/table.hpp>
+
+#pragma GCC diagnostic pop

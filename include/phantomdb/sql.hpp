@@ -9,8 +9,13 @@
 /// Link phantomdb::sql.
 #pragma once
 
+#pragma GCC diagnostic push
+#pragma GCC diagnostic ignored "-Wsign-conversion"  // as in phantomdb.hpp
+
 #include <phantomdb/phantomdb.hpp>
 #include <phantomdb/server/serve.hpp>
 #include <phantomdb/sql/composed_query.hpp>
 #include <phantomdb/sql/connection.hpp>
 #include <phantomdb/sql/upkeep.hpp>
+
+#pragma GCC diagnostic pop

@@ -23,6 +23,14 @@ struct line {
 };
 using lines = pdb::table<"lines", line, pdb::generated<&line::number>, pdb::foreign_key<&line::ticket_id, &ticket::id>>;
 
+struct stock_item {
+    int id;
+    std::string name;
+    int count;
+    std::optional<std::string> shelf;
+};
+using stock_items = pdb::table<"stock", stock_item, pdb::primary_key<&stock_item::id>>;
+
 }  // namespace
 
 TEST_CASE("an inserted object gets the next number, and insert gives it back") {
@@ -45,6 +53,21 @@ TEST_CASE("an inserted object gets the next number, and insert gives it back") {
     CHECK(db.insert(ticket{0, "x"}) == 6);
     CHECK_THROWS_AS(db.insert(ticket{0, "y"}), pdb::error);
     CHECK(db.insert(ticket{0, "z"}) == 8);
+}
+
+TEST_CASE("save of some members inserts all, and changes only those") {
+    auto db = pdb::in_memory<pdb::schema_of<numbered, stock_items>>();
+    db.save<&stock_item::count>(stock_item{1, "nail", 5, "top"});
+    CHECK(db.find<stock_items>(1)->shelf.has_value());
+    db.save<&stock_item::shelf, &stock_item::count>(stock_item{1, "screw", 8, {}});
+    stock_item const kept = *db.find<stock_items>(1);
+    CHECK(kept.name == "nail");
+    CHECK(kept.count == 8);
+    CHECK(!kept.shelf.has_value());
+
+    CHECK(db.save<&ticket::title>(ticket{0, "new"}) == 1);
+    CHECK(db.save<&ticket::title>(ticket{1, "changed"}) == 1);
+    CHECK(db.find<numbered>(1)->title == "changed");
 }
 
 TEST_CASE("numbers are unique over threads and go on after reopening") {

@@ -54,6 +54,10 @@ public:
     auto save(Object const& object) {
         return alone([&](transaction& tx) { return tx.save(object); });
     }
+    template <auto Member, auto... Others, class Object>
+    auto save(Object const& object) {
+        return alone([&](transaction& tx) { return tx.template save<Member, Others...>(object); });
+    }
     template <class Table, class... Key>
         requires is_table<Table>
     std::optional<typename Table::record> find(Table, Key const&... key) const {
@@ -89,6 +93,15 @@ public:
     template <auto const& Query, class... ArgumentsAndFunction>
     void for_each(ArgumentsAndFunction&&... arguments) const {
         detail::hand_on<Schema, Query>(open_, arguments...);
+    }
+    /// Say what a query lacks that is not `static`.
+    template <detail::local_query, class... Arguments>
+    auto run(Arguments const&...) const volatile {
+        return detail::refuse_local_query<Schema>();
+    }
+    template <detail::local_query, class... ArgumentsAndFunction>
+    auto for_each(ArgumentsAndFunction&&...) const volatile {
+        return detail::refuse_local_query<Schema>();
     }
 
     // ---- several calls, one transaction ----

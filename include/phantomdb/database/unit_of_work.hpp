@@ -64,6 +64,25 @@ constexpr bool require_key() {
     }
 }
 
+template <class Record, auto Member>
+constexpr std::int16_t saved_ordinal() {
+    constexpr bool is_column = std::is_same_v<owner_of<Member>, Record> && ordinal_of<Member> >= 0;
+    static_assert(is_column, "phantomdb: save takes stored members of the object's struct");
+    return static_cast<std::int16_t>(ordinal_of<Member>);
+}
+
+/// Takes a query as a template argument where a reference cannot. Members with such a parameter are volatile, and so the last choice.
+struct local_query {
+    template <query::dsl_query Query>
+    constexpr local_query(Query const&) {}
+};
+/// Its result is deduced, so that the sentence comes before errors about what the caller does with it.
+template <class Schema>
+auto refuse_local_query() {
+    constexpr bool is_static = std::is_void_v<Schema>;
+    static_assert(is_static, "phantomdb: a query in a function is declared static constexpr");
+}
+
 template <class T>
 inline constexpr bool is_argument = false;
 template <fixed_string Name, class T>
@@ -355,6 +374,27 @@ public:
         }
     }
 
+    /// The same, but a row that is there takes only these members: `save<&artist::country>(object)`.
+    template <auto Member, auto... Others, class Object>
+    auto save(Object const& object) {
+        using table = table_for<Object>;
+        constexpr bool has_key = table::shape.has_primary_key();
+        static_assert(has_key,
+                      "phantomdb: rows are found, changed and removed by primary key, and this table has none");
+        std::int16_t const members[] = {detail::saved_ordinal<Object, Member>(),
+                                        detail::saved_ordinal<Object, Others>()...};
+        bool found = false;
+        work_.change(detail::require_table<Schema, table>(), [&](untyped_work::changes& changes) {
+            row_cells<Object> cells;
+            found = changes.update_members(cells.fill(object), array_view<std::int16_t>(members));
+        });
+        if constexpr (std::is_void_v<decltype(insert<table>(object))>) {
+            if (!found) insert<table>(object);
+        } else {
+            return found ? object.*table::generated_member : insert<table>(object);
+        }
+    }
+
     /// Removes the row with this primary key. False where there is none.
     template <class Table, class... Key>
         requires is_table<Table>
@@ -418,6 +458,15 @@ public:
     template <auto const& Query, class... ArgumentsAndFunction>
     void for_each(ArgumentsAndFunction&&... arguments) {
         detail::hand_on<Schema, Query>(work_, arguments...);
+    }
+    /// Say what a query lacks that is not `static`.
+    template <detail::local_query, class... Arguments>
+    auto run(Arguments const&...) const volatile {
+        return detail::refuse_local_query<Schema>();
+    }
+    template <detail::local_query, class... ArgumentsAndFunction>
+    auto for_each(ArgumentsAndFunction&&...) const volatile {
+        return detail::refuse_local_query<Schema>();
     }
 
     // ---- the end ----

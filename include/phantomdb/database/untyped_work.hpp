@@ -48,6 +48,8 @@ public:
         std::int64_t insert_numbered(array_view<nullable_datum> row, std::size_t generated);
         /// By the primary key. False where there is no such row.
         bool update(array_view<nullable_datum> row);
+        /// The same for some members (by ordinal); the others stay as they are stored.
+        bool update_members(array_view<nullable_datum> row, array_view<std::int16_t> members);
         bool erase(array_view<nullable_datum> key);
 
         // By row key, as a statement finds rows. Both give a stored row, borrowed until the next call, and nothing where this

@@ -498,6 +498,12 @@ bool untyped_work::changes::update(array_view<nullable_datum> row) {
     return true;
 }
 
+bool untyped_work::changes::update_members(array_view<nullable_datum> row, array_view<std::int16_t> members) {
+    std::vector<nullable_datum> values;
+    for (std::int16_t const member : members) values.push_back(row[static_cast<std::size_t>(member)]);
+    return assign(detail::row_key_of(statement_.table, row), members, values).has_value();
+}
+
 bool untyped_work::changes::erase(array_view<nullable_datum> key) {
     bound_table const& table = statement_.table;
     std::string const row_key = detail::make_row_key(table, key);
