@@ -72,6 +72,8 @@ std::string sample_argument(pdb::function_signature const& function, std::size_t
     if (is_about("has_")) {
         std::size_t const behind = function.argument_count - 1u - at, objects = is_about("has_column") ? 2 : 1;
         if (behind > objects) return object("reader", "regrole");
+        if (behind == 0 && is_about("type")) return "'usage'";
+        if (behind == 0 && is_about("function")) return "'execute'";
         if (behind == 0)
             return is_about("schema") || is_about("database") ? "'create'" : is_about("role") ? "'member'" : "'select'";
         if (behind < objects) return "'id'::text";

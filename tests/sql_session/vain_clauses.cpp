@@ -47,8 +47,6 @@ TEST_CASE("a clause without an effect answers with a warning") {
               "letters change their case as Unicode says, not as locale \"tr_TR.UTF-8\" does"},
              {"drop extension pgcrypto", "extension \"pgcrypto\" is built in, and stays"},
              {"comment on extension pgcrypto is 'x'", "comments on extensions are not kept"},
-             {"alter default privileges revoke usage on types from public",
-              "types have no privileges: everybody may use them"},
              {"begin; lock table t; commit", "who reads table \"t\" does not wait for ACCESS EXCLUSIVE"}}) {
         INFO(statement);
         CHECK(said(s, statement) == std::vector{warning});

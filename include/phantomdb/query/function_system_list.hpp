@@ -148,4 +148,15 @@
     X(pg_has_role_id_oid, "pg_has_role", (oid, oid, text), boolean, stable) \
     X(pg_get_viewdef_name, "pg_get_viewdef", (text), text, stable) \
     X(pg_get_viewdef_name_pretty, "pg_get_viewdef", (text, boolean), text, stable) \
-    X(in_domain, "phantom.in_domain", (anyelement, oid), anyelement, nonstrict | stable)
+    X(in_domain, "phantom.in_domain", (anyelement, oid), anyelement, nonstrict | stable) \
+    X(has_type_privilege_named, "has_type_privilege", (text, text), boolean, stable) \
+    X(has_type_privilege_oid, "has_type_privilege", (oid, text), boolean, stable) \
+    X(has_type_privilege_user, "has_type_privilege", (text, text, text), boolean, stable) \
+    X(has_type_privilege_user_oid, "has_type_privilege", (text, oid, text), boolean, stable) \
+    X(has_type_privilege_id, "has_type_privilege", (oid, text, text), boolean, stable) \
+    X(has_type_privilege_id_oid, "has_type_privilege", (oid, oid, text), boolean, stable) \
+    X(has_function_privilege_named, "has_function_privilege", (text, text), boolean, stable) \
+    X(has_function_privilege_user, "has_function_privilege", (text, text, text), boolean, stable) \
+    X(has_function_privilege_user_oid, "has_function_privilege", (text, oid, text), boolean, stable) \
+    X(has_function_privilege_id, "has_function_privilege", (oid, text, text), boolean, stable) \
+    X(has_function_privilege_id_oid, "has_function_privilege", (oid, oid, text), boolean, stable)

@@ -162,7 +162,8 @@ template <class Archive>
 void serialize(Archive& a, schema::type_descriptor& t, unsigned version) {
     a & t.id & t.schema & t.schema_name & t.labels.name & t.labels.labels & t.comment;
     if (version >= 1) a & t.domain;
-    if (version >= 2) a & t.owner;
+    if (version >= 2) a & t.access.owner;
+    if (version >= 3) a & t.access.kept & t.access.grants;
 }
 template <class Archive>
 void serialize(Archive& a, schema::schema_descriptor& s, unsigned version) {
@@ -201,7 +202,7 @@ BOOST_CLASS_VERSION(phantomdb::schema::index_descriptor, 1)
 BOOST_CLASS_VERSION(phantomdb::schema::check_descriptor, 3)
 BOOST_CLASS_VERSION(phantomdb::schema::foreign_key_descriptor, 1)
 BOOST_CLASS_VERSION(phantomdb::schema::table_descriptor, 2)
-BOOST_CLASS_VERSION(phantomdb::schema::type_descriptor, 2)
+BOOST_CLASS_VERSION(phantomdb::schema::type_descriptor, 3)
 BOOST_CLASS_VERSION(phantomdb::schema::view_descriptor, 1)
 BOOST_CLASS_VERSION(phantomdb::schema::sequence_descriptor, 1)
 BOOST_CLASS_VERSION(phantomdb::schema::schema_descriptor, 1)

@@ -1,7 +1,7 @@
 /// @file Defines `catalog_kinds`: the kinds of objects that the catalog holds.
 ///
-/// A new kind is a descriptor (schema/descriptor.hpp) with its letter, how it is stored (schema/catalog_archive.hpp), a line in this list, and
-/// what its names and its uses are (schema/object_uses.hpp).
+/// A new kind is a descriptor (schema/descriptor.hpp) with the members that make its head (schema/object_head.hpp), how it is stored
+/// (schema/catalog_archive.hpp), its names (schema/object_uses.hpp), and a line in this list.
 #pragma once
 
 #include <phantomdb/schema/descriptor.hpp>
@@ -24,12 +24,23 @@ bool with_descriptor(record_kind kind, Use& use, kind_list<Descriptors...>) {
     return ((Descriptors::kind == kind && (use(std::type_identity<Descriptors>()), true)) || ...);
 }
 
+template <class Use, class... Descriptors>
+void each_kind(Use& use, kind_list<Descriptors...>) {
+    (use(std::type_identity<Descriptors>()), ...);
+}
+
 }  // namespace detail
 
 /// Calls `use(std::type_identity<Descriptor>())` for the kind of this letter; false where there is none.
 template <class Use>
 bool with_descriptor(record_kind kind, Use use) {
     return detail::with_descriptor(kind, use, catalog_kinds());
+}
+
+/// The same for each kind, in the order of the list.
+template <class Use>
+void each_kind(Use use) {
+    detail::each_kind(use, catalog_kinds());
 }
 
 }  // namespace phantomdb::schema

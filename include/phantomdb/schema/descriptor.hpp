@@ -18,6 +18,7 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <vector>
 
 namespace phantomdb::schema {
@@ -38,6 +39,15 @@ enum class record_kind : char {
     type = 'Y',
     role = 'R'
 };
+
+/// How SQL speaks of a kind of object.
+struct kind_terms {
+    std::string_view word;       ///< in messages
+    char letter = 0;             ///< which rights there are, as pg_default_acl says it; 0: none
+    object_id system_table = 0;  ///< which lists the objects: `classid` in pg_depend
+};
+inline constexpr object_id pg_type_id = 1247, pg_class_id = 1259, pg_authid_id = 1260, pg_database_id = 1262,
+                           pg_namespace_id = 2615;
 
 /// Rights that one role has from another.
 struct privilege_grant {
@@ -160,6 +170,7 @@ struct statistics_descriptor {
 /// there is no primary key; value = a stored row (codec/row.hpp) of all columns, dropped ones included (as nulls).
 struct table_descriptor {
     static constexpr record_kind kind = record_kind::table;
+    static constexpr kind_terms terms{"table", 'r', pg_class_id};
 
     object_id id = 0;
     object_id schema = 0;
@@ -197,6 +208,7 @@ struct table_descriptor {
 
 struct view_descriptor {
     static constexpr record_kind kind = record_kind::view;
+    static constexpr kind_terms terms{"view", 'r', pg_class_id};
 
     object_id id = 0;
     object_id schema = 0;
@@ -213,6 +225,7 @@ struct view_descriptor {
 
 struct sequence_descriptor {
     static constexpr record_kind kind = record_kind::sequence;
+    static constexpr kind_terms terms{"sequence", 'S', pg_class_id};
 
     object_id id = 0;
     object_id schema = 0;
@@ -237,6 +250,7 @@ struct domain_descriptor {
 /// A type made by CREATE TYPE … AS ENUM or CREATE DOMAIN. Its array has the next object id.
 struct type_descriptor {
     static constexpr record_kind kind = record_kind::type;
+    static constexpr kind_terms terms{"type", 'T', pg_type_id};
 
     object_id id = 0;
     object_id schema = 0;
@@ -244,11 +258,12 @@ struct type_descriptor {
     enum_type labels;  ///< with the type's name; a domain has no labels
     std::string comment;
     std::optional<domain_descriptor> domain;  ///< empty: an enumeration
-    object_id owner = 0;                      ///< 0: whoever owns the database
+    object_access access{};
 };
 
 struct schema_descriptor {
     static constexpr record_kind kind = record_kind::schema;
+    static constexpr kind_terms terms{"schema", 'n', pg_namespace_id};
 
     object_id id = 0;
     object_id database = 0;  ///< 0: a schema of every database
@@ -259,6 +274,7 @@ struct schema_descriptor {
 
 struct database_descriptor {
     static constexpr record_kind kind = record_kind::database;
+    static constexpr kind_terms terms{"database", 'd', pg_database_id};
 
     object_id id = 0;
     std::string name;
@@ -285,6 +301,7 @@ struct default_privileges {
 
 struct role_descriptor {
     static constexpr record_kind kind = record_kind::role;
+    static constexpr kind_terms terms{"role", 0, pg_authid_id};
 
     object_id id = 0;
     std::string name;

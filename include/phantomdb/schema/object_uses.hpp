@@ -2,6 +2,7 @@
 #pragma once
 
 #include <phantomdb/schema/catalog.hpp>
+#include <phantomdb/schema/object_head.hpp>
 #include <phantomdb/schema/statistics_objects.hpp>
 
 #include <cstdint>
@@ -64,10 +65,6 @@ namespace detail {
 inline void add_roles(std::set<object_id>& uses, std::vector<privilege_grant> const& grants) {
     for (auto const& grant : grants) uses.insert({grant.grantee, grant.grantor});
 }
-inline void add_roles(std::set<object_id>& uses, object_access const& access) {
-    uses.insert(access.owner);
-    add_roles(uses, access.grants);
-}
 inline void add_types(std::set<object_id>& uses, std::vector<column_descriptor> const& columns) {
     for (auto const& column : columns) {
         if (column.dropped) continue;
@@ -76,58 +73,52 @@ inline void add_types(std::set<object_id>& uses, std::vector<column_descriptor> 
     }
 }
 
-}  // namespace detail
+// What a kind uses beyond its head.
 
-/// Objects that must not go, or change their meaning, while one that uses them comes to be. 0 may be among them, and means nothing.
-inline std::set<object_id> uses_of(table_descriptor const& table) {
-    std::set<object_id> uses{table.schema};
-    detail::add_roles(uses, table.access);
-    detail::add_types(uses, table.columns);
+template <class Descriptor>
+void add_own_uses(std::set<object_id>&, Descriptor const&) {}
+inline void add_own_uses(std::set<object_id>& uses, table_descriptor const& table) {
+    add_types(uses, table.columns);
     for (auto const& column : table.columns) {
         uses.insert(column.sequence);
-        detail::add_roles(uses, column.grants);
+        add_roles(uses, column.grants);
     }
     for (auto const& key : table.foreign_keys) uses.insert(key.referenced_table);
     for (auto const& object : table.statistics) uses.insert(object.schema);
-    return uses;
 }
-inline std::set<object_id> uses_of(view_descriptor const& view) {
-    std::set<object_id> uses(view.uses.begin(), view.uses.end());
-    uses.insert(view.schema);
-    detail::add_roles(uses, view.access);
-    detail::add_types(uses, view.columns);
-    return uses;
+inline void add_own_uses(std::set<object_id>& uses, view_descriptor const& view) {
+    uses.insert(view.uses.begin(), view.uses.end());
+    add_types(uses, view.columns);
 }
-inline std::set<object_id> uses_of(sequence_descriptor const& sequence) {
-    std::set<object_id> uses{sequence.schema, sequence.owner_table};
-    detail::add_roles(uses, sequence.access);
-    return uses;
+inline void add_own_uses(std::set<object_id>& uses, sequence_descriptor const& sequence) {
+    uses.insert(sequence.owner_table);
 }
-inline std::set<object_id> uses_of(type_descriptor const& type) {
-    std::set<object_id> uses{type.schema, type.owner};
+inline void add_own_uses(std::set<object_id>& uses, type_descriptor const& type) {
     if (type.domain) {
         uses.insert({type.domain->over, type.domain->value.sequence});
-        detail::add_types(uses, {type.domain->value});
+        add_types(uses, {type.domain->value});
     }
-    return uses;
 }
-inline std::set<object_id> uses_of(schema_descriptor const& schema) {
-    std::set<object_id> uses{schema.database};
-    detail::add_roles(uses, schema.access);
-    return uses;
-}
-inline std::set<object_id> uses_of(database_descriptor const& database) {
-    std::set<object_id> uses;
-    detail::add_roles(uses, database.access);
-    return uses;
-}
-inline std::set<object_id> uses_of(role_descriptor const& role) {
-    std::set<object_id> uses;
+inline void add_own_uses(std::set<object_id>& uses, role_descriptor const& role) {
     for (auto const& one : role.member_of) uses.insert({one.role, one.grantor});
     for (auto const& one : role.defaults) {
         uses.insert({one.database, one.schema});
-        detail::add_roles(uses, one.grants);
+        add_roles(uses, one.grants);
     }
+}
+
+}  // namespace detail
+
+/// Objects that must not go, or change their meaning, while one that uses them comes to be. 0 may be among them, and means nothing.
+template <class Descriptor>
+std::set<object_id> uses_of(Descriptor const& object) {
+    object_head const head = head_of(object);
+    std::set<object_id> uses{head.schema, head.database};
+    if (head.access) {
+        uses.insert(head.access->owner);
+        detail::add_roles(uses, head.access->grants);
+    }
+    detail::add_own_uses(uses, object);
     return uses;
 }
 

@@ -6,6 +6,7 @@
 
 #include <phantomdb/database/catalog/privilege_list.hpp>
 #include <phantomdb/schema/catalog.hpp>
+#include <phantomdb/schema/object_head.hpp>
 
 #include <cstdint>
 #include <optional>
@@ -15,12 +16,13 @@
 
 namespace phantomdb::sql {
 
-enum class guarded_kind : std::uint8_t { table, view, sequence, schema, database };
+using guarded_kind = schema::record_kind;
 
 struct guarded_object {
     guarded_kind kind = guarded_kind::table;
+    schema::kind_terms terms;
     schema::object_id id = 0;
-    schema::object_id schema = 0;  ///< of a relation
+    schema::object_id schema = 0;  ///< of a relation or type
     std::string name;
     schema::object_id owner = 0;  ///< 0 only where the role is gone
     schema::object_id database_owner = 0;
@@ -29,20 +31,21 @@ struct guarded_object {
     bool is_open = false;       ///< everybody may do everything: `object_access::privileges::open`
 
     /// As messages name the kind: "table".
-    std::string_view word() const;
+    std::string_view word() const { return terms.word; }
     /// As pg_default_acl names the kind; views are tables there.
-    char letter() const;
+    char letter() const { return terms.letter; }
 };
 
-guarded_object guarded_object_of(schema::catalog const& catalog, schema::table_descriptor const& table);
-guarded_object guarded_object_of(schema::catalog const& catalog, schema::view_descriptor const& view);
-guarded_object guarded_object_of(schema::catalog const& catalog, schema::sequence_descriptor const& sequence);
-guarded_object guarded_object_of(schema::catalog const& catalog, schema::schema_descriptor const& schema);
-guarded_object guarded_object_of(schema::catalog const& catalog, schema::database_descriptor const& database);
+/// For a head that has `access`.
+guarded_object guarded_head(schema::catalog const& catalog, schema::object_head const& head);
+template <schema::owned_kind Descriptor>
+guarded_object guarded_object_of(schema::catalog const& catalog, Descriptor const& object) {
+    return guarded_head(catalog, schema::head_of(object));
+}
 /// The table, view or sequence of this id; of an index, its table. Nothing where there is none.
 std::optional<guarded_object> guarded_relation(schema::catalog const& catalog, schema::object_id id);
 std::optional<guarded_object> guarded_relation(schema::catalog const& catalog, schema::relation_reference found);
-/// All objects of a database, or of all databases, that the server's users made: the database itself, schemas, relations.
+/// All objects of a database, or of all databases, that the server's users made: the database itself, schemas, relations, types.
 std::vector<guarded_object> guarded_objects(schema::catalog const& catalog, std::optional<schema::object_id> database);
 
 /// Who owns what is in a schema and names no owner: whoever owns the database.

@@ -12,28 +12,6 @@ using schema::object_id;
 using schema::right_set;
 namespace rights = schema::rights;
 
-std::string_view guarded_object::word() const {
-    switch (kind) {
-        case guarded_kind::table: return "table";
-        case guarded_kind::view: return "view";
-        case guarded_kind::sequence: return "sequence";
-        case guarded_kind::schema: return "schema";
-        case guarded_kind::database: return "database";
-    }
-    return {};
-}
-
-char guarded_object::letter() const {
-    switch (kind) {
-        case guarded_kind::table:
-        case guarded_kind::view: return 'r';
-        case guarded_kind::sequence: return 'S';
-        case guarded_kind::schema: return 'n';
-        case guarded_kind::database: return 'd';
-    }
-    return 0;
-}
-
 object_id owner_of_database(schema::catalog const& catalog, object_id database) {
     constexpr object_id postgres = 10;
     auto const found = catalog.database(database);
@@ -48,18 +26,18 @@ object_id owner_of(schema::catalog const& catalog, schema::object_access const& 
 }
 
 object_id owner_of(schema::catalog const& catalog, schema::type_descriptor const& type) {
-    return type.owner != 0 ? type.owner : owner_of(catalog, {}, type.schema);
+    return owner_of(catalog, type.access, type.schema);
 }
 
-namespace {
-
-guarded_object described(schema::catalog const& catalog, guarded_kind kind, object_id id, object_id schema,
-                         std::string const& name, schema::object_access const& access, object_id database) {
+guarded_object guarded_head(schema::catalog const& catalog, schema::object_head const& head) {
+    schema::object_access const& access = *head.access;
+    object_id const database = schema::database_of(catalog, head);
     guarded_object made;
-    made.kind = kind;
-    made.id = id;
-    made.schema = schema;
-    made.name = name;
+    made.kind = head.kind;
+    made.terms = head.terms;
+    made.id = head.id;
+    made.schema = head.schema;
+    made.name = head.name;
     made.database_owner = owner_of_database(catalog, database);
     made.owner = access.owner != 0 ? access.owner : made.database_owner;
     made.is_default = access.kept == schema::object_access::privileges::by_default;
@@ -69,40 +47,15 @@ guarded_object described(schema::catalog const& catalog, guarded_kind kind, obje
         return made;
     }
     made.privileges = default_privileges_of(made.letter(), made.owner);
-    constexpr object_id pg_authid = 1260;
-    if (database == 0 && id != pg_authid) {  // everybody reads what belongs to the system
+    if (database == 0 && head.id != schema::pg_authid_id) {  // everybody reads what belongs to the system
         made.is_default = false;
-        made.privileges.push_back({0, made.owner, kind == guarded_kind::schema ? rights::usage : rights::select, 0});
+        made.privileges.push_back(
+            {0, made.owner, head.kind == guarded_kind::schema ? rights::usage : rights::select, 0});
     }
     if (!made.is_open) return made;
     std::erase_if(made.privileges, [](auto const& one) { return one.grantee == 0; });
     made.privileges.push_back({0, made.owner, all_rights_of(made.letter()), 0});
     return made;
-}
-
-template <class Relation>
-guarded_object described_relation(schema::catalog const& catalog, guarded_kind kind, Relation const& relation) {
-    auto const home = catalog.schema(relation.schema);
-    return described(catalog, kind, relation.id, relation.schema, relation.name, relation.access,
-                     home ? home->database : 0);
-}
-
-}  // namespace
-
-guarded_object guarded_object_of(schema::catalog const& catalog, schema::table_descriptor const& table) {
-    return described_relation(catalog, guarded_kind::table, table);
-}
-guarded_object guarded_object_of(schema::catalog const& catalog, schema::view_descriptor const& view) {
-    return described_relation(catalog, guarded_kind::view, view);
-}
-guarded_object guarded_object_of(schema::catalog const& catalog, schema::sequence_descriptor const& sequence) {
-    return described_relation(catalog, guarded_kind::sequence, sequence);
-}
-guarded_object guarded_object_of(schema::catalog const& catalog, schema::schema_descriptor const& schema) {
-    return described(catalog, guarded_kind::schema, schema.id, 0, schema.name, schema.access, schema.database);
-}
-guarded_object guarded_object_of(schema::catalog const& catalog, schema::database_descriptor const& database) {
-    return described(catalog, guarded_kind::database, database.id, 0, database.name, database.access, database.id);
 }
 
 std::optional<guarded_object> guarded_relation(schema::catalog const& catalog, object_id id) {
@@ -118,24 +71,10 @@ std::optional<guarded_object> guarded_relation(schema::catalog const& catalog, s
 
 std::vector<guarded_object> guarded_objects(schema::catalog const& catalog, std::optional<object_id> database) {
     std::vector<guarded_object> made;
-    auto const is_meant = [&](object_id schema) {
-        auto const home = catalog.schema(schema);
-        return home && home->database != 0 && (!database || home->database == *database);
-    };
-    for (auto const& [id, one] : catalog.databases()) {
-        if (!database || id == *database) made.push_back(guarded_object_of(catalog, *one));
-    }
-    for (auto const& [id, one] : catalog.schemas()) {
-        if (is_meant(id)) made.push_back(guarded_object_of(catalog, *one));
-    }
-    auto const add_relations = [&](auto const& relations) {
-        for (auto const& [id, one] : relations) {
-            if (is_meant(one->schema)) made.push_back(guarded_object_of(catalog, *one));
-        }
-    };
-    add_relations(catalog.tables());
-    add_relations(catalog.views());
-    add_relations(catalog.sequences());
+    schema::each_head(catalog, [&](schema::object_head const& head) {
+        object_id const home = schema::database_of(catalog, head);
+        if (head.access && home != 0 && (!database || home == *database)) made.push_back(guarded_head(catalog, head));
+    });
     return made;
 }
 
@@ -257,13 +196,9 @@ namespace {
 /// Calls `visit` with the descriptor of an object, whatever its kind is.
 template <class Visit>
 void with_descriptor(schema::catalog const& catalog, guarded_object const& object, Visit const& visit) {
-    switch (object.kind) {
-        case guarded_kind::table: return visit(*catalog.table(object.id));
-        case guarded_kind::view: return visit(*catalog.view(object.id));
-        case guarded_kind::sequence: return visit(*catalog.sequence(object.id));
-        case guarded_kind::schema: return visit(*catalog.schema(object.id));
-        case guarded_kind::database: return visit(*catalog.database(object.id));
-    }
+    schema::with_descriptor(object.kind, [&]<class Descriptor>(std::type_identity<Descriptor>) {
+        if constexpr (schema::owned_kind<Descriptor>) visit(*catalog.get<Descriptor>(object.id));
+    });
 }
 
 }  // namespace

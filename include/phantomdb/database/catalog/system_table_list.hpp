@@ -48,7 +48,7 @@
     X(3541, "pg_range", "rngtypid oid, rngsubtype oid, rngmultitypid oid, rngcollation oid, rngsubopc oid", nullptr) \
     X(3079, "pg_extension", "oid oid, extname name, extowner oid, extnamespace oid, extrelocatable bool, extversion text", fill_extension) \
     X(1261, "pg_auth_members", "roleid oid, member oid, grantor oid, admin_option bool", fill_auth_members) \
-    X(2618, "pg_rewrite", "oid oid, rulename name, ev_class oid, ev_type char, ev_enabled char, is_instead bool", nullptr) \
+    X(2618, "pg_rewrite", "oid oid, rulename name, ev_class oid, ev_type char, ev_enabled char, is_instead bool", fill_rewrite) \
     X(2608, "pg_depend", "classid oid, objid oid, objsubid int4, refclassid oid, refobjid oid, refobjsubid int4, deptype char", fill_depend) \
     X(3118, "pg_foreign_table", "ftrelid oid, ftserver oid, ftoptions text", nullptr) \
     X(1417, "pg_foreign_server", "oid oid, srvname name, srvowner oid, srvfdw oid", nullptr) \

@@ -1,8 +1,10 @@
 /// @file Defines `privilege_functions`: has_table_privilege, pg_has_role and their kin. Private to the library.
 #pragma once
 
+#include <phantomdb/database/catalog/function_ids.hpp>
 #include <phantomdb/database/catalog/object_rights.hpp>
 #include <phantomdb/database/catalog/role_rights.hpp>
+#include <phantomdb/database/catalog/value_functions.hpp>
 #include <phantomdb/database/system/call.hpp>
 
 #include <algorithm>
@@ -44,7 +46,9 @@ private:
         auto const is_name = [&](std::size_t i) { return called.arguments[i] == type_id::text; };
         schema::object_id who = caller_.role();
         if (at == 1) who = !is_name(0) ? oid(0) : text(0) == "public" ? 0 : role_named(text(0));
-        if (name == "has_function_privilege") return boolean(true);  // everybody may call what there is
+        auto const id_as = [&](type_id kind) { return is_name(at) ? caller_.objects().find(kind, text(at)) : oid(at); };
+        if (name == "has_function_privilege") return may_call(who, id_as(type_id::regprocedure), text(last));
+        if (name == "has_type_privilege") return may_use_type(who, id_as(type_id::regtype), text(last));
 
         std::optional<guarded_object> object;
         if (name == "has_schema_privilege") {
@@ -102,6 +106,28 @@ private:
             (with_option ? made.grantable : made.plain) |= known->right;
         }
         return made;
+    }
+
+    /// What is built in belongs to the superusers, and nobody changes its privileges.
+    nullable_datum has_built_in(schema::object_id who, asked_rights wanted, bool is_public) const {
+        return boolean(is_superuser(catalog_, who) || (is_public && wanted.plain != 0));
+    }
+    nullable_datum may_call(schema::object_id who, schema::object_id id, std::string_view asked) const {
+        auto const wanted = rights_named(asked, 'f');
+        function_signature const* const found = signature_with_id(id);
+        if (!found && std::ranges::count(value_functions, id, &value_function::id) == 0) return {};
+        auto const is_it = [&](function_id one) { return found && signature_of(one).name == found->name; };
+        return has_built_in(who, wanted, std::ranges::none_of(superuser_functions, is_it));
+    }
+    nullable_datum may_use_type(schema::object_id who, schema::object_id id, std::string_view asked) const {
+        auto const wanted = rights_named(asked, 'T');
+        if (!type_with_oid(catalog_, id)) return {};
+        if (id < schema::first_user_id) return has_built_in(who, wanted, true);
+        auto const type =
+            catalog_.type(catalog_.type(id) ? id : id - 1);  // an array has the privileges of its elements
+        guarded_object const object = guarded_object_of(catalog_, *type);
+        return boolean((rights_on(catalog_, who, object) & wanted.plain) != 0 ||
+                       (grantable_on(catalog_, who, object) & wanted.grantable) != 0);
     }
 
     schema::object_id relation_called(std::string_view name) const {

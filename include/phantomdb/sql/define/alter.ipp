@@ -510,6 +510,7 @@ private:
         auto const domain = domain_of(definition["typeName"], names);
         bool const has_new_rules = domain && domain->id != column.domain;
         column.domain = domain ? domain->id : 0;
+        require_type_usage(session_, column.type, column.domain);
         copy_domain(session_.edit().now(), after, ordinal);
         auto is_text = [](type_id id) { return id == type_id::text || id == type_id::varchar; };
         bool same_bytes = !has_using && !has_new_rules && is_text(from.id) && is_text(to.id) &&

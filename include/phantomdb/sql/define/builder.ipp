@@ -148,6 +148,7 @@ void table_builder::add_column(ast definition) {
     name_space const names = session_.names();
     column.type = serial ? sql_type{*serial, -1} : type_of(definition["typeName"], text_, &names);
     if (auto const domain = domain_of(definition["typeName"], names)) column.domain = domain->id;
+    require_type_usage(session_, column.type, column.domain);
     if (column.type.id == type_id::unknown || column.type.id == type_id::void_) {
         throw error(errc::invalid_table_definition,
                     "column \"" + name + "\" has pseudo-type " + std::string(facts(column.type.id).name));
@@ -372,6 +373,7 @@ void table_builder::add_like(ast clause) {
     for (std::size_t i = 0; i < source.columns.size(); ++i) {
         schema::column_descriptor column = source.columns[i];
         if (column.dropped) continue;
+        require_type_usage(session_, column.type, column.domain);
         if (table.find_column(column.name) >= 0) {
             throw error(errc::duplicate_column, "column \"" + column.name + "\" specified more than once");
         }

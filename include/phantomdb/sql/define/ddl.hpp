@@ -226,6 +226,8 @@ void give_to(session_core& session, guarded_object const& object, schema::object
 void require_relation_owner(session_core& session, schema::relation_reference found, std::string_view word = {});
 void require_schema_owner(session_core& session, schema::schema_descriptor const& place);
 void require_database_owner(session_core& session, schema::database_descriptor const& database);
+/// 42501 unless the session's role may make columns and domains of `domain` or, where that is 0, of `type`.
+void require_type_usage(session_core& session, sql_type type, schema::object_id domain);
 /// Owner and privileges of what the session's role makes now; `kind` as in pg_default_acl.
 schema::object_access new_access(session_core& session, char kind, schema::object_id place);
 

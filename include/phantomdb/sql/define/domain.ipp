@@ -211,7 +211,7 @@ std::string create_domain(session_core& session, ast node, std::string_view text
     refuse_system_objects(place.id, name.name);
     refuse_taken_type(session, place.id, name.name);
     schema::type_descriptor made;
-    made.owner = session.role;
+    made.access = new_access(session, 'T', place.id);
     made.schema = place.id;
     made.schema_name = place.name;
     made.labels.name = name.name;
@@ -219,6 +219,7 @@ std::string create_domain(session_core& session, ast node, std::string_view text
     name_space const names = session.names();
     domain.value.type = type_of(node["typeName"], text, &names);
     if (auto const over = domain_of(node["typeName"], names)) domain.over = over->id;
+    require_type_usage(session, domain.value.type, domain.over);
     if (char const category = facts(domain.value.type.id).category;
         domain.value.type.id == type_id::unknown || (category == 'P' && !is_enumerated(domain.value.type.id))) {
         throw error(errc::datatype_mismatch,

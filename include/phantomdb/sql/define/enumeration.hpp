@@ -32,6 +32,8 @@ void rename_type_in_texts(session_core& session, schema::type_descriptor const& 
 void comment_on_type(session_core& session, ast_list parts, std::string comment);
 /// 42710 for a name that a type or relation of the schema has.
 void refuse_taken_type(session_core& session, schema::object_id schema, std::string const& name);
+/// The type that a statement names; null for one that is built in. 42704.
+std::shared_ptr<schema::type_descriptor const> made_type_named(session_core& session, ast_list parts);
 /// The type that a statement changes. 42704; 42501 unless the session acts for its owner or, `to_drop` it, for that of its schema.
 std::shared_ptr<schema::type_descriptor const> type_named(session_core& session, ast_list parts, bool to_drop = false);
 

@@ -161,21 +161,25 @@ void refuse_taken_type(session_core& session, schema::object_id schema, std::str
     throw error(errc::duplicate_object, "type \"" + name + "\" already exists");
 }
 
-std::shared_ptr<schema::type_descriptor const> type_named(session_core& session, ast_list parts, bool to_drop) {
+std::shared_ptr<schema::type_descriptor const> made_type_named(session_core& session, ast_list parts) {
     written_name const name = name_of(parts);
     session.edit();
     name_space const names = session.names();
-    if (auto found = find_made_type(names, name.schema, name.name)) {
-        schema::catalog const& now = *names.catalog;
-        if (acts_for(now, session.role, owner_of(now, *found))) return found;
-        if (to_drop && owns(now, session.role, guarded_object_of(now, *now.schema(found->schema)))) return found;
-        throw error(errc::insufficient_privilege, "must be owner of type " + shown_name(names, *found));
-    }
+    if (auto found = find_made_type(names, name.schema, name.name)) return found;
     if (!name.schema.empty() && !names.catalog->find_schema(names.database, name.schema))
         throw error(errc::invalid_schema_name, "schema \"" + name.schema + "\" does not exist");
-    if (find_type(name.name) && (name.schema.empty() || name.schema == "pg_catalog"))
-        throw error(errc::insufficient_privilege, "must be owner of type " + name.name);
+    if (find_type(name.name) && (name.schema.empty() || name.schema == "pg_catalog")) return nullptr;
     throw error(errc::undefined_object, "type \"" + name.text() + "\" does not exist");
+}
+
+std::shared_ptr<schema::type_descriptor const> type_named(session_core& session, ast_list parts, bool to_drop) {
+    auto found = made_type_named(session, parts);
+    if (!found) throw error(errc::insufficient_privilege, "must be owner of type " + name_of(parts).name);
+    name_space const names = session.names();
+    schema::catalog const& now = *names.catalog;
+    if (acts_for(now, session.role, owner_of(now, *found))) return found;
+    if (to_drop && owns(now, session.role, guarded_object_of(now, *now.schema(found->schema)))) return found;
+    throw error(errc::insufficient_privilege, "must be owner of type " + shown_name(names, *found));
 }
 
 std::string create_enum(session_core& session, ast node, std::string_view text) {
@@ -185,7 +189,7 @@ std::string create_enum(session_core& session, ast node, std::string_view text) 
     refuse_system_objects(place.id, name.name);
     refuse_taken_type(session, place.id, name.name);
     schema::type_descriptor made;
-    made.owner = session.role;
+    made.access = new_access(session, 'T', place.id);
     made.schema = place.id;
     made.schema_name = place.name;
     made.labels.name = name.name;

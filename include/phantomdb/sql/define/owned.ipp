@@ -28,10 +28,6 @@ public:
     role_dependents(session_core& session, schema::object_id role) : session_(session), role_(role) {
         schema::catalog const& now = session.edit().now();
         for (guarded_object const& object : guarded_objects(now, std::nullopt)) look_at(now, object);
-        for (auto const& [id, type] : now.types()) {
-            if (type->owner == role)
-                add(now.schema(type->schema)->database, id, "owner of type " + sql::shown_name(session.names(), *type));
-        }
         for (auto const& [id, other] : now.roles()) {
             for (schema::default_privileges const& one : other->defaults) {
                 bool const owned = id == role;
@@ -79,6 +75,7 @@ private:
 
     std::string shown_name(schema::catalog const& now, guarded_object const& object) const {
         if (object.schema == 0) return object.name;
+        if (auto const type = now.type(object.id)) return sql::shown_name(session_.names(), *type);
         auto const path = session_.names().search_path;
         bool const is_visible = std::ranges::find(path, object.schema) != path.end();
         return is_visible ? object.name : now.schema(object.schema)->name + "." + object.name;
@@ -114,18 +111,6 @@ std::vector<schema::object_id> owners_of(session_core& session, ast_list roles, 
         made.push_back(role->id);
     }
     return made;
-}
-
-/// The types of the session's database that belong to one of `owners`.
-std::vector<schema::type_descriptor> types_owned_by(session_core& session,
-                                                    std::vector<schema::object_id> const& owners) {
-    schema::catalog const& now = session.edit().now();
-    std::vector<schema::type_descriptor> types;
-    for (auto const& [id, type] : now.types()) {
-        bool const is_here = now.schema(type->schema)->database == session.database;
-        if (is_here && std::ranges::count(owners, owner_of(now, *type)) > 0) types.push_back(*type);
-    }
-    return types;
 }
 
 void forget_role(privilege_list& list, schema::object_id role, schema::object_id owner, schema::catalog const& now) {
@@ -183,10 +168,6 @@ std::string reassign_owned(session_core& session, ast node) {
     auto const next = role_of(session, node["newrole"])->id;
     if (!acts_for(session.edit().now(), session.role, next))
         throw error(errc::insufficient_privilege, "permission denied to reassign objects");
-    for (schema::type_descriptor& type : types_owned_by(session, owners)) {
-        type.owner = next;
-        session.edit().put(std::move(type));
-    }
     std::vector<guarded_object> objects = guarded_objects(session.edit().now(), session.database);
     for (auto const& [id, database] : session.edit().now().databases()) {
         if (id != session.database) objects.push_back(guarded_object_of(session.edit().now(), *database));
@@ -216,6 +197,7 @@ std::string drop_owned(session_core& session, ast node) {
             object_kind const kind = object.kind == guarded_kind::table      ? object_kind::table
                                      : object.kind == guarded_kind::view     ? object_kind::view
                                      : object.kind == guarded_kind::sequence ? object_kind::sequence
+                                     : object.kind == guarded_kind::type     ? object_kind::type
                                                                              : object_kind::schema;
             plan.target({kind, object.id, {}});
         }
@@ -235,7 +217,6 @@ std::string drop_owned(session_core& session, ast node) {
             if (changed || role.defaults.size() != before) session.edit().put(std::move(role));
         }
     }
-    for (auto const& type : types_owned_by(session, owners)) plan.target({object_kind::type, type.id, {}});
     plan.execute(node.text("behavior") == "DROP_CASCADE");
     return "DROP OWNED";
 }

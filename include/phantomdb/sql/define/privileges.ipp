@@ -212,7 +212,7 @@ std::vector<guarded_object> relations_in(session_core& session, ast_list schemas
     for (ast one : schemas) {
         schema::object_id const place = schema_named(session, std::string(one.text("sval"))).id;
         for (guarded_object& object : guarded_objects(session.edit().now(), session.database)) {
-            if (object.schema == place && (object.kind == guarded_kind::sequence) == wants_sequences)
+            if (object.schema == place && object.letter() == (wants_sequences ? 'S' : 'r'))
                 found.push_back(std::move(object));
         }
     }
@@ -230,6 +230,14 @@ guarded_object granted_relation(session_core& session, ast object, bool wants_se
     guarded_object made = *guarded_relation(session.edit().now(), *found);
     refuse_system_objects(made.schema, made.name);
     return made;
+}
+
+guarded_object granted_type(session_core& session, ast object, bool wants_domain) {
+    auto const found = made_type_named(session, object.list("items"));
+    if (!found) throw error(errc::feature_not_supported, "privileges on built-in types are not supported");
+    if (wants_domain && !found->domain)
+        throw error(errc::wrong_object_type, "\"" + found->labels.name + "\" is not a domain");
+    return guarded_object_of(session.edit().now(), *found);
 }
 
 }  // namespace
@@ -273,6 +281,13 @@ std::string grant_privileges(session_core& session, ast node, std::string_view) 
             if (schemas) refuse_system_objects(object.id, name);
             change_privileges(session, change, object, change.all ? known : change.rights);
         }
+        return tag;
+    }
+    if (type == "OBJECT_TYPE" || type == "OBJECT_DOMAIN") {
+        bool const domains = type == "OBJECT_DOMAIN";
+        require_known(schema::rights::of_types, domains ? "domain" : "type");
+        for (ast one : node.list("objects"))
+            change_privileges(session, change, granted_type(session, one, domains), schema::rights::of_types);
         return tag;
     }
     if (whole_schemas) {  // functions, of which the server's users have none
@@ -339,7 +354,6 @@ std::string alter_default_privileges(session_core& session, ast node) {
     }
     ast const action = node["action"];
     char const kind = default_kind(action.text("objtype"));
-    if (kind == 'T') session.note(severity::warning, errc::warning, "types have no privileges: everybody may use them");
     privilege_change const change = change_of(session, action);
     if (!change.of_columns.empty())
         throw error(errc::invalid_grant_operation, "default privileges cannot be set for columns");
@@ -439,14 +453,13 @@ std::string own_schema(session_core& session, std::string const& name, ast new_o
 
 std::string own_type(session_core& session, ast_list name, ast new_owner, bool is_domain) {
     schema::object_id const owner = role_of(session, new_owner)->id;
-    schema::type_descriptor type = *(is_domain ? domain_named(session, name) : type_named(session, name));
+    schema::type_descriptor const type = *(is_domain ? domain_named(session, name) : type_named(session, name));
     schema::catalog const& now = session.edit().now();
     if (!session.is_superuser() && owner_of(now, type) != owner) {
         require_membership(session, owner);
         require_any_right(now, owner, guarded_object_of(now, *now.schema(type.schema)), schema::rights::create);
     }
-    type.owner = owner;
-    session.edit().put(std::move(type));
+    if (owner_of(now, type) != owner) give_to(session, guarded_object_of(now, type), owner);
     return is_domain ? "ALTER DOMAIN" : "ALTER TYPE";
 }
 
@@ -483,6 +496,15 @@ void require_relation_owner(session_core& session, schema::relation_reference fo
 void require_schema_owner(session_core& session, schema::schema_descriptor const& place) {
     schema::catalog const& now = session.edit().now();
     require_owner(now, session.role, guarded_object_of(now, place));
+}
+
+void require_type_usage(session_core& session, sql_type type, schema::object_id domain) {
+    if (domain == 0 && !is_enumerated(type.id)) return;
+    name_space const names = session.names();
+    schema::catalog const& now = *names.catalog;
+    auto const used = now.type(domain != 0 ? domain : static_cast<schema::object_id>(type.modifier));
+    if (used && (rights_on(now, session.role, guarded_object_of(now, *used)) & schema::rights::usage) == 0)
+        refuse_access("type", sql::shown_name(names, *used));
 }
 
 void require_creating_databases(session_core& session, std::string message) {

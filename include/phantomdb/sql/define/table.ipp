@@ -170,6 +170,7 @@ std::string create_table_as(session_core& session, prepared_statement const& pre
         column.name = i < names.size() ? std::string(names[i].text("sval")) : bound.columns[i].name;
         column.type = bound.columns[i].type;
         if (column.type.id == type_id::unknown) column.type.id = type_id::text;
+        require_type_usage(session, column.type, column.domain);
         if (table.find_column(column.name) >= 0) {
             throw error(errc::duplicate_column, "column \"" + column.name + "\" specified more than once");
         }

@@ -135,6 +135,9 @@ std::string create_view(session_core& session, prepared_statement const& prepare
         view.id = session.new_id();
         view.access = new_access(session, 'r', place.id);
     }
+    std::size_t const old_columns = replaces ? edit.now().view(view.id)->columns.size() : 0;
+    for (std::size_t i = old_columns; i < view.columns.size(); ++i)
+        require_type_usage(session, view.columns[i].type, view.columns[i].domain);
     edit.put(std::move(view));
     return "CREATE VIEW";
 }

@@ -4,6 +4,7 @@
 #include <phantomdb/schema/access_methods.hpp>
 #include <phantomdb/schema/target_index.hpp>
 #include <phantomdb/sql/define/extensions.hpp>
+#include <phantomdb/sql/system/dependencies.hpp>
 #include <phantomdb/sql/system/planner_statistics.hpp>
 #include <phantomdb/sql/system/rows.hpp>
 #include <phantomdb/value/array.hpp>
@@ -12,7 +13,8 @@ namespace phantomdb::sql {
 
 namespace {
 
-constexpr schema::object_id pg_class_id = 1259, pg_namespace_id = 2615, pg_database_id = 1262, pg_constraint_id = 2606;
+using schema::pg_class_id;
+using schema::pg_database_id;
 
 /// Ordinals of columns as numbers of attributes, which begin at 1.
 std::string attribute_numbers(type_id type, std::vector<std::int16_t> columns) {
@@ -129,7 +131,8 @@ void add_domain(system_rows& rows, schema::type_descriptor const& domain) {
              base.size > 0 && base.size <= 8, "d", std::string(1, base.category), false, true, ",", 0, 0, 0, domain_in,
              value_function_of(is_array(value.type.id) ? "array" : std::string(base.pg_name), "out"), value.not_null,
              over != 0 ? over : oid_of(value.type), has_modifier ? value.type.modifier + (adds_header ? 4 : 0) : -1,
-             is_array(value.type.id) ? 1 : 0, base.category == 'S' ? 100 : 0, shown_default, nullptr);
+             is_array(value.type.id) ? 1 : 0, base.category == 'S' ? 100 : 0, shown_default,
+             rows.privileges_of(guarded_object_of(rows.catalog, domain)));
 }
 
 void fill_type(system_rows& rows) {
@@ -160,7 +163,7 @@ void fill_type(system_rows& rows) {
         }
         rows.add(id, type->labels.name, type->schema, owner_of(rows.catalog, *type), 4, true, "e", "E", false, true,
                  ",", 0, 0, id + 1, value_function_of("enum", "in"), value_function_of("enum", "out"), false, 0, -1, 0,
-                 0, nullptr, nullptr);
+                 0, nullptr, rows.privileges_of(guarded_object_of(rows.catalog, *type)));
         rows.add(id + 1, "_" + type->labels.name, type->schema, owner_of(rows.catalog, *type), -1, false, "b", "A",
                  false, true, ",", 0, id, 0, value_function_of("array", "in"), value_function_of("array", "out"), false,
                  0, -1, 0, 0, nullptr, nullptr);
@@ -249,24 +252,23 @@ void fill_attrdef(system_rows& rows) {
     });
 }
 
-/// What goes with a column of a table: sequences.
-void fill_depend(system_rows& rows) {
-    rows.each_sequence([&](schema::sequence_descriptor const& sequence) {
-        auto const table = rows.catalog.table(sequence.owner_table);
-        if (!table) return;
-        auto const& column = table->columns[static_cast<std::size_t>(sequence.owner_column)];
-        bool const identity = column.generated != schema::generation::none;
-        rows.add(pg_class_id, sequence.id, 0, pg_class_id, table->id, sequence.owner_column + 1, identity ? "i" : "a");
-    });
+void fill_depend(system_rows& rows) { dependency_rows(rows).add_all(); }
+
+void fill_rewrite(system_rows& rows) {
+    rows.each_view(
+        [&](schema::view_descriptor const& view) { rows.add(rule_id_of(view), "_RETURN", view.id, "1", "O", true); });
 }
 
 void fill_description(system_rows& rows) {
     constexpr schema::object_id pg_statistic_ext_id = 3381;
-    auto add = [&](schema::object_id id, schema::object_id of, std::size_t part, std::string const& comment) {
+    auto add = [&](schema::object_id id, schema::object_id of, std::size_t part, std::string_view comment) {
         if (!comment.empty()) rows.add(id, of, part, comment);
     };
+    schema::each_head(rows.catalog, [&](schema::object_head const& head) {
+        if (rows.is_here(head.kind == schema::record_kind::schema ? head.id : head.schema))
+            add(head.id, head.terms.system_table, 0, head.comment);
+    });
     rows.each_table([&](schema::table_descriptor const& table) {
-        add(table.id, pg_class_id, 0, table.comment);
         for (auto const& object : table.statistics) add(object.id, pg_statistic_ext_id, 0, object.comment);
         for (std::size_t i = 0; i < table.columns.size(); ++i)
             add(table.id, pg_class_id, i + 1, table.columns[i].comment);
@@ -276,13 +278,8 @@ void fill_description(system_rows& rows) {
         }
     });
     rows.each_view([&](schema::view_descriptor const& view) {
-        add(view.id, pg_class_id, 0, view.comment);
         for (std::size_t i = 0; i < view.columns.size(); ++i) add(view.id, pg_class_id, i + 1, view.columns[i].comment);
     });
-    rows.each_sequence([&](schema::sequence_descriptor const& one) { add(one.id, pg_class_id, 0, one.comment); });
-    for (auto const& [id, schema] : rows.catalog.schemas()) {
-        if (rows.is_here(id)) add(id, pg_namespace_id, 0, schema->comment);
-    }
 }
 
 void fill_shdescription(system_rows& rows) {
