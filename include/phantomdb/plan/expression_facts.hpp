@@ -275,7 +275,8 @@ constexpr node without_relabels(query_view const& q, node number) {
         node inner = q.lists[e.arguments.first];
         type_id from = q.expressions[inner].type.id, to = e.type.id;
         bool widening = is_integer(from) && is_integer(to) && from < to;
-        bool relabel = seekable(from, to) && !is_integer(from) && from != to && e.type.modifier < 0 && to != type_id::char_ && to != type_id::name;  // these cut
+        bool relabel = seekable(from, to) && !is_integer(from) && from != to && e.type.modifier < 0 &&
+                       to != type_id::char_ && to != type_id::name;  // these cut
         if (!widening && !relabel) return number;
         number = inner;
     }

@@ -31,7 +31,8 @@ private:
         if (e.kind == expression_kind::column) return source_set(e.source);
         if (e.kind == expression_kind::in_list) return nulling(arguments(number)[0]);
         // Below an inner join these would meet rows without a partner, too, and they are what commonly fails.
-        bool const parses = e.kind == expression_kind::cast && is_string(expr(arguments(number)[0]).type.id) && !is_string(e.type.id);
+        bool const parses =
+            e.kind == expression_kind::cast && is_string(expr(arguments(number)[0]).type.id) && !is_string(e.type.id);
         if (parses || (e.kind == expression_kind::call && signature_of(e.function).name == "/")) return {};
         source_set sources;
         bool const is_strict = e.kind == expression_kind::cast || e.kind == expression_kind::logical_not ||
