@@ -287,3 +287,17 @@ TEST_CASE("between the statements of a transaction, names mean what the next sta
     stage::run(*other, "create table later (a int)");
     CHECK_THROWS_AS(s.session.prepare("select a from later", {}), error);
 }
+
+TEST_CASE("a cursor's rows are those of the settings and labels at DECLARE") {
+    stage s;
+    s.run("create type mood as enum ('a'); create table t (id int primary key, m mood)");
+    s.run("insert into t select i, 'a' from generate_series(1, 6000) i");
+    s.run("begin; set application_name = 'a'");
+    s.run("declare by_setting cursor for select id from t where current_setting('application_name') = 'a'");
+    s.run("declare by_label cursor for select id from t where m::text = 'a'");
+    REQUIRE(
+        s.run("move 1 by_setting; move 1 by_label; set application_name = 'b'; alter type mood rename value 'a' to 'b'")
+            .ok());
+    CHECK(s.rows("fetch relative 5999 by_setting") == "6000");
+    CHECK(s.rows("fetch relative 5999 by_label") == "6000");
+}

@@ -33,6 +33,10 @@ private:
     std::shared_ptr<schema::sequence_descriptor const> sequence_named(std::string_view written) const {
         if (!written.empty() &&
             std::all_of(written.begin(), written.end(), [](char c) { return c >= '0' && c <= '9'; })) {
+            if (written.size() > 10 || std::stoull(std::string(written)) > UINT32_MAX) {
+                throw error(errc::numeric_value_out_of_range,
+                            "value \"" + std::string(written) + "\" is out of range for type oid");
+            }
             return sequence_of(static_cast<schema::object_id>(std::stoul(std::string(written))));
         }
         auto found = find(written);

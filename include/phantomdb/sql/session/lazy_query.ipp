@@ -20,10 +20,30 @@ bool calls_function(compiled_query const& query, Predicate is_meant) {
     });
 }
 
+/// Whether an expression asks the session or the catalog, whose answers may change between two fetches. A sequence counts as rows are
+/// fetched, as in PostgreSQL.
+bool asks_session(query::query_view const& q, query::expression const& e) {
+#define X(enumerator, ...) function_id::enumerator,
+    static constexpr function_id system_functions[] = {PHANTOMDB_SYSTEM_FUNCTIONS(X)};
+#undef X
+    if (e.kind == query::expression_kind::call) {
+        function_signature const& function = signature_of(e.function);
+        if (function.name == "nextval" || function.name == "pg_sleep") return false;
+        if (std::ranges::count(system_functions, e.function) != 0) return true;
+        if (function.is_operator() && e.type.id == type_id::boolean) return false;
+    } else if (e.kind != query::expression_kind::cast) {
+        return false;
+    }
+    auto const has_labels = [&](query::node operand) { return is_enumerated(q.expressions[operand].type.id); };
+    return is_enumerated(e.type.id) || std::ranges::any_of(q.list(e.arguments), has_labels);
+}
+
 }  // namespace
 
 bool lazy_query::is_possible(compiled_query const& query) {
+    auto const q = query.bound.query.view();
     return query.bound.read_only &&
+           std::ranges::none_of(q.expressions, [&](auto const& e) { return asks_session(q, e); }) &&
            std::ranges::none_of(query.tables, [](exec::table_binding const& table) { return bool(table.produce); });
 }
 

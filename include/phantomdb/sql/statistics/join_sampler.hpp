@@ -5,7 +5,7 @@
 /// 2. A set of tables has some hundred of its joined rows. Their partners in one more table give the size and the sample of the larger set.
 /// 3. Of the sets of each size, those that were reached over the fewest rows are extended.
 ///
-/// Work is counted by plan/costs.hpp and not timed, so the same rows give the same plan.
+/// Work is counted by plan/costs.hpp and not timed, so the same rows give the same plan, unless a statement timeout cuts it short.
 #pragma once
 
 #include <phantomdb/exec/vector/executable.hpp>

@@ -17,8 +17,9 @@ namespace {
 class sample_joiner {
 public:
     /// `leaves` has those that can be sampled.
-    sample_joiner(std::map<std::size_t, sampled_leaf>& leaves, std::size_t classes, double& spent, double budget)
-        : leaves_(leaves), width_(classes), spent_(spent), budget_(budget) {}
+    sample_joiner(std::map<std::size_t, sampled_leaf>& leaves, std::size_t classes, double& spent, double budget,
+                  sampling_deadline deadline)
+        : leaves_(leaves), width_(classes), spent_(spent), budget_(budget), deadline_(deadline) {}
 
     growing_array<plan::measured_join> run() {
         std::vector<joined_sample> level;
@@ -73,7 +74,7 @@ private:
         std::map<plan::leaf_set, joined_sample> larger;
         for (joined_sample const& sample : level) {
             for (auto const& [number, leaf] : leaves_) {
-                if (spent_ > 2 * budget_) break;
+                if (spent_ > 2 * budget_ || deadline_.has_passed()) break;
                 if ((sample.set & plan::only(number)) != 0 || (sample.classes & leaf.classes()) == 0) continue;
                 bool const is_dear = sample.values.size() / width_ >
                                      (leaf.looks_up(sample.classes & leaf.classes()) ? few_rows : looked_up_rows);
@@ -147,6 +148,7 @@ private:
     std::size_t width_;
     double& spent_;
     double budget_;
+    sampling_deadline deadline_;
     std::minstd_rand random_;
 };
 
@@ -187,6 +189,7 @@ growing_array<plan::measured_join> join_sampler::measure(query::query_view const
         return {};
     }
     double spent = 0;
+    sampling_deadline const deadline(session.settings.active().statement_timeout_ms);
     growing_array<plan::measured_join> measures;
     try {
         exec::plan_compiler compiler(q, plans, tables_);
@@ -198,6 +201,7 @@ growing_array<plan::measured_join> join_sampler::measure(query::query_view const
         exec::dynamic_context context{state, session.call(memory)};
         std::map<std::size_t, sampled_leaf> leaves;
         for (std::size_t i = 0; i < scans.size(); ++i) {
+            if (deadline.has_passed()) return {};
             query::relation const& table = q.relations[graph.leaves[i].relation];
             if (!is_samplable(q, graph.leaves[i]) || tables_[table.table].produce) continue;
             schema::table_layout const& layout = *tables_[table.table].layout;
@@ -231,7 +235,7 @@ growing_array<plan::measured_join> join_sampler::measure(query::query_view const
             if (is_cheap && leaf.load(scan.run, static_cast<std::size_t>(most_loaded_rows))) continue;
             leaf.load(session.shared.statistics.of(session, layout, committed)->kept);
         }
-        measures = sample_joiner(leaves, std::ranges::max(classes) + 1, spent, budget).run();
+        measures = sample_joiner(leaves, std::ranges::max(classes) + 1, spent, budget, deadline).run();
     } catch (error const& failure) {
         if (failure.code.view().starts_with("57")) throw;  // cancelled, or shutting down
     }

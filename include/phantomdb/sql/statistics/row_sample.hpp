@@ -11,11 +11,27 @@
 #include <phantomdb/exec/table/sql_transaction.hpp>
 #include <phantomdb/schema/descriptor.hpp>
 
+#include <chrono>
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <vector>
 
 namespace phantomdb::sql {
+
+/// When a statement with a timeout has to go on with what was sampled so far: a tenth of the timeout from now. A cancelled sample is lost,
+/// so without this each retry would fail alike.
+class sampling_deadline {
+public:
+    /// 0: no timeout.
+    explicit sampling_deadline(std::int64_t timeout_ms) {
+        if (timeout_ms > 0) end_ = std::chrono::steady_clock::now() + std::chrono::microseconds(timeout_ms * 100);
+    }
+    bool has_passed() const { return end_ && std::chrono::steady_clock::now() > *end_; }
+
+private:
+    std::optional<std::chrono::steady_clock::time_point> end_;
+};
 
 struct sampled_row {
     std::string bytes;          ///< a stored row (codec/row.hpp)
@@ -33,8 +49,9 @@ struct row_sample {
 /// The store's count of a table's rows.
 std::uint64_t counted_rows(exec::sql_view const& view, schema::object_id table);
 
-/// About `runs` runs of `run_rows` rows, or all rows if there are no more, in the order of keys. Stops at 64 MiB. Can be cancelled.
-row_sample sample_rows(exec::sql_view const& view, schema::object_id table, std::size_t runs, std::size_t run_rows);
+/// About `runs` runs of `run_rows` rows, or all rows if there are no more, in the order of keys. Stops at 64 MiB, and at the deadline. Can be cancelled.
+row_sample sample_rows(exec::sql_view const& view, schema::object_id table, std::size_t runs, std::size_t run_rows,
+                       sampling_deadline deadline);
 
 /// A part of the sample within both limits. Its runs are scattered, so that its first rows are a fair sample, too.
 row_sample thinned(row_sample sample, std::size_t most_rows, std::size_t most_bytes);

@@ -53,7 +53,8 @@ table_part all_keys_of(exec::sql_view const& view, schema::object_id table) {
 
 class row_sampler {
 public:
-    row_sampler(exec::sql_view const& view, std::size_t run_rows) : view_(view), run_rows_(run_rows) {}
+    row_sampler(exec::sql_view const& view, std::size_t run_rows, sampling_deadline deadline)
+        : view_(view), deadline_(deadline), run_rows_(run_rows) {}
 
     row_sample read_all(table_part const& table, std::size_t most_rows) {
         auto scan = view_.scan(table.from, table.to);
@@ -83,9 +84,9 @@ public:
 private:
     static constexpr int most_halvings = 200;
     static constexpr std::uint64_t longest_walk = 256;  // rows, from the start of a part to a run
-    static constexpr std::size_t walk_bytes = 256 << 10, sample_bytes = 64 << 20;
+    static constexpr std::size_t walk_bytes = 256 << 10, sample_bytes = 64 << 20, least_rows = 32;
 
-    bool is_full() const { return bytes_ >= sample_bytes; }
+    bool is_full() const { return bytes_ >= sample_bytes || (rows_.size() >= least_rows && deadline_.has_passed()); }
 
     void keep(storage::slice const& row, std::size_t run) {
         check_cancelled();
@@ -112,7 +113,7 @@ private:
     void divide(table_part part, int depth) {
         if (part.ranks.empty()) return;
         check_cancelled();
-        bool const is_long = part.rows > part_rows_ && depth < most_halvings;
+        bool const is_long = part.rows > part_rows_ && depth < most_halvings && !deadline_.has_passed();
         std::string const half = is_long ? middle_key(part.from, part.to) : std::string();
         if (half <= part.from || half >= part.to) return parts_.push_back(std::move(part));
         std::uint64_t const below = std::min(view_.estimate(part.from, half), part.rows);
@@ -143,6 +144,7 @@ private:
     }
 
     exec::sql_view const& view_;
+    sampling_deadline deadline_;
     std::size_t run_rows_, bytes_ = 0;
     std::uint64_t part_rows_ = 0;
     std::vector<std::uint64_t> ranks_;
@@ -156,9 +158,10 @@ std::uint64_t counted_rows(exec::sql_view const& view, schema::object_id table) 
     return all_keys_of(view, table).rows;
 }
 
-row_sample sample_rows(exec::sql_view const& view, schema::object_id table, std::size_t runs, std::size_t run_rows) {
+row_sample sample_rows(exec::sql_view const& view, schema::object_id table, std::size_t runs, std::size_t run_rows,
+                       sampling_deadline deadline) {
     table_part const all = all_keys_of(view, table);
-    row_sampler sampler(view, run_rows);
+    row_sampler sampler(view, run_rows, deadline);
     if (all.rows > runs * run_rows) return sampler.read_runs(all, runs);
     return sampler.read_all(all, 2 * runs * run_rows);  // the count may be too low
 }

@@ -53,7 +53,7 @@ struct sample_size {
 constexpr sample_size size_on_demand{10, 4, 40, 100}, size_of_analyze{40, 8, 80, 1}, size_for_objects{40, 8, 320, 100};
 
 table_sample take_sample(session_core const& session, schema::table_layout const& layout, exec::sql_view const& view,
-                         sample_size size) {
+                         sample_size size, sampling_deadline deadline) {
     constexpr std::size_t kept_row_bytes = 256, most_kept_rows = 1 << 16;
     schema::table_descriptor const& table = *layout.table;
     auto target =
@@ -67,7 +67,7 @@ table_sample take_sample(session_core const& session, schema::table_layout const
     sample.table = layout.table;
     sample.target = target;
     sample.changes = session.shared.usage.changes(table.id);
-    row_sample rows = sample_rows(view, table.id, size.runs * target, size.run_rows);
+    row_sample rows = sample_rows(view, table.id, size.runs * target, size.run_rows, deadline);
     sample.rows = rows.table_rows;
     sample.looked_at = rows.rows.size();
     for (std::size_t c = 0; c < table.columns.size(); ++c) {
@@ -136,14 +136,16 @@ table_statistics::sample table_statistics::of(session_core const& session, schem
     schema::table_descriptor const& table = *layout.table;
     std::int64_t const now = session.clock();
     if (sample last = use(table.id, now); last && is_recent(session, *last, table, view)) return last;
-    sample newest = keep(table.id, take_sample(session, layout, view, size_on_demand), now);
+    sampling_deadline const deadline(session.settings.active().statement_timeout_ms);
+    sample newest = keep(table.id, take_sample(session, layout, view, size_on_demand, deadline), now);
     session.shared.usage.sampled(table.id, now);
     return newest;
 }
 
 table_statistics::sample table_statistics::renew(session_core const& session, schema::table_layout const& layout,
                                                  exec::sql_view const& view) {
-    sample newest = keep(layout.table->id, take_sample(session, layout, view, size_of_analyze), session.clock());
+    sample newest = keep(layout.table->id, take_sample(session, layout, view, size_of_analyze, sampling_deadline(0)),
+                         session.clock());
     version_.fetch_add(1, std::memory_order_relaxed);
     return newest;
 }
