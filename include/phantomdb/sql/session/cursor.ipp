@@ -99,7 +99,7 @@ void begin_portal(session_core& session, portal& bound, result_sink& sink) {
     std::vector<nullable_datum> parameters;
     for (value const& one : bound.parameters) parameters.push_back(one.get());
     if (auto const query = start_large_query(session, *bound.statement))
-        return open_lazily(session, bound, query, parameters, portal_rows::way_back::none);
+        return open_lazily(session, bound, query, parameters, portal_rows::way_back::never);
     run_portal(bound, sink,
                [&](result_sink& into) { return run_statement(session, *bound.statement, parameters, into); });
 }
@@ -158,7 +158,7 @@ std::string run_declare(session_core& session, prepared_statement const& outer,
     if (lazy_query::is_possible(*query)) {
         using way_back = portal_rows::way_back;
         way_back const way = (options & (scroll | hold)) ? way_back::kept : way_back::recomputed;
-        open_lazily(session, *made, query, parameters, made->scrollable ? way : way_back::none);
+        open_lazily(session, *made, query, parameters, made->scrollable ? way : way_back::never);
     } else {
         run_portal(*made, sink,
                    [&](result_sink& into) { return run_query(session, *made->statement, parameters, into); });

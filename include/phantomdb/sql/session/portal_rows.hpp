@@ -20,7 +20,7 @@ public:
 
     /// Where the rows come from when the position moves back.
     enum class way_back : std::uint8_t {
-        none,        ///< it never does: passed rows are dropped
+        never,       ///< passed rows are dropped
         recomputed,  ///< it seldom does: passed rows are dropped until then, if the query can be run again
         kept,
     };
@@ -43,7 +43,7 @@ public:
     /// Moves over `most` rows, or those that are left, and sends them to `sink` unless it is null. Returns their number.
     /// Throws what the query throws.
     std::int64_t forward(std::int64_t most, result_sink* sink);
-    /// The same towards the first row. Not for `way_back::none`.
+    /// The same towards the first row. Not for `way_back::never`.
     std::int64_t backward(std::int64_t most, result_sink* sink);
     /// Computes and keeps all remaining rows. Throws if one of them fails.
     void complete();
