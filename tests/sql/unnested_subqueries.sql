@@ -41,6 +41,10 @@ select id from o where exists (select from i where i.k = o.k and not exists (sel
 select id, (select sum(g) from generate_series(1, o.k) g), (with c as (select v from i where i.k = o.k) select count(*) from c, c d) from o;
 select count(*) from o a, i b join lateral (values (a.k)) s(x) on b.k = s.x;
 
+-- WITH TIES ends its own input, and nothing above it.
+(select v from i order by v fetch first 1 row with ties) union all select id from o order by 1;
+select o.id, s.k from (select k from i order by k fetch first 1 row with ties) s full join o on o.k = s.k order by 1;
+
 -- One subquery that the statement names twice.
 select id, (select count(*) from i where i.k = o.k) c from o order by c, id;
 select id from o where (select max(v) from i where i.k = o.k) between 5 and 30;

@@ -177,7 +177,8 @@ struct limit_with_ties {
         if (wanted == 0) return flow_signal::more;
         std::int64_t seen = 0;
         std::string last, key;
-        return child.run(context, [&](chunk& unit) {
+        flow_signal signal = flow_signal::more;  // the sink's: having enough rows here ends nothing above
+        child.run(context, [&](chunk& unit) {
             order.prepare(context, unit);
             bool done = false;
             auto keep = [&](chunk_row const& row) {
@@ -190,9 +191,10 @@ struct limit_with_ties {
                 done = key != last;
                 return !done;
             };
-            flow_signal signal = chunk_flow::keep_rows(unit, keep, sink);
+            signal = chunk_flow::keep_rows(unit, keep, sink);
             return done ? flow_signal::stop : signal;
         });
+        return signal;
     }
 };
 
