@@ -108,4 +108,10 @@ private:
     std::size_t capacity_ = 0;
 };
 
+/// `std::copy_n` in one step of a constant evaluation for each value.
+template <class T>
+constexpr void copy_first(T const* from, std::size_t count, T* to) {
+    for (std::size_t i = 0; i < count; ++i) to[i] = from[i];
+}
+
 }  // namespace phantomdb

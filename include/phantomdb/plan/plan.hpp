@@ -144,19 +144,42 @@ struct plan_value {
     constexpr plan_view view() const { return {nodes, lists, subplans, root}; }
 };
 
+namespace detail {
+
+template <class From, class To>
+constexpr void copy_plan(From const& from, plan_sizes sizes, To& to) {
+    copy_first(from.nodes.data(), sizes.nodes, to.nodes.data());
+    copy_first(from.lists.data(), sizes.lists, to.lists.data());
+    copy_first(from.subplans.data(), sizes.subplans, to.subplans.data());
+    to.root = from.root;
+}
+
+/// The sizes of a plan, and the plan itself where it fits: most queries are planned once only.
+struct plan_draft {
+    static constexpr plan_sizes room{16, 48, 4};
+
+    plan_sizes sizes;
+    bool is_whole = sizes.nodes <= room.nodes && sizes.lists <= room.lists && sizes.subplans <= room.subplans;
+    plan_value<room> value;
+
+    constexpr explicit plan_draft(plan const& made)
+        : sizes{made.nodes.size(), made.lists.size(), made.subplans.size()} {
+        if (is_whole) copy_plan(made, sizes, value);
+    }
+};
+
+template <class Build>
+inline constexpr plan_draft draft_of(Build{}());
+
+}  // namespace detail
+
 /// Turns what `Build{}()` returns (a `plan`) into a `plan_value` inside the compiler.
 template <class Build>
-consteval auto freeze(Build build) {
-    constexpr plan_sizes sizes = [] {
-        plan made = Build{}();
-        return plan_sizes{made.nodes.size(), made.lists.size(), made.subplans.size()};
-    }();
+consteval auto freeze(Build) {
+    constexpr plan_sizes sizes = detail::draft_of<Build>.sizes;
     plan_value<sizes> frozen;
-    plan made = build();
-    for (std::size_t i = 0; i < made.nodes.size(); ++i) frozen.nodes[i] = made.nodes[i];
-    for (std::size_t i = 0; i < made.lists.size(); ++i) frozen.lists[i] = made.lists[i];
-    for (std::size_t i = 0; i < made.subplans.size(); ++i) frozen.subplans[i] = made.subplans[i];
-    frozen.root = made.root;
+    if constexpr (detail::draft_of<Build>.is_whole) detail::copy_plan(detail::draft_of<Build>.value, sizes, frozen);
+    else detail::copy_plan(Build{}(), sizes, frozen);
     return frozen;
 }
 

@@ -38,32 +38,60 @@ struct lowered_value {
 
 namespace detail {
 
+/// Copies the first `sizes` entries of each array.
+template <class From, class To>
+constexpr void copy_lowered(From const& from, lowered_sizes const& sizes, To& to) {
+    copy_first(from.ir.relations.data(), sizes.ir.relations, to.ir.relations.data());
+    copy_first(from.ir.expressions.data(), sizes.ir.expressions, to.ir.expressions.data());
+    copy_first(from.ir.lists.data(), sizes.ir.lists, to.ir.lists.data());
+    copy_first(from.ir.sort_keys.data(), sizes.ir.sort_keys, to.ir.sort_keys.data());
+    copy_first(from.ir.literals.data(), sizes.ir.literals, to.ir.literals.data());
+    copy_first(from.ir.sources.data(), sizes.ir.sources, to.ir.sources.data());
+    copy_first(from.ir.columns.data(), sizes.ir.columns, to.ir.columns.data());
+    copy_first(from.ir.parameters.data(), sizes.ir.parameters, to.ir.parameters.data());
+    copy_first(from.ir.text.data(), sizes.ir.text, to.ir.text.data());
+    copy_first(from.tables.data(), sizes.tables, to.tables.data());
+    to.ir.root = from.ir.root;
+    to.result = from.result;
+    to.change = from.change;
+}
+
+/// A constant cannot keep memory, and its sizes are part of its type. So that most queries are lowered once only, the run that finds the
+/// sizes keeps its result in arrays with room to spare.
+struct lowered_draft {
+    static constexpr query_sizes room{12, 48, 64, 8, 12, 8, 64, 8, 512};
+
+    lowered_sizes sizes;
+    bool is_whole = false;
+    lowered_value<lowered_sizes{room, room.relations, 0}> value;
+
+    constexpr explicit lowered_draft(lowered_query const& made) {
+        sizes.problem = made.problem.characters.size();
+        if (sizes.problem != 0) return;
+        query_sizes const used = sizes_of(made.ir);
+        sizes = {used, made.tables.size(), 0};
+        is_whole = used.relations <= room.relations && used.expressions <= room.expressions &&
+                   used.lists <= room.lists && used.sort_keys <= room.sort_keys && used.literals <= room.literals &&
+                   used.sources <= room.sources && used.columns <= room.columns && used.parameters <= room.parameters &&
+                   used.text <= room.text && sizes.tables <= room.relations;
+        if (is_whole) copy_lowered(made, sizes, value);
+    }
+};
+
+template <auto const& Query>
+inline constexpr lowered_draft draft_of(lower(Query));
+
 template <auto const& Query>
 consteval auto freeze_lowered() {
-    constexpr lowered_sizes sizes = [] {
-        lowered_query made = lower(Query);
-        return made.problem.empty() ? lowered_sizes{sizes_of(made.ir), made.tables.size(), 0}
-                                    : lowered_sizes{{}, 0, made.problem.characters.size()};
-    }();
+    constexpr lowered_sizes sizes = draft_of<Query>.sizes;
     lowered_value<sizes> frozen;
-    lowered_query made = lower(Query);
-    auto copy = [](auto const& from, auto& to) {
-        for (std::size_t i = 0; i < to.size(); ++i) to[i] = from[i];
-    };
-    copy(made.ir.relations, frozen.ir.relations);
-    copy(made.ir.expressions, frozen.ir.expressions);
-    copy(made.ir.lists, frozen.ir.lists);
-    copy(made.ir.sort_keys, frozen.ir.sort_keys);
-    copy(made.ir.literals, frozen.ir.literals);
-    copy(made.ir.sources, frozen.ir.sources);
-    copy(made.ir.columns, frozen.ir.columns);
-    copy(made.ir.parameters, frozen.ir.parameters);
-    copy(made.ir.text, frozen.ir.text);
-    copy(made.tables, frozen.tables);
-    copy(made.problem.characters, frozen.problem);
-    frozen.ir.root = made.ir.root;
-    frozen.result = made.result;
-    frozen.change = made.change;
+    if constexpr (draft_of<Query>.is_whole) {
+        copy_lowered(draft_of<Query>.value, sizes, frozen);
+    } else {
+        lowered_query const made = lower(Query);
+        copy_lowered(made, sizes, frozen);
+        copy_first(made.problem.characters.data(), sizes.problem, frozen.problem.data());
+    }
     return frozen;
 }
 
