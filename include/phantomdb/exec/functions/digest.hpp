@@ -72,71 +72,28 @@ inline constexpr std::uint32_t md5_constants[64] = {
     0xf4292244, 0x432aff97, 0xab9423a7, 0xfc93a039, 0x655b59c3, 0x8f0ccc92, 0xffeff47d, 0x85845dd1,
     0x6fa87e4f, 0xfe2ce6e0, 0xa3014314, 0x4e0811a1, 0xf7537e82, 0xbd3af235, 0x2ad7d2bb, 0xeb86d391};
 
-inline constexpr std::uint64_t primes[80] = {
-    2,   3,   5,   7,   11,  13,  17,  19,  23,  29,  31,  37,  41,  43,  47,  53,  59,  61,  67,  71,
-    73,  79,  83,  89,  97,  101, 103, 107, 109, 113, 127, 131, 137, 139, 149, 151, 157, 163, 167, 173,
-    179, 181, 191, 193, 197, 199, 211, 223, 227, 229, 233, 239, 241, 251, 257, 263, 269, 271, 277, 281,
-    283, 293, 307, 311, 313, 317, 331, 337, 347, 349, 353, 359, 367, 373, 379, 383, 389, 397, 401, 409};
-
-__extension__ using wide = unsigned __int128;
-
-/// The first 64 bits of the fraction of a prime's cube root: what SHA-2's constants are.
-constexpr std::uint64_t cube_root_fraction(std::uint64_t prime) {
-    // Bit by bit, the greatest r with r^3 <= prime * 2^192, in 256-bit arithmetic done as 4 × 64.
-    struct wide_256 {
-        std::uint64_t part[4]{};
-        constexpr void add_product(wide value, std::uint64_t factor, int place) {
-            wide low = static_cast<wide>(static_cast<std::uint64_t>(value)) * factor;
-            wide high = static_cast<wide>(static_cast<std::uint64_t>(value >> 64)) * factor;
-            add(low, place);
-            add(high, place + 1);
-        }
-        constexpr void add(wide value, int place) {
-            wide carry = 0;
-            for (int i = place; i < 4; ++i) {
-                wide sum = carry + part[i] + static_cast<std::uint64_t>(value);
-                part[i] = static_cast<std::uint64_t>(sum);
-                carry = sum >> 64;
-                value >>= 64;
-            }
-        }
-    };
-    wide root = 0;
-    for (int bit = 66; bit >= 0; --bit) {
-        wide next = root | (wide{1} << bit);
-        // next has at most 67 bits, its square 134: low and high parts.
-        std::uint64_t low = static_cast<std::uint64_t>(next), high = static_cast<std::uint64_t>(next >> 64);
-        wide_256 square{}, cube{};
-        square.add_product(next, low, 0);
-        square.add_product(next, high, 1);
-        for (int i = 0; i < 3; ++i) {
-            wide_256 partial{};
-            partial.add_product(next, square.part[i], 0);
-            wide carry = 0;
-            for (int j = 0; j + i < 4; ++j) {
-                wide sum = carry + cube.part[j + i] + partial.part[j];
-                cube.part[j + i] = static_cast<std::uint64_t>(sum);
-                carry = sum >> 64;
-            }
-        }
-        // Compare with prime * 2^192, the fourth part.
-        if (cube.part[3] < prime) root = next;
-    }
-    return static_cast<std::uint64_t>(root);
-}
+/// The first 64 bits of the fractions of the cube roots of the first 80 primes. Written out: computing them cost each file seconds.
+inline constexpr std::uint64_t sha2_constants[80] = {
+    0x428a2f98d728ae22, 0x7137449123ef65cd, 0xb5c0fbcfec4d3b2f, 0xe9b5dba58189dbbc, 0x3956c25bf348b538,
+    0x59f111f1b605d019, 0x923f82a4af194f9b, 0xab1c5ed5da6d8118, 0xd807aa98a3030242, 0x12835b0145706fbe,
+    0x243185be4ee4b28c, 0x550c7dc3d5ffb4e2, 0x72be5d74f27b896f, 0x80deb1fe3b1696b1, 0x9bdc06a725c71235,
+    0xc19bf174cf692694, 0xe49b69c19ef14ad2, 0xefbe4786384f25e3, 0x0fc19dc68b8cd5b5, 0x240ca1cc77ac9c65,
+    0x2de92c6f592b0275, 0x4a7484aa6ea6e483, 0x5cb0a9dcbd41fbd4, 0x76f988da831153b5, 0x983e5152ee66dfab,
+    0xa831c66d2db43210, 0xb00327c898fb213f, 0xbf597fc7beef0ee4, 0xc6e00bf33da88fc2, 0xd5a79147930aa725,
+    0x06ca6351e003826f, 0x142929670a0e6e70, 0x27b70a8546d22ffc, 0x2e1b21385c26c926, 0x4d2c6dfc5ac42aed,
+    0x53380d139d95b3df, 0x650a73548baf63de, 0x766a0abb3c77b2a8, 0x81c2c92e47edaee6, 0x92722c851482353b,
+    0xa2bfe8a14cf10364, 0xa81a664bbc423001, 0xc24b8b70d0f89791, 0xc76c51a30654be30, 0xd192e819d6ef5218,
+    0xd69906245565a910, 0xf40e35855771202a, 0x106aa07032bbd1b8, 0x19a4c116b8d2d0c8, 0x1e376c085141ab53,
+    0x2748774cdf8eeb99, 0x34b0bcb5e19b48a8, 0x391c0cb3c5c95a63, 0x4ed8aa4ae3418acb, 0x5b9cca4f7763e373,
+    0x682e6ff3d6b2b8a3, 0x748f82ee5defb2fc, 0x78a5636f43172f60, 0x84c87814a1f0ab72, 0x8cc702081a6439ec,
+    0x90befffa23631e28, 0xa4506cebde82bde9, 0xbef9a3f7b2c67915, 0xc67178f2e372532b, 0xca273eceea26619c,
+    0xd186b8c721c0c207, 0xeada7dd6cde0eb1e, 0xf57d4f7fee6ed178, 0x06f067aa72176fba, 0x0a637dc5a2c898a6,
+    0x113f9804bef90dae, 0x1b710b35131c471b, 0x28db77f523047d84, 0x32caab7b40c72493, 0x3c9ebe0a15c9bebc,
+    0x431d67c49c100d4c, 0x4cc5d4becb3e42b6, 0x597f299cfc657e2a, 0x5fcb6fab3ad6faec, 0x6c44198c4a475817};
 
 /// Distances of SHA-2's turns, for 32-bit and 64-bit words.
 inline constexpr int sha2_upper[2][3] = {{2, 13, 22}, {28, 34, 39}}, sha2_lower[2][3] = {{6, 11, 25}, {14, 18, 41}},
                      sha2_early[2][3] = {{7, 18, 3}, {1, 8, 7}}, sha2_late[2][3] = {{17, 19, 10}, {19, 61, 6}};
-
-/// One constant evaluation each, because compilers bound the steps of one.
-template <std::size_t Number>
-inline constexpr std::uint64_t cube_root_of_prime = cube_root_fraction(primes[Number]);
-
-template <class Word>
-inline constexpr auto sha2_constants = []<std::size_t... Number>(std::index_sequence<Number...>) {
-    return std::array{static_cast<Word>(cube_root_of_prime<Number> >> (64 - 8 * sizeof(Word)))...};
-}(std::make_index_sequence<sizeof(Word) == 4 ? 64 : 80>());
 
 }  // namespace detail
 
@@ -191,9 +148,8 @@ std::string sha2(std::string_view message, std::array<Word, 8> state, std::size_
         return std::rotr(x, by[0]) ^ std::rotr(x, by[1]) ^ std::rotr(x, by[2]);
     };
     auto mixed = [](Word x, int const(&by)[3]) { return std::rotr(x, by[0]) ^ std::rotr(x, by[1]) ^ (x >> by[2]); };
-    constexpr auto const& constants = detail::sha2_constants<Word>;
     detail::each_block<Word, true>(message, [&](auto const& words) {
-        std::array<Word, constants.size()> w{};
+        std::array<Word, wide ? 80 : 64> w{};
         std::copy(words.begin(), words.end(), w.begin());
         for (std::size_t i = 16; i < w.size(); ++i) {
             w[i] = w[i - 16] + mixed(w[i - 15], detail::sha2_early[wide]) + w[i - 7] +
@@ -202,7 +158,8 @@ std::string sha2(std::string_view message, std::array<Word, 8> state, std::size_
         auto s = state;
         for (std::size_t i = 0; i < w.size(); ++i) {
             Word choice = (s[4] & s[5]) ^ (~s[4] & s[6]), majority = (s[0] & s[1]) ^ (s[0] & s[2]) ^ (s[1] & s[2]);
-            Word first = s[7] + turned(s[4], detail::sha2_lower[wide]) + choice + constants[i] + w[i];
+            auto const constant = static_cast<Word>(detail::sha2_constants[i] >> (wide ? 0 : 32));
+            Word first = s[7] + turned(s[4], detail::sha2_lower[wide]) + choice + constant + w[i];
             Word second = turned(s[0], detail::sha2_upper[wide]) + majority;
             for (std::size_t j = 7; j > 0; --j) s[j] = s[j - 1];
             s[4] += first;
