@@ -68,6 +68,19 @@ TEST_CASE("what one node is told, all have") {
     }
 }
 
+TEST_CASE("every node plans with statistics") {
+    test::real_cluster cluster(3);
+    REQUIRE(cluster
+                .on_leader("create table t (id int primary key, a int, b int); create index on t (a);"
+                           "create statistics together on a, b from t;"
+                           "insert into t select i, greatest(i - 4990, 0), i % 7 from generate_series(1, 5000) i")
+                .ok());
+    CHECK(cluster.settled("select count(*) from t where a = 0") == "4990");
+    CHECK(cluster.settled("select stxname from pg_statistic_ext") == "together");
+    CHECK(cluster.settled("select most_common_freqs[1] > 0.99 from pg_stats where tablename = 't' and attname = 'a'") ==
+          "t");
+}
+
 TEST_CASE("numbers that are given out once are given out once, whoever leads") {
     test::real_cluster cluster(3);
     REQUIRE(cluster.on_leader("create table s (a bigserial, b int)").ok());  // numbered by a sequence, and by rows

@@ -54,6 +54,19 @@ select id, (select max(v) from (values (o.id), (o.k)) t(v)) from o;
 select o.id, s.id from o, lateral (select id from i where i.id > o.id order by id limit o.k) s;
 select id, (select sum(v) over (order by id rows o.id preceding) from i order by id desc limit 1) from o;
 
+-- In the ON of outer joins. A subquery that fails for rows without a partner is not asked about them.
+select o.id, i.id from o left join i on i.k = o.k and i.v = (select max(v) from i m where m.k = o.k);
+select o.id, i.id from i right join o on i.id = (select min(id) from i m where m.k = o.k);
+select o.id, i.id from o left join i on exists (select from i m where m.id > i.id and m.v = i.v);
+select o.id, i.id from o left join i on i.k = o.k and not exists (select from i m where m.k = o.k and m.id > i.id);
+select o.id, i.id from o left join i on i.k = o.k and i.v > (select count(*) / o.n from i m where m.k = i.k);
+select o.id, i.id from o full join i on i.k = o.k and i.v >= (select max(v) from i m where m.k = o.k);
+
+-- A correlated CTE that is read twice.
+select id, (with c as (select v from i where i.k = o.k) select count(*) from c a join c b on a.v < b.v) from o;
+select id, (with c as (select v from i where i.k = o.k) select sum(v) from c where v = (select max(v) from c)) from o;
+select id, (with c as (select random() r from i where i.k = o.k) select count(*) from c a join c b using (r)) from o;
+
 -- Conditions that guard others, volatile ones, and casts that cut.
 select id, (select count(*) from i where i.k = o.k and t::int = o.id) from o;
 create sequence s;

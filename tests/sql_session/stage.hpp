@@ -1,6 +1,7 @@
 /// @file A session in this process for tests, and scripts whose every statement is compared with PostgreSQL's answer.
 #pragma once
 
+#include <phantomdb/plan/rewrite_names.hpp>
 #include <phantomdb/sql/parse/source_text.hpp>
 #include <phantomdb/sql/session.hpp>
 #include <phantomdb/value/text_io.hpp>
@@ -115,7 +116,7 @@ inline std::vector<std::string> statements_of(std::string_view script) {
 }
 
 /// Runs each statement here and in PostgreSQL and compares: columns, types, rows, tag; SQLSTATE, message and detail.
-/// Says so and does nothing where PostgreSQL is not installed.
+/// Here that is done with all rewrites, with none, and without each. Says so and does nothing where PostgreSQL is not installed.
 inline void compare_with_postgres(std::string_view script) {
     auto* server = private_postgres::shared();
     if (!server) {
@@ -126,17 +127,24 @@ inline void compare_with_postgres(std::string_view script) {
     std::string database = "compare_" + std::to_string(++made);
     sql_client(server->connection()).query("create database " + database);
     sql_client theirs(server->connection(database));
-    stage ours;
-    for (std::string const& statement : statements_of(script)) {
-        sql_result expected = theirs.query(statement), actual = ours.run(statement);
-        INFO(statement);
-        CHECK(actual.sqlstate == expected.sqlstate);
-        CHECK(actual.message == expected.message);
-        CHECK(actual.detail == expected.detail);
-        if (!expected.ok() || !actual.ok()) continue;
-        CHECK(actual.tag == expected.tag);
-        CHECK(actual.columns == expected.columns);
-        CHECK(stage::flat(actual) == stage::flat(expected));
+    std::vector<std::pair<std::string, sql_result>> answers;
+    for (std::string const& statement : statements_of(script)) answers.emplace_back(statement, theirs.query(statement));
+    std::vector<std::string> settings{"", "all"};
+    for (std::string_view const rewrite : plan::rewrite_names) settings.emplace_back(rewrite);
+    for (std::string const& skipped : settings) {
+        stage ours;
+        REQUIRE(ours.run("set phantomdb.skip_rewrites = '" + skipped + "'").ok());
+        for (auto const& [statement, expected] : answers) {
+            sql_result const actual = ours.run(statement);
+            INFO(statement << "\nskipped rewrites: " << skipped);
+            CHECK(actual.sqlstate == expected.sqlstate);
+            CHECK(actual.message == expected.message);
+            CHECK(actual.detail == expected.detail);
+            if (!expected.ok() || !actual.ok()) continue;
+            CHECK(actual.tag == expected.tag);
+            CHECK(actual.columns == expected.columns);
+            CHECK(stage::flat(actual) == stage::flat(expected));
+        }
     }
 }
 

@@ -9,6 +9,7 @@
 #include <phantomdb/plan/cost_planner.hpp>
 #include <phantomdb/plan/optimizer.hpp>
 #include <phantomdb/plan/rewrite/compact.hpp>
+#include <phantomdb/plan/rewrite/copied_common_tables.hpp>
 #include <phantomdb/plan/rewrite/folded_projects.hpp>
 #include <phantomdb/plan/rewrite/index_ends.hpp>
 #include <phantomdb/plan/rewrite/outer_joins.hpp>
@@ -18,6 +19,7 @@
 #include <phantomdb/plan/rewrite/unnested_subqueries.hpp>
 #include <phantomdb/plan/rewrite/verify.hpp>
 
+#include <optional>
 #include <string>
 
 namespace phantomdb::plan {
@@ -44,7 +46,10 @@ public:
         apply<index_end_reader>("read_index_ends");
         bool const is_nested = has_subqueries() || std::ranges::any_of(q_.relations, &relation::lateral);
         if (!is_tree_ || !is_nested || is_skipped("unnest_subqueries")) return planned(q_, options_.probe);
-        variant best = is_skipped("keep_cheap_subqueries") ? unnested({.joins = true}) : cheapest_variant();
+        std::optional<variant> shared = copy_common_tables();
+        bool const joins_all = is_skipped("keep_cheap_subqueries");
+        variant best = joins_all ? unnested({.joins = true}) : cheapest_variant();
+        if (shared && !joins_all && shared->cost() < best.cost()) best = std::move(*shared);
         q_ = std::move(best.query);
         bool const has_joins = std::ranges::count(q_.relations, relation_kind::join, &relation::kind) > 2;
         return has_joins ? planned(q_, options_.probe) : std::move(best.operators);
@@ -118,6 +123,17 @@ private:
         verify(result.query, "unnest_subqueries");
         result.operators = planned(result.query);
         return result;
+    }
+
+    /// Returns the query as it was, if it has changed: where no subquery is joined, a CTE is better computed once.
+    std::optional<variant> copy_common_tables() {
+        if (std::ranges::count(q_.relations, relation_kind::common, &relation::kind) == 0) return {};
+        query::query_builder copy = q_;
+        if (!common_table_copier(copy).run() || !compact(copy, most_nodes_) || copy.relations.size() > most_relations)
+            return {};
+        variant shared = unnested({});
+        q_ = std::move(copy);
+        return shared;
     }
 
     variant cheapest_variant() const {

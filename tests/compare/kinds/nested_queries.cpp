@@ -39,6 +39,12 @@ public:
                 return select(x, y, z) + random_.pick({" union (", " union all (", " except (", " intersect all ("}) +
                        other + ")";
             }
+            case 8: {
+                std::string const name = alias();
+                return "select * from (with " + name + " as (" + select(x, y, z) + ") select * from " + name +
+                       " p where a >= " + random_.pick({"(select min(a)", "(select count(*)"}) + " from " + name +
+                       random_.pick({")) ", " where b = p.b)) "}) + alias();
+            }
             default: return select(x, y, z);
         }
     }
@@ -92,7 +98,7 @@ private:
                 std::string const key = column(own);
                 text += is_lateral ? " on true" : " on " + key + " = " + column({name});
                 if (random_.one_in(4))
-                    text += " and " + condition(both(both(own, {name}), outer), join == " join " ? depth - 1 : 0);
+                    text += " and " + condition(both(both(own, {name}), outer), depth - random_.between(0, 1));
             }
             own.push_back(name);
         }

@@ -3,6 +3,7 @@
 /// 1. Where only filters and joins lie between a subquery and its conditions on outer columns, these move up: EXISTS and IN become semi joins,
 ///    NOT EXISTS an anti join, a LATERAL join an ordinary one.
 /// 2. Any other correlated subquery becomes a domain join (plan/rewrite/domain_joins.hpp), and its expression a column of that.
+/// 3. With a subquery in its ON, `a LEFT JOIN b ON c` is taken as `a LEFT JOIN LATERAL (b WHERE c)`, to which the above applies.
 ///
 /// A subquery that runs for each row can be the cheaper way, where an index leads to its rows. So the caller says which ones are joined.
 #pragma once
@@ -52,6 +53,9 @@ private:
             return number;
         }
         around.is_positional = has_positional_inputs(r, around.is_positional);
+        if (r.kind == relation_kind::join && !around.is_positional) {
+            if (node const join = unnest_outer_condition(r, around); join != none) return join;
+        }
         if (r.left != none) rel(number).left = visit(r.left, around);
         if (r.kind == relation_kind::join) return visit_join(number, around);
         if (r.kind == relation_kind::filter && !around.is_positional)
@@ -84,12 +88,44 @@ private:
         return with_conditions(number, above, around);
     }
 
+    /// People count on the order in which a function's rows follow their left row.
+    bool has_function(node number) const {
+        return has_relation(view(), number, [](relation const& r) { return r.kind == relation_kind::function_scan; });
+    }
+
+    /// Step 3, with both sides visited; none where it does not apply.
+    node unnest_outer_condition(relation r, surroundings around) {
+        if (r.join == join_kind::right_outer && !r.lateral) std::swap(r.left, r.right);
+        else if (r.join != join_kind::left_outer) return none;
+        nodes const on = list(r.expressions);
+        source_set sides = visible(view(), r.left);
+        sides.add(visible(view(), r.right));
+        node subquery = none;
+        deep_walk search(
+            view(), [](relation const&) {},
+            [&](node e) {
+                node const rows = expr(e).relation;
+                if (rows != none && uses_of_relation(view(), rows).touches(sides)) subquery = rows;
+            });
+        for (node c : on) search.from_expression(c);
+        if (subquery == none || (r.lateral && has_function(r.right))) return none;
+        node const partners = filtered(r.right, on);
+        if (!can_join(r.left, partners) || !is_chosen(subquery)) return none;
+
+        node const left = visit(r.left, around);
+        if (!uses_of_relation(view(), partners).touches(visible(view(), left)))
+            return joined(join_kind::left_outer, left, visit(partners, around), {});
+        domain_joiner joiner(q, left, partners);
+        auto const rows = joiner.lift(partners);
+        node const join = joiner.join(join_kind::left_outer, rows, constant(type_id::boolean, 1));
+        rel(join).right = visit(rel(join).right, around);
+        return join;
+    }
+
     node unnest_lateral(node number) {
         relation const r = rel(number);
         if (domain_joiner::is_domain(rel(r.left))) return number;
-        auto const is_function = [](relation const& part) { return part.kind == relation_kind::function_scan; };
-        // People count on the order in which a function's rows follow their left row.
-        if (has_relation(view(), r.right, is_function) || !can_join(r.left, r.right)) return number;
+        if (has_function(r.right) || !can_join(r.left, r.right)) return number;
         source_set const outer = visible(view(), r.left);
         nodes ties, on = list(r.expressions);
         bool const can_pull = find_ties(r.right, outer, ties);
@@ -126,7 +162,7 @@ private:
         return rel(below_filters(number, conditions)).kind == relation_kind::table;
     }
 
-    /// A domain join reads all outer rows first, and a recursion may be endless. Uses of a correlated CTE would need a domain each.
+    /// A domain join reads all outer rows first, and a recursion may be endless. A correlated CTE is left only where it could not be copied.
     bool can_join(node input, node subquery) const {
         source_set const outer = visible(view(), input);
         auto const must_stream = [](relation const& r) {
