@@ -103,6 +103,9 @@ if(PHANTOMDB_TESTS)
         add_dependencies(compare phantomd)
         add_executable(fuzz tools/fuzz/main.cpp tools/phantomd/counted_memory.cpp)  # the nonsense of the tests, for as long as one likes; not installed
         target_link_libraries(fuzz PRIVATE session_fuzzing phantomdb_strict CLI11::CLI11)
+        if(PHANTOMDB_BUILD_ONCE)  # No test runs these two, which compile the tests' own code again. headers.clang reads them.
+            set_target_properties(simulate torture PROPERTIES EXCLUDE_FROM_ALL ON)
+        endif()
     endif()
 endif()
 if(PHANTOMDB_EXAMPLES)

@@ -12,6 +12,23 @@ target_compile_definitions(test_support PUBLIC PHANTOMDB_SOURCE_FOLDER="${PROJEC
 find_package(PkgConfig REQUIRED)
 pkg_check_modules(libpq REQUIRED IMPORTED_TARGET libpq)
 
+# Where all is built once, tests share Catch2 and the standard library precompiled. Elsewhere that would keep ccache from them.
+if(PHANTOMDB_BUILD_ONCE)
+    file(CONFIGURE OUTPUT prelude.cpp CONTENT "")
+    add_library(test_prelude OBJECT "${CMAKE_CURRENT_BINARY_DIR}/prelude.cpp")
+    set_target_properties(test_prelude PROPERTIES DISABLE_PRECOMPILE_HEADERS OFF)
+    target_link_libraries(test_prelude PRIVATE Catch2::Catch2 phantomdb_strict)
+    target_precompile_headers(test_prelude PRIVATE support/catch.hpp <algorithm> <charconv> <condition_variable> <deque> <filesystem>
+                              <fstream> <future> <iostream> <list> <map> <random> <ranges> <set> <shared_mutex> <span> <sstream>
+                              <thread> <unordered_map> <unordered_set> <variant>)
+endif()
+function(use_prelude target)
+    if(TARGET test_prelude)
+        set_target_properties(${target} PROPERTIES DISABLE_PRECOMPILE_HEADERS OFF)
+        target_precompile_headers(${target} REUSE_FROM test_prelude)
+    endif()
+endfunction()
+
 # Lets allocations fail in the programs that link it.
 add_library(failing_new INTERFACE)
 target_sources(failing_new INTERFACE "${CMAKE_CURRENT_SOURCE_DIR}/support/failing_new.cpp")
@@ -29,6 +46,7 @@ target_compile_features(statement_comparison PUBLIC cxx_std_20)
 target_include_directories(statement_comparison PUBLIC "${CMAKE_CURRENT_SOURCE_DIR}" PRIVATE "${PROJECT_SOURCE_DIR}/include")
 target_compile_definitions(statement_comparison PUBLIC PHANTOMDB_BINARY_FOLDER="${PROJECT_BINARY_DIR}")
 target_link_libraries(statement_comparison PUBLIC PkgConfig::libpq Threads::Threads PRIVATE phantomdb_strict)
+use_prelude(statement_comparison)
 
 # Makes up what clients send and looks for what ends a server: for test_fuzz, and for the program in tools/fuzz.
 if(PHANTOMDB_SQL)
@@ -54,6 +72,7 @@ foreach(folder IN LISTS folders)
     add_executable(${program} ${sources})
     target_link_libraries(${program} PRIVATE test_support phantomdb_strict $<TARGET_NAME_IF_EXISTS:phantomdb_sql>
                           PkgConfig::libpq)
+    use_prelude(${program})
     if(folder STREQUAL "torture")
         target_link_libraries(${program} PRIVATE failing_new)
     endif()

@@ -6,7 +6,7 @@ if(NOT first_line MATCHES "^// expect: (.+)$")
     message(FATAL_ERROR "the first line of ${SOURCE} is not '// expect: <sentence>'")
 endif()
 string(REPLACE "\\;" ";" sentence "${CMAKE_MATCH_1}")  # file(STRINGS) marks semicolons
-set(command ${COMPILER} -std=c++20 -fsyntax-only -I${INCLUDE})
+set(command ${COMPILER} -std=c++20 -fsyntax-only -I${INCLUDE} -include ${PRECOMPILED})
 set(ENV{LC_ALL} C)
 
 execute_process(COMMAND ${command} -DPHANTOMDB_CONTROL ${SOURCE} RESULT_VARIABLE result ERROR_VARIABLE errors OUTPUT_QUIET)
