@@ -61,6 +61,16 @@ TEST_CASE("an index is read for each value of a list") {
     CHECK(plan("a in (b, 6)").find("Seq Scan") != std::string::npos);
 }
 
+TEST_CASE("EXPLAIN writes YAML and XML, in which texts stay texts") {
+    stage on;
+    on.run("create table t (a text)");
+    CHECK_THAT(on.rows("explain (format yaml) select * from t"),
+               phantomdb::test::contains("- Plan: \n    Node Type: \""));
+    CHECK_THAT(on.rows("explain (format xml) select * from t where a < '&'"),
+               phantomdb::test::contains("a &lt; '&amp;'::text)</Filter>"));
+    CHECK(on.run("explain (format csv) select 1").sqlstate == "22023");
+}
+
 TEST_CASE("EXPLAIN (FORMAT JSON) has PostgreSQL's keys") {
     stage on;
     on.run("create table people (id int primary key, name text)");
@@ -157,6 +167,13 @@ TEST_CASE("each rewrite spares rows, and can be switched off") {
              {"read_index_ends", "select min(placed), max(placed), max(id) from o"},
              {"unnest_subqueries",
               "select (select id from o where n = c.id order by cid + 1 limit 1) from c where id < 50"},
+             {"unnest_subqueries",
+              "select * from c left join c d on d.id = c.id and d.id < (select sum(cid) from o where n = c.id) where "
+              "c.id < 50"},
+             {"unnest_subqueries",
+              "select (with x as (select cid from o where n = c.id) select count(*) from x where cid = (select "
+              "max(cid) from x)) "
+              "from c where id < 50"},
              {"keep_cheap_subqueries",
               "select id from c where (select count(*) from o where cid = c.id) > 1 limit 3"}}) {
         on.run("reset phantomdb.skip_rewrites");

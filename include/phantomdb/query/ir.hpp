@@ -159,9 +159,11 @@ enum class conflict_action : std::uint8_t { fail, nothing, update };
 /// A window frame. Offsets count rows or groups of peers from the current row; under `range` they are the values that end the frame.
 enum class frame_unit : std::uint8_t { range, rows, groups };
 enum class frame_bound : std::uint8_t { unbounded_preceding, preceding, current, following, unbounded_following };
+enum class frame_exclusion : std::uint8_t { no_others, current_row, group, ties };
 struct frame {
     frame_unit unit = frame_unit::range;
     frame_bound start = frame_bound::unbounded_preceding, end = frame_bound::current;
+    frame_exclusion exclusion = frame_exclusion::no_others;
     node start_offset = none, end_offset = none;
     friend constexpr bool operator==(frame const&, frame const&) = default;
 };

@@ -1,7 +1,7 @@
 /// @file Defines `window_rows`: window functions and aggregates over frames.
 ///
 /// 1. All rows are kept, with the bytes of their partition and order keys, and sorted by both.
-/// 2. Each partition is walked row by row; the frame of a row is a run [start, end) of the partition.
+/// 2. Each partition is walked row by row; the frame of a row is a run [start, end) of the partition, less what it excludes.
 /// 3. An aggregate whose frames only grow at the end is carried along; otherwise it is added up anew per frame.
 #pragma once
 
@@ -9,6 +9,7 @@
 #include <phantomdb/exec/vector/chunk_flow.hpp>
 
 #include <algorithm>
+#include <array>
 #include <cstdint>
 #include <optional>
 #include <string>
@@ -129,6 +130,17 @@ private:
     /// Per row of a partition: its peers [first, last) and its frame [start, end).
     struct bounds {
         std::vector<std::size_t> peer_first, peer_last, start, end, group;
+        query::frame_exclusion exclusion = query::frame_exclusion::no_others;
+
+        /// What is left of a row's frame: before the excluded rows, the row itself among its ties, and behind them.
+        std::array<std::pair<std::size_t, std::size_t>, 3> runs(std::size_t i) const {
+            if (exclusion == query::frame_exclusion::no_others) return {{{start[i], end[i]}}};
+            auto const within = [&](std::size_t row) { return std::clamp(row, start[i], end[i]); };
+            bool const is_alone = exclusion == query::frame_exclusion::current_row;
+            return {{{start[i], within(is_alone ? i : peer_first[i])},
+                     {within(i), within(exclusion == query::frame_exclusion::ties ? i + 1 : i)},
+                     {within(is_alone ? i + 1 : peer_last[i]), end[i]}}};
+        }
     };
 
     static void gather(dynamic_context& context, window_call& call, chunk const& unit, tuple_store& kept,
@@ -169,6 +181,7 @@ private:
                   range_ends const& ends) const {
         std::size_t n = part.size();
         bounds made;
+        made.exclusion = frame.exclusion;
         made.peer_first.resize(n);
         made.peer_last.resize(n);
         made.group.resize(n);
@@ -226,6 +239,13 @@ private:
         if (call.function == f::no_function) return aggregate(context, call, arguments, counted, part, limits, out);
         auto argument = [&](std::size_t i, std::size_t k) { return arguments.at(part[i].row, k); };
         auto number = [](std::size_t v) { return nullable_datum{datum{static_cast<std::int64_t>(v)}}; };
+        auto in_frame = [&](std::size_t i, std::size_t place) {
+            for (auto const& [from, to] : limits.runs(i)) {
+                if (place < to - from) return argument(from + place, 0);
+                place -= to - from;
+            }
+            return nullable_datum{};
+        };
         auto share = [](double v) { return nullable_datum{datum{v}}; };
         for (std::size_t i = 0; i < n; ++i) {
             switch (call.function) {
@@ -262,11 +282,11 @@ private:
                     else if (arguments.types().size() > 2) out[i] = argument(i, 2);
                     break;
                 }
-                case f::first_value:
-                    if (limits.start[i] < limits.end[i]) out[i] = argument(limits.start[i], 0);
-                    break;
+                case f::first_value: out[i] = in_frame(i, 0); break;
                 case f::last_value:
-                    if (limits.start[i] < limits.end[i]) out[i] = argument(limits.end[i] - 1, 0);
+                    for (auto const& [from, to] : limits.runs(i)) {
+                        if (from < to) out[i] = argument(to - 1, 0);
+                    }
                     break;
                 case f::nth_value: {
                     nullable_datum nth = argument(i, 1);
@@ -274,8 +294,7 @@ private:
                     if (nth.value.i <= 0) {
                         throw error(errc::invalid_parameter_value, "argument of nth_value must be greater than zero");
                     }
-                    std::size_t at = limits.start[i] + static_cast<std::size_t>(nth.value.i) - 1;
-                    if (at < limits.end[i]) out[i] = argument(at, 0);
+                    out[i] = in_frame(i, static_cast<std::size_t>(nth.value.i) - 1);
                     break;
                 }
                 case f::no_function: break;
@@ -324,6 +343,15 @@ private:
         std::size_t added = 0;
         std::size_t from = 0, to = 0;  // what `state` holds
         for (std::size_t i = 0; i < part.size(); ++i) {
+            if (limits.exclusion != query::frame_exclusion::no_others) {
+                context.call.check_cancelled();
+                state.restart();
+                for (auto const& [first, last] : limits.runs(i)) {
+                    for (std::size_t row = first; row < last; ++row) add(row);
+                }
+                out[i] = functions.finish(context.call, state.bytes);
+                continue;
+            }
             bool same = i != 0 && limits.start[i] == limits.start[i - 1] && limits.end[i] == limits.end[i - 1];
             if (same) {
                 out[i] = out[i - 1];

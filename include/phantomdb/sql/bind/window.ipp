@@ -234,11 +234,14 @@ void binding::define_window(window& made, ast definition) {
         end_preceding = 0x1000,
         start_following = 0x2000,
         end_following = 0x4000,
-        exclusions = 0x38000,
+        exclude_row = 0x8000,
+        exclude_group = 0x10000,
+        exclude_ties = 0x20000,
     };
     std::int64_t options = definition.number("frameOptions");
-    if (options & exclusions)
-        throw at(error(errc::feature_not_supported, "frame exclusion is not supported"), definition);
+    if (options & exclude_row) made.frame.exclusion = query::frame_exclusion::current_row;
+    if (options & exclude_group) made.frame.exclusion = query::frame_exclusion::group;
+    if (options & exclude_ties) made.frame.exclusion = query::frame_exclusion::ties;
     made.frame.unit = options & rows     ? query::frame_unit::rows
                       : options & groups ? query::frame_unit::groups
                                          : query::frame_unit::range;

@@ -3,6 +3,7 @@
 #include <phantomdb/sql/parse/statement_option.hpp>
 #include <phantomdb/sql/session/compiled_query.hpp>
 #include <phantomdb/sql/session/core.hpp>
+#include <phantomdb/sql/session/explain_formats.hpp>
 
 #include <boost/json/array.hpp>
 #include <boost/json/object.hpp>
@@ -118,8 +119,9 @@ struct discarding_sink final : result_sink {
 std::string run_explain(session_core& session, prepared_statement const& prepared,
                         std::span<nullable_datum const> parameters, result_sink& sink) {
     ast node = prepared.node();
-    bool analyze = false, costs = true, json = false, summary = false, timing = true;
+    bool analyze = false, costs = true, summary = false, timing = true;
     bool summary_said = false, wal = false, timing_said = false, buffers = false;
+    std::string_view format = "text";
     std::string skipped;  // the one setting that changes plans
     for (ast option : node.list("options")) {
         std::string_view name = option.text("defname");
@@ -130,11 +132,11 @@ std::string run_explain(session_core& session, prepared_statement const& prepare
         else if (name == "wal") wal = option_flag(option);
         else if (name == "buffers") buffers = option_flag(option);
         else if (name == "format") {
-            std::string_view format = option["arg"].text("sval");
-            if (format != "text" && format != "json") {
-                throw error(errc::feature_not_supported, "EXPLAIN FORMAT " + std::string(format) + " is not supported");
+            format = option["arg"].text("sval");
+            if (format != "text" && format != "json" && format != "yaml" && format != "xml") {
+                throw error(errc::invalid_parameter_value,
+                            "unrecognized value for EXPLAIN option \"format\": \"" + std::string(format) + "\"");
             }
-            json = format == "json";
         } else if (name == "verbose") {
             if (option_flag(option)) ddl::note_no_effect(session, "EXPLAIN option VERBOSE");
         } else if (name == "settings") {
@@ -201,7 +203,7 @@ std::string run_explain(session_core& session, prepared_statement const& prepare
         return std::string(text);
     };
     std::vector<std::vector<std::string>> rows;
-    if (json) {
+    if (format != "text") {
         boost::json::object top;
         boost::json::object written = plan_json(*query, actuals, numbers).write(root);
         if (buffers) {
@@ -212,7 +214,7 @@ std::string run_explain(session_core& session, prepared_statement const& prepare
         if (!skipped.empty()) top["Settings"].emplace_object()["phantomdb.skip_rewrites"] = skipped;
         if (summary) top["Planning Time"] = planning;
         if (analyze) top["Execution Time"] = running;
-        rows.push_back({boost::json::serialize(boost::json::array{top})});
+        rows.push_back({explained_as(format, top)});
         send_text_rows(sink, {"QUERY PLAN"}, rows);
         return "EXPLAIN";
     }
