@@ -35,6 +35,15 @@
 #include <phantomdb/exec/functions/scalar_calls.ipp>
 #include <phantomdb/exec/functions/similar_pattern.ipp>
 #include <phantomdb/exec/group_slots.ipp>
+#include <phantomdb/exec/packed/bits.ipp>
+#include <phantomdb/exec/packed/citext.ipp>
+#include <phantomdb/exec/packed/functions.ipp>
+#include <phantomdb/exec/packed/hstore.ipp>
+#include <phantomdb/exec/packed/json_path.ipp>
+#include <phantomdb/exec/packed/network.ipp>
+#include <phantomdb/exec/packed/quantities.ipp>
+#include <phantomdb/exec/packed/ranges.ipp>
+#include <phantomdb/exec/packed/trigrams.ipp>
 #include <phantomdb/exec/regex/alphabet.ipp>
 #include <phantomdb/exec/regex/automaton.ipp>
 #include <phantomdb/exec/regex/character_set.ipp>
@@ -59,6 +68,7 @@
 #include <phantomdb/value/document_builder.ipp>
 #include <phantomdb/value/named_time_zone.ipp>
 #include <phantomdb/value/numeric.ipp>
+#include <phantomdb/value/packed.ipp>
 #include <phantomdb/value/temporal_styles.ipp>
 #include <phantomdb/value/text_encoding.ipp>
 

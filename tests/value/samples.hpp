@@ -73,13 +73,14 @@ inline std::string random_text(dice& random, type_id type) {
     }
 }
 
-/// The types that have values, but for those whose text takes a catalog. Arrays have tests of their own.
+/// The types that have values, but for those whose text takes a catalog. Arrays and packed types have tests of their own.
 inline std::vector<type_id> const& value_types() {
     static std::vector<type_id> const types = [] {
         std::vector<type_id> made;
         for (int i = 1; i < type_count; ++i) {
             auto const type = static_cast<type_id>(i);
-            if (type != type_id::void_ && !is_object_reference(type) && !is_array(type) && !is_enumerated(type))
+            if (type != type_id::void_ && !is_object_reference(type) && !is_array(type) && !is_enumerated(type) &&
+                !is_packed(type))
                 made.push_back(type);
         }
         return made;

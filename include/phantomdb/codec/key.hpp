@@ -14,6 +14,7 @@
 ///     jsonb                                  the same of the bytes that codec/document_key.hpp makes of the document; of the
 ///                                            document's own bytes under `documents_by_bytes`
 ///     arrays                                 the same of: 01 and the key of each element, 02 for NULL; 00; the dimensions
+///     packed types that are bytes            the same of `packed_key`
 ///     interval                               microseconds at 30 days a month and 24 hours a day, 16 bytes big-endian
 ///     uuid                                   its 16 octets
 ///
@@ -27,6 +28,7 @@
 #include <phantomdb/codec/document_key.hpp>
 #include <phantomdb/codec/varint.hpp>
 #include <phantomdb/value/datum.hpp>
+#include <phantomdb/value/packed.hpp>
 #include <phantomdb/value/type.hpp>
 
 #include <bit>
@@ -52,7 +54,7 @@ struct key_order {
 /// the key still sorts and compares right, and the row holds the value.
 constexpr bool is_decodable(type_id type) {
     return physical_of(type) != physical::numeric && physical_of(type) != physical::interval &&
-           type != type_id::bpchar && type != type_id::jsonb && !is_array(type);
+           type != type_id::bpchar && type != type_id::jsonb && !is_array(type) && !is_packed(type);
 }
 
 namespace detail {
@@ -203,6 +205,7 @@ inline void append_key(std::string& out, type_id type, nullable_datum const& val
                 detail::append_text_key(out, elements);
                 break;
             }
+            if (is_packed(type)) text = packed_key(type, text);
             if (type == type_id::bpchar) text = text.substr(0, text.find_last_not_of(' ') + 1);
             detail::append_text_key(out, text);
             break;

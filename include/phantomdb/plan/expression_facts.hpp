@@ -259,7 +259,7 @@ constexpr bool seekable(type_id column, type_id other) {
         return t == type_id::text || t == type_id::varchar || t == type_id::name || t == type_id::char_;
     };
     return column == other || (is_integer(column) && is_integer(other)) || (plain_text(column) && plain_text(other)) ||
-           (is_object_id(column) && is_object_id(other));
+           (is_object_id(column) && is_object_id(other)) || (column == type_id::cidr && other == type_id::inet);
 }
 
 /// Whether equal values of the two types have equal hashes.

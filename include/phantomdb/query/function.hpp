@@ -28,10 +28,15 @@ enum class aggregate_id : std::uint16_t {
 
 /// Polymorphic types appear in signatures only. `any_type` takes every type as it comes (`unknown` as text). All others of a
 /// signature fit together: the element of `anyarray` is `anyelement`; what is compatible is cast to a common type.
-inline constexpr type_id any_type{64}, any_array{65}, any_element{66}, any_non_array{67}, any_compatible{68},
-    any_compatible_array{69};
-static_assert(type_count <= 64);
-constexpr bool is_polymorphic(type_id type) { return (static_cast<unsigned>(type) & 0xc0u) == 0x40u; }
+inline constexpr type_id any_type{120}, any_array{121}, any_element{122}, any_non_array{123}, any_compatible{124},
+    any_compatible_array{125};
+static_assert(type_count <= 120);
+constexpr bool is_polymorphic(type_id type) { return (static_cast<unsigned>(type) & 0xf8u) == 0x78u; }
+/// Stored signatures have the polymorphic types at 64 to 71, and the types of those numbers at 120 to 127. Converts either way.
+constexpr type_id as_in_stored_signature(type_id type) {
+    unsigned const number = static_cast<unsigned>(type);
+    return is_polymorphic(type) || (number & 0xf8u) == 0x40u ? static_cast<type_id>(number ^ 0x38u) : type;
+}
 
 inline constexpr int max_function_arguments = 8;
 
@@ -98,11 +103,23 @@ inline constexpr function_signature aggregates[] = {PHANTOMDB_AGGREGATES(X)};
 inline constexpr array_view<function_signature> function_table = query::detail::rows::functions;
 inline constexpr array_view<function_signature> aggregate_table = query::detail::rows::aggregates;
 
+/// Functions and aggregates of the packed types (value/packed.hpp) are in no list, so that typed queries do not compile them.
+/// exec/packed/functions.ipp numbers them at run time, from these ids on, and defines the look-ups.
+inline constexpr function_id first_packed_function{4500};
+inline constexpr aggregate_id first_packed_aggregate{6200};
+array_view<function_id> packed_functions_named(std::string_view name);
+array_view<aggregate_id> packed_aggregates_named(std::string_view name);
+/// Null where no packed function has this id.
+function_signature const* packed_signature(function_id id);
+function_signature const* packed_signature(aggregate_id id);
+
 constexpr function_signature const& signature_of(function_id id) {
-    return function_table[static_cast<std::size_t>(id)];
+    return id < first_packed_function ? query::detail::rows::functions[static_cast<std::size_t>(id)]
+                                      : *packed_signature(id);
 }
 constexpr function_signature const& signature_of(aggregate_id id) {
-    return aggregate_table[static_cast<std::size_t>(id)];
+    return id < first_packed_aggregate ? query::detail::rows::aggregates[static_cast<std::size_t>(id)]
+                                       : *packed_signature(id);
 }
 
 }  // namespace phantomdb

@@ -213,8 +213,10 @@ constexpr void choose_by_shared_type(growing_array<Id>& candidates, array_view<t
 
 /// Finds what `name` applied to arguments of the types `given` means; `operators` says whether `name` is a symbol.
 /// `type_id::unknown` stands for an untyped literal or parameter. Thread-safe; O(entries of that name).
+/// `more`: further entries of that name.
 template <class Id = function_id>
-constexpr resolution<Id> resolve(std::string_view name, array_view<type_id> given, bool operators = false) {
+constexpr resolution<Id> resolve(std::string_view name, array_view<type_id> given, bool operators = false,
+                                 array_view<Id> more = {}) {
     using enum resolution_status;
     if (name == "!=") name = "<>";
 
@@ -224,7 +226,7 @@ constexpr resolution<Id> resolve(std::string_view name, array_view<type_id> give
     }
     growing_array<Id> candidates;
     resolution<Id> exact;
-    detail::each_named<Id>(name, [&](Id id) {
+    auto const consider = [&](Id id) {
         auto const& row = signature_of(id);
         if (exact || row.is_operator() != operators || !row.takes(given.size())) return;
         bool reachable = true, same = true, same_assumed = assumed[0] != type_id::unknown;
@@ -236,7 +238,9 @@ constexpr resolution<Id> resolve(std::string_view name, array_view<type_id> give
         }
         if (same || same_assumed) exact = {found, id};
         if (reachable && match_generics(row, given).fits) candidates.push_back(id);
-    });
+    };
+    detail::each_named<Id>(name, consider);
+    for (Id id : more) consider(id);
     if (exact) return exact;
 
     auto answer = [&] { return candidates.size() == 1 ? resolution<Id>{found, candidates[0]} : resolution<Id>{}; };
@@ -276,12 +280,15 @@ constexpr resolution<Id> resolve(std::string_view name, array_view<type_id> give
 /// The operator `symbol` for exactly these two types, without casts.
 constexpr resolution<function_id> find_operator(std::string_view symbol, type_id left, type_id right) {
     resolution<function_id> exact;
-    detail::each_named<function_id>(symbol, [&](function_id id) {
+    auto const consider = [&](function_id id) {
         auto const& row = signature_of(id);
         if (row.is_operator() && row.argument_count == 2 && row.arguments[0] == left && row.arguments[1] == right) {
             exact = {resolution_status::found, id};
         }
-    });
+    };
+    if (!is_packed(left)) detail::each_named<function_id>(symbol, consider);
+    else
+        for (function_id id : packed_functions_named(symbol)) consider(id);
     return exact;
 }
 

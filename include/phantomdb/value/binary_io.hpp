@@ -153,9 +153,9 @@ inline void append_binary(std::string& out, sql_type type, datum value, format_s
         case type_id::char_: out += value.t.empty() ? '\0' : value.t[0]; return;
         case type_id::void_: return;
         case type_id::enumeration: return detail::append_label(out, type, value.i, settings);
-        case type_id::int2vector:
-        case type_id::oidvector: break;
+        default: break;
     }
+    if (is_packed(type.id)) return append_packed_binary(out, type.id, value);
     append_array_binary(out, type, value.t, settings);
 }
 
@@ -237,6 +237,7 @@ inline datum parse_binary(sql_type type, std::string_view bytes, arena& memory, 
         case type_id::int2vector:
         case type_id::oidvector: return parse_array_binary(type, bytes, memory, settings);
         default:
+            if (is_packed(type.id)) return parse_packed_binary(type, bytes, memory);
             if (is_array(type.id)) return parse_array_binary(type, bytes, memory, settings);
             break;
     }

@@ -134,6 +134,8 @@ inline datum cast(datum value, sql_type from, sql_type to, arena& memory, format
             text = from.id == type_id::bpchar ? without_trailing_blanks(value.t) : value.t;
         } else if (from.id == type_id::boolean && to.id != type_id::name) {
             text = value.i != 0 ? "true" : "false";
+        } else if (from.id == type_id::inet && to.id != type_id::name) {
+            text = inet_as_text(value.t, memory);
         } else {
             text = memory.copy(to_text(from, value, settings));
         }
@@ -142,6 +144,7 @@ inline datum cast(datum value, sql_type from, sql_type to, arena& memory, format
     if (from_text) {
         return modified(parse_text({to.id, is_enumerated(to.id) ? to.modifier : -1}, value.t, memory, settings));
     }
+    if (is_packed(from.id) || is_packed(to.id)) return modified(cast_packed(value, from.id, to, memory, settings));
     if (facts(from.id).category == 'N' && facts(to.id).category == 'N') {
         return modified(detail::cast_number(value, from.id, to.id));
     }

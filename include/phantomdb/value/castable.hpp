@@ -65,6 +65,25 @@ inline constexpr cast_rule cast_rules[] = {
      cast_context::explicit_only,
      {type_id::boolean, type_id::int2, type_id::int4, type_id::int8, type_id::numeric, type_id::float4,
       type_id::float8}},
+    {type_id::cidr, cast_context::implicit, {type_id::inet}},
+    {type_id::inet, cast_context::assignment, {type_id::cidr}},
+    {type_id::macaddr, cast_context::implicit, {type_id::macaddr8}},
+    {type_id::macaddr8, cast_context::implicit, {type_id::macaddr}},
+    {type_id::time, cast_context::implicit, {type_id::timetz}},
+    {type_id::timetz, cast_context::assignment, {type_id::time}},
+    {type_id::timestamptz, cast_context::assignment, {type_id::timetz}},
+    {type_id::bit, cast_context::implicit, {type_id::varbit}},
+    {type_id::varbit, cast_context::implicit, {type_id::bit}},
+    {type_id::bit, cast_context::explicit_only, {type_id::int4, type_id::int8}},
+    {type_id::int4, cast_context::explicit_only, {type_id::bit}},
+    {type_id::int8, cast_context::explicit_only, {type_id::bit}},
+    {type_id::xid8, cast_context::explicit_only, {type_id::xid}},
+    {type_id::int4, cast_context::assignment, {type_id::money}},
+    {type_id::int8, cast_context::assignment, {type_id::money}},
+    {type_id::numeric, cast_context::assignment, {type_id::money}},
+    {type_id::money, cast_context::assignment, {type_id::numeric}},
+    {type_id::hstore, cast_context::explicit_only, {type_id::json, type_id::jsonb}},
+    {type_id::citext, cast_context::implicit, {type_id::text, type_id::varchar}},
 };
 
 inline constexpr auto cast_table = [] {
@@ -76,7 +95,7 @@ inline constexpr auto cast_table = [] {
         auto type = static_cast<type_id>(i);
         at(type, type) = cast_context::implicit;
         if (type == type_id::void_) continue;
-        for (type_id text : {type_id::text, type_id::varchar, type_id::bpchar, type_id::name}) {
+        for (type_id text : {type_id::text, type_id::varchar, type_id::bpchar, type_id::name, type_id::citext}) {
             // Every type is printed into a column of text, and read from text when asked.
             if (type != text) at(type, text) = cast_context::assignment;
             if (!is_string(type)) at(text, type) = cast_context::explicit_only;
@@ -85,6 +104,7 @@ inline constexpr auto cast_table = [] {
     }
     for (int i = 0; i < type_count; ++i) {
         auto type = static_cast<type_id>(i);
+        if (is_range(type)) at(type, multirange_of(type)) = cast_context::explicit_only;
         if (!is_object_reference(type)) continue;
         at(type, type_id::oid) = cast_context::implicit;
         for (type_id from : {type_id::oid, type_id::int2, type_id::int4, type_id::int8}) {
@@ -108,6 +128,7 @@ constexpr cast_context castable_array(type_id from, type_id to) {
                    ? cast_context::none
                    : cast_table[static_cast<std::size_t>(element_of(from))][static_cast<std::size_t>(element_of(to))];
     }
+    if (from == array_of(type_id::text) && to == type_id::hstore) return cast_context::explicit_only;
     if (facts(to).category == 'S') return cast_context::assignment;
     return facts(from).category == 'S' ? cast_context::explicit_only : cast_context::none;
 }
@@ -123,7 +144,8 @@ constexpr cast_context castable(type_id from, type_id to) {
 /// The type that wins ambiguities within its category (`pg_type.typispreferred`).
 constexpr bool is_preferred(type_id type) {
     return type == type_id::boolean || type == type_id::text || type == type_id::oid || type == type_id::float8 ||
-           type == type_id::timestamptz || type == type_id::interval;
+           type == type_id::timestamptz || type == type_id::interval || type == type_id::inet ||
+           type == type_id::varbit;
 }
 
 /// Whether the cast changes nothing in the datum: int4 to int8, varchar to text, and each type to itself.

@@ -9,6 +9,7 @@
 #include <phantomdb/value/hash.hpp>
 #include <phantomdb/value/interval.hpp>
 #include <phantomdb/value/numeric.hpp>
+#include <phantomdb/value/packed.hpp>
 #include <phantomdb/value/type.hpp>
 
 #include <bit>
@@ -45,7 +46,7 @@ inline std::uint64_t hash_of(uuid const& id) {
 /// Whether values of the type have an order; json has none.
 constexpr bool is_comparable(type_id type) {
     if (is_array(type)) type = element_of(type);
-    return type != type_id::json && type != type_id::void_;
+    return type != type_id::json && type != type_id::jsonpath && type != type_id::void_;
 }
 
 [[noreturn]] inline void throw_not_comparable(type_id type) {
@@ -69,6 +70,7 @@ inline std::strong_ordering compare(type_id type, datum const& a, datum const& b
     if (type == type_id::jsonb) return compare(document_view(a.t), document_view(b.t));
     if (is_array(type)) return compare_arrays(a.t, b.t);
     if (!is_comparable(type)) throw_not_comparable(type);
+    if (is_packed(type)) return compare_packed(type, a.t, b.t);
     return a.t.compare(b.t) <=> 0;
 }
 
@@ -88,6 +90,7 @@ inline std::uint64_t hash_of(type_id type, datum const& value) {
     if (type == type_id::jsonb) return hash_of(document_view(value.t));
     if (is_array(type)) return hash_of_array(value.t);
     if (!is_comparable(type)) throw_not_comparable(type);
+    if (is_packed(type)) return hash_of(packed_key(type, value.t));
     return hash_of(value.t);
 }
 

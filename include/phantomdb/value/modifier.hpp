@@ -6,6 +6,7 @@
 #include <phantomdb/value/array_forms.hpp>
 #include <phantomdb/value/interval_fields.hpp>
 #include <phantomdb/value/numeric.hpp>
+#include <phantomdb/value/packed.hpp>
 #include <phantomdb/value/temporal.hpp>
 #include <phantomdb/value/type.hpp>
 #include <phantomdb/value/utf8.hpp>
@@ -25,6 +26,8 @@ inline std::string name_of(sql_type type) {
         case type_id::numeric:
             return name + "(" + std::to_string(numeric_precision(type)) + "," + std::to_string(numeric_scale(type)) +
                    ")";
+        case type_id::bit:
+        case type_id::varbit:
         case type_id::varchar:
         case type_id::bpchar: return name + "(" + std::to_string(type.modifier) + ")";
         case type_id::interval: {
@@ -33,6 +36,7 @@ inline std::string name_of(sql_type type) {
             return fields.digits < 0 ? name : name + "(" + std::to_string(fields.digits) + ")";
         }
         case type_id::time:
+        case type_id::timetz:
         case type_id::timestamp:
         case type_id::timestamptz:
             return name.insert(name.find(' ') == std::string::npos ? name.size() : name.find(' '),
@@ -79,6 +83,7 @@ inline datum apply_modifier(datum value, sql_type type, arena& memory, overlong 
         case type_id::timestamptz: return round_fraction(value.i, type.modifier);
         case type_id::interval: return interval_fields::of(type.modifier).apply(value.v);
         default:
+            if (is_packed(type.id)) return apply_packed_modifier(value, type, memory, policy == overlong::cut);
             if (!is_array(type.id) || is_enumerated(type.id)) return value;
             return apply_array_modifier(value.t, type, memory, policy);
     }

@@ -181,9 +181,9 @@ inline void append_text(std::string& out, sql_type type, datum value, format_set
         case type_id::regnamespace:
         case type_id::regrole: return detail::append_reference(out, type.id, value.i, settings);
         case type_id::enumeration: return detail::append_label(out, type, value.i, settings);
-        case type_id::int2vector:
-        case type_id::oidvector: break;
+        default: break;
     }
+    if (is_packed(type.id)) return append_packed_text(out, type.id, value, settings);
     append_array_text(out, type, value.t, settings);
 }
 
@@ -236,9 +236,9 @@ inline datum parse_text(sql_type type, std::string_view text, arena& memory, for
         case type_id::regnamespace:
         case type_id::regrole: return detail::parse_reference(type.id, text, settings);
         case type_id::enumeration: return detail::parse_label(type, text, settings);
-        case type_id::int2vector:
-        case type_id::oidvector: break;
+        default: break;
     }
+    if (is_packed(type.id)) return parse_packed_text(type, text, memory, settings);
     return parse_array_text(type, text, memory, settings);
 }
 

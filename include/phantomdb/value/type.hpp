@@ -48,9 +48,38 @@ enum class type_id : std::uint8_t {
     int2vector,
     oidvector,
     enumeration,  ///< all that CREATE TYPE … AS ENUM makes; which one, the modifier says
+    // The packed types (packed.hpp).
+    int4range,
+    int8range,
+    numrange,
+    daterange,
+    tsrange,
+    tstzrange,
+    int4multirange,
+    int8multirange,
+    nummultirange,
+    datemultirange,
+    tsmultirange,
+    tstzmultirange,
+    inet,
+    cidr,
+    macaddr,
+    macaddr8,
+    timetz,
+    bit,
+    varbit,
+    xid,
+    xid8,
+    cid,
+    tid,
+    pg_lsn,
+    money,
+    jsonpath,
+    hstore,
+    citext,
 };
 /// Types with a name of their own; each may have an array, see `array_of`.
-inline constexpr int type_count = static_cast<int>(type_id::enumeration) + 1;
+inline constexpr int type_count = static_cast<int>(type_id::citext) + 1;
 
 /// The array of a type has the type's number and this bit. Between the two lie pseudo-types (query/function.hpp).
 inline constexpr unsigned array_bit = 0x80;
@@ -127,6 +156,34 @@ inline constexpr type_facts type_table[type_count] = {
     {"int2vector", "int2vector", 22, 1006, -1, 'A', physical::text, 0},
     {"oidvector", "oidvector", 30, 1013, -1, 'A', physical::text, 0},
     {"enum", "anyenum", 3500, 0, 4, 'E', physical::integer, 4},
+    {"int4range", "int4range", 3904, 3905, -1, 'R', physical::text, 0},
+    {"int8range", "int8range", 3926, 3927, -1, 'R', physical::text, 0},
+    {"numrange", "numrange", 3906, 3907, -1, 'R', physical::text, 0},
+    {"daterange", "daterange", 3912, 3913, -1, 'R', physical::text, 0},
+    {"tsrange", "tsrange", 3908, 3909, -1, 'R', physical::text, 0},
+    {"tstzrange", "tstzrange", 3910, 3911, -1, 'R', physical::text, 0},
+    {"int4multirange", "int4multirange", 4451, 6150, -1, 'R', physical::text, 0},
+    {"int8multirange", "int8multirange", 4536, 6157, -1, 'R', physical::text, 0},
+    {"nummultirange", "nummultirange", 4532, 6151, -1, 'R', physical::text, 0},
+    {"datemultirange", "datemultirange", 4535, 6155, -1, 'R', physical::text, 0},
+    {"tsmultirange", "tsmultirange", 4533, 6152, -1, 'R', physical::text, 0},
+    {"tstzmultirange", "tstzmultirange", 4534, 6153, -1, 'R', physical::text, 0},
+    {"inet", "inet", 869, 1041, -1, 'I', physical::text, 0},
+    {"cidr", "cidr", 650, 651, -1, 'I', physical::text, 0},
+    {"macaddr", "macaddr", 829, 1040, 6, 'U', physical::text, 0},
+    {"macaddr8", "macaddr8", 774, 775, 8, 'U', physical::text, 0},
+    {"time with time zone", "timetz", 1266, 1270, 12, 'D', physical::text, 0},
+    {"bit", "bit", 1560, 1561, -1, 'V', physical::text, 0},
+    {"bit varying", "varbit", 1562, 1563, -1, 'V', physical::text, 0},
+    {"xid", "xid", 28, 1011, 4, 'U', physical::integer, 8},
+    {"xid8", "xid8", 5069, 271, 8, 'U', physical::text, 0},
+    {"cid", "cid", 29, 1012, 4, 'U', physical::integer, 8},
+    {"tid", "tid", 27, 1010, 6, 'U', physical::text, 0},
+    {"pg_lsn", "pg_lsn", 3220, 3221, 8, 'U', physical::text, 0},
+    {"money", "money", 790, 791, 8, 'N', physical::integer, 8},
+    {"jsonpath", "jsonpath", 4072, 4073, -1, 'U', physical::text, 0},
+    {"hstore", "hstore", 16370, 16371, -1, 'U', physical::text, 0},
+    {"citext", "citext", 16372, 16373, -1, 'S', physical::text, 0},
 };
 
 namespace detail {
@@ -200,11 +257,26 @@ constexpr std::uint32_t oid_of(sql_type type) {
     if (!is_enumerated(type.id)) return facts(type.id).oid;
     return static_cast<std::uint32_t>(type.modifier) + (is_array(type.id) ? 1 : 0);
 }
+/// Whether all that is done with values of the type is behind packed.hpp.
+constexpr bool is_packed(type_id id) { return id >= type_id::int4range && id <= type_id::citext; }
+constexpr bool is_range(type_id id) { return id >= type_id::int4range && id <= type_id::tstzrange; }
+constexpr bool is_multirange(type_id id) { return id >= type_id::int4multirange && id <= type_id::tstzmultirange; }
+/// The type of the bounds of a range or multirange; any other type itself.
+constexpr type_id subtype_of(type_id id) {
+    constexpr type_id subtypes[] = {type_id::int4, type_id::int8,      type_id::numeric,
+                                    type_id::date, type_id::timestamp, type_id::timestamptz};
+    return is_range(id) || is_multirange(id)
+               ? subtypes[(static_cast<int>(id) - static_cast<int>(type_id::int4range)) % 6]
+               : id;
+}
+constexpr type_id multirange_of(type_id range) { return static_cast<type_id>(static_cast<int>(range) + 6); }
+/// Types that PostgreSQL has in extensions. A user's type of the same name hides them.
+constexpr bool is_extension_type(type_id id) { return id == type_id::hstore || id == type_id::citext; }
 constexpr bool is_integer(type_id id) { return id == type_id::int2 || id == type_id::int4 || id == type_id::int8; }
 /// regclass, regtype and their kin.
 constexpr bool is_object_reference(type_id id) { return id >= type_id::regproc && id <= type_id::regrole; }
 constexpr bool is_object_id(type_id id) { return id == type_id::oid || is_object_reference(id); }
-constexpr bool is_number(type_id id) { return facts(id).category == 'N' && !is_object_id(id); }
+constexpr bool is_number(type_id id) { return facts(id).category == 'N' && !is_object_id(id) && id != type_id::money; }
 constexpr bool is_string(type_id id) { return facts(id).category == 'S'; }
 
 /// The type with this PostgreSQL object id, or `unknown` with `found` false.

@@ -43,6 +43,27 @@ class Driver(unittest.TestCase):
                 self.assertEqual(stored, row)
                 self.assertEqual(str(stored[9]), "-12345678901234567890.0500")
 
+    def test_binary_forms(self):
+        """Each value has these bytes and is read back from them, but not from fewer."""
+        forms = [("int4range", "[1,)", "12 00000004 00000001"), ("daterange", "empty", "01"),
+                 ("int8multirange", "{(,2)}", "00000001 0000000d 08 00000008 0000000000000002"),
+                 ("numrange", "(,1]", "0c 0000000a 0001 0000 0000 0000 0001"),
+                 ("inet", "::1/64", "03400010" + "00" * 15 + "01"), ("cidr", "10.0.0.0/8", "02080104 0a000000"),
+                 ("macaddr", "01:02:03:04:05:06", "010203040506"), ("timetz", "00:00:01+01", "00000000000f4240 fffff1f0"),
+                 ("varbit", "101", "00000003 a0"), ("xid", "4294967295", "ffffffff"), ("tid", "(1,2)", "00000001 0002"),
+                 ("pg_lsn", "1/A", "00000001 0000000a"), ("money", "-$0.01", "ff" * 8), ("jsonpath", "$", "01 24"),
+                 ("hstore", '"a"=>NULL', "00000001 00000001 61 ffffffff"), ("citext", "Ä", "c384")]
+        run = self.connection.pgconn.exec_params
+        for extension in (b"hstore", b"citext"):
+            run(b"create extension if not exists " + extension, [])
+        for name, text, digits in forms:
+            with self.subTest(name):
+                query, binary = f"select $1::{name}".encode(), bytes.fromhex(digits)
+                self.assertEqual(run(query, [text.encode()], result_format=1).get_value(0, 0), binary)
+                self.assertEqual(run(query, [binary], param_formats=[1]).get_value(0, 0), text.encode())
+                for size in range(1, len(binary)):
+                    self.assertEqual(run(query, [binary[:size]], param_formats=[1]).status, psycopg.pq.ExecStatus.FATAL_ERROR)
+
     def test_errors(self):
         self.connection.execute("create table errors (a int primary key)")
         with self.assertRaises(errors.UniqueViolation) as caught:

@@ -16,6 +16,7 @@ constexpr schema::object_id object_id_of(function_id id) {
     return first_function_id + static_cast<schema::object_id>(id);
 }
 constexpr schema::object_id object_id_of(aggregate_id id) {
+    if (id >= first_packed_aggregate) return first_function_id + static_cast<schema::object_id>(id);
     return first_function_id + static_cast<schema::object_id>(function_table.size()) +
            static_cast<schema::object_id>(id);
 }
@@ -24,6 +25,9 @@ constexpr function_signature const* signature_with_id(schema::object_id id) {
     if (id < first_function_id) return nullptr;
     std::size_t const at = id - first_function_id, functions = function_table.size();
     if (at < functions) return &function_table[at];
+    if (at > UINT16_MAX) return nullptr;
+    if (id >= object_id_of(first_packed_aggregate)) return packed_signature(static_cast<aggregate_id>(at));
+    if (id >= object_id_of(first_packed_function)) return packed_signature(static_cast<function_id>(at));
     return at - functions < aggregate_table.size() ? &aggregate_table[at - functions] : nullptr;
 }
 static_assert(first_function_id + function_table.size() + aggregate_table.size() < 12000,

@@ -29,6 +29,8 @@ struct name_space {
 
 /// The type of this internal or SQL name ("int4", "varchar", "text"), if there is one.
 std::optional<type_id> find_type(std::string_view name);
+/// hstore, citext or an array of them. They are found in every schema, after the types of the catalog.
+std::optional<type_id> find_extension_type(std::string_view name);
 
 /// As PostgreSQL's format_type: "character varying(20)", "numeric(10,2)".
 std::string format_type(sql_type type);

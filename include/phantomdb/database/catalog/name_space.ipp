@@ -29,6 +29,7 @@ std::optional<type_id> find_type(std::string_view name) {
         for (int i = 0; i < type_count; ++i) {
             auto const type = static_cast<type_id>(i);
             if (type == type_id::enumeration) continue;  // each has a name of its own
+            if (is_extension_type(type)) continue;
             made.emplace(facts(type).pg_name, type);
             if (is_known_type(array_of(type))) made.emplace(facts(array_of(type)).pg_name, array_of(type));
         }
@@ -36,7 +37,6 @@ std::optional<type_id> find_type(std::string_view name) {
         for (std::string_view text_like : {"cstring", "pg_node_tree", "aclitem"}) {
             made.emplace(text_like, type_id::text);
         }
-        for (std::string_view oid_like : {"xid", "cid"}) made.emplace(oid_like, type_id::oid);
         return made;
     }();
     auto found = index.find(name);
@@ -44,7 +44,15 @@ std::optional<type_id> find_type(std::string_view name) {
     return found->second;
 }
 
+std::optional<type_id> find_extension_type(std::string_view name) {
+    for (type_id type : {type_id::hstore, type_id::citext, array_of(type_id::hstore), array_of(type_id::citext)}) {
+        if (facts(type).pg_name == name) return type;
+    }
+    return std::nullopt;
+}
+
 std::string format_type(sql_type type) {
+    if (type == sql_type{type_id::bit}) return "\"bit\"";  // without quotes it means bit(1)
     bool const padded = type.id == type_id::bpchar || type.id == array_of(type_id::bpchar);
     return padded && type.modifier < 0 ? (is_array(type.id) ? "bpchar[]" : "bpchar") : name_of(type);
 }

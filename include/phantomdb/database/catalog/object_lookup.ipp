@@ -28,10 +28,7 @@ struct named_type {
     std::string_view name, pg_name;
     std::uint32_t oid;
 };
-constexpr named_type types_without_values[] = {{"tid", "tid", 27},
-                                               {"xid", "xid", 28},
-                                               {"cid", "cid", 29},
-                                               {"pg_node_tree", "pg_node_tree", 194},
+constexpr named_type types_without_values[] = {{"pg_node_tree", "pg_node_tree", 194},
                                                {"aclitem", "aclitem", 1033},
                                                {"record", "record", 2249},
                                                {"cstring", "cstring", 2275},
@@ -72,7 +69,7 @@ std::uint32_t made_type_called(name_space const& names, std::string_view schema,
     if (auto const made = find_made_type(names, schema, name); made && made->domain) return array ? 0 : made->id;
     auto known = find_enumeration(names, schema, name);
     if (known && array) known->id = array_of(type_id::enumeration);
-    return known ? oid_of(*known) : 0;
+    return known ? oid_of(*known) : find_extension_type(name) ? type_called(name, array) : 0;
 }
 
 /// The type that SQL means by `written`; 0 where there is none. `shown` is its name for messages.
@@ -88,7 +85,7 @@ std::uint32_t find_written_type(std::string_view written, object_lookup const& s
             throw error(errc::invalid_schema_name, "schema \"" + schema + "\" does not exist");
         return made_type_called(names, schema, parts.back(), array);
     }
-    if (auto const found = type_called(parts.back(), array)) return found;
+    if (auto const found = type_called(parts.back(), array); found && !find_extension_type(parts.back())) return found;
     return made_type_called(names, {}, parts.back(), array);
 }
 
@@ -116,7 +113,11 @@ std::vector<routine> routines_called(std::vector<std::string> const& parts, bool
     for (function_id id : query::detail::functions_named(name)) {
         if (signature_of(id).is_operator() == operators) found.push_back({object_id_of(id), &signature_of(id)});
     }
+    for (function_id id : packed_functions_named(name)) {
+        if (signature_of(id).is_operator() == operators) found.push_back({object_id_of(id), &signature_of(id)});
+    }
     if (operators) return found;
+    for (aggregate_id id : packed_aggregates_named(name)) found.push_back({object_id_of(id), &signature_of(id)});
     for (aggregate_id id : query::detail::aggregates_named(name)) {
         found.push_back({object_id_of(id), &signature_of(id)});
     }

@@ -45,7 +45,7 @@
     X(6237, "pg_publication_namespace", "oid oid, pnpubid oid, pnnspid oid", nullptr) \
     X(2620, "pg_trigger", "oid oid, tgrelid oid, tgparentid oid, tgname name, tgfoid oid, tgtype int2, tgenabled char, tgisinternal bool, tgconstrrelid oid, tgconstrindid oid, tgconstraint oid, tgdeferrable bool, tginitdeferred bool", nullptr) \
     X(3501, "pg_enum", "oid oid, enumtypid oid, enumsortorder float4, enumlabel name", fill_enum) \
-    X(3541, "pg_range", "rngtypid oid, rngsubtype oid, rngmultitypid oid, rngcollation oid, rngsubopc oid", nullptr) \
+    X(3541, "pg_range", "rngtypid oid, rngsubtype oid, rngmultitypid oid, rngcollation oid, rngsubopc oid, rngcanonical regproc, rngsubdiff regproc", fill_range) \
     X(3079, "pg_extension", "oid oid, extname name, extowner oid, extnamespace oid, extrelocatable bool, extversion text", fill_extension) \
     X(1261, "pg_auth_members", "roleid oid, member oid, grantor oid, admin_option bool", fill_auth_members) \
     X(2618, "pg_rewrite", "oid oid, rulename name, ev_class oid, ev_type char, ev_enabled char, is_instead bool", fill_rewrite) \

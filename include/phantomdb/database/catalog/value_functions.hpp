@@ -32,7 +32,14 @@ inline constexpr value_function value_functions[] = {
     {"void_out", 2299}, {"uuid_in", 2952}, {"uuid_out", 2953}, {"anyenum_in", 3504}, {"anyenum_out", 3505},
     {"enum_in", 3506}, {"enum_out", 3507}, {"regconfigin", 3736}, {"regconfigout", 3737}, {"jsonb_out", 3804},
     {"jsonb_in", 3806}, {"regnamespacein", 4084}, {"regnamespaceout", 4085}, {"regroleout", 4092},
-    {"regrolein", 4098}};
+    {"regrolein", 4098},
+    {"tidin", 48}, {"tidout", 49}, {"xidin", 50}, {"xidout", 51}, {"cidin", 52},
+    {"cidout", 53}, {"macaddr_in", 436}, {"macaddr_out", 437}, {"cash_in", 886}, {"cash_out", 887},
+    {"inet_in", 910}, {"inet_out", 911}, {"cidr_in", 1267}, {"timetz_in", 1350}, {"timetz_out", 1351},
+    {"cidr_out", 1427}, {"bit_in", 1564}, {"bit_out", 1565}, {"varbit_in", 1579}, {"varbit_out", 1580},
+    {"pg_lsn_in", 3229}, {"pg_lsn_out", 3230}, {"range_in", 3834}, {"range_out", 3835}, {"jsonpath_in", 4001},
+    {"jsonpath_out", 4003}, {"macaddr8_in", 4110}, {"macaddr8_out", 4111}, {"multirange_in", 4231}, {"multirange_out", 4232},
+    {"xid8in", 5070}, {"xid8out", 5081}};
 // clang-format on
 
 /// 0 where there is none.
@@ -42,6 +49,9 @@ inline std::uint32_t find_value_function(std::string_view name) {
 }
 /// Of the type with this name in pg_type; `way` is "in" or "out".
 inline std::uint32_t value_function_of(std::string const& type, std::string const& way) {
+    if (type.ends_with("range"))
+        return find_value_function((type.ends_with("multirange") ? "multirange_" : "range_") + way);
+    if (type == "money") return find_value_function("cash_" + way);
     std::uint32_t const found = find_value_function(type + way);
     return found != 0 ? found : find_value_function(type + "_" + way);
 }

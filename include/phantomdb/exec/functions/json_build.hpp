@@ -82,7 +82,7 @@ inline void append_json(std::string& out, call_context& context, sql_type type, 
         out += value.i ? "true" : "false";
     } else if (type.id == type_id::json) {
         out += value.t;
-    } else if (type.id == type_id::jsonb) {
+    } else if (type.id == type_id::jsonb || type.id == type_id::hstore) {
         append_text(out, document_view(value.t));
     } else if (is_array(type.id)) {
         nest_array(value.t, json_lists{out, context, element_of(type)});
@@ -104,6 +104,7 @@ inline void build_json(document_builder& out, call_context& context, sql_type ty
         case type_id::int2:
         case type_id::int4:
         case type_id::int8: return out.number(from.value.i);
+        case type_id::hstore:
         case type_id::jsonb: return out.value(document_view(from.value.t));
         case type_id::json: return out.value(document_view(parse_document(from.value.t)));
         case type_id::numeric:

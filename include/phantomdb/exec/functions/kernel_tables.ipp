@@ -3,6 +3,7 @@
 
 #include <phantomdb/base/assert.hpp>
 #include <phantomdb/exec/functions/kernel_tables.hpp>
+#include <phantomdb/exec/packed/functions.hpp>
 
 namespace phantomdb::exec {
 namespace detail {
@@ -26,6 +27,7 @@ Kernel const& kernel_at(family<Kernel> const (&families)[N], std::size_t index) 
 #define X(...) +1
 
 kernel kernel_of(function_id id) {
+    if (id >= first_packed_function) return packed_function_of(id).loop;
     PHANTOMDB_HOT_ASSERT(static_cast<std::size_t>(id) < function_table.size());
     if (signature_of(id).is_set_returning()) return nullptr;
     static constexpr detail::family<kernel> families[] = {
@@ -50,6 +52,7 @@ kernel kernel_of(function_id id) {
 }
 
 aggregate_kernel const& aggregate_kernel_of(aggregate_id id) {
+    if (id >= first_packed_aggregate) return packed_aggregate_of(id).loops;
     PHANTOMDB_HOT_ASSERT(static_cast<std::size_t>(id) < aggregate_table.size());
     static constexpr detail::family<aggregate_kernel> families[] = {
         {tables::numeric_aggregates, 0 PHANTOMDB_NUMERIC_AGGREGATES(X)},

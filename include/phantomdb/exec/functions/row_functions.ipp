@@ -2,10 +2,12 @@
 #pragma once
 
 #include <phantomdb/exec/functions/row_functions.hpp>
+#include <phantomdb/exec/packed/functions.hpp>
 
 namespace phantomdb::exec {
 
 row_function row_function_of(function_id id) {
+    if (id >= first_packed_function) return packed_function_of(id).rows;
     switch (id) {
 #define X(enumerator, ...) \
     case function_id::enumerator: return rows::enumerator;

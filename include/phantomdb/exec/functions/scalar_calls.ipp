@@ -11,6 +11,7 @@
 #include <phantomdb/exec/functions/scalar_calls.hpp>
 #include <phantomdb/exec/functions/session.hpp>
 #include <phantomdb/exec/functions/uuids.hpp>
+#include <phantomdb/exec/packed/functions.hpp>
 #include <phantomdb/exec/system_services.hpp>
 
 namespace phantomdb::exec {
@@ -26,6 +27,7 @@ nullable_datum ask_services(call_context& call, call_arguments const& arguments)
 }  // namespace detail
 
 scalar_call scalar_call_of(function_id id) {
+    if (id >= first_packed_function) return packed_function_of(id).call;
     switch (id) {
 #define X(enumerator, ...) \
     case function_id::enumerator: return &call_compiled<function_id::enumerator>;

@@ -4,7 +4,7 @@
 #include <phantomdb/base/cancellation.hpp>
 #include <phantomdb/base/config.hpp>
 #include <phantomdb/exec/functions/kernel.hpp>
-#include <phantomdb/exec/functions/utf8.hpp>
+#include <phantomdb/value/letter_case.hpp>
 #include <phantomdb/value/text_io.hpp>
 
 #include <algorithm>
@@ -172,6 +172,7 @@ inline std::string_view output(call_context& context, sql_type type, datum value
 inline std::string_view cast_to_text(call_context& context, sql_type type, datum value) {
     if (type.id == type_id::bpchar) return trim_octets<false, true>(value.t, " ");
     if (type.id == type_id::boolean) return value.i ? "true" : "false";
+    if (type.id == type_id::inet) return inet_as_text(value.t, context.memory);
     return output(context, type, value);
 }
 

@@ -1,8 +1,8 @@
 /// @file Defines sets of characters, and which characters are letters.
 #pragma once
 
-#include <phantomdb/exec/functions/utf8.hpp>
 #include <phantomdb/exec/regex/character_set.hpp>
+#include <phantomdb/value/letter_case.hpp>
 
 #include <locale.h>
 #include <wctype.h>

@@ -2,8 +2,8 @@
 #pragma once
 
 #include <phantomdb/base/error.hpp>
-#include <phantomdb/exec/functions/utf8.hpp>
 #include <phantomdb/exec/regex/lexer.hpp>
+#include <phantomdb/value/letter_case.hpp>
 
 #include <utility>
 

@@ -1,8 +1,8 @@
 /// @file Defines how bracket expressions are read.
 #pragma once
 
-#include <phantomdb/exec/functions/utf8.hpp>
 #include <phantomdb/exec/regex/lexer.hpp>
+#include <phantomdb/value/letter_case.hpp>
 
 #include <string>
 

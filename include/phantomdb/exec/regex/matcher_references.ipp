@@ -1,8 +1,8 @@
 /// @file Defines how matches are found whose expression refers to groups.
 #pragma once
 
-#include <phantomdb/exec/functions/utf8.hpp>
 #include <phantomdb/exec/regex/matcher.hpp>
+#include <phantomdb/value/letter_case.hpp>
 
 #include <algorithm>
 

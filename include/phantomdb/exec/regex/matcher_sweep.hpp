@@ -4,8 +4,8 @@
 /// which is in that state at this place. That is some ten times slower than an automaton, but needs no second look at the text.
 #pragma once
 
-#include <phantomdb/exec/functions/utf8.hpp>
 #include <phantomdb/exec/regex/matcher.hpp>
+#include <phantomdb/value/letter_case.hpp>
 
 #include <cstdint>
 #include <utility>

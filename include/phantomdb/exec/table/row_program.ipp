@@ -18,13 +18,18 @@ inline nullable_datum truth(bool value) { return nullable_datum{datum{std::int64
 inline bool is_true(nullable_datum const& cell) { return !cell.null && cell.value.i != 0; }
 
 /// The function of this name and these argument types.
-inline std::optional<function_id> function_called(std::string_view name, std::vector<type_id> const& types) {
+inline std::optional<function_id> function_called(std::string_view name, std::vector<type_id> types) {
+    for (type_id& type : types) type = as_in_stored_signature(type);
     bool const is_operator = name.starts_with(' ');
     if (is_operator) name.remove_prefix(1);
     for (std::size_t i = 0; i < function_table.size(); ++i) {
         function_signature const& one = function_table[i];
         if (one.name != name || one.is_operator() != is_operator || one.argument_count != types.size()) continue;
         if (std::equal(types.begin(), types.end(), one.arguments)) return static_cast<function_id>(i);
+    }
+    for (function_id id : packed_functions_named(name)) {
+        function_signature const& one = signature_of(id);
+        if (std::equal(types.begin(), types.end(), one.arguments, one.arguments + one.argument_count)) return id;
     }
     return std::nullopt;
 }

@@ -11,7 +11,10 @@ namespace {
 
 /// Whether a cast gives the same under all settings: dates and times as text do not, nor does what needs the time zone.
 bool is_immutable_cast(type_id from, type_id to) {
-    auto is_temporal = [](type_id type) { return facts(type).category == 'D' || type == type_id::interval; };
+    auto is_temporal = [](type_id type) {
+        return facts(subtype_of(type)).category == 'D' || type == type_id::interval;
+    };
+    if (from == type_id::time && to == type_id::timetz) return false;
     if (from == type_id::timestamptz || to == type_id::timestamptz) return from == to;
     if (is_object_reference(from) != is_object_reference(to)) return false;  // names are looked up
     bool const text = is_string(from) || is_string(to) || from == type_id::unknown;

@@ -1,6 +1,7 @@
 /// @file Implements ARRAY[…], ARRAY(SELECT …), subscripts and slices of arrays, and ANY and ALL over them.
 #pragma once
 
+#include <phantomdb/query/packed_resolution.hpp>
 #include <phantomdb/sql/bind/binding.hpp>
 #include <phantomdb/value/array.hpp>
 
@@ -140,6 +141,13 @@ node binding::subscripts(node array, ast_list steps, std::int64_t location) {
 node binding::with_part(node before, ast_list steps, node value, ast assignment) {
     sql_type const whole = expr(before).type;
     std::int64_t const location = location_of(value);
+    if (whole.id == type_id::hstore && steps.size() == 1 && steps.front().has("uidx") &&
+        !steps.front().flag("is_slice")) {
+        node const text = must_coerce(value, {type_id::text}, coercion::assignment);
+        return call("hstore_assign", {before, subscript(steps.front()["uidx"]), text}, location);
+    }
+    if (whole.id == type_id::hstore)
+        throw at(error(errc::feature_not_supported, "hstore allows only one subscript"), location);
     std::vector<node> operands{before, value};
     bool const slices = add_subscripts(steps, whole.id, operands, location);
     sql_type const wanted = slices ? whole : element_of(whole);
@@ -168,7 +176,7 @@ node binding::any_node(ast e) {
         throw at(error(errc::wrong_object_type, "op ANY/ALL (array) requires array on right side"), e);
     }
     type_id const types[] = {type(value), element_of(type(array))};
-    if (auto const found = query::resolve<function_id>(symbol, types, true);
+    if (auto const found = query::resolve_in_sql<function_id>(symbol, types, true);
         found && signature_of(found.id).result != type_id::boolean) {
         throw at(error(errc::wrong_object_type, "op ANY/ALL (array) requires operator to yield boolean"), e);
     }

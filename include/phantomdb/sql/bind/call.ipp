@@ -1,6 +1,7 @@
 /// @file Implements calls of functions and aggregates.
 #pragma once
 
+#include <phantomdb/query/packed_resolution.hpp>
 #include <phantomdb/sql/bind/binding.hpp>
 #include <phantomdb/sql/define/enumeration.hpp>
 #include <phantomdb/sql/define/extensions.hpp>
@@ -16,7 +17,9 @@ using query::relation_kind;
 
 namespace {
 
-bool is_aggregate_name(std::string_view name) { return !query::detail::aggregates_named(name).empty(); }
+bool is_aggregate_name(std::string_view name) {
+    return !query::detail::aggregates_named(name).empty() || !packed_aggregates_named(name).empty();
+}
 
 }  // namespace
 
@@ -42,6 +45,7 @@ node binding::call_node(ast e) {
         own = "phantom." + std::string(name);
         name = own;
     } else if (names.size() > 1 && names[names.size() - 2] != "pg_catalog" && !is_of_extension(name) &&
+               !query::is_of_packed_extension(name) &&
                !(names[names.size() - 2] == "information_schema" && name == "_pg_expandarray")) {
         no_such_function(std::string(names[names.size() - 2]) + "." + std::string(name), operands, location, false);
     }
@@ -74,7 +78,7 @@ node binding::call_node(ast e) {
         if (!e.has(field)) continue;
         std::string message = std::string_view(field) == "agg_star" ? std::string(name) + words + std::string(name)
                                                                     : words + std::string(name);
-        if (std::string_view(field) == "agg_star" && !query::resolve<function_id>(name, {}))
+        if (std::string_view(field) == "agg_star" && !query::resolve_in_sql<function_id>(name, {}))
             no_such_function(name, {}, location, false);
         throw at(error(errc::wrong_object_type, message + " is not an aggregate function"), location);
     }
@@ -86,12 +90,12 @@ node binding::call_node(ast e) {
 node binding::call(std::string_view name, std::vector<node> operands, std::int64_t location, bool explicit_call) {
     std::vector<type_id> types;
     for (node operand : operands) types.push_back(type(operand));
-    auto found = query::resolve<function_id>(name, types);
+    auto found = query::resolve_in_sql<function_id>(name, types);
     if (found && found.id == function_id::in_domain)
         no_such_function(name, operands, location, false);  // casts call it
     if (!found && operands.size() == 1 && explicit_call) {
         if (auto to = find_type(name); to && *to != type_id::void_) {
-            bool text_involved = is_string(types[0]) || is_string(*to);
+            bool text_involved = (is_string(types[0]) || is_string(*to)) && !is_packed(types[0]) && !is_packed(*to);
             if (types[0] == type_id::unknown || castable(types[0], *to) == cast_context::implicit || !text_involved) {
                 if (node made = coerce(operands[0], {*to}, coercion::explicit_); made != none) return made;
             }
@@ -159,7 +163,8 @@ node binding::function_call(function_id id, std::vector<node> operands, std::int
     char category = facts(made.type.id).category;
     made.nullable = any_nullable || !signature.is_operator() || !signature.is_strict() || category == 'U';
     for (node operand : operands) {
-        if (type(operand) == type_id::jsonb || type(operand) == type_id::json) made.nullable = true;
+        if (type(operand) == type_id::jsonb || type(operand) == type_id::json || type(operand) == type_id::hstore)
+            made.nullable = true;
     }
     made.arguments = q_.add_list(operands);
     return q_.add(made);
@@ -265,7 +270,7 @@ node binding::aggregate_call(ast e, std::string_view name, std::vector<node> ope
         }
         no_such_function(name, operands, location, false);
     }
-    auto found = query::resolve<aggregate_id>(name, types);
+    auto found = query::resolve_in_sql<aggregate_id>(name, types);
     if (!found) no_such_function(name, operands, location, found.status == query::resolution_status::ambiguous);
     auto const& signature = signature_of(found.id);
     query::expression made;

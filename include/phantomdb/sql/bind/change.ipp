@@ -53,7 +53,8 @@ std::size_t binding::assigned_column(ast item, schema::table_descriptor const& t
             error(errc::undefined_column, "column \"" + name + "\" of relation \"" + table.name + "\" does not exist"),
             item);
     }
-    if (item.has("indirection") && !is_array(table.columns[static_cast<std::size_t>(column)].type.id)) {
+    type_id const whole = table.columns[static_cast<std::size_t>(column)].type.id;
+    if (item.has("indirection") && !is_array(whole) && whole != type_id::hstore) {
         throw at(error(errc::feature_not_supported, "assignment to a part of a column is not supported"), item);
     }
     return static_cast<std::size_t>(column);

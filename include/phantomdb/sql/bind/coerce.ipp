@@ -137,7 +137,7 @@ node binding::unfolded_cast(node e, sql_type to, bool explicit_cast) {
 }
 
 bool asks_the_clock(std::string_view text, type_id to) {
-    if (facts(is_array(to) ? element_of(to) : to).category != 'D') return false;
+    if (facts(subtype_of(is_array(to) ? element_of(to) : to)).category != 'D') return false;
     std::string lower(text);
     for (char& c : lower) c = c >= 'A' && c <= 'Z' ? static_cast<char>(c + 32) : c;
     for (std::string_view word : {"now", "today", "tomorrow", "yesterday"}) {

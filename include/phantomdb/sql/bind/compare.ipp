@@ -1,6 +1,7 @@
 /// @file Implements operators: plain ones, IN, BETWEEN, LIKE, IS DISTINCT FROM, row comparisons, subqueries as operands.
 #pragma once
 
+#include <phantomdb/query/packed_resolution.hpp>
 #include <phantomdb/sql/bind/binding.hpp>
 #include <phantomdb/sql/parse/types.hpp>
 
@@ -45,7 +46,7 @@ node binding::operator_node(ast e) {
 
 std::string_view binding::operator_symbol(ast e) const {
     auto names = e.names("name");
-    if (names.size() > 1 && names[0] != "pg_catalog") {
+    if (names.size() > 1 && names[0] != "pg_catalog" && !query::is_of_packed_extension(names.back())) {
         throw at(error(errc::undefined_function,
                        "operator does not exist: " + std::string(names[0]) + "." + std::string(names.back())),
                  e);
@@ -100,7 +101,7 @@ node binding::operation(std::string_view symbol, node left, node right, std::int
             types[i] = type_id::char_;
         }
     }
-    auto found = query::resolve<function_id>(symbol, std::span<type_id const>(types, operands.size()), true);
+    auto found = query::resolve_in_sql<function_id>(symbol, std::span<type_id const>(types, operands.size()), true);
     if (found.status == query::resolution_status::ambiguous) {
         std::string shown = left == none ? std::string(symbol) + " "
                                          : std::string(facts(types[0]).name) + " " + std::string(symbol) + " ";
@@ -131,7 +132,7 @@ void binding::no_such_operator(std::string_view symbol, node left, node right, s
 query::resolution<function_id> binding::comparison(std::string_view symbol, node& left, node& right,
                                                    std::int64_t location) {
     type_id const types[] = {type(left), type(right)};
-    auto found = query::resolve<function_id>(symbol, types, true);
+    auto found = query::resolve_in_sql<function_id>(symbol, types, true);
     if (!found) no_such_operator(symbol, left, right, location);
     auto const& signature = signature_of(found.id);
     if (signature.result != type_id::boolean) {

@@ -93,7 +93,8 @@ node binding::constant_node(ast e) {
     if (e.has("sval")) {
         return noted_token(add_text_literal({type_id::unknown}, e["sval"].text("sval"), location), location);
     }
-    throw at(error(errc::feature_not_supported, "bit strings are not supported"), location);
+    node const digits = add_text_literal({type_id::unknown}, e["bsval"].text("bsval"), location);
+    return coerce_literal(digits, {type_id::bit}, coercion::implicit);
 }
 
 node binding::parameter_reference(ast e) {
@@ -295,8 +296,8 @@ node binding::value_function(ast e) {
     };
     static std::unordered_map<std::string_view, meaning> const meanings{
         {"SVFOP_CURRENT_DATE", {"current_date", type_id::date}},
-        {"SVFOP_CURRENT_TIME", {"current_time", type_id::time}},
-        {"SVFOP_CURRENT_TIME_N", {"current_time", type_id::time}},
+        {"SVFOP_CURRENT_TIME", {"now", type_id::timetz}},
+        {"SVFOP_CURRENT_TIME_N", {"now", type_id::timetz}},
         {"SVFOP_CURRENT_TIMESTAMP", {"now", type_id::timestamptz}},
         {"SVFOP_CURRENT_TIMESTAMP_N", {"now", type_id::timestamptz}},
         {"SVFOP_LOCALTIME", {"localtime", type_id::time}},
@@ -317,8 +318,9 @@ node binding::value_function(ast e) {
         std::int64_t const digits = e.number("typmod");
         wanted.modifier = static_cast<std::int32_t>(std::min<std::int64_t>(digits, 6));
         if (digits > 6 && context_.names.warn != nullptr) {
-            std::string_view const shown = type == type_id::time ? "TIME(" : "TIMESTAMP(";
-            std::string_view const zone = type == type_id::timestamptz ? ") WITH TIME ZONE" : ")";
+            std::string_view const shown = type == type_id::time || type == type_id::timetz ? "TIME(" : "TIMESTAMP(";
+            std::string_view const zone =
+                type == type_id::timestamptz || type == type_id::timetz ? ") WITH TIME ZONE" : ")";
             (*context_.names.warn)(std::string(shown) + std::to_string(digits) + std::string(zone) +
                                    " precision reduced to maximum allowed, 6");
         }
@@ -353,6 +355,8 @@ node binding::indirection_node(ast e) {
     if (!steps.empty() && steps.front().is("A_Indices")) {
         node value = expression(e["arg"]);
         if (is_array(type(value))) return subscripts(value, steps, location_of(value));
+        if (type(value) == type_id::hstore && steps.size() == 1 && !steps.front().flag("is_slice"))
+            return call("fetchval", {value, subscript(steps.front()["uidx"])}, location_of(value));
         if (type(value) != type_id::jsonb) {
             throw at(error(errc::datatype_mismatch, "cannot subscript type " + std::string(facts(type(value)).name) +
                                                         " because it does not support subscripting"),

@@ -53,7 +53,7 @@ node binding::set_function(node called) {
         throw at(error(errc::feature_not_supported, "function " + std::string(name) + " is supported in FROM only"),
                  location);
     };
-    if (name.starts_with("json_each") || name.starts_with("jsonb_each")) {
+    if (name.starts_with("json_each") || name.starts_with("jsonb_each") || name == "each") {
         only_in_from();
         columns.push_back({"key", {type_id::text}, false, {}, 0});
     }

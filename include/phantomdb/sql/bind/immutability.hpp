@@ -12,8 +12,11 @@
 namespace phantomdb::sql {
 
 inline bool cast_is_immutable(type_id from, type_id to) {
-    auto is_temporal = [](type_id type) { return facts(type).category == 'D' || facts(type).category == 'T'; };
+    auto is_temporal = [](type_id type) {
+        return facts(subtype_of(type)).category == 'D' || facts(type).category == 'T';
+    };
     if (from == to) return true;
+    if (from == type_id::time && to == type_id::timetz) return false;
     if (from == type_id::timestamptz || to == type_id::timestamptz) return false;
     return !(is_string(from) && is_temporal(to)) && !(is_string(to) && is_temporal(from));
 }

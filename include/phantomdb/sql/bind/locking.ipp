@@ -34,8 +34,9 @@ error not_allowed_with(lock_clause const& clause, std::string_view what) {
 bool is_plain_call(ast call) {
     std::string_view const name = call.names("funcname").back();
     if (call.has("over") || !query::detail::aggregates_named(name).empty()) return false;
-    auto const functions = query::detail::functions_named(name);
-    return std::ranges::all_of(functions, [](function_id id) {
+    if (!packed_aggregates_named(name).empty()) return false;
+    auto const listed = query::detail::functions_named(name);
+    return std::ranges::all_of(listed.empty() ? packed_functions_named(name) : listed, [](function_id id) {
         return signature_of(id).changes() != volatility::volatile_ && !signature_of(id).is_set_returning();
     });
 }

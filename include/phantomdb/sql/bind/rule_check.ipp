@@ -19,6 +19,7 @@ namespace {
 
 /// Whether a function is answered by a session, which a check has not.
 bool asks_session(function_id id) {
+    if (id >= first_packed_function) return signature_of(id).changes() != volatility::immutable;
     switch (id) {
 #define X(enumerator, ...) case function_id::enumerator:
         PHANTOMDB_SYSTEM_FUNCTIONS(X)

@@ -21,7 +21,9 @@ bool is_settled(std::string_view text, sql_type type, datum value) {
         try {
             arena memory;
             datum const read = parse_text(type, text, memory, other);
-            bool const same = type.id == type_id::interval ? read.v == value.v : read.i == value.i;
+            bool const same = type.id == type_id::interval ? read.v == value.v
+                              : is_packed(type.id)         ? read.t == value.t
+                                                           : read.i == value.i;
             if (!same) return false;
         } catch (error const&) {
             return false;
@@ -62,7 +64,7 @@ void settle_constants(bound_statement const& bound, std::string_view text, text_
                           quote_text(std::to_string(value.i)) + "::" + std::string(facts(read.type.id).name));
             continue;
         }
-        char const category = facts(read.type.id).category;
+        char const category = facts(subtype_of(read.type.id)).category;
         if (category != 'D' && category != 'T') continue;
         std::string_view const characters = query::datum_of(q, q.literals[static_cast<std::size_t>(source.from)]).t;
         if (is_settled(characters, read.type, value)) continue;

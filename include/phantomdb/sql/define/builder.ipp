@@ -41,7 +41,9 @@ std::string joined(std::vector<std::string> const& names) {
 // Values of the two columns have keys of the same bytes, or can be written in the referenced type.
 bool comparable(type_id from, type_id to) {
     auto group = [](type_id t) {
-        return is_integer(t) ? type_id::int8 : is_string(t) && t != type_id::bpchar ? type_id::text : t;
+        return is_integer(t)                                                  ? type_id::int8
+               : is_string(t) && t != type_id::bpchar && t != type_id::citext ? type_id::text
+                                                                              : t;
     };
     return group(from) == group(to) || (is_integer(from) && to == type_id::numeric);
 }

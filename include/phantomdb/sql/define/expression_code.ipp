@@ -88,6 +88,7 @@ private:
         function_signature const& known = signature_of(id);
         one.function = (known.is_operator() ? " " : "") + std::string(known.name);
         one.signature.assign(known.arguments, known.arguments + known.argument_count);
+        for (type_id& type : one.signature) type = as_in_stored_signature(type);
     }
 
     query::query_view q_;

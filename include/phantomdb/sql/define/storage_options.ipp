@@ -76,6 +76,11 @@ void check_operator_class(ast_list names, type_id type, schema::engine method) {
     auto const is_text = [](type_id one) { return one == type_id::text || one == type_id::varchar; };
     std::string_view const ending = name.ends_with("_pattern_ops") ? "_pattern_ops" : "_ops";
     std::string const of = name.ends_with(ending) ? name.substr(0, name.size() - ending.size()) : std::string();
+    if (of == (is_range(type)          ? "range"
+               : is_multirange(type)   ? "multirange"
+               : type == type_id::cidr ? "inet"
+                                       : facts(type).pg_name))
+        return;
     auto const accepted = find_type(of);
     if (of.empty() || !accepted) {
         throw error(errc::undefined_object, "operator class \"" + name + "\" does not exist for access method \"" +

@@ -103,6 +103,7 @@ sql_type read_type(ast type_name, std::string_view text, int position, name_spac
         if (made && !type_name.list("arrayBounds").empty()) made->id = array_of(type_id::enumeration);
         if (made) return *made;
     }
+    if (!found && !names.empty()) found = find_extension_type(names.back());
     if (!found || *found == type_id::void_) {
         std::string_view const brackets = type_name.list("arrayBounds").empty() ? "" : "[]";
         throw error(errc::undefined_object, "type \"" + shown + std::string(brackets) + "\" does not exist")
@@ -125,6 +126,11 @@ sql_type read_type(ast type_name, std::string_view text, int position, name_spac
     switch (made.id) {
         case type_id::varchar: made.modifier = length_modifier("varchar", given, position); break;
         case type_id::bpchar: made.modifier = length_modifier("char", given, position); break;
+        case type_id::bit:
+        case type_id::varbit: made.modifier = length_modifier(facts(made.id).pg_name, given, position); break;
+        case type_id::timetz:
+            made.modifier = fraction_modifier(given, "TIME", " WITH TIME ZONE", position, others);
+            break;
         case type_id::numeric: made.modifier = numeric_modifier(given, position, others); break;
         case type_id::time: made.modifier = fraction_modifier(given, "TIME", "", position, others); break;
         case type_id::timestamp: made.modifier = fraction_modifier(given, "TIMESTAMP", "", position, others); break;

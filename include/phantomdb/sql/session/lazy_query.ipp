@@ -23,6 +23,7 @@ bool calls_function(compiled_query const& query, Predicate is_meant) {
 /// Whether an expression asks the session or the catalog, whose answers may change between two fetches. A sequence counts as rows are
 /// fetched, as in PostgreSQL.
 bool asks_session(query::query_view const& q, query::expression const& e) {
+    if (e.function >= first_packed_function && signature_of(e.function).changes() != volatility::immutable) return true;
 #define X(enumerator, ...) function_id::enumerator,
     static constexpr function_id system_functions[] = {PHANTOMDB_SYSTEM_FUNCTIONS(X)};
 #undef X

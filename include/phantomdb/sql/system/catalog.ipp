@@ -5,6 +5,7 @@
 #include <phantomdb/schema/target_index.hpp>
 #include <phantomdb/sql/define/extensions.hpp>
 #include <phantomdb/sql/system/dependencies.hpp>
+#include <phantomdb/sql/system/packed_types.hpp>
 #include <phantomdb/sql/system/planner_statistics.hpp>
 #include <phantomdb/sql/system/rows.hpp>
 #include <phantomdb/value/array.hpp>
@@ -145,10 +146,10 @@ void fill_type(system_rows& rows) {
         auto add = [&](std::uint32_t oid, std::string const& name, int size, char category, std::uint32_t element,
                        std::uint32_t array) {
             std::string const functions = name.starts_with('_') ? "array" : name;
-            rows.add(oid, name, schema::pg_catalog_id, postgres_role, size, size > 0 && size <= 8, pseudo ? "p" : "b",
-                     std::string(1, category), preferred && element == 0, true, ",", 0, element, array,
-                     value_function_of(functions, "in"), value_function_of(functions, "out"), false, 0, -1, 0,
-                     category == 'S' ? 100 : 0, nullptr, nullptr);
+            rows.add(oid, name, schema::pg_catalog_id, postgres_role, size, size > 0 && size <= 8,
+                     pseudo ? "p" : kind_of_built_in_type(oid), std::string(1, category), preferred && element == 0,
+                     true, ",", 0, element, array, value_function_of(functions, "in"),
+                     value_function_of(functions, "out"), false, 0, -1, 0, category == 'S' ? 100 : 0, nullptr, nullptr);
         };
         type_id const element = element_of(static_cast<type_id>(i));
         add(type.oid, std::string(type.pg_name), type.size, type.category,
@@ -526,6 +527,7 @@ void fill_proc(system_rows& rows) {
     for (std::size_t i = 0; i < aggregate_table.size(); ++i) {
         add(object_id_of(static_cast<aggregate_id>(i)), aggregate_table[i], "a");
     }
+    each_packed_routine(add);
 }
 
 void fill_tablespace(system_rows& rows) {

@@ -40,6 +40,7 @@ void add_column(system_rows& rows, std::string const& schema, std::string const&
         if (column.type.modifier >= 0) length = number(column.type.modifier);
         octets = number(column.type.modifier >= 0 ? column.type.modifier * std::int64_t{4} : longest);
     }
+    if (type.category == 'V' && column.type.modifier >= 0) length = number(column.type.modifier);
     if (is_integer(id)) precision = number(type.size * 8), radix = number(2), scale = number(0);
     if (id == type_id::float4 || id == type_id::float8)
         precision = number(id == type_id::float4 ? 24 : 53), radix = number(2);
@@ -51,7 +52,7 @@ void add_column(system_rows& rows, std::string const& schema, std::string const&
         }
     }
     if (id == type_id::date) time_precision = number(0);
-    if (id == type_id::time || id == type_id::timestamp || id == type_id::timestamptz) {
+    if (id == type_id::time || id == type_id::timetz || id == type_id::timestamp || id == type_id::timestamptz) {
         time_precision = number(column.type.modifier >= 0 ? column.type.modifier : 6);
     }
     std::string interval_type;  // YEAR TO MONTH

@@ -10,7 +10,7 @@
 #include <string>
 #include <string_view>
 
-namespace phantomdb::exec::utf8 {
+namespace phantomdb::utf8 {
 
 constexpr bool is_continuation(char c) { return (static_cast<unsigned char>(c) & 0xc0) == 0x80; }
 
@@ -74,4 +74,4 @@ constexpr bool is_alphanumeric(char32_t c) {
     return c == 0xaa || c == 0xba || (c >= 0xc0 && c != 0xd7 && c != 0xf7 && !(c >= 0x2000 && c <= 0x206f));
 }
 
-}  // namespace phantomdb::exec::utf8
+}  // namespace phantomdb::utf8

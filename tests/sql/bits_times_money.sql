@@ -1,0 +1,24 @@
+-- Bit strings, time with time zone, money, and the ids of transactions and rows.
+create table flags (f bit(4) default b'1010', v varbit(12) unique, one bit, t timetz(2), m money);
+insert into flags (v) values (''), ('0'), ('00'), ('1'), ('00000000'), ('000000001'), (x'abc');
+insert into flags (f) values ('1');
+insert into flags (v) values (x'abcd');
+select v, length(v), ~v, v << 1, v >> 2, v || f, v::bit(3), f # b'0110', position(b'1' in v), substring(v from 2 for 3), bit_count(v) from flags order by 1;
+select v from flags where v = b'00' or v > '1';
+select b'01';
+select b'10';
+select b'12';
+select b'1' & b'11';
+select (-2)::bit(40), x'fffffffe'::int, ('x' || substr(md5('a'), 1, 16))::bit(64)::bigint, set_bit(b'000', 1, 1), get_bit(b'010', 1), '{1,0}'::bit[];
+select bit_and(f), bit_or(f), bit_xor(f) from flags;
+select format_type(atttypid, atttypmod), atttypmod from pg_attribute where attrelid = 'flags'::regclass and attnum > 0;
+set timezone = 'Asia/Kolkata';
+insert into flags (t, m) values ('12:00:00.126+02', '$1,234.565'), ('11:00:00.13+01', '(3)'), ('24:00', 7), ('2024-07-01 1:00 Europe/Oslo', 0.125);
+select t, t::time, t + interval '13 h', date '2024-01-01' + t, t at time zone 'UTC', extract(epoch from t), extract(timezone_minute from t), to_json(t) from flags order by 1;
+select pg_typeof(current_time), current_time = now()::timetz, current_time::time = localtime, min(t), max(t) from flags;
+select m, m::numeric, m * 2, 1.5 * m, m / 3, m / '2'::money, m - '1', to_json(m) from flags order by 1;
+select sum(m), min(m), max(m) from flags;
+select '92233720368547758.08'::money;
+select '4294967295'::xid, '1'::xid = 1, '18446744073709551615'::xid8 > '1', '4294967298'::xid8::xid, '3'::cid, '(1,2)'::tid < '(1,10)', '{1,2}'::xid[];
+select 'a/ff'::pg_lsn + 1, '1/0'::pg_lsn - '0/1', pg_current_xact_id()::text = txid_current()::text;
+select '0/0'::pg_lsn - 1;

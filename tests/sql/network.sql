@@ -1,0 +1,20 @@
+-- Network addresses.
+create table hosts (a inet primary key, n cidr, m macaddr);
+create index on hosts (n);
+insert into hosts (a) values ('10.1.2.3'), ('10.1.2.3/8'), ('10/8'), ('9.255.0.1/31'), ('0.0.0.0/0'), ('::1'), ('::ffff:1.2.3.4'), ('2001:DB8:0:0:1::1/64'), ('1:0:2:3:4:5:6:7');
+update hosts set n = a, m = '0800.2B01.0203';
+select a, n, a::text, a || '', text(a), host(a), abbrev(a), family(a), masklen(a), netmask(a), hostmask(a), broadcast(a), network(a), ~a, a + 3, set_masklen(n, 4) from hosts order by 1;
+select x.a, y.a, x.a < y.a, x.a << y.a, x.a >>= y.n, x.a && y.a, x.a & y.a, x.a | y.a, inet_merge(x.a, y.a) from hosts x join hosts y on inet_same_family(x.a, y.a);
+select x.a, y.a from hosts x join hosts y on x.a = y.n;
+select a from hosts where n = '10.0.0.0/8';
+select a from hosts where n in ('10.1.2.3/8', '::1');
+select a from hosts where a::cidr = '10/8';
+select min(a), max(n), count(distinct n), array_agg(a order by a)::text[] from hosts;
+select '10'::cidr, '192.168'::cidr, abbrev('10.1/16'::cidr), '1.1.1.1'::inet - '1.1.2.1';
+select '10.1.2.3/8'::cidr;
+select '10.1'::inet;
+select '1::2::3'::inet;
+select '255.255.255.255'::inet + 1;
+select distinct m, m::macaddr8, trunc(m), ~m, m & 'ff-00-ff-00-ff-00', macaddr8_set7bit(m) from hosts;
+select '08:00:2b:01:02:03:04:05'::macaddr8::macaddr;
+select '08:00'::macaddr;
