@@ -143,7 +143,7 @@ constexpr int128 small_at(numeric n, int scale) {
            static_cast<std::int64_t>(power_of_ten(scale - n.scale()));
 }
 
-/// A sum where at least one scale differs or a number is not finite.
+/// A sum of any two numbers.
 constexpr numeric slow_sum(numeric a, numeric b) {
     if (a.is_nan() || b.is_nan()) return numeric_nan;
     if (!a.is_finite()) return b.is_finite() || a == b ? a : numeric_nan;
@@ -157,6 +157,23 @@ constexpr numeric slow_sum(numeric a, numeric b) {
     if (left_negative == right_negative) return fit(left_negative, left + right, scale);
     return left >= right ? fit(left_negative, left - right, scale) : fit(right_negative, right - left, scale);
 }
+
+/// A product of any two numbers.
+constexpr numeric slow_product(numeric a, numeric b) {
+    if (a.is_nan() || b.is_nan()) return numeric_nan;
+    if (!a.is_finite() || !b.is_finite()) {
+        int sign = sign_of(a) * sign_of(b);
+        return sign == 0 ? numeric_nan : infinity_of(sign);
+    }
+    int128 left = a.coefficient(), right = b.coefficient(), product = 0;
+    int scale = a.scale() + b.scale();
+    if (!__builtin_mul_overflow(left, right, &product)) return fit(product, scale);
+    return fit((left < 0) != (right < 0), wide_integer::product(magnitude(left), magnitude(right)), scale);
+}
+
+// The same two, compiled once, so that programs do not compile arithmetic of 256 bits.
+numeric compiled_sum(numeric a, numeric b);
+numeric compiled_product(numeric a, numeric b);
 
 }  // namespace detail
 
@@ -181,8 +198,12 @@ constexpr numeric abs(numeric n) { return n.coefficient() < 0 ? -n : n; }
 constexpr numeric sign(numeric n) { return n.is_nan() ? n : numeric::from(detail::sign_of(n)); }
 
 constexpr numeric operator+(numeric a, numeric b) {
-    if (a.scale() == b.scale() && a.is_finite()) return detail::fit(a.coefficient() + b.coefficient(), a.scale());
-    if (!detail::is_small(a) || !detail::is_small(b)) return detail::slow_sum(a, b);
+    if (a.scale() == b.scale() && a.is_finite()) {
+        int128 const sum = a.coefficient() + b.coefficient();
+        if (detail::magnitude(sum) <= detail::max_coefficient) return numeric::from(sum, a.scale());
+    }
+    if (!detail::is_small(a) || !detail::is_small(b))
+        return std::is_constant_evaluated() ? detail::slow_sum(a, b) : detail::compiled_sum(a, b);
     int const scale = a.scale() > b.scale() ? a.scale() : b.scale();
     return numeric::from(detail::small_at(a, scale) + detail::small_at(b, scale), scale);
 }
@@ -194,16 +215,7 @@ constexpr numeric operator*(numeric a, numeric b) {
             int128{static_cast<std::int64_t>(a.coefficient())} * static_cast<std::int64_t>(b.coefficient()),
             a.scale() + b.scale());
     }
-    if (a.is_nan() || b.is_nan()) return numeric_nan;
-    if (!a.is_finite() || !b.is_finite()) {
-        int sign = detail::sign_of(a) * detail::sign_of(b);
-        return sign == 0 ? numeric_nan : detail::infinity_of(sign);
-    }
-    int128 left = a.coefficient(), right = b.coefficient(), product = 0;
-    int scale = a.scale() + b.scale();
-    if (!__builtin_mul_overflow(left, right, &product)) return detail::fit(product, scale);
-    return detail::fit((left < 0) != (right < 0),
-                       wide_integer::product(detail::magnitude(left), detail::magnitude(right)), scale);
+    return std::is_constant_evaluated() ? detail::slow_product(a, b) : detail::compiled_product(a, b);
 }
 
 namespace detail {
