@@ -77,6 +77,9 @@ inline constexpr cast_rule cast_rules[] = {
     {type_id::bit, cast_context::explicit_only, {type_id::int4, type_id::int8}},
     {type_id::int4, cast_context::explicit_only, {type_id::bit}},
     {type_id::int8, cast_context::explicit_only, {type_id::bit}},
+    // Not in PostgreSQL. Older versions took xid and cid for oid, and their columns keep that type.
+    {type_id::xid, cast_context::assignment, {type_id::oid}},
+    {type_id::cid, cast_context::assignment, {type_id::oid}},
     {type_id::xid8, cast_context::explicit_only, {type_id::xid}},
     {type_id::int4, cast_context::assignment, {type_id::money}},
     {type_id::int8, cast_context::assignment, {type_id::money}},

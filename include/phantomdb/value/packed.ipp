@@ -131,7 +131,7 @@ datum cast_packed(datum value, type_id from, sql_type to, arena& memory, format_
         case type_id::numeric: return numeric::from(value.i, 2);
         case type_id::hstore: return memory.copy(packed::hstore_of_array(array_value(value.t)));
         case type_id::json: return memory.copy(to_text(document_view(value.t)));
-        default: return value;  // inet, varbit, jsonb and the multiranges have the bytes of what is cast to them
+        default: return value;  // oid, inet, varbit, jsonb and the multiranges have the bytes of what is cast to them
     }
 }
 
