@@ -1,4 +1,5 @@
 // Instantiates the part of the SQL binder that binds whole statements and changes of rows.
 #include <phantomdb/sql/bind/change.ipp>
+#include <phantomdb/sql/bind/current_of.ipp>
 #include <phantomdb/sql/bind/insert.ipp>
 #include <phantomdb/sql/bind/statement.ipp>

@@ -5,6 +5,7 @@
 #include <phantomdb/database/catalog/role_rights.hpp>
 #include <phantomdb/database/rule_services.hpp>
 #include <phantomdb/database/system/call.hpp>
+#include <phantomdb/database/system/notification_limits.hpp>
 #include <phantomdb/database/system/outcome_records.hpp>
 
 #include <algorithm>
@@ -42,6 +43,9 @@ public:
                 return outcome ? made(*outcome) : nullable_datum{};
             }
 
+            case function_id::pg_notify:  // without sessions nobody listens
+                return sql::check_notification(text_or_empty(0), text_or_empty(1)), made("");
+            case function_id::pg_notification_queue_usage: return datum{0.0};
             case function_id::pg_backend_pid: return number(context_.session.process_id);
             case function_id::pg_cancel_backend:
             case function_id::pg_terminate_backend:

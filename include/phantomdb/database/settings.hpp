@@ -23,7 +23,17 @@ enum class setting_context : std::uint8_t { internal, postmaster, sighup, superu
 /// Which statements log_statement has logged.
 enum class logged_statements : std::uint8_t { nothing, ddl, mod, all };
 /// Where a value comes from, by rising priority.
-enum class setting_source : std::uint8_t { built_in, file, command_line, client, override_, session };
+enum class setting_source : std::uint8_t {
+    built_in,
+    file,
+    command_line,
+    database,
+    user,
+    database_user,
+    client,
+    override_,
+    session
+};
 
 /// One known parameter.
 struct setting_definition {
@@ -93,7 +103,7 @@ public:
     void reset(std::string_view name);
     void reset_all();
     /// Sets a value that RESET goes back to, as the start-up packet does. 55P02 where sessions may not set it, 42501.
-    void set_initial(std::string_view name, std::string_view text);
+    void set_initial(std::string_view name, std::string_view text, setting_source source = setting_source::client);
     /// Takes over what the configuration says now, but for what the client or the session has set. Only between
     /// transactions.
     void configure(configured_values const& values);

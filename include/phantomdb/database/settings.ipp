@@ -445,10 +445,10 @@ void session_settings::reset_all() {
     }
 }
 
-void session_settings::set_initial(std::string_view name, std::string_view text) {
+void session_settings::set_initial(std::string_view name, std::string_view text, setting_source source) {
     held& what = find(name);
     require_right(what);
-    what.initial_source = setting_source::client;
+    what.initial_source = source;
     what.file.clear();
     what.line = 0;
     what.initial = what.session = what.definition ? canonical(*what.definition, text, what.now()) : std::string(text);

@@ -6,6 +6,7 @@
 
 #include <functional>
 #include <span>
+#include <string>
 
 namespace phantomdb::exec {
 
@@ -22,6 +23,9 @@ public:
     /// Calls `emit` with each row of phantomdb_check, until it answers that no more are wanted.
     virtual void check_database(call_context& context,
                                 std::function<bool(std::span<nullable_datum const>)> const& emit) = 0;
+
+    /// The channels of LISTEN.
+    virtual std::span<std::string const> listening_channels() const { return {}; }
 };
 
 }  // namespace phantomdb::exec

@@ -62,6 +62,8 @@
     X(pg_advisory_unlock, "pg_advisory_unlock", (int8), boolean, volatile_)                    \
     X(pg_try_advisory_lock, "pg_try_advisory_lock", (int8), boolean, volatile_)                \
     X(pg_advisory_unlock_all, "pg_advisory_unlock_all", (), void_, volatile_)                  \
+    X(pg_notify, "pg_notify", (text, text), void_, volatile_ | nonstrict)                      \
+    X(pg_notification_queue_usage, "pg_notification_queue_usage", (), float8, volatile_)       \
     X(pg_advisory_xact_lock, "pg_advisory_xact_lock", (int8), void_, volatile_)                \
     X(pg_try_advisory_xact_lock, "pg_try_advisory_xact_lock", (int8), boolean, volatile_)      \
     X(txid_current, "txid_current", (), int8, stable)                                          \

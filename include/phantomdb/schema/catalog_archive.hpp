@@ -171,9 +171,15 @@ void serialize(Archive& a, schema::schema_descriptor& s, unsigned version) {
     serialize_access(a, s.access, version);
 }
 template <class Archive>
+void serialize(Archive& a, schema::stored_setting& s, unsigned) {
+    a & s.database & s.name & s.text;
+}
+
+template <class Archive>
 void serialize(Archive& a, schema::database_descriptor& d, unsigned version) {
     a & d.id & d.name & d.owner & d.comment;
     serialize_access(a, d.access, version);
+    if (version >= 2) a & d.settings;
 }
 template <class Archive>
 void serialize(Archive& a, schema::default_privileges& d, unsigned) {
@@ -193,6 +199,7 @@ void serialize(Archive& a, schema::role_descriptor& r, unsigned version) {
         r.creates_roles = r.creates_databases = r.replicates = r.bypasses_row_security = r.superuser;
     }
     if (version >= 2) a & r.defaults;
+    if (version >= 3) a & r.settings;
 }
 
 }  // namespace boost::serialization
@@ -206,8 +213,8 @@ BOOST_CLASS_VERSION(phantomdb::schema::type_descriptor, 3)
 BOOST_CLASS_VERSION(phantomdb::schema::view_descriptor, 1)
 BOOST_CLASS_VERSION(phantomdb::schema::sequence_descriptor, 1)
 BOOST_CLASS_VERSION(phantomdb::schema::schema_descriptor, 1)
-BOOST_CLASS_VERSION(phantomdb::schema::database_descriptor, 1)
-BOOST_CLASS_VERSION(phantomdb::schema::role_descriptor, 2)
+BOOST_CLASS_VERSION(phantomdb::schema::database_descriptor, 2)
+BOOST_CLASS_VERSION(phantomdb::schema::role_descriptor, 3)
 
 namespace phantomdb::schema {
 

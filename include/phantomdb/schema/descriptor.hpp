@@ -272,6 +272,12 @@ struct schema_descriptor {
     object_access access;
 };
 
+/// What ALTER ROLE … SET or ALTER DATABASE … SET gives new sessions.
+struct stored_setting {
+    object_id database = 0;  ///< 0: any
+    std::string name, text;
+};
+
 struct database_descriptor {
     static constexpr record_kind kind = record_kind::database;
     static constexpr kind_terms terms{"database", 'd', pg_database_id};
@@ -281,6 +287,7 @@ struct database_descriptor {
     std::string owner = "postgres";
     std::string comment;
     object_access access;  ///< its owner is `owner`
+    std::vector<stored_setting> settings{};
 };
 
 /// That a role belongs to another one. Kept with the member.
@@ -316,6 +323,7 @@ struct role_descriptor {
     std::vector<role_membership> member_of;
     std::string comment;
     std::vector<default_privileges> defaults;
+    std::vector<stored_setting> settings{};
 };
 
 }  // namespace phantomdb::schema

@@ -11,6 +11,7 @@
 #pragma once
 
 #include <phantomdb/base/arena.hpp>
+#include <phantomdb/server/doorbell.hpp>
 #include <phantomdb/server/event_log.hpp>
 #include <phantomdb/server/transport.hpp>
 #include <phantomdb/server/wire_sink.hpp>
@@ -50,6 +51,10 @@ private:
     void handle(frame const& message);
     /// Whether the client has been silent for as long as the session allows; it is told so.
     bool was_idle_for_too_long();
+    /// Sends notifications as they come, until the client speaks (true) or `limit` has passed; 0: no limit.
+    bool wait_listening(std::chrono::milliseconds limit);
+    void send_notifications();
+    void shrink_buffers();
     /// Reports what `step` throws to the client; whether it threw nothing.
     template <class Step>
     bool attempt(Step step);
@@ -76,11 +81,11 @@ private:
     event_log& log_;
     server_counters& counters_;
     std::shared_ptr<sql::prepared_statement const> unnamed_;  ///< the session knows those with names
-    setting_values reported_, changed_;  ///< what the client was told, and what it has not been told yet
+    setting_values reported_, changed_;     ///< what the client was told, and what it has not been told yet
+    std::shared_ptr<doorbell const> bell_;  ///< from the first LISTEN on; shared with the session, which lives longer
     bind_message bind_;
     arena values_;
-    std::string heard_;  ///< what came in another encoding, as UTF-8
-    static constexpr std::size_t longest_kept_text = std::size_t{64} << 10;
+    std::string heard_;                      ///< what came in another encoding, as UTF-8
     std::string query_text_;                 ///< of a simple query: a COPY reads on, over the message it came in
     std::string_view running_;               ///< text of the statement that the current message is about; for the log
     std::shared_ptr<sql::portal> executed_;  ///< by the current message: `running_` may be its text

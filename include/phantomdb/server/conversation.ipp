@@ -46,14 +46,50 @@ void conversation::run(std::function<bool(bool begins)> const& must_end, std::fu
         else handle(*message);
         running_ = {};
         executed_.reset();
-        if (query_text_.size() > longest_kept_text) query_text_ = std::string();
+        if (is_idle_) shrink_buffers();
     }
     channel_.flush();
 }
 
+/// An idle connection does not keep the memory of its largest message.
+void conversation::shrink_buffers() {
+    constexpr std::size_t kept_bytes = std::size_t{128} << 10;
+    channel_.shrink(kept_bytes);
+    if (query_text_.capacity() > kept_bytes) std::string().swap(query_text_);
+    if (heard_.capacity() > kept_bytes) std::string().swap(heard_);
+    if (values_.reserved() > kept_bytes) values_ = arena();
+}
+
+void conversation::send_notifications() {
+    for (auto const& one : session_.take_notifications()) {
+        channel_.replies().notification(*one);
+        channel_.flush_if_full();
+    }
+}
+
+bool conversation::wait_listening(std::chrono::milliseconds limit) {
+    using std::chrono::milliseconds;
+    if (channel_.has_unread()) return true;
+    if (!bell_) {
+        bell_ = std::make_shared<doorbell const>();
+        session_.on_notification([bell = bell_] { bell->ring(); });
+    }
+    auto const until = std::chrono::steady_clock::now() + limit;
+    for (;;) {
+        send_notifications();
+        channel_.flush();
+        milliseconds left = std::chrono::hours(1);
+        if (limit.count() != 0) left = std::chrono::ceil<milliseconds>(until - std::chrono::steady_clock::now());
+        if (channel_.wire().wait_or_wake(left, bell_->descriptor())) return true;
+        if (left.count() <= 0) return false;
+        bell_->clear();  // before the inbox is emptied, so that no ring is lost
+    }
+}
+
 bool conversation::was_idle_for_too_long() {
     auto const limit = session_.service().idle_limit;
-    if (limit.count() == 0 || channel_.wait(limit)) return false;
+    bool const listens = session_.is_listening() && session_.status() == sql::transaction_status::idle;
+    if (listens ? wait_listening(limit) : limit.count() == 0 || channel_.wait(limit)) return false;
     if (session_.status() == sql::transaction_status::idle) {
         report(error(errc::idle_session_timeout, "terminating connection due to idle-session timeout"));
     } else {
@@ -285,6 +321,7 @@ void conversation::report_settings() {
 
 void conversation::ready() {
     if (over_) return;
+    if (session_.is_listening()) send_notifications();
     report_settings();
     channel_.replies().ready(session_.status());
     channel_.flush();  // what comes next may take long

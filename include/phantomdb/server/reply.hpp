@@ -111,6 +111,7 @@ public:
 
     void failure(error const& what, error_severity severity = error_severity::error);
     void notice(sql::notice const& what);
+    void notification(sql::notification const& what);
 
 private:
     void patch(std::size_t place, std::size_t value) {
@@ -133,6 +134,8 @@ private:
 constexpr std::int32_t wire_modifier(sql_type type) {
     if (is_enumerated(type.id)) return -1;
     type_id const plain = is_array(type.id) ? element_of(type.id) : type.id;
+    constexpr std::int32_t unused_scale_bits = 0xf800;  // a negative scale has 11 bits on the wire
+    if (plain == type_id::numeric && type.modifier >= 0) type.modifier &= ~unused_scale_bits;
     bool const counts_header = plain == type_id::numeric || plain == type_id::varchar || plain == type_id::bpchar;
     return type.modifier >= 0 && counts_header ? type.modifier + 4 : type.modifier;
 }

@@ -113,6 +113,14 @@ void reply_buffer::copy_start(sql::copy_request const& request) {
     end(start);
 }
 
+void reply_buffer::notification(sql::notification const& what) {
+    auto const start = begin('A');
+    int32(static_cast<std::uint32_t>(what.sender));
+    string(what.channel);
+    string(what.payload);
+    end(start);
+}
+
 void reply_buffer::copy_data(std::string_view piece) {
     auto const start = begin('d');
     raw(piece);

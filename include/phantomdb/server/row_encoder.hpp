@@ -3,15 +3,13 @@
 
 #include <phantomdb/server/message.hpp>
 #include <phantomdb/server/reply.hpp>
+#include <phantomdb/sql/copy/binary.hpp>
 #include <phantomdb/value/binary_io.hpp>
 #include <phantomdb/value/text_io.hpp>
 
 namespace phantomdb::server {
 
-/// Whether the binary form of a type is its text.
-constexpr bool is_text_on_the_wire(type_id type) {
-    return is_string(type) || type == type_id::json || type == type_id::jsonb;
-}
+using sql::is_text_on_the_wire;
 
 /// Writes row `row` of `block` behind what is in `replies`. `columns` and `formats` are the statement's (see `bind_message`).
 /// One pass, no allocation beyond the buffer's growth. Writes nothing if it throws.

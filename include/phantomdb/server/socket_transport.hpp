@@ -41,6 +41,7 @@ public:
     bool can_encrypt() const override { return identity_ && !encrypted_; }
     void encrypt() override;
     bool wait(std::chrono::milliseconds limit) override;
+    bool wait_or_wake(std::chrono::milliseconds limit, int bell) override;
     void finish() noexcept override;
     bool is_closed_by_peer() const override;
     void stop_reading() override;

@@ -176,14 +176,17 @@ socket_transport::attempt socket_transport::try_write(std::string_view bytes) {
     return {0, errno != EAGAIN && errno != EWOULDBLOCK, false, false};
 }
 
-bool socket_transport::wait(std::chrono::milliseconds limit) {
+bool socket_transport::wait(std::chrono::milliseconds limit) { return wait_or_wake(limit, -1); }
+
+bool socket_transport::wait_or_wake(std::chrono::milliseconds limit, int bell) {
     if (encrypted_ && SSL_pending(encrypted_) > 0) return true;
     auto const until = std::chrono::steady_clock::now() + limit;
     for (;;) {
         auto const left = std::chrono::ceil<std::chrono::milliseconds>(until - std::chrono::steady_clock::now());
-        pollfd ready{descriptor_, POLLIN, 0};
-        int const count = ::poll(&ready, 1, static_cast<int>(std::clamp<std::int64_t>(left.count(), 0, INT_MAX)));
-        if (count > 0 || (count < 0 && errno != EINTR)) return true;
+        pollfd ready[] = {{descriptor_, POLLIN, 0}, {bell, POLLIN, 0}};
+        int const count = ::poll(ready, 2, static_cast<int>(std::clamp<std::int64_t>(left.count(), 0, INT_MAX)));
+        if (count > 0) return ready[0].revents != 0;
+        if (count < 0 && errno != EINTR) return true;
         if (count == 0 && left.count() <= 0) return false;
     }
 }

@@ -39,6 +39,10 @@ public:
     virtual void stop_reading() = 0;
     /// Breaks the stream both ways at once.
     virtual void cut() = 0;
+    /// As `wait`, but also returns false as soon as the descriptor `bell` is readable.
+    virtual bool wait_or_wake(std::chrono::milliseconds limit, int bell) {
+        return static_cast<void>(bell), wait(limit);
+    }
 };
 
 /// Messages over a transport: reads whole frames, collects replies and sends them in few writes.
@@ -65,6 +69,8 @@ public:
         if (replies_.size() >= enough) flush();
     }
     void flush();
+    /// Frees empty buffers that have grown beyond `kept_bytes`. The last message is not valid after that.
+    void shrink(std::size_t kept_bytes);
 
     /// Sending failed: the client is gone.
     bool broken() const { return broken_; }

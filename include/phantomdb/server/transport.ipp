@@ -20,6 +20,14 @@ void message_channel::flush() {
     replies_.clear();
 }
 
+void message_channel::shrink(std::size_t kept_bytes) {
+    if (replies_.size() == 0 && replies_.bytes().capacity() > kept_bytes) replies_.target().shrink_to_fit();
+    if (has_unread() || capacity_ <= kept_bytes) return;
+    input_.reset(new char[initial_capacity]);
+    capacity_ = initial_capacity;
+    begin_ = end_ = 0;
+}
+
 /// Reads once more; `needed` bytes are hoped for from `begin_` on. The buffer at most doubles at a time, so that a
 /// length without its bytes can't claim memory.
 bool message_channel::fill(std::size_t needed) {

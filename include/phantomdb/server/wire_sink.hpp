@@ -50,12 +50,14 @@ public:
     void complete(std::string_view command_tag) override {
         if (copying_out_) channel_.replies().copy_done();
         copying_out_ = false;
+        static std::vector<std::int16_t> const as_text;
+        if (how_ == protocol::simple) formats_ = &as_text;  // after a FETCH from a BINARY cursor
         if (command_tag.empty()) channel_.replies().empty_query();
         else channel_.replies().command_complete(command_tag);
         channel_.flush_if_full();
     }
 
-    void on_notice(sql::notice const& said) override { channel_.replies().notice(said); }
+    void on_notice(sql::notice const& said) override;
 
     void parameter_changed(std::string_view name, std::string_view now) override {
         changed_[std::string(name)] = now;

@@ -4,6 +4,15 @@
 
 namespace phantomdb::server {
 
+/// Sent at once: a long statement reports its progress this way.
+void wire_sink::on_notice(sql::notice const& said) {
+    channel_.replies().notice(said);
+    try {
+        channel_.flush();
+    } catch (error const&) {  // destructors send notices, too; the next reply finds that the client is gone
+    }
+}
+
 bool wire_sink::copy_in(std::string& piece) {
     piece.clear();
     while (!copy_in_ended_ && piece.empty()) {  // messages without data are allowed

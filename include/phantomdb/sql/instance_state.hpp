@@ -8,6 +8,7 @@
 #include <phantomdb/exec/table/stored_catalog.hpp>
 #include <phantomdb/mvcc/local_shard.hpp>
 #include <phantomdb/sql/instance.hpp>
+#include <phantomdb/sql/session/notifications.hpp>
 #include <phantomdb/sql/statement_timer.hpp>
 #include <phantomdb/sql/statistics/table_statistics.hpp>
 #include <phantomdb/sql/usage_statistics.hpp>
@@ -79,6 +80,7 @@ struct instance::shared_state {
     statement_timer timer;
     usage_statistics usage;
     table_statistics statistics;
+    notification_hub notifications;
     std::atomic<std::uint64_t> advisory_owner{1};
 
     std::mutex sessions_mutex;
@@ -87,6 +89,7 @@ struct instance::shared_state {
     std::uint64_t sessions_begun = 0;
     std::uint64_t cache_hits = 0, cache_misses = 0;  ///< of the sessions that are over
     std::map<std::int32_t, maintenance_work> work;   ///< by session; guarded by `sessions_mutex`
+    std::set<schema::object_id> temporary_schemas;   ///< of living sessions; guarded by `sessions_mutex`
     /// Sessions that took part in typed transactions, for the next ones; by database and schema. They refer to this.
     std::mutex idle_mutex;
     std::multimap<std::string, std::unique_ptr<session>> idle_sessions;

@@ -13,6 +13,7 @@
 
 #include <phantomdb/base/error.hpp>
 #include <phantomdb/sql/instance.hpp>
+#include <phantomdb/sql/notification.hpp>
 #include <phantomdb/sql/result_column.hpp>
 #include <phantomdb/value/text_encoding.hpp>
 #include <phantomdb/value/text_io.hpp>
@@ -199,6 +200,13 @@ public:
     value default_of(exec::lent_transaction& whole, schema::table_descriptor const& table, std::size_t column);
     void apply_rules(exec::lent_transaction& whole, schema::table_layout const& layout, std::vector<datum>& values,
                      std::vector<std::uint8_t>& nulls, arena& memory);
+
+    /// Whether a LISTEN is in force.
+    bool is_listening() const;
+    /// What has come since the last call; nothing within a transaction. A session that leaves 64 MiB untaken is terminated.
+    notification_list take_notifications();
+    /// `wake` is called by the sender's thread when there is something to take. It must not block, throw or use a session.
+    void on_notification(std::function<void()> wake);
 
     transaction_status status() const;
     /// Asks the running statement to stop with 57014. From any thread.

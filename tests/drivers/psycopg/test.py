@@ -43,6 +43,99 @@ class Driver(unittest.TestCase):
                 self.assertEqual(stored, row)
                 self.assertEqual(str(stored[9]), "-12345678901234567890.0500")
 
+    def connect(self, **options):
+        connection = psycopg.connect(autocommit=True, **options)
+        self.addCleanup(connection.close)
+        return connection
+
+    def test_notifications(self):
+        sender = self.connect()
+        self.connection.execute("listen news")
+        sender.execute("begin; notify news, 'undone'; rollback")
+        sender.execute("""begin; notify news, 'a'; notify other; savepoint s; notify news, 'undone'; rollback to s;
+            select pg_notify('news', 'ü'); notify news, 'a'; commit""")
+        self.connect(dbname="template1").execute("notify news, 'of another database'").connection.close()
+        sender.execute("notify news")
+        heard = list(self.connection.notifies(timeout=60, stop_after=3))  # the listener has sent nothing
+        self.assertEqual(heard, [("news", payload, sender.info.backend_pid) for payload in ("a", "ü", "")])
+
+    def test_notifications_wait_for_the_end_of_a_transaction(self):
+        self.connection.execute("listen later")
+        with self.connection.transaction():
+            self.connect().execute("notify later")
+            self.connection.execute("select 1")
+            self.assertEqual(list(self.connection.notifies(timeout=0)), [])
+        self.assertEqual(len(list(self.connection.notifies(timeout=60, stop_after=1))), 1)
+
+    def test_listener_that_falls_behind(self):
+        if "PhantomDB" not in self.connection.execute("select version()").fetchone()[0]:
+            return  # PostgreSQL queues 8 GB
+        listener = self.connect()
+        listener.execute("listen flood")
+        listener.execute("begin")
+        self.connection.execute("select count(pg_notify('flood', i || %s)) from generate_series(1, 9000) i", ("x" * 7900,))
+        self.assertEqual(self.connection.execute("select pg_notification_queue_usage()").fetchone(), (1,))
+        self.connection.execute("notify flood")
+        with self.assertRaises(psycopg.OperationalError):
+            listener.execute("commit")
+
+    def test_temporary_tables_end_with_their_session(self):
+        owner = self.connect()
+        owner.execute("create temp table short_lived as select 1 as a")
+        lookup = "select oid::regclass::text from pg_class where relname = 'short_lived'"
+        (name,) = self.connection.execute(lookup).fetchone()
+        with self.assertRaises(errors.FeatureNotSupported):
+            self.connection.execute(f"select * from {name}")
+        owner.execute("begin; insert into short_lived values (2)")
+        self.connection.execute("select pg_terminate_backend(%s)", (owner.info.backend_pid,))
+        while self.connection.execute("select 1 from pg_stat_activity where pid = %s", (owner.info.backend_pid,)).fetchone():
+            pass
+        self.assertIsNone(self.connection.execute(lookup).fetchone())
+
+    def copy_in(self, statement, pieces):
+        cursor = self.connection.cursor()
+        with cursor.copy(statement) as copy:
+            for piece in pieces:
+                copy.write(piece)
+        return cursor.rowcount
+
+    def test_binary_copy(self):
+        rows = [(1, "Grüße", [1.5, None]), (2, None, [])]
+        self.connection.execute("create temp table copied (a int, b text, c float8[])")
+        with self.connection.cursor().copy("copy copied from stdin (format binary)") as copy:
+            copy.set_types(["int4", "text", "float8[]"])
+            for row in rows:
+                copy.write_row(row)
+        with self.connection.cursor().copy("copy copied to stdout (format binary)") as copy:
+            whole = b"".join(copy)
+        statement = "copy copied from stdin binary"
+        self.assertEqual(self.copy_in(statement, [bytes([byte]) for byte in whole]), 2)
+        self.assertEqual(self.copy_in(statement + " where a = 2", [whole[:-2]]), 1)
+        self.assertEqual(self.connection.execute("table copied").fetchall(), rows + rows + rows[1:])
+        for damaged in (whole[1:], whole[:13], whole[:-5], whole + b"x", whole[:19] + b"\0\4", whole[:21] + b"\xff\0\0\0"):
+            with self.subTest(damaged=damaged), self.assertRaises(errors.BadCopyFileFormat):
+                self.copy_in(statement, [damaged])
+
+    def test_copy_where(self):
+        self.connection.execute("create temp table chosen (id serial, a int check (a > 0))")
+        statement = "copy chosen (a) from stdin where chosen.a = any(array[1, 2, 3]) and id <> 2"
+        self.assertEqual(self.copy_in(statement, ["1\n2\n-1\n\\N\n3\n"]), 2)
+        self.assertEqual(self.connection.execute("table chosen").fetchall(), [(1, 1), (5, 3)])
+
+    def test_text_after_a_binary_cursor(self):
+        result = self.connection.pgconn.exec_(b"declare c binary cursor for select 1; fetch c; select 200::numeric(2, -2)")
+        self.assertEqual((result.get_value(0, 0), result.fmod(0)), (b"200", (2 << 16 | -2 & 0x7FF) + 4))
+
+    def test_stored_settings(self):
+        self.connection.execute("create database with_settings")
+        self.addCleanup(self.connection.execute, "drop database with_settings with (force)")
+        for name in "abc":
+            self.connection.execute(f"alter database with_settings set app.{name} = 'database'")
+        for name in "bc":
+            self.connection.execute(f"alter role current_user in database with_settings set app.{name} = 'role'")
+        session = self.connect(dbname="with_settings", options="-c app.c=client")
+        self.assertEqual([session.execute(f"show app.{name}").fetchone()[0] for name in "abc"], ["database", "role", "client"])
+
     def test_errors(self):
         self.connection.execute("create table errors (a int primary key)")
         with self.assertRaises(errors.UniqueViolation) as caught:

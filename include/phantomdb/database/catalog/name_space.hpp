@@ -22,6 +22,11 @@ struct name_space {
     std::vector<schema::object_id> search_path;
     schema::object_id role = 0;  ///< who has to have the right to use a schema that is named; 0: nobody
     std::function<void(std::string const&)> const* warn = nullptr;  ///< hears what a type holds less than it says
+    /// The session's temporary schema; 0: none. It is in `search_path` for relations and types, never for functions.
+    schema::object_id temporary = 0;
+
+    /// The schema of this name, which may be pg_temp; null where there is none.
+    schema::schema_descriptor const* find_schema(std::string_view name) const;
 
     /// The relation of this name, or nothing. `schema_name` empty: by the search path. 42501 for a schema that `role` may not use.
     std::optional<schema::relation_reference> find(std::string_view schema_name, std::string_view name) const;

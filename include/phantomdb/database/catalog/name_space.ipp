@@ -4,16 +4,21 @@
 #include <phantomdb/database/catalog/name_space.hpp>
 #include <phantomdb/database/catalog/object_rights.hpp>
 #include <phantomdb/database/catalog/quoting.hpp>
+#include <phantomdb/schema/temporary_schema.hpp>
 #include <phantomdb/value/modifier.hpp>
 
 #include <unordered_map>
 
 namespace phantomdb::sql {
 
+schema::schema_descriptor const* name_space::find_schema(std::string_view name) const {
+    return name == schema::temporary_alias ? catalog->schema(temporary).get() : catalog->find_schema(database, name);
+}
+
 std::optional<schema::relation_reference> name_space::find(std::string_view schema_name, std::string_view name) const {
     if (!schema_name.empty()) {
-        auto const* found = catalog->find_schema(database, schema_name);
-        if (found && role != 0)
+        auto const* found = find_schema(schema_name);
+        if (found && role != 0 && found->id != temporary)
             require_any_right(*catalog, role, guarded_object_of(*catalog, *found), schema::rights::usage);
         return found ? catalog->find_relation(found->id, name) : std::nullopt;
     }
@@ -52,7 +57,7 @@ std::string format_type(sql_type type) {
 std::shared_ptr<schema::type_descriptor const> find_made_type(name_space const& names, std::string_view schema_name,
                                                               std::string_view name) {
     if (!schema_name.empty()) {
-        auto const* const schema = names.catalog->find_schema(names.database, schema_name);
+        auto const* const schema = names.find_schema(schema_name);
         return schema ? names.catalog->find_type(schema->id, name) : nullptr;
     }
     for (schema::object_id id : names.search_path) {

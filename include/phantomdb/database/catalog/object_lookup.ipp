@@ -84,7 +84,7 @@ std::uint32_t find_written_type(std::string_view written, object_lookup const& s
     if (array) shown += "[]";
     if (parts.size() > 1 && parts[parts.size() - 2] != "pg_catalog") {
         std::string const schema(parts[parts.size() - 2]);
-        if (!names.catalog->find_schema(names.database, schema))
+        if (!names.find_schema(schema))
             throw error(errc::invalid_schema_name, "schema \"" + schema + "\" does not exist");
         return made_type_called(names, schema, parts.back(), array);
     }
@@ -262,7 +262,7 @@ std::optional<std::uint32_t> object_lookup::look_up(type_id type, std::string_vi
                 auto const* role = names.catalog->find_role(parts[0]);
                 return role ? std::optional<std::uint32_t>(role->id) : std::nullopt;
             }
-            auto const* schema = names.catalog->find_schema(names.database, parts[0]);
+            auto const* schema = names.find_schema(parts[0]);
             return schema ? std::optional<std::uint32_t>(schema->id) : std::nullopt;
         }
         case type_id::regproc: {
@@ -285,7 +285,7 @@ std::uint32_t object_lookup::find(type_id type, std::string_view written) const 
                          (type == type_id::regoper && routines_called(split_operator(written), true).size() > 1);
     if (type == type_id::regclass || type == type_id::regproc) {
         auto const parts = schema::split_name(written);
-        if (parts.size() > 1 && !names.catalog->find_schema(names.database, parts[parts.size() - 2])) {
+        if (parts.size() > 1 && !names.find_schema(parts[parts.size() - 2])) {
             throw not_found(type_id::regnamespace, parts[parts.size() - 2], false);
         }
         if (type == type_id::regclass) throw not_found(type, dotted_name(parts), several);

@@ -28,6 +28,7 @@ protected:
     nullable_datum common_answer(function_id which) const;
 
     std::string_view text(std::size_t i) const { return arguments_[i].value.t; }
+    std::string_view text_or_empty(std::size_t i) const { return arguments_[i].null ? std::string_view() : text(i); }
     std::int64_t integer(std::size_t i) const { return arguments_[i].value.i; }
     schema::object_id oid(std::size_t i) const { return static_cast<schema::object_id>(arguments_[i].value.i); }
     static nullable_datum number(std::int64_t value) { return datum{value}; }

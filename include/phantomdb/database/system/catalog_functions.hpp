@@ -5,6 +5,7 @@
 #include <phantomdb/database/catalog/function_ids.hpp>
 #include <phantomdb/database/system/call.hpp>
 #include <phantomdb/schema/statistics_objects.hpp>
+#include <phantomdb/schema/temporary_schema.hpp>
 #include <phantomdb/value/array.hpp>
 #include <phantomdb/value/text_io.hpp>
 
@@ -90,8 +91,12 @@ public:
             case function_id::pg_statistics_obj_is_visible: return statistics_visible();
             case function_id::pg_tablespace_location: return made("");
             case function_id::pg_relation_is_publishable: return boolean(catalog_.table(oid(0)) != nullptr);
-            case function_id::pg_my_temp_schema: return number(0);
-            case function_id::pg_is_other_temp_schema: return boolean(false);
+            case function_id::pg_my_temp_schema: return number(names().temporary);
+            case function_id::pg_is_other_temp_schema: {
+                auto const place = catalog_.schema(oid(0));
+                return boolean(place && schema::is_temporary_schema(place->id, place->name) &&
+                               place->id != names().temporary);
+            }
             case function_id::pg_collation_is_visible:
             case function_id::pg_operator_is_visible:
             case function_id::pg_opclass_is_visible: return boolean(true);
@@ -261,6 +266,8 @@ private:
         array_builder found(type_id::name);
         for (schema::object_id id : names().search_path) {
             if (id == schema::pg_catalog_id && !implicit && !named) continue;
+            if (id == names().temporary && !implicit && std::count(written.begin(), written.end(), "pg_temp") == 0)
+                continue;
             found.add(datum{std::string_view(catalog_.schema(id)->name)});
         }
         return made(found.take());

@@ -239,6 +239,14 @@ inline void regexp_matches_flags(call_context& context, call_arguments const& in
 }
 inline constexpr row_function regexp_matches = &regexp_matches_flags;
 
+inline void pg_listening_channels(call_context& context, call_arguments const&, row_emitter const& emit) {
+    if (!context.services) return;
+    for (std::string_view const channel : context.services->listening_channels()) {
+        nullable_datum const row[] = {datum{channel}};
+        if (!emit(row)) return;
+    }
+}
+
 /// What is wrong with the files, tables and indexes of the data directory; no row where all is well.
 inline void phantomdb_check(call_context& context, call_arguments const&, row_emitter const& emit) {
     if (!context.services) {

@@ -5,6 +5,7 @@
 /// Types are resolved as PostgreSQL resolves them, and errors have its SQLSTATE, text and position.
 #pragma once
 
+#include <phantomdb/base/error.hpp>
 #include <phantomdb/database/catalog/name_space.hpp>
 #include <phantomdb/database/catalog/object_rights.hpp>
 #include <phantomdb/query/ir.hpp>
@@ -45,6 +46,9 @@ struct bind_context {
     bool keep_unknown = false;  ///< a result column that is a constant in quotes stays of type unknown
     bool notes_names = false;   ///< fills `bound_statement::names`
     std::vector<new_name> const* new_names = nullptr;  ///< where the statement uses one of these, `names` says so
+    ast keyed_select{};                                ///< the SELECT of a cursor: it gets `bound_statement::row_keys`
+    /// For WHERE CURRENT OF: the primary key of the table's row that a cursor is on. May be empty.
+    std::function<std::vector<value>(std::string_view cursor, schema::table_descriptor const&)> cursor_key{};
 };
 
 /// What a name of the statement's text stands for, wherever its tables get other columns.
@@ -79,6 +83,12 @@ struct literal_source {
     std::int64_t location = -1;  ///< `token`: the byte of the script; that of the sign for a negative number
 };
 
+/// Where the primary key of a table stands among the columns of a cursor's query, behind those that were asked for.
+struct row_key {
+    std::shared_ptr<schema::table_descriptor const> table;
+    std::size_t first_column = 0;
+};
+
 /// A statement ready to be planned.
 struct bound_statement {
     query::query_builder query;
@@ -92,6 +102,8 @@ struct bound_statement {
     /// False where a literal was read by the clock ('now', 'today'). Literals are read under `bind_context::formats` in any
     /// case: whoever keeps the statement binds it again after those changed.
     bool cacheable = true;
+    std::vector<row_key> row_keys;
+    std::optional<error> refusal;                 ///< raised when the statement is run
     std::vector<literal_source> literal_sources;  ///< by literal
     std::vector<noted_name> names;                ///< as `bind_context::notes_names` asks, also in subqueries
     std::vector<relation_use> uses;               ///< of tables and views, in the order in which rights are asked for

@@ -124,6 +124,10 @@ private:
     node add_source(std::string_view name, std::vector<output_column> const& columns, node relation);
     node column_of(node source, int column, int position = 0);
 
+    // current_of.ipp
+    void add_row_keys(ast statement, std::vector<target>& targets);
+    void add_change_condition(ast written, std::vector<node>& into);
+
     // bind_select
     bound_rows select(ast statement, bool keep_unknown = false);
     bound_rows simple_select(ast statement, bool keep_unknown);

@@ -230,7 +230,7 @@ bound_rows binding::update(ast statement) {
     std::vector<node> columns, values, where;
     assignments(statement.list("targetList"), *table, columns, values);
     use_of(target_source)->updated.assign(columns.begin(), columns.end());
-    if (statement.has("whereClause")) add_conjuncts(condition(statement["whereClause"], clause::where, "WHERE"), where);
+    if (statement.has("whereClause")) add_change_condition(statement["whereClause"], where);
 
     query::relation made;
     made.kind = relation_kind::update;
@@ -266,7 +266,7 @@ bound_rows binding::erase(ast statement) {
         relation = q_.add(joined);
     }
     std::vector<node> where;
-    if (statement.has("whereClause")) add_conjuncts(condition(statement["whereClause"], clause::where, "WHERE"), where);
+    if (statement.has("whereClause")) add_change_condition(statement["whereClause"], where);
 
     query::relation made;
     made.kind = relation_kind::erase;

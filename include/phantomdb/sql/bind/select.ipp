@@ -151,6 +151,8 @@ bound_rows binding::simple_select(ast statement, bool keep_unknown) {
             expr(inner.aggregates[0]).position - 1);
     }
     bool grouping = !inner.aggregates.empty() || statement.has("groupClause") || having != none;
+    if (statement.identity() == context_.keyed_select.identity() && !grouping && !distinct && inner.windows.empty())
+        add_row_keys(statement, targets);
     if (grouping) {
         std::vector<node> keys;
         for (std::size_t number : groups) keys.push_back(targets[number].value);

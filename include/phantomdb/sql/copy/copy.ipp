@@ -1,15 +1,19 @@
 #include <phantomdb/database/settings.hpp>
 #include <phantomdb/sql/copy/advice.hpp>
+#include <phantomdb/sql/copy/binary.hpp>
+#include <phantomdb/sql/copy/condition.hpp>
 #include <phantomdb/sql/copy/format.hpp>
 #include <phantomdb/sql/define/ddl.hpp>
 #include <phantomdb/sql/parse/source_text.hpp>
 #include <phantomdb/sql/parse/statement_option.hpp>
 #include <phantomdb/sql/session/compiled_query.hpp>
 #include <phantomdb/sql/session/core.hpp>
+#include <phantomdb/value/binary_io.hpp>
 #include <phantomdb/value/text_decoder.hpp>
 #include <phantomdb/value/text_io.hpp>
 
 #include <algorithm>
+#include <set>
 #include <utility>
 
 namespace phantomdb::sql {
@@ -53,22 +57,21 @@ copy_request request_of(ast node, std::vector<result_column> columns) {
         }
         return list;
     };
+    std::set<std::string_view> said;
     for (ast option : node.list("options")) {
+        if (!said.insert(option.text("defname")).second)
+            throw error(errc::syntax_error, "conflicting or redundant options");
         if (option.text("defname") != "format") continue;
         std::string format = option_text(option);
         if (format == "csv") made.format = copy_request::layout::csv;
-        else if (format == "binary") throw error(errc::feature_not_supported, "COPY in binary format is not supported");
+        else if (format == "binary") made.format = copy_request::layout::binary;
         else if (format != "text") {
             throw error(errc::invalid_parameter_value, "COPY format \"" + format + "\" not recognized");
         }
     }
     bool csv = made.format == copy_request::layout::csv, in = made.way == copy_request::direction::in;
-    std::vector<std::string_view> said;
     for (ast option : node.list("options")) {
         std::string_view name = option.text("defname");
-        if (std::ranges::find(said, name) != said.end())
-            throw error(errc::syntax_error, "conflicting or redundant options");
-        said.push_back(name);
         auto only_one_way = [&](std::string_view what, bool wants_in) {
             if (in == wants_in) return;
             throw error(errc::feature_not_supported,
@@ -101,6 +104,11 @@ copy_request request_of(ast node, std::vector<result_column> columns) {
         } else if (name != "encoding" && name != "format" && name != "freeze") {
             throw error(errc::syntax_error, "option \"" + std::string(name) + "\" not recognized");
         }
+    }
+    if (made.format == copy_request::layout::binary) {
+        if (delimiter) throw error(errc::syntax_error, "cannot specify DELIMITER in BINARY mode");
+        if (null) throw error(errc::syntax_error, "cannot specify NULL in BINARY mode");
+        if (made.header) throw error(errc::feature_not_supported, "cannot specify HEADER in BINARY mode");
     }
     if (csv && !delimiter) made.delimiter = ',';
     if (csv && !null) made.null_text.clear();
@@ -184,6 +192,10 @@ public:
         request_ = request_of(node_, columns);
         encoding_ = encoding_of(node_, session_);
         real_.begin_copy_out(request_);
+        if (is_binary()) {
+            line_ = binary_copy_header;  // clients expect it in one piece with the first row
+            return;
+        }
         writer_.emplace(request_, session_.settings.active().formats);
         if (!request_.header) return;
         writer_->append_header(line_);
@@ -191,18 +203,30 @@ public:
     }
     /// A piece is a row: clients that take a COPY apart row by row rely on it.
     bool rows(row_block const& block) override {
+        auto const& active = session_.settings.active();
         for (std::size_t i = 0; i < block.rows; ++i) {
-            writer_->append_row(line_, block, i);
+            if (!is_binary()) writer_->append_row(line_, block, i);
+            else
+                append_binary_copy_row(line_, request_.columns, block, i, active.formats,
+                                       active.client_encoding.conversion);
             ++count;
             send();
         }
         return true;
     }
+    void finish() {
+        if (!is_binary()) return;
+        line_ += binary_copy_trailer;
+        send();
+    }
+
     std::uint64_t count = 0;
 
 private:
+    bool is_binary() const { return request_.format == copy_request::layout::binary; }
+
     void send() {
-        if (encoding_ != nullptr) line_ = encoding_->encode(line_);
+        if (encoding_ != nullptr && !is_binary()) line_ = encoding_->encode(line_);
         real_.copy_out(line_);
         line_.clear();
     }
@@ -250,20 +274,24 @@ std::string run_copy_out(session_core& session, prepared_statement const& prepar
     }
     copy_out_sink out(session, node, sink);
     run_query(session, *source, {}, out);
+    out.finish();
     return "COPY " + std::to_string(out.count);
 }
 
 // ---- in ----
 
-/// Puts rows of text into a table: straight through the writer where the columns given are all there is to a row,
+/// Puts rows of fields into a table: straight through the writer where the columns given are all there is to a row,
 /// by a prepared INSERT where expressions have a say (defaults, checks, generated columns).
 class copy_target {
 public:
     copy_target(session_core& session, std::shared_ptr<schema::table_descriptor const> table,
-                std::vector<std::int16_t> columns)
+                std::vector<std::int16_t> const& columns, bool is_binary, copy_condition* condition)
         : session_(session),
           table_(std::move(table)),
-          columns_(std::move(columns)),
+          columns_(condition ? condition->columns() : columns),
+          fields_(columns.size()),
+          is_binary_(is_binary),
+          condition_(condition),
           layout_(session.layouts.of(table_)),
           writer_(session.writing()),
           values_(table_->columns.size()),
@@ -277,11 +305,10 @@ public:
         if (!plain) prepare_insert();
     }
 
-    /// `current_column` says which one a failure is about.
-    void add(std::vector<copy_field> const& fields, std::string& current_column) {
-        format_settings const& settings = session_.settings.active().formats;
+    /// `current_column` says which one a failure is about. False: WHERE leaves the row out.
+    bool add(std::vector<copy_field> const& fields, std::string& current_column) {
         memory_.reset();
-        for (std::size_t i = 0; i < columns_.size(); ++i) {
+        for (std::size_t i = 0; i < fields_; ++i) {
             auto column = static_cast<std::size_t>(columns_[i]);
             current_column.clear();
             if (i >= fields.size()) {
@@ -291,13 +318,13 @@ public:
             current_column = table_->columns[column].name;
             nulls_[column] = fields[i].null;
             values_[column] = datum{};
-            if (!fields[i].null)
-                values_[column] = parse_text(table_->columns[column].type, fields[i].text, memory_, settings);
+            if (!fields[i].null) values_[column] = read(table_->columns[column].type, fields[i].text);
         }
         current_column.clear();
+        if (condition_ != nullptr && !meets_condition()) return false;
         if (!insert_) {
             writer_.insert(*layout_, {values_.data(), nulls_.data()});
-            return;
+            return true;
         }
         for (std::size_t i = 0; i < columns_.size(); ++i) {
             auto column = static_cast<std::size_t>(columns_[i]);
@@ -309,11 +336,32 @@ public:
             bool rows(row_block const&) override { return true; }
         } none;
         run_query(session_, *insert_, parameters_, none);
+        return true;
     }
 
     void finish() { writer_.finish(); }
 
 private:
+    datum read(sql_type type, std::string_view field) {
+        auto const& active = session_.settings.active();
+        if (!is_binary_) return parse_text(type, field, memory_, active.formats);
+        if (active.client_encoding.conversion != nullptr && is_text_on_the_wire(type.id))
+            field = memory_.copy(active.client_encoding.conversion->decode(field));
+        return parse_binary(type, field, memory_, active.formats);
+    }
+
+    bool meets_condition() {
+        for (std::size_t i = fields_; i < columns_.size(); ++i) {
+            auto const column = static_cast<std::size_t>(columns_[i]);
+            value const computed = session_.default_of(*table_, column);
+            nullable_datum const cell = computed.get();
+            bool const borrows = !cell.null && physical_of(computed.type().id) == physical::text;
+            nulls_[column] = cell.null;
+            values_[column] = borrows ? datum{memory_.copy(cell.value.t)} : cell.value;
+        }
+        return condition_->holds({values_.data(), nulls_.data()});
+    }
+
     void prepare_insert() {
         std::string names, parameters;
         insert_ = std::make_shared<prepared_statement>();
@@ -333,6 +381,9 @@ private:
     session_core& session_;
     std::shared_ptr<schema::table_descriptor const> table_;
     std::vector<std::int16_t> columns_;
+    std::size_t fields_;  ///< so many of `columns_` are in the input
+    bool is_binary_;
+    copy_condition* condition_;  ///< null: there is no WHERE
     std::shared_ptr<schema::table_layout const> layout_;
     exec::table_writer writer_;
     std::vector<datum> values_;
@@ -379,7 +430,7 @@ public:
           reader_(request),
           advice_(request) {}
 
-    /// Rows that were read.
+    /// Rows that were added.
     std::uint64_t run(result_sink& from) {
         try {
             std::string piece;
@@ -404,13 +455,12 @@ private:
     void take_line() {
         drop_end_delimiter();
         if (std::exchange(header_, false)) return advice_.see_header(*reader_.line_text(), fields_);
-        if (count_ == 0) advice_.see_first_row(reader_.line(), fields_);
+        if (std::exchange(is_first_row_, false)) advice_.see_first_row(reader_.line(), fields_);
         if (fields_.size() == 1 && request_.columns.empty() && fields_[0].text.empty()) fields_.clear();
         if (fields_.size() > request_.columns.size())
             throw error(errc::bad_copy_file_format, "extra data after last expected column");
-        target_.add(fields_, column_);
+        if (target_.add(fields_, column_)) ++count_;
         advice_.see_row(fields_);
-        ++count_;
     }
 
     /// Some programs write a delimiter behind the last field, too. Their headers tell.
@@ -462,13 +512,38 @@ private:
     std::vector<copy_field> fields_;
     std::string column_;
     std::uint64_t count_ = 0;
-    bool header_ = request_.header, delimiter_ends_lines_ = false;
+    bool header_ = request_.header, delimiter_ends_lines_ = false, is_first_row_ = true;
 };
+
+/// The same as `copy_import` for the binary form.
+std::uint64_t import_binary_copy(session_core& session, std::string const& table, std::size_t columns,
+                                 copy_target& target, result_sink& from) {
+    binary_copy_reader reader(columns);
+    std::vector<copy_field> fields;
+    std::string piece, column;
+    std::uint64_t line = 1, count = 0;
+    try {
+        for (bool more = true; more;) {
+            session.cancel.check();
+            more = from.copy_in(piece);
+            if (more) reader.feed(piece);
+            else reader.end();
+            for (; reader.next(fields); ++line) {
+                if (target.add(fields, column)) ++count;
+            }
+        }
+    } catch (error& wrong) {
+        if (wrong.context.empty() && reader.is_past_header())
+            wrong.context =
+                "COPY " + table + ", line " + std::to_string(line) + (column.empty() ? "" : ", column " + column);
+        throw;
+    }
+    return count;
+}
 
 std::string run_copy_in(session_core& session, prepared_statement const& prepared, result_sink& sink) {
     ast node = prepared.node();
     if (session.read_only) throw session.refuse_writing("cannot execute COPY FROM in a read-only transaction");
-    if (node["whereClause"]) throw error(errc::feature_not_supported, "COPY FROM with WHERE is not supported");
     auto table =
         ddl::lock_table(session, ddl::name_of(node["relation"]), prepared.text(), &session_core::lock_for_writing);
     std::vector<std::int16_t> const ordinals = copied_columns(*table, node.list("attlist"));
@@ -485,10 +560,14 @@ std::string run_copy_in(session_core& session, prepared_statement const& prepare
     copy_request const request = request_of(node, std::move(columns));
     text_decoder decoder = decoder_of(node, session);
     session.statement_ran = true;
+    std::optional<copy_condition> condition;
+    if (node["whereClause"]) condition.emplace(session, prepared, *table, ordinals);
+    bool const is_binary = request.format == copy_request::layout::binary;
     sink.begin_copy_in(request);
 
-    copy_target target(session, table, ordinals);
-    std::uint64_t const count = copy_import(session, *table, request, std::move(decoder), target).run(sink);
+    copy_target target(session, table, ordinals, is_binary, condition ? &*condition : nullptr);
+    std::uint64_t const count = is_binary ? import_binary_copy(session, table->name, ordinals.size(), target, sink)
+                                          : copy_import(session, *table, request, std::move(decoder), target).run(sink);
     target.finish();
     return "COPY " + std::to_string(count);
 }

@@ -30,7 +30,8 @@ std::string_view object_word(std::string_view type);
 struct written_name {
     std::string schema, name;
     std::int64_t location = -1;
-    std::string database;  ///< where it is written; only the session's own will do
+    std::string database;                            ///< where it is written; only the session's own will do
+    bool is_temporary = false, is_unlogged = false;  ///< as CREATE says
     std::string text() const { return schema.empty() ? name : schema + "." + name; }
 };
 written_name name_of(ast range_variable);

@@ -544,7 +544,7 @@ std::string drop(session_core& session, ast node, std::string_view) {
                 throw error(errc::wrong_object_type, "\"" + name.name + "\" is not " + std::string(kind->article))
                     .with_hint("Use DROP " + upper + " to remove " + (actual == "index" ? "an " : "a ") + actual + ".");
             }
-            bool no_schema = !name.schema.empty() && !session.edit().now().find_schema(session.database, name.schema);
+            bool no_schema = !name.schema.empty() && !session.names().find_schema(name.schema);
             std::string what = no_schema ? "schema \"" + name.schema + "\"" : word + " \"" + name.text() + "\"";
             if (!missing_ok)
                 throw error(no_schema ? errc::invalid_schema_name : kind->missing, what + " does not exist");

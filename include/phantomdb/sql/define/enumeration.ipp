@@ -166,7 +166,7 @@ std::shared_ptr<schema::type_descriptor const> made_type_named(session_core& ses
     session.edit();
     name_space const names = session.names();
     if (auto found = find_made_type(names, name.schema, name.name)) return found;
-    if (!name.schema.empty() && !names.catalog->find_schema(names.database, name.schema))
+    if (!name.schema.empty() && !names.find_schema(name.schema))
         throw error(errc::invalid_schema_name, "schema \"" + name.schema + "\" does not exist");
     if (find_type(name.name) && (name.schema.empty() || name.schema == "pg_catalog")) return nullptr;
     throw error(errc::undefined_object, "type \"" + name.text() + "\" does not exist");
@@ -328,7 +328,7 @@ std::string rename_type(session_core& session, ast_list parts, std::string to) {
 
 std::string move_type(session_core& session, ast_list parts, std::string_view schema) {
     schema::type_descriptor next = *type_named(session, parts);
-    auto const* const place = session.edit().now().find_schema(session.database, schema);
+    auto const* const place = session.names().find_schema(schema);
     if (!place) throw error(errc::invalid_schema_name, "schema \"" + std::string(schema) + "\" does not exist");
     schema::catalog const& now = session.edit().now();
     require_any_right(now, session.role, guarded_object_of(now, *place), schema::rights::create);

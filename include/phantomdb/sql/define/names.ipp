@@ -1,12 +1,17 @@
 #include <phantomdb/schema/relation_name.hpp>
 #include <phantomdb/sql/define/ddl.hpp>
+#include <phantomdb/sql/define/temporary.hpp>
 #include <phantomdb/sql/parse/source_text.hpp>
 
 namespace phantomdb::sql::ddl {
 
 written_name name_of(ast range_variable) {
-    return {std::string(range_variable.text("schemaname")), std::string(range_variable.text("relname")),
-            range_variable.location(), std::string(range_variable.text("catalogname"))};
+    return {std::string(range_variable.text("schemaname")),
+            std::string(range_variable.text("relname")),
+            range_variable.location(),
+            std::string(range_variable.text("catalogname")),
+            range_variable.text("relpersistence") == "t",
+            range_variable.text("relpersistence") == "u"};
 }
 
 written_name name_of(ast_list parts) {
@@ -58,6 +63,7 @@ std::shared_ptr<schema::table_descriptor const> table_named(session_core& sessio
     }
     auto table = session.catalog().table(found->id);
     refuse_system_objects(table->schema, table->name);
+    refuse_other_sessions_table(session, *table);
     return table;
 }
 
@@ -87,6 +93,7 @@ void refuse_tablespace(std::string_view name) {
 schema::schema_descriptor const& schema_for(session_core& session, written_name const& name, std::string_view text) {
     refuse_other_database(session, name);
     try {
+        if (auto const* const own = temporary_place(session, name)) return *own;
         schema::schema_descriptor const& place = session.creation_schema(name.schema);
         schema::catalog const& now = session.edit().now();
         if (!session.is_superuser())

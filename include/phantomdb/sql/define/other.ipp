@@ -28,10 +28,11 @@ std::string text_of(ast argument) {
     return std::string(argument.text("sval"));
 }
 
-/// Ends all sessions of a database and waits for them, but not for ever.
-void end_sessions_of(session_core& session, std::string const& database) {
+/// Waits for the sessions of a database to end, but not for ever; `force` ends them. One whose client has just left may still be
+/// dropping its temporary tables.
+void await_sessions_of(session_core& session, std::string const& database, bool force) {
     constexpr auto pause = std::chrono::milliseconds(5);
-    constexpr int most_pauses = 1000;
+    int const most_pauses = force ? 1000 : 200;
     for (int i = 0; i < most_pauses; ++i) {
         {
             std::lock_guard const hold(session.shared.sessions_mutex);
@@ -39,7 +40,7 @@ void end_sessions_of(session_core& session, std::string const& database) {
             for (auto const& [number, activity] : session.shared.sessions) {
                 if (activity.database != database) continue;
                 any = true;
-                if (i == 0) activity.core->interrupt(mvcc::interrupt_reason::shutdown);
+                if (force && i == 0) activity.core->interrupt(mvcc::interrupt_reason::shutdown);
             }
             if (!any) return;
         }
@@ -161,7 +162,7 @@ std::string drop_database(session_core& session, ast node) {
     if (name == "template1") throw error(errc::wrong_object_type, "cannot drop a template database");
     if (id == session.database) throw error(errc::object_in_use, "cannot drop the currently open database");
     auto const is_force = [](ast option) { return option.text("defname") == "force"; };
-    if (std::ranges::any_of(node.list("options"), is_force)) end_sessions_of(session, name);
+    await_sessions_of(session, name, std::ranges::any_of(node.list("options"), is_force));
     {
         std::lock_guard hold(session.shared.sessions_mutex);
         std::size_t others = 0;
@@ -359,8 +360,6 @@ std::string create_sequence(session_core& session, ast node, std::string_view te
                      "relation \"" + name.name + "\" already exists, skipping");
         return "CREATE SEQUENCE";
     }
-    if (node["sequence"].text("relpersistence") == "t")
-        throw error(errc::feature_not_supported, "temporary sequences are not supported");
     if (node["sequence"].text("relpersistence") == "u") note_logged(session, "sequence", name.name);
     place_for(session, name);
     schema::sequence_descriptor sequence;

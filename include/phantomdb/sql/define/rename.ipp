@@ -188,7 +188,8 @@ std::string rename(session_core& session, ast node, std::string_view text) {
         return "ALTER TABLE";
     }
     schema::catalog_edit& edit = session.edit();
-    if (auto const object = guarded_relation(edit.now(), *found)) {
+    if (auto const object = guarded_relation(edit.now(), *found);
+        object && object->schema != session.temporary.schema_id()) {
         require_any_right(edit.now(), session.role, guarded_object_of(edit.now(), *edit.now().schema(object->schema)),
                           schema::rights::create);
     }
@@ -247,7 +248,7 @@ std::string change_schema(session_core& session, ast node, std::string_view text
     }
     written_name name = name_of(node["relation"]);
     session.edit();
-    auto const* target_schema = session.edit().now().find_schema(session.database, node.text("newschema"));
+    auto const* target_schema = session.names().find_schema(node.text("newschema"));
     if (!target_schema) {
         throw error(errc::invalid_schema_name, "schema \"" + std::string(node.text("newschema")) + "\" does not exist");
     }

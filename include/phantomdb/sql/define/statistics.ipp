@@ -88,7 +88,7 @@ schema::statistics_reference own_statistics(session_core& session, written_name 
     schema::catalog const& now = session.edit().now();
     std::vector<schema::object_id> path = session.names().search_path;
     if (!name.schema.empty()) {
-        auto const home = now.find_schema(session.database, name.schema);
+        auto const home = session.names().find_schema(name.schema);
         if (!home) {
             fail_or_skip(session, missing_ok, errc::invalid_schema_name,
                          "schema \"" + name.schema + "\" does not exist");

@@ -3,6 +3,7 @@
 #include <phantomdb/sql/bind/collations.hpp>
 #include <phantomdb/sql/define/ddl.hpp>
 #include <phantomdb/sql/define/rows.hpp>
+#include <phantomdb/sql/define/temporary.hpp>
 #include <phantomdb/sql/parse/source_text.hpp>
 #include <phantomdb/sql/parse/statement_option.hpp>
 #include <phantomdb/sql/parse/types.hpp>
@@ -20,10 +21,6 @@ void refuse_unsupported_table(session_core& session, ast node) {
     if (!node.list("inhRelations").empty()) throw unsupported(node["partbound"] ? "partitions" : "inherited tables");
     if (node["partspec"]) throw unsupported("partitioned tables");
     if (node["ofTypename"]) throw unsupported("typed tables");
-    if (node["relation"].text("relpersistence") == "t") throw unsupported("temporary tables");
-    if (std::string_view const end = node.text("oncommit"); !end.empty() && end != "ONCOMMIT_NOOP") {
-        throw error(errc::invalid_table_definition, "ON COMMIT can only be used on temporary tables");
-    }
     refuse_tablespace(node.text("tablespacename"));
     check_storage_parameters(session, node.list("options"), false);
 }
@@ -89,6 +86,7 @@ std::string create_table(session_core& session, ast node, std::string_view text)
     start.method = engine_of(session, node);
     if (node["relation"].text("relpersistence") == "u") note_logged(session, "table", start.name);
     start.access = new_access(session, 'r', place->id);
+    set_commit_action(session, start, node.text("oncommit"));
     session.made_here(start.id);
     table_builder builder(session, text, std::move(start), true);
     std::vector<ast> constraints;
@@ -133,22 +131,17 @@ std::string create_table_as(session_core& session, prepared_statement const& pre
     if (node.text("objtype") == "OBJECT_MATVIEW") {
         throw error(errc::feature_not_supported, "materialized views are not supported");
     }
-    if (into["rel"].text("relpersistence") == "t") {
-        throw error(errc::feature_not_supported, "temporary tables are not supported");
-    }
     if (into["rel"].text("relpersistence") == "u")
         note_logged(session, "table", std::string(into["rel"].text("relname")));
     refuse_tablespace(into.text("tableSpaceName"));
     check_storage_parameters(session, into.list("options"), false);
-    if (std::string_view const end = into.text("onCommit"); !end.empty() && end != "ONCOMMIT_NOOP") {
-        throw error(errc::invalid_table_definition, "ON COMMIT can only be used on temporary tables");
-    }
     auto name = name_of(into["rel"]);
     session.edit();
     auto source = select_into      ? without_into(prepared)
                   : prepared.inner ? prepared.inner
                                    : inner_statement(prepared, node["query"]);
-    if (!is_query(source->node())) throw error(errc::feature_not_supported, "CREATE TABLE AS EXECUTE is not supported");
+    if (!is_query(source->node()))
+        throw error(errc::feature_not_supported, "CREATE TABLE AS takes no such statement here");
     bind_context context = session.binding();
     context.parameters = source->given_types;
     bound_statement bound = sql::bind(source->node(), source->text(), context);
@@ -176,6 +169,7 @@ std::string create_table_as(session_core& session, prepared_statement const& pre
         }
         table.columns.push_back(std::move(column));
     }
+    set_commit_action(session, table, into.text("onCommit"));
     session.made_here(table.id);
     schema::object_id id = table.id;
     session.edit().put(std::move(table));

@@ -1,5 +1,6 @@
 #include <phantomdb/sql/bind/settled_text.hpp>
 #include <phantomdb/sql/define/ddl.hpp>
+#include <phantomdb/sql/define/temporary.hpp>
 #include <phantomdb/sql/parse/ast_walk.hpp>
 #include <phantomdb/sql/parse/source_text.hpp>
 #include <phantomdb/sql/parse/statement_option.hpp>
@@ -47,8 +48,6 @@ void check_view_options(ast_list options) {
 std::string create_view(session_core& session, prepared_statement const& prepared) {
     ast node = prepared.node();
     std::string_view text = prepared.text();
-    if (node["view"].text("relpersistence") == "t")
-        throw error(errc::feature_not_supported, "temporary views are not supported");
     if (node.text("withCheckOption") != "NO_CHECK_OPTION" && node.has("withCheckOption")) {
         throw error(errc::feature_not_supported, "WITH CHECK OPTION is not supported");
     }
@@ -68,6 +67,7 @@ std::string create_view(session_core& session, prepared_statement const& prepare
     if (!bound.parameters.empty()) throw error(errc::undefined_parameter, "there is no parameter $1");
 
     schema::catalog_edit& edit = session.edit();
+    follow_temporary_relations(session, name, node["query"]);
     auto const& place = schema_for(session, name, text);
     schema::view_descriptor view;
     auto found = edit.now().find_relation(place.id, name.name);

@@ -1,5 +1,6 @@
 /// @file Defines `compile` and `fit_plan`: how a statement gets its plan, and how long it keeps it.
 #include <phantomdb/plan/optimizer.hpp>
+#include <phantomdb/sql/define/temporary.hpp>
 #include <phantomdb/sql/session/compiled_query.hpp>
 #include <phantomdb/sql/session/core.hpp>
 #include <phantomdb/sql/statistics/join_sampler.hpp>
@@ -192,6 +193,8 @@ std::shared_ptr<compiled_query const> compile(session_core& session, prepared_st
     context.parameters = prepared.given_types;
     context.infer_parameters = prepared.infer_parameters;
     context.assigned_to = prepared.assigned_to;
+    if (prepared.has_row_keys) context.keyed_select = prepared.node();
+    context.cursor_key = [&](auto name, auto const& table) { return key_under_cursor(session, name, table); };
     made->settings_version = session.settings.binding_version();
     made->statistics_version = session.shared.statistics.version();
     made->bound = sql::bind(prepared.node(), prepared.text(), context);
@@ -247,6 +250,8 @@ std::shared_ptr<compiled_query const> plan_for_portal(session_core& session,
 void require_rights(session_core const& session, compiled_query const& query) {
     if (query.allowed_to == session.role) return;
     for (relation_use const& use : query.bound.uses) require_use(session.catalog(), session.role, use);
+    for (auto const& table : query.bound.tables) ddl::refuse_other_sessions_table(session, *table);
+    if (query.bound.refusal) throw error(*query.bound.refusal);
     query.allowed_to = session.role;
 }
 

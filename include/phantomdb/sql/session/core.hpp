@@ -20,7 +20,9 @@
 #include <phantomdb/sql/parse/parser.hpp>
 #include <phantomdb/sql/session.hpp>
 #include <phantomdb/sql/session/catalog_names.hpp>
+#include <phantomdb/sql/session/notifications.hpp>
 #include <phantomdb/sql/session/statement_cache.hpp>
+#include <phantomdb/sql/session/temporary_objects.hpp>
 
 #include <atomic>
 #include <chrono>
@@ -77,6 +79,12 @@ public:
     std::optional<std::vector<result_column>> promised;
     /// The query inside of a prepared DECLARE, EXPLAIN or CREATE TABLE AS, which the parameters belong to.
     std::shared_ptr<prepared_statement const> inner;
+    /// The query of a DECLARE that was not prepared, once that has run.
+    mutable std::shared_ptr<prepared_statement const> cursor_query;
+    bool has_row_keys = false;  ///< bind_context::keyed_select
+    // For pg_prepared_statements.
+    bool is_from_sql = false;
+    mutable std::int64_t named_at = 0, runs = 0;
 
     /// Settles the types of its parameters and of its columns: whatever becomes of the tables, they stay (0A000 where they can't).
     void promise(compiled_query const& made);
@@ -100,6 +108,8 @@ public:
     bool scrollable = true, hold = false, binary = false;
     bool committed = false;  ///< declared by a transaction before this one
     std::size_t depth = 0;   ///< savepoints that were open when it got its name
+    std::int64_t created_at = 0;
+    std::vector<row_key> row_keys;  ///< in `rows`, behind `columns`
 };
 
 enum class block_state : std::uint8_t { idle, implicit, block, failed };
@@ -115,6 +125,7 @@ struct savepoint {
     std::set<schema::object_id> exclusive, written;
     bool read_only = false, deferrable = false;  ///< of the transaction, when it was made
     exec::constraint_checks::modes constraints{};
+    std::size_t notifications_mark = 0;
 };
 
 /// All of a session but its public face. Used by the session's thread; `interrupt` from any.
@@ -130,6 +141,7 @@ public:
     schema::object_id database = 0;
     schema::object_id role = 0;                          ///< whose rights count: the session's own, or that of SET ROLE
     schema::object_id session_role = 0, login_role = 0;  ///< of SET SESSION AUTHORIZATION, and before that
+    std::string start_role = "none";                     ///< what RESET ROLE goes back to
     std::int32_t number = 0;
     exec::session_facts facts;
     std::pair<std::uint64_t, std::uint64_t> schema_seen{};  ///< catalog and settings that `facts.schema` was found with
@@ -277,6 +289,10 @@ public:
     /// Those that are open. They enter and leave the set themselves.
     std::set<lazy_query*>& lazy_queries() { return lazy_queries_; }
 
+    temporary_objects temporary{*this};
+    session_notifications notifications{*this};
+    std::span<std::string const> listening_channels() const override { return notifications.channels(); }
+
     // ---- by name ----
 
     std::map<std::string, std::shared_ptr<prepared_statement const>, std::less<>> prepared;
@@ -368,6 +384,9 @@ std::string run_declare(session_core& session, prepared_statement const& outer,
                         std::span<nullable_datum const> parameters, result_sink& sink);
 std::string run_fetch(session_core& session, ast node, result_sink& sink);
 std::string run_close(session_core& session, ast node);
+/// bind_context::cursor_key. 34000, 24000; 0A000 for a table without a primary key.
+std::vector<value> key_under_cursor(session_core& session, std::string_view name,
+                                    schema::table_descriptor const& table);
 
 // ---- utility statements (utility.ipp) ----
 

@@ -1,5 +1,8 @@
 #include <phantomdb/database/catalog/role_rights.hpp>
+#include <phantomdb/schema/temporary_schema.hpp>
 #include <phantomdb/sql/define/expression_code.hpp>
+#include <phantomdb/sql/define/stored_settings.hpp>
+#include <phantomdb/sql/define/temporary.hpp>
 #include <phantomdb/sql/session/core.hpp>
 
 #include <phantomdb/env/posix.hpp>
@@ -52,12 +55,14 @@ session_core::session_core(instance& where, session_options wanted)
     settings.set_internal("session_authorization", options.user);
     settings.set_internal("is_superuser", described->superuser ? "on" : "off");
     look_at_group();
+    ddl::apply_stored_settings(*this);
     settings.is_superuser = [this] { return is_superuser(); };
     for (auto const& [name, text] : options.settings) settings.set_initial(name, text);
     if (!options.application_name.empty()) settings.set_initial("application_name", options.application_name);
     facts.user = facts.session_user = options.user;
     facts.database = options.database;
     settings.on_role_change = [this] { settle_roles(); };
+    ddl::apply_stored_role(*this);
     settings.on_reported_change = [this](std::string_view name, std::string const& now) {
         if (sink) sink->parameter_changed(name, now);
         if (name == "application_name") {
@@ -90,6 +95,8 @@ session_core::session_core(instance& where, session_options wanted)
 session_core::~session_core() {
     sink = nullptr;
     rollback();
+    notifications.end_session();
+    temporary.end_session();
     release_advisory();
     std::lock_guard hold(shared.sessions_mutex);
     shared.cache_hits += cache_hits;
@@ -107,15 +114,18 @@ name_space session_core::names_in(schema::catalog const& catalog) const {
     made.warn = &warn_of_types;
     made.database = database;
     made.role = is_superuser() ? 0 : role;
+    if (temporary.schema_id() != 0 && catalog.schema(temporary.schema_id())) made.temporary = temporary.schema_id();
     bool named = false;
     for (std::string const& name : settings.active().search_path) {
-        auto const* found = made.catalog->find_schema(database, name == "$user" ? facts.user : name);
+        auto const* found = made.find_schema(name == "$user" ? facts.user : name);
         if (!found || !may_use(catalog, *found)) continue;
         named |= found->id == schema::pg_catalog_id;
         if (std::find(made.search_path.begin(), made.search_path.end(), found->id) == made.search_path.end())
             made.search_path.push_back(found->id);
     }
     if (!named) made.search_path.insert(made.search_path.begin(), schema::pg_catalog_id);
+    if (made.temporary != 0 && std::ranges::count(made.search_path, made.temporary) == 0)
+        made.search_path.insert(made.search_path.begin(), made.temporary);
     return made;
 }
 
@@ -141,6 +151,8 @@ schema::schema_descriptor const& session_core::creation_schema(std::string_view 
 
 schema::schema_descriptor const* session_core::current_schema(schema::catalog const& now) const {
     for (std::string const& name : settings.active().search_path) {
+        if (name == schema::temporary_alias && now.schema(temporary.schema_id()))
+            return now.schema(temporary.schema_id()).get();
         auto const* const found = now.find_schema(database, name == "$user" ? facts.user : name);
         if (found && may_use(now, *found)) return found;
     }
@@ -148,6 +160,7 @@ schema::schema_descriptor const* session_core::current_schema(schema::catalog co
 }
 
 bool session_core::may_use(schema::catalog const& now, schema::schema_descriptor const& place) const {
+    if (place.id == temporary.schema_id()) return true;
     return is_superuser() || (rights_on(now, role, guarded_object_of(now, place)) & schema::rights::usage) != 0;
 }
 
@@ -155,7 +168,7 @@ bool session_core::may_use(schema::catalog const& now, schema::schema_descriptor
 
 void session_core::set_role(std::string_view setting, std::string_view name, session_settings::scope where) {
     bool const is_session = setting == "session_authorization";
-    std::string const wanted(!name.empty() ? name : is_session ? std::string_view(options.user) : "none");
+    std::string const wanted(!name.empty() ? name : is_session ? std::string_view(options.user) : start_role);
     if (is_session || wanted != "none") {
         auto const* const found = catalog().find_role(wanted);
         if (!found && !(is_session && name.empty()))
@@ -197,6 +210,7 @@ schema::object_id session_core::new_id() {
 
 void session_core::finish_edit() {
     if (!edit_) return;
+    ddl::check_temporary_objects(*current_catalog, *edit_);
     for (auto const& [kind, id] : schema::changed_objects(edit_->changes())) {
         auto const table = kind == schema::record_kind::table ? edit_->now().table(id) : nullptr;
         if (!table) continue;

@@ -71,9 +71,19 @@ std::shared_ptr<compiled_query const> start_large_query(session_core& session, p
 
 std::shared_ptr<prepared_statement const> query_of_cursor(prepared_statement const& declare) {
     if (declare.inner) return declare.inner;
+    if (declare.cursor_query) return declare.cursor_query;
     auto inner = std::make_shared<prepared_statement>(*inner_statement(declare, declare.node()["query"]));
-    inner->is_cursor = true;
-    return inner;
+    inner->is_cursor = inner->has_row_keys = true;
+    return declare.cursor_query = std::move(inner);
+}
+
+void hide_row_keys(portal& cursor) {
+    cursor.row_keys = cursor.statement->compiled->bound.row_keys;
+    if (cursor.row_keys.empty()) return;
+    std::vector<result_column> shown = *cursor.columns;
+    shown.resize(cursor.row_keys.front().first_column);
+    cursor.rows->show_columns(shown.size());
+    cursor.columns = std::make_shared<std::vector<result_column> const>(std::move(shown));
 }
 
 constexpr sqlstate invalid_cursor_definition{"42P11"};
@@ -163,6 +173,8 @@ std::string run_declare(session_core& session, prepared_statement const& outer,
         run_portal(*made, sink,
                    [&](result_sink& into) { return run_query(session, *made->statement, parameters, into); });
     }
+    hide_row_keys(*made);
+    made->created_at = session.statement_time;
     session.portals.emplace(name, std::move(made));
     return "DECLARE CURSOR";
 }
@@ -233,6 +245,28 @@ std::string run_fetch(session_core& session, ast node, result_sink& sink) {
         }
     }
     return (moves ? "MOVE " : "FETCH ") + std::to_string(count);
+}
+
+std::vector<value> key_under_cursor(session_core& session, std::string_view name,
+                                    schema::table_descriptor const& table) {
+    auto const cursor = cursor_named(session, name);
+    auto const refusal = [&](std::string const& why) {
+        return error(errc::invalid_cursor_state, "cursor \"" + std::string(name) + "\" " + why);
+    };
+    if (cursor->committed) throw refusal("is held from a previous transaction");
+    auto const* const primary = table.primary_key();
+    if (primary == nullptr)
+        throw error(errc::feature_not_supported, "WHERE CURRENT OF is not supported for a table without a primary key");
+    auto const is_meant = [&](row_key const& key) {
+        return key.table->id == table.id && std::ranges::equal(key.table->primary_key()->keys, primary->keys, {},
+                                                               &schema::index_key::column, &schema::index_key::column);
+    };
+    auto const matches = std::ranges::count_if(cursor->row_keys, is_meant);
+    if (matches == 0) throw refusal("is not a simply updatable scan of table \"" + table.name + "\"");
+    if (matches > 1) throw refusal("has multiple FOR UPDATE/SHARE references to table \"" + table.name + "\"");
+    portal_rows const& rows = *cursor->rows;
+    if (rows.has_failed() || rows.position() == 0 || rows.is_after_last()) throw refusal("is not positioned on a row");
+    return rows.current(std::ranges::find_if(cursor->row_keys, is_meant)->first_column, primary->keys.size());
 }
 
 std::string run_close(session_core& session, ast node) {

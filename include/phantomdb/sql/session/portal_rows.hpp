@@ -40,6 +40,11 @@ public:
     /// Whether an error of the query was raised. The position must not be moved after that.
     bool has_failed() const { return has_failed_; }
 
+    /// From now on, sinks get only so many of the columns.
+    void show_columns(std::size_t count) { shown_columns_ = count; }
+    /// Copies of `count` values of the current row, which there has to be.
+    std::vector<value> current(std::size_t first_column, std::size_t count) const;
+
     /// Moves over `most` rows, or those that are left, and sends them to `sink` unless it is null. Returns their number.
     /// Throws what the query throws.
     std::int64_t forward(std::int64_t most, result_sink* sink);
@@ -51,12 +56,14 @@ public:
 private:
     std::int64_t computed() const { return dropped_ + static_cast<std::int64_t>(kept_.rows()); }
     void compute(std::int64_t wanted);
+    bool hand_over(std::size_t first, std::size_t count, result_sink& sink) const;
     void recompute();
     void raise_failure();
     void fail();
 
     column_list columns_;
     kept_rows kept_{columns_->size()};
+    std::size_t shown_columns_ = columns_->size();
     std::int64_t dropped_ = 0, position_ = 0;
     std::optional<error> failure_;
     way_back way_ = way_back::kept;

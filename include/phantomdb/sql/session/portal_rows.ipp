@@ -4,6 +4,17 @@
 
 namespace phantomdb::sql {
 
+namespace {
+
+struct kept_block_sink final : result_sink {
+    function_ref<bool(row_block const&)> take;
+    explicit kept_block_sink(function_ref<bool(row_block const&)> taker) : take(taker) {}
+    void begin_rows(std::vector<result_column> const&) override {}
+    bool rows(row_block const& block) override { return take(block); }
+};
+
+}  // namespace
+
 portal_rows::portal_rows(column_list columns, std::unique_ptr<lazy_query> query, way_back way)
     : columns_(std::move(columns)), way_(way), is_complete_(false), query_(std::move(query)) {
     if (way_ == way_back::recomputed && !query_->is_repeatable()) way_ = way_back::kept;
@@ -23,7 +34,7 @@ std::int64_t portal_rows::forward(std::int64_t most, result_sink* sink) {
         auto const first = static_cast<std::size_t>(position_ - dropped_);
         position_ += count;
         passed += count;
-        if (sink != nullptr && !kept_.hand_over(first, static_cast<std::size_t>(count), *sink)) sink = nullptr;
+        if (sink != nullptr && !hand_over(first, static_cast<std::size_t>(count), *sink)) sink = nullptr;
     }
     return passed;
 }
@@ -34,9 +45,35 @@ std::int64_t portal_rows::backward(std::int64_t most, result_sink* sink) {
     std::int64_t const from = position_, count = std::min(most, from - 1);
     position_ = std::max<std::int64_t>(from - most, 0);
     for (std::int64_t i = 1; sink != nullptr && i <= count; ++i) {
-        if (!kept_.hand_over(static_cast<std::size_t>(from - i - 1 - dropped_), 1, *sink)) break;
+        if (!hand_over(static_cast<std::size_t>(from - i - 1 - dropped_), 1, *sink)) break;
     }
     return count;
+}
+
+bool portal_rows::hand_over(std::size_t first, std::size_t count, result_sink& sink) const {
+    if (shown_columns_ == columns_->size()) return kept_.hand_over(first, count, sink);
+    auto narrow = [&](row_block block) {
+        block.columns.resize(shown_columns_);
+        block.nulls.resize(shown_columns_);
+        return sink.rows(block);
+    };
+    kept_block_sink narrowing(narrow);
+    return kept_.hand_over(first, count, narrowing);
+}
+
+std::vector<value> portal_rows::current(std::size_t first_column, std::size_t count) const {
+    PHANTOMDB_ASSERT(position_ > dropped_ && !is_after_last());
+    std::vector<value> cells;
+    auto copy = [&](row_block const& block) {
+        for (std::size_t i = first_column; i < first_column + count; ++i) {
+            sql_type const type = (*columns_)[i].type;
+            cells.push_back(block.nulls[i][0] != 0 ? value(type) : value(type, block.columns[i][0]));
+        }
+        return true;
+    };
+    kept_block_sink copying(copy);
+    kept_.hand_over(static_cast<std::size_t>(position_ - 1 - dropped_), 1, copying);
+    return cells;
 }
 
 void portal_rows::complete() {

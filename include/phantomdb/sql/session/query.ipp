@@ -170,6 +170,7 @@ std::string run_query(session_core& session, prepared_statement const& prepared,
                       std::span<nullable_datum const> parameters, result_sink& sink,
                       std::vector<exec::operator_counters>* counters) {
     assurance how = assurance::given;
+    ++prepared.runs;
     auto query = compile_for_group(session, prepared, how);
     session.statement_ran = true;
     return run_compiled(session, prepared, parameters, sink, counters, std::move(query), how);

@@ -94,6 +94,10 @@ std::vector<std::shared_ptr<prepared_statement const>> statements_of(session_cor
             core.cache_hits.fetch_add(1, std::memory_order_relaxed);
             return {std::move(known)};
         }
+        if (auto const* const known = core.statements.find_script(script)) {
+            core.cache_hits.fetch_add(1, std::memory_order_relaxed);
+            return *known;
+        }
     }
     core.cache_misses.fetch_add(1, std::memory_order_relaxed);
     std::vector<std::shared_ptr<prepared_statement const>> statements;
@@ -109,6 +113,8 @@ std::vector<std::shared_ptr<prepared_statement const>> statements_of(session_cor
     }
     if (cached && alone && may_be_cached(statements.front()->node(), core.running_text)) {
         core.statements.add(core.running_text, statements.front());
+    } else if (cached) {
+        core.statements.offer_script(script, statements);
     }
     return statements;
 }
@@ -216,7 +222,9 @@ bool is_logged(session_core const& session, prepared_statement const& statement)
 }  // namespace
 
 session::session(instance& where, session_options options)
-    : state_(std::make_unique<state>(where, std::move(options))) {}
+    : state_(std::make_unique<state>(where, std::move(options))) {
+    state_->temporary.drop_abandoned();
+}
 session::~session() = default;
 
 void session::run(std::string_view script, result_sink& sink) {
@@ -280,12 +288,13 @@ std::shared_ptr<prepared_statement const> session::prepare(std::string_view text
             auto inner = std::make_shared<prepared_statement>(*inner_statement(*made, part));
             inner->given_types = made->given_types;
             inner->infer_parameters = true;
-            inner->is_cursor = made->node().is("DeclareCursorStmt");
+            inner->is_cursor = inner->has_row_keys = made->node().is("DeclareCursorStmt");
             auto const query = with_newest_catalog(core, [&] { return compile(core, *inner); });
             inner->given_types = query->bound.parameters;
             inner->infer_parameters = false;
             made->given_types = inner->given_types;
             made->inner = std::move(inner);
+            if (caches && query->is_cursor && query->bound.cacheable) cached() = made;
         } else {
             made->given_types.clear();
         }
@@ -318,6 +327,7 @@ statement_description session::describe(prepared_statement const& statement) {
 }
 
 void session::keep(std::string_view name, std::shared_ptr<prepared_statement const> statement) {
+    statement->named_at = state_->clock();
     if (!state_->prepared.try_emplace(std::string(name), std::move(statement)).second) {
         throw error(errc::duplicate_prepared_statement,
                     "prepared statement \"" + std::string(name) + "\" already exists");
@@ -381,6 +391,7 @@ void session::set_formats(portal& bound, std::span<std::int16_t const> wanted) {
 bool session::returns_rows(portal const& bound) const { return bound.returns_rows; }
 
 void session::keep_portal(std::string_view name, std::shared_ptr<portal> bound) {
+    if (!name.empty()) bound->created_at = state_->clock();
     auto const [place, is_new] = state_->portals.try_emplace(std::string(name), bound);
     if (is_new) return;
     if (!name.empty()) {
@@ -525,6 +536,14 @@ void session::apply_rules(exec::lent_transaction& whole, schema::table_layout co
 }
 
 void session::fail() { state_->fail(); }
+
+bool session::is_listening() const { return !state_->notifications.channels().empty(); }
+
+notification_list session::take_notifications() {
+    return state_->block == block_state::idle ? state_->notifications.take() : notification_list();
+}
+
+void session::on_notification(std::function<void()> wake) { state_->notifications.on_arrival(std::move(wake)); }
 
 transaction_status session::status() const {
     switch (state_->block) {

@@ -35,6 +35,12 @@ public:
     /// for each execution. Gives the place for the statement of `key`: null until it is filled, good until the next call.
     std::shared_ptr<prepared_statement const>& parsed(std::string key);
 
+    using script = std::vector<std::shared_ptr<prepared_statement const>>;
+    /// The statements that `offer_script` has kept for exactly this text, or null. Good until the next call.
+    script const* find_script(std::string_view text);
+    /// Keeps a short script of queries and statements about cursors and transactions, if it has a DECLARE or the same text was offered lately.
+    void offer_script(std::string_view text, script const& statements);
+
     void clear();
     std::size_t size() const { return statements_; }
 
@@ -52,6 +58,8 @@ private:
     std::unordered_map<std::string, std::shared_ptr<prepared_statement const>> parsed_, parsed_before_;
     std::unordered_map<std::string_view, entries::iterator> by_key_;  ///< keys borrow from the entries
     std::size_t statements_ = 0, text_ = 0;
+    std::vector<script> scripts_;       ///< the one used last in front
+    std::vector<std::size_t> offered_;  ///< hashes of the texts of the last scripts
 };
 
 }  // namespace phantomdb::sql

@@ -2,6 +2,8 @@
 #include <phantomdb/sql/session/core.hpp>
 #include <phantomdb/sql/session/statement_cache.hpp>
 
+#include <algorithm>
+
 namespace phantomdb::sql {
 
 namespace {
@@ -76,7 +78,37 @@ std::shared_ptr<prepared_statement const>& statement_cache::parsed(std::string k
     return older ? parsed_.insert(std::move(older)).position->second : parsed_[std::move(key)];
 }
 
+statement_cache::script const* statement_cache::find_script(std::string_view text) {
+    auto const kept = std::ranges::find(scripts_, text, [](script const& one) { return one.front()->text(); });
+    if (kept == scripts_.end()) return nullptr;
+    std::rotate(scripts_.begin(), kept, kept + 1);
+    return &scripts_.front();
+}
+
+void statement_cache::offer_script(std::string_view text, script const& statements) {
+    constexpr std::size_t scripts_max = 16, statements_max = 8;
+    auto const is_repeatable = [](auto const& one) {
+        ast const node = one->node();
+        return is_query(node) || node.is("TransactionStmt") || node.is("DeclareCursorStmt") || node.is("FetchStmt") ||
+               node.is("ClosePortalStmt");
+    };
+    if (statements.empty() || statements.size() > statements_max || !std::ranges::all_of(statements, is_repeatable))
+        return;
+    // A script with changing constants never comes again, and its plans would only hold memory. Large cursors run
+    // operators of their own, so their plans stay small.
+    std::size_t const hash = std::hash<std::string_view>()(text);
+    bool const declares =
+        std::ranges::any_of(statements, [](auto const& one) { return one->node().is("DeclareCursorStmt"); });
+    if (!declares && std::erase(offered_, hash) == 0) {
+        if (offered_.size() == scripts_max) offered_.erase(offered_.begin());
+        return offered_.push_back(hash);
+    }
+    if (scripts_.size() == scripts_max) scripts_.pop_back();
+    scripts_.insert(scripts_.begin(), statements);
+}
+
 void statement_cache::clear() {
+    scripts_.clear();
     parsed_.clear();
     parsed_before_.clear();
     by_key_.clear();

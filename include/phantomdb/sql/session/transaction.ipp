@@ -155,12 +155,16 @@ bool session_core::commit() {
                 exec::table_writer writer(writing());
                 writer.run_deferred();
             }
+            temporary.before_commit();
+            // READ ONLY may have been set after the definitions, whose last records are written now.
+            if (defined) transaction->set_read_only(false);
             cancellable const to_its_end(nullptr);
             if (!is_lent) transaction->set_synchronous(settings.active().synchronous_commit);
             for (schema::object_id id : new_sequences) {
                 if (catalog().sequence(id)) shared.sequences.make_durable(*transaction, id);
             }
             record_outcome(*this);
+            notifications.before_commit();
             bool const tells_numbers =
                 took_number && !transaction->has_writes() && settings.active().synchronous_commit;
             if (defined) shared.catalog.commit(*transaction, current_catalog, defined);
@@ -188,6 +192,7 @@ bool session_core::commit() {
     }
     if (!changed.empty()) shared.usage.changed(changed, shared.shard->checkpoints());
     std::erase_if(portals, [](auto const& named) { return !named.second->hold; });
+    notifications.after_commit();
     end_transaction();
     return true;
 }
@@ -199,6 +204,7 @@ void session_core::rollback() {
     for (schema::object_id id : new_sequences) shared.sequences.forget(id);
     new_sequences.clear();
     settings.rollback();
+    notifications.rollback();
     if (block != block_state::idle) shared.usage.rolled_back(database);
     std::erase_if(portals, [](auto const& named) { return !named.second->hold || !named.second->committed; });
     if (defined) current_catalog = shared.catalog.current();
@@ -218,6 +224,7 @@ void session_core::end_transaction() {
     statement_ran = false;
     block = block_state::idle;
     for (auto& [name, one] : portals) one->committed = true;
+    temporary.after_transaction();
     if (!unfinished.empty()) forget_indexes();
 }
 
@@ -281,18 +288,9 @@ void session_core::fail() {
 }
 
 savepoint session_core::now(std::string name) {
-    return {std::move(name),
-            transaction->savepoint(),
-            current_catalog,
-            defined,
-            settings.mark(),
-            changed,
-            transaction->locks(),
-            exclusive,
-            written,
-            read_only,
-            deferrable,
-            checks->said()};
+    return {std::move(name), transaction->savepoint(), current_catalog,     defined, settings.mark(),
+            changed,         transaction->locks(),     exclusive,           written, read_only,
+            deferrable,      checks->said(),           notifications.mark()};
 }
 
 void session_core::restore_modes(savepoint const& of) {
@@ -315,6 +313,7 @@ void session_core::undo_to(savepoint const& where) {
     current_catalog = where.catalog;
     defined = where.defined;
     settings.rollback_to(where.settings_mark);
+    notifications.rollback_to(where.notifications_mark);
     changed = where.changed;
     restore_modes(where);
 }

@@ -1,6 +1,7 @@
 #include <phantomdb/sql/define/ddl.hpp>
 #include <phantomdb/sql/define/domain.hpp>
 #include <phantomdb/sql/define/enumeration.hpp>
+#include <phantomdb/sql/define/stored_settings.hpp>
 #include <phantomdb/sql/parse/source_text.hpp>
 #include <phantomdb/sql/parse/types.hpp>
 #include <phantomdb/sql/session/compiled_query.hpp>
@@ -56,7 +57,8 @@ std::string setting_text(ast argument, std::string_view text) {
 /// The values of SET, several of them as a list.
 std::string setting_list(ast node, std::string_view name, std::string_view text) {
     std::string value;
-    bool const is_list = name == "search_path" || name == "datestyle" || name == "temp_tablespaces";
+    bool const is_list =
+        name == "search_path" || name == "datestyle" || name == "DateStyle" || name == "temp_tablespaces";
     if (node.list("args").size() > 1 && !is_list && name.find('.') == std::string_view::npos) {
         throw error(errc::invalid_parameter_value, "SET " + std::string(name) + " takes only one argument");
     }
@@ -220,6 +222,8 @@ std::string run_prepare(session_core& session, prepared_statement const& outer) 
     made->infer_parameters = true;
     if (!is_query(made->node())) throw error(errc::syntax_error, "only queries can be prepared");
     made->promise(*compile(session, *made));
+    made->is_from_sql = true;
+    made->named_at = session.statement_time;
     session.prepared.emplace(name, std::move(made));
     return "PREPARE";
 }
@@ -260,6 +264,19 @@ std::string run_execute(session_core& session, prepared_statement const& outer, 
     return run_query(session, *keep, parameters, sink);
 }
 
+std::string create_table_as_execute(session_core& session, prepared_statement const& outer) {
+    ast const execute = outer.node()["query"];
+    prepared_statement create = outer;
+    create.inner = std::make_shared<prepared_statement>(prepared_named(session, execute.text("name")));
+    if (!create.inner->node().is("SelectStmt"))
+        throw error(errc::wrong_object_type, "prepared statement is not a SELECT");
+    std::vector<value> const values = execute_arguments(session, outer, execute, *create.inner);
+    std::vector<nullable_datum> parameters;
+    for (value const& one : values) parameters.push_back(one.get());
+    std::string const tag = *ddl::run(session, create, parameters);
+    return outer.node()["into"].flag("skipData") ? "SELECT 0" : tag;
+}
+
 /// EXPLAIN of a statement with parameters shows the plan for their values.
 std::string explain_for_values(session_core& session, prepared_statement const& outer,
                                std::span<nullable_datum const> parameters, result_sink& sink) {
@@ -288,7 +305,7 @@ std::string run_discard(session_core& session, ast node) {
         session.numbers_taken = {};
         return "DISCARD SEQUENCES";
     }
-    if (target == "DISCARD_TEMP") return "DISCARD TEMP";
+    if (target == "DISCARD_TEMP") return session.temporary.discard(), "DISCARD TEMP";
     if (session.block == block_state::block) {
         throw error(errc::active_sql_transaction, "DISCARD ALL cannot run inside a transaction block");
     }
@@ -297,6 +314,9 @@ std::string run_discard(session_core& session, ast node) {
     session.settings.reset_all();
     session.prepared.clear();
     session.statements.clear();
+    if (session.start_role != "none") session.set_role("role", "", session_settings::scope::session);
+    session.notifications.unlisten({});
+    session.temporary.discard();
     session.release_advisory();
     session.numbers_taken = {};
     return "DISCARD ALL";
@@ -401,6 +421,10 @@ std::string run_utility(session_core& session, prepared_statement const& prepare
     if (kind == "DeallocateStmt") return run_deallocate(session, node);
     if (kind == "FetchStmt") return run_fetch(session, node, sink);
     if (kind == "ClosePortalStmt") return run_close(session, node);
+    if (kind == "ListenStmt") return session.notifications.listen(node.text("conditionname")), "LISTEN";
+    if (kind == "UnlistenStmt") return session.notifications.unlisten(node.text("conditionname")), "UNLISTEN";
+    if (kind == "NotifyStmt")
+        return session.notifications.notify(node.text("conditionname"), node.text("payload")), "NOTIFY";
     if (kind == "DiscardStmt") return run_discard(session, node);
     if (kind == "ConstraintsSetStmt") return run_constraints_set(session, node);
     if (kind == "CheckPointStmt") {
@@ -416,12 +440,15 @@ std::string run_utility(session_core& session, prepared_statement const& prepare
     if (kind == "CopyStmt") return run_copy(session, prepared, sink);
     if (kind == "PrepareStmt") return run_prepare(session, prepared);
     if (kind == "ExecuteStmt") return run_execute(session, prepared, sink);
+    if (kind == "CreateTableAsStmt" && node["query"].is("ExecuteStmt"))
+        return create_table_as_execute(session, prepared);
+    if (kind == "AlterRoleSetStmt" || kind == "AlterDatabaseSetStmt") {
+        ast const set = node["setstmt"];
+        return ddl::alter_stored_settings(session, node, setting_list(set, set.text("name"), text));
+    }
     if (kind == "DeclareCursorStmt") return run_declare(session, prepared, parameters, sink);
     if (kind == "LockStmt") return run_lock(session, node, text);
     if (kind == "VacuumStmt") return run_vacuum(session, node, text);
-    if (kind == "ListenStmt" || kind == "NotifyStmt")
-        throw error(errc::feature_not_supported, "LISTEN and NOTIFY are not supported");
-    if (kind == "UnlistenStmt") return "UNLISTEN";
     if (kind == "DoStmt" || kind == "CallStmt") {
         throw error(errc::feature_not_supported, "procedural languages are not supported");
     }

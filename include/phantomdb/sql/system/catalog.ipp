@@ -7,6 +7,7 @@
 #include <phantomdb/sql/system/dependencies.hpp>
 #include <phantomdb/sql/system/planner_statistics.hpp>
 #include <phantomdb/sql/system/rows.hpp>
+#include <phantomdb/sql/system/session_tables.hpp>
 #include <phantomdb/value/array.hpp>
 
 namespace phantomdb::sql {
@@ -36,9 +37,10 @@ void fill_class(system_rows& rows) {
     auto add = [&](schema::object_id id, std::string const& name, guarded_object const& object,
                    schema::object_id method, double tuples, bool has_index, std::string_view kind, std::size_t columns,
                    std::size_t checks, bool triggers) {
-        rows.add(id, name, object.schema, 0, 0, object.owner, method, id, 0, 0, tuples, 0, 0, has_index, false, "p",
-                 kind, columns, checks, kind == "v", triggers, false, false, false, true, kind == "r" ? "d" : "n",
-                 false, 0, 0, 0, kind == "i" ? std::nullopt : rows.privileges_of(object), nullptr, nullptr);
+        rows.add(id, name, object.schema, 0, 0, object.owner, method, id, 0, 0, tuples, 0, 0, has_index, false,
+                 persistence_in(rows.catalog, object.schema), kind, columns, checks, kind == "v", triggers, false,
+                 false, false, true, kind == "r" ? "d" : "n", false, 0, 0, 0,
+                 kind == "i" ? std::nullopt : rows.privileges_of(object), nullptr, nullptr);
     };
     rows.each_table([&](schema::table_descriptor const& table) {
         double tuples = -1;
@@ -333,7 +335,7 @@ void fill_roles(system_rows& rows) {
     for (auto const& [id, role] : rows.catalog.roles()) {
         rows.add(role->name, role->superuser, role->inherits, role->creates_roles, role->creates_databases,
                  role->can_login, role->replicates, role->connection_limit, "********", end_of_password(*role),
-                 role->bypasses_row_security, nullptr, id);
+                 role->bypasses_row_security, settings_array(role->settings), id);
     }
 }
 
@@ -360,15 +362,16 @@ void fill_user(system_rows& rows) {
     for (auto const& [id, role] : rows.catalog.roles()) {
         if (!role->can_login) continue;
         rows.add(role->name, id, role->creates_databases, role->superuser, role->replicates,
-                 role->bypasses_row_security, "********", end_of_password(*role), nullptr);
+                 role->bypasses_row_security, "********", end_of_password(*role), settings_array(role->settings));
     }
 }
 
 void fill_settings(system_rows& rows) {
     static constexpr char const* kinds[] = {"bool", "integer", "real", "string", "enum"};
     static constexpr char const* contexts[] = {"internal", "postmaster", "sighup", "superuser", "user"};
-    static constexpr char const* sources[] = {"default", "configuration file", "command line",
-                                              "client",  "override",           "session"};
+    static constexpr char const* sources[] = {"default", "configuration file", "command line", "database",
+                                              "user",    "database user",      "client",       "override",
+                                              "session"};
     auto some = [](std::string_view text) { return text.empty() ? nullable_datum{} : nullable_datum{datum{text}}; };
     for (auto const& one : setting_definitions()) {
         if (one.name == "role" || one.name == "session_authorization") continue;  // SHOW has them

@@ -47,6 +47,9 @@ public:
             }
             case function_id::set_config: return set_config();
 
+            case function_id::pg_notify:
+                return session_.notifications.notify(text_or_empty(0), text_or_empty(1)), made("");
+            case function_id::pg_notification_queue_usage: return datum{session_.notifications.queue_usage()};
             case function_id::pg_backend_pid: return number(session_.number);
             case function_id::pg_cancel_backend: return interrupt(mvcc::interrupt_reason::user_request);
             case function_id::pg_terminate_backend: return interrupt(mvcc::interrupt_reason::shutdown);

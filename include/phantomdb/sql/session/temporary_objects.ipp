@@ -1,0 +1,175 @@
+#include <phantomdb/env/memory_gauge.hpp>
+#include <phantomdb/schema/temporary_schema.hpp>
+#include <phantomdb/sql/define/ddl.hpp>
+#include <phantomdb/sql/define/drop.hpp>
+#include <phantomdb/sql/define/rows.hpp>
+#include <phantomdb/sql/session/temporary_objects.hpp>
+
+#include <mutex>
+#include <utility>
+
+namespace phantomdb::sql {
+
+namespace {
+
+schema::object_id oldest_superuser(session_core const& session) {
+    for (auto const& [id, role] : session.catalog().roles()) {
+        if (role->superuser) return id;
+    }
+    return session.role;
+}
+
+/// While it lives, neither the session's role nor READ ONLY keeps temporary objects from going.
+class cleanup_rights {
+public:
+    explicit cleanup_rights(session_core& session)
+        : session_(session), role_(session.role), was_read_only_(session.read_only) {
+        set(oldest_superuser(session), session.follows);
+    }
+    ~cleanup_rights() { set(role_, was_read_only_); }
+    cleanup_rights(cleanup_rights const&) = delete;
+    cleanup_rights& operator=(cleanup_rights const&) = delete;
+
+private:
+    void set(schema::object_id role, bool read_only) {
+        session_.role = role;
+        session_.read_only = read_only;
+        session_.transaction->set_read_only(read_only);
+    }
+
+    session_core& session_;
+    schema::object_id role_;
+    bool was_read_only_;
+};
+
+void drop_temporary_object(session_core& session, ddl::object_kind kind, schema::object_id id) {
+    cleanup_rights const rights(session);
+    ddl::until_settled(session, [&]() -> std::optional<std::string> {
+        if (session.catalog().object(id) == nullptr) return std::nullopt;
+        ddl::dropping plan(session);
+        plan.be_quiet();
+        plan.target({kind, id, {}});
+        plan.execute(true);
+        return std::nullopt;
+    });
+}
+
+}  // namespace
+
+schema::schema_descriptor const& temporary_objects::ensure_schema() {
+    schema::catalog_edit& edit = session_.edit();
+    if (schema_ == 0) {
+        schema::object_id const id = session_.new_id();
+        std::lock_guard const hold(session_.shared.sessions_mutex);
+        session_.shared.temporary_schemas.insert(id);
+        schema_ = id;
+    }
+    if (!edit.now().schema(schema_)) {
+        schema::schema_descriptor place;
+        place.id = schema_;
+        place.database = session_.database;
+        place.name = schema::temporary_schema_name(schema_);
+        place.access.owner = oldest_superuser(session_);  // other sessions of the same role get no rights
+        edit.put(std::move(place));
+    }
+    return *edit.now().schema(schema_);
+}
+
+void temporary_objects::drop_schema(schema::object_id id) {
+    drop_temporary_object(session_, ddl::object_kind::schema, id);
+}
+
+void temporary_objects::discard() {
+    if (schema_ != 0) drop_schema(schema_);
+}
+
+// ---- the end of a transaction ----
+
+void temporary_objects::require_emptied_referrers(schema::table_descriptor const& table) const {
+    for (schema::object_id const id : table.referenced_by) {
+        auto const referrer = session_.catalog().table(id);
+        if (!referrer || actions_.contains(id)) continue;
+        throw error(errc::feature_not_supported, "unsupported ON COMMIT and foreign key combination")
+            .with_detail("Table \"" + referrer->name + "\" references \"" + table.name +
+                         "\", but they do not have the same ON COMMIT setting.");
+    }
+}
+
+void temporary_objects::delete_rows(schema::table_descriptor const& table) {
+    require_emptied_referrers(table);
+    // It was empty when the transaction began.
+    if (!session_.written.contains(table.id) && !session_.exclusive.contains(table.id)) return;
+    cleanup_rights const rights(session_);
+    session_.lock_for_definition(table.id);
+    ddl::erase_all(session_, table.id);
+    for (auto const& index : table.indexes) {
+        if (!index.primary) ddl::erase_all(session_, index.id);
+    }
+    session_.changed[table.id] = {};
+    session_.changed[table.id].truncated = true;
+}
+
+void temporary_objects::before_commit() {
+    for (auto const& [id, action] : actions_) {
+        auto const table = session_.catalog().table(id);
+        if (!table) continue;
+        if (action == commit_action::delete_rows) delete_rows(*table);
+        else drop_temporary_object(session_, ddl::object_kind::table, id);
+    }
+}
+
+void temporary_objects::after_transaction() noexcept {
+    if (schema_ == 0) return;
+    // The session's own catalog may be that of a lent transaction, which its program has rolled back.
+    auto const committed = session_.shared.catalog.current();
+    std::erase_if(actions_, [&](auto const& entry) { return !committed->table(entry.first); });
+    if (!committed->schema(schema_)) release_claim();
+}
+
+void temporary_objects::release_claim() noexcept {
+    std::lock_guard const hold(session_.shared.sessions_mutex);
+    session_.shared.temporary_schemas.erase(std::exchange(schema_, 0));
+}
+
+// ---- the start and the end of a session ----
+
+void temporary_objects::drop_in_own_transaction(schema::object_id id) noexcept {
+    constexpr std::int64_t patience_ms = 200;
+    env::memory_gauge::exemption const unbounded;
+    try {
+        session_.begin(block_state::implicit);
+        session_.level = mvcc::isolation::read_committed;
+        session_.read_only = session_.follows;
+        session_.settings.set("lock_timeout", std::to_string(patience_ms), session_settings::scope::transaction);
+        // If this commit is lost in a crash, the schema is dropped again.
+        session_.settings.set("synchronous_commit", "off", session_settings::scope::transaction);
+        session_.start_statement();
+        drop_schema(id);
+        session_.commit();
+    } catch (...) {
+        session_.rollback();
+    }
+}
+
+void temporary_objects::drop_abandoned() noexcept {
+    if (session_.follows) return;  // the claims are on the node that leads
+    auto const is_claimed = [&](schema::object_id id) {
+        std::lock_guard const hold(session_.shared.sessions_mutex);
+        return session_.shared.temporary_schemas.contains(id);
+    };
+    auto const catalog = session_.current_catalog;
+    for (auto const& [id, place] : catalog->schemas()) {
+        if (place->database == session_.database && schema::is_temporary_schema(id, place->name) && !is_claimed(id))
+            drop_in_own_transaction(id);
+    }
+}
+
+void temporary_objects::end_session() noexcept {
+    if (schema_ == 0) return;
+    session_.terminated = false;
+    session_.clear_interrupt();
+    drop_in_own_transaction(schema_);
+    release_claim();
+}
+
+}  // namespace phantomdb::sql
