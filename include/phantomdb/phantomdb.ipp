@@ -49,6 +49,7 @@
 #include <phantomdb/exec/regex/program.ipp>
 #include <phantomdb/exec/row_chains.ipp>
 #include <phantomdb/exec/sorted_keys.ipp>
+#include <phantomdb/exec/table/index_rows.ipp>
 #include <phantomdb/exec/table/row_program.ipp>
 #include <phantomdb/exec/table/table_rules.ipp>
 #include <phantomdb/exec/typed/stored_reader.ipp>

@@ -4,23 +4,18 @@
 using namespace phantomdb;
 using namespace phantomdb::test;
 
-TEST_CASE("collations that PostgreSQL knows and that do not order by bytes are refused, others are unknown") {
+TEST_CASE("collations have the names of ICU and of the system, whichever locales that has") {
     stage s;
-    for (std::string const name : {"en_US", "en_US.utf8", "de_AT@euro", "en-x-icu", "und-x-icu", "sr-Latn-RS-x-icu"}) {
+    for (std::string const name : {"en_US", "en_US.utf8", "de_AT.UTF-8", "en-x-icu", "und-x-icu", "sr-Latn-RS-x-icu"}) {
         INFO(name);
-        for (std::string const& statement :
-             {"create table t(x text collate \"" + name + "\")", "select 'a' < 'b' collate \"" + name + "\""}) {
-            auto const answer = s.run(statement);
-            CHECK(answer.sqlstate == "0A000");
-            CHECK(answer.message == "collation \"" + name + "\" is not supported");
-        }
+        CHECK(s.run("select 1 / ('a' < 'B' collate \"" + name + "\")::int").ok());
     }
     for (std::string const name : {"nonsense", "en", "EN_us", "en_USA", "x-icu", "-x-icu", "c", "_US", ""}) {
         INFO(name);
         if (!name.empty()) CHECK(s.run("create table t(x text collate \"" + name + "\")").sqlstate == "42704");
     }
     CHECK(s.run("create table t(x text collate \"C\", y text collate pg_catalog.\"default\")").ok());
-    CHECK(s.run("create index on t(x collate \"und-x-icu\")").sqlstate == "0A000");
+    CHECK(s.run("create index on t(x collate \"und-x-icu\")").ok());
 }
 
 TEST_CASE("COPY leaves generated columns out") {
@@ -77,8 +72,8 @@ TEST_CASE("what a clause asks for is not silently left out") {
     }
     CHECK(s.run("create table u(a int, b int, foreign key (a, b) references t(a, b) on delete set null (a, b))").ok());
     CHECK(said("create database d connection limit -1 allow_connections true is_template false locale 'C'").empty());
-    CHECK(said("create database e locale 'de_DE.UTF-8'") ==
-          std::vector<std::string>{"text is ordered by its bytes, not as locale \"de_DE.UTF-8\" says"});
+    CHECK(said("create database e locale 'German_Germany.1252'") ==
+          std::vector<std::string>{"text is ordered by its bytes, not as locale \"German_Germany.1252\" says"});
     CHECK(said("alter table u disable trigger all") ==
           std::vector<std::string>{"foreign keys of table \"u\" are checked all the same"});
     s.run("create table alone(a int)");

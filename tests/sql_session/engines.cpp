@@ -255,7 +255,8 @@ TEST_CASE("engines of tables and indexes are kept, shown, recorded for the store
     CHECK(recorded(on, "g") == "~");
     // PostgreSQL's words for names that are no method of the kind wanted.
     CHECK(on.rows("create index on a using heap (y)") == "55000 access method \"heap\" is not of type INDEX");
-    CHECK(on.rows("create index on a using gin (y)") == "0A000 access method \"gin\" is not supported");
+    CHECK(on.rows("create unique index on a using gin (y)") ==
+          "0A000 access method \"gin\" does not support unique indexes");
     on.run("drop index a_y");
     CHECK(records(on) == 7);
     on.run("begin");

@@ -170,6 +170,33 @@ std::string refused_alike(std::vector<std::string> const& expressions) {
 
 }  // namespace
 
+TEST_CASE("typed writers keep partial, computed and deferrable indexes, which SQL then searches") {
+    temporary_folder const folder;
+    std::filesystem::path const place = folder.path() / "data";
+    auto const ask = [&](std::string const& text) {
+        auto store = pdb::sql::instance::open(place);
+        pdb::sql::session session(store, {});
+        auto const answer = stage::run(session, text);
+        REQUIRE(answer.ok());
+        return stage::flat(answer);
+    };
+    ask("create table members (id int primary key, mail text not null constraint exact unique deferrable, "
+        "level text not null); create unique index lowered on members (lower(mail)) where level = 'new'");
+    {
+        without_sql const alone;
+        auto db = pdb::open<club>(place.string());
+        CHECK(refusal(db, {1, "Ann", "new"}) == "none");
+        CHECK(refusal(db, {2, "ANN", "new"}) == "23505 lowered");
+        CHECK(refusal(db, {3, "ANN", "old"}) == "none");
+        CHECK(refusal(db, {4, "ANN", "old"}) == "23505 exact");
+    }
+    std::string const search = "select id from members where lower(mail) = 'ann'";
+    CHECK(ask(search + " and level = 'new'") == "1");
+    CHECK(ask("explain " + search + " and level = 'new'").find("using lowered") != std::string::npos);
+    CHECK(ask("explain " + search).find("using lowered") == std::string::npos);
+    CHECK(ask("select count(*) from phantomdb_check()") == "0");
+}
+
 TEST_CASE("defaults, generated columns and checks are computed without a parser") {
     temporary_folder const folder;
     std::filesystem::path const place = folder.path() / "data";

@@ -39,7 +39,7 @@ TEST_CASE("a clause without an effect answers with a warning") {
              {"alter table t cluster on t_pkey", "CLUSTER ON has no effect"},
              {"alter table t replica identity full", "REPLICA IDENTITY has no effect"},
              {"create sequence many cache 20", "CACHE has no effect"},
-             {"create index on t (b) include (c)", "INCLUDE has no effect"},
+             {"create index on t using brin (b)", "an index using brin speeds nothing up: only its definition is kept"},
              {"create index concurrently on t (c)", "who writes rows of the table waits all the same (CONCURRENTLY)"},
              {"create table n(a numeric(38, 18))", "NUMERIC(38) holds 35 digits"},
              {"explain verbose select 1", "EXPLAIN option VERBOSE has no effect"},

@@ -1,4 +1,6 @@
 // Instantiates the part of the SQL binder that binds whole statements and changes of rows.
 #include <phantomdb/sql/bind/change.ipp>
+#include <phantomdb/sql/bind/conflict_target.ipp>
 #include <phantomdb/sql/bind/insert.ipp>
 #include <phantomdb/sql/bind/statement.ipp>
+#include <phantomdb/sql/bind/system_columns.ipp>

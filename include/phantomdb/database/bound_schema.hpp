@@ -53,7 +53,7 @@ inline int find_index(schema::table_descriptor const& table, key_shape const& ke
                       std::vector<std::int16_t> const& columns) {
     for (std::size_t i = 0; i < table.indexes.size(); ++i) {
         auto const& index = table.indexes[i];
-        if (index.primary != key.primary || (key.unique && !index.unique)) continue;
+        if (!index.is_plain() || index.primary != key.primary || (key.unique && !index.unique)) continue;
         if ((index.method == schema::engine::hash) != key.is_hashed()) continue;
         bool same = index.keys.size() == key.columns.size();
         for (std::size_t k = 0; same && k < key.columns.size(); ++k) {

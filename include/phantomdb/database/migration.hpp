@@ -138,7 +138,7 @@ private:
         int at = find_index(table, key, columns);
         for (std::size_t i = 0; at < 0 && i < table.indexes.size(); ++i) {
             auto const& other = table.indexes[i];
-            bool same = !key.name.empty() && other.name == key.name && other.unique == key.unique &&
+            bool same = !key.name.empty() && other.name == key.name && other.is_plain() && other.unique == key.unique &&
                         other.keys.size() == key.columns.size();
             for (std::size_t k = 0; same && k < key.columns.size(); ++k) {
                 same = other.keys[k].column == columns[static_cast<std::size_t>(key.columns[k])] &&

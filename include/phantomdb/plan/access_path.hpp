@@ -50,22 +50,34 @@ struct access_choice {
     double visited = default_rows;  ///< rows touched
 };
 
+/// The column of `source` that an expression is, or the key among `computed`; else none.
+constexpr node key_column(query_view const& q, node number, node source, index_expressions const* computed) {
+    node const bare = without_relabels(q, number);
+    expression const& e = q.expressions[bare];
+    if (e.kind == expression_kind::column) return e.source == source && !q.is_row_key(e) ? e.column : none;
+    return computed != nullptr ? computed->column_of(q, source, bare) : none;
+}
+
+constexpr bool is_nullable_key(query_view const& q, node source, node column) {
+    return column > q.sources[source].columns.count || q.columns_of(source)[static_cast<std::size_t>(column)].nullable;
+}
+
 /// Recognises `column op bound` (either way round) on `source`, where the bound uses none of the `unbound` sources. A bound may be a
 /// subquery where `subqueries` says so, if it depends on nothing: then it is asked once.
 constexpr std::optional<column_comparison> as_comparison(query_view const& q, node conjunct, node source,
-                                                         source_set const& unbound, bool subqueries = false) {
+                                                         source_set const& unbound, bool subqueries = false,
+                                                         index_expressions const* computed = nullptr) {
     expression const& e = q.expressions[conjunct];
     comparison op = comparison_of(q, e);
     if (op == comparison::no) return std::nullopt;
     for (int side = 0; side < 2; ++side) {
-        node column = without_relabels(q, q.lists[e.arguments.first + side]);
-        node bound = q.lists[e.arguments.first + 1 - side];
-        expression const& c = q.expressions[column];
-        if (c.kind != expression_kind::column || c.source != source || q.is_row_key(c)) continue;
-        if (!seekable(c.type.id, q.expressions[bound].type.id)) continue;
+        node const operand = q.lists[e.arguments.first + side], bound = q.lists[e.arguments.first + 1 - side];
+        node const column = key_column(q, operand, source, computed);
+        if (column == none) continue;
+        if (!seekable(q.expressions[without_relabels(q, operand)].type.id, q.expressions[bound].type.id)) continue;
         if (is_volatile(q, bound) || uses(q, bound).touches(unbound)) continue;
         if (has_subquery(q, bound) && !(subqueries && uses(q, bound).within({}))) continue;
-        return column_comparison{conjunct, c.column, bound, side == 0 ? op : mirrored(op)};
+        return column_comparison{conjunct, column, bound, side == 0 ? op : mirrored(op)};
     }
     return std::nullopt;
 }
@@ -80,25 +92,25 @@ constexpr std::optional<bool> order_of_index(query_view const& q, index_facts co
         }
         return false;
     };
-    auto is_nullable = [&](node column) { return q.columns_of(source)[static_cast<std::size_t>(column)].nullable; };
+    auto is_nullable = [&](node column) { return is_nullable_key(q, source, column); };
     bool one_row_a_key = index.unique;  // null is no value: any number of rows may have it
     for (node column : index.columns) one_row_a_key = one_row_a_key && (is_fixed(column) || !is_nullable(column));
     std::size_t at = 0;
     std::optional<bool> reverse;
     for (auto const& key : keys) {
-        expression const& e = q.expressions[without_relabels(q, key.expression)];
-        if (e.kind != expression_kind::column || e.source != source) return std::nullopt;
-        if (is_fixed(e.column)) continue;
+        node const column = key_column(q, key.expression, source, index.expressions);
+        if (column == none) return std::nullopt;
+        if (is_fixed(column)) continue;
         if (index.hashed) return std::nullopt;
-        while (at < index.columns.size() && index.columns[at] != e.column && is_fixed(index.columns[at])) ++at;
+        while (at < index.columns.size() && index.columns[at] != column && is_fixed(index.columns[at])) ++at;
         if (at == index.columns.size()) {
             // The whole unique key precedes: other columns of the row cannot matter.
             if (one_row_a_key && at > 0) continue;
             return std::nullopt;
         }
-        if (index.columns[at] != e.column) return std::nullopt;
+        if (index.columns[at] != column) return std::nullopt;
         bool flipped = key.descending != index.descending[at];
-        if (is_nullable(e.column) && (key.nulls_first != index.nulls_first[at]) != flipped) return std::nullopt;
+        if (is_nullable(column) && (key.nulls_first != index.nulls_first[at]) != flipped) return std::nullopt;
         if (reverse && *reverse != flipped) return std::nullopt;
         reverse = flipped;
         ++at;
@@ -125,12 +137,13 @@ struct index_match {
     bool whole = false;            ///< all columns of a unique key are fixed
 };
 
-/// An equal prefix, then a range on the next column.
+/// An equal prefix, then a range on the next column. A partial index matches nothing unless it `covers` the wanted rows.
 constexpr index_match match_index(query_view const& q, table_facts const& table, std::size_t ordinal, node source,
-                                  growing_array<column_comparison> const& usable) {
+                                  growing_array<column_comparison> const& usable, bool covers = false) {
     index_facts const& index = table.indexes[ordinal];
     index_match match;
     match.choice.index = static_cast<node>(ordinal);
+    if (index.partial && !covers) return match;
     for (node column : index.columns) {
         column_comparison const* hit = nullptr;
         for (auto const& u : usable) {
@@ -150,7 +163,7 @@ constexpr index_match match_index(query_view const& q, table_facts const& table,
             if (bound.expression != none) continue;
             bound = {u.bound, u.op == comparison::greater_equal || u.op == comparison::less_equal};
             match.bounding.push_back(u.conjunct);
-            if (!q.columns_of(source)[static_cast<std::size_t>(column)].nullable) match.decided.push_back(u.conjunct);
+            if (!is_nullable_key(q, source, column)) match.decided.push_back(u.conjunct);
         }
         break;
     }
@@ -187,7 +200,7 @@ constexpr access_choice choose_access(query_view const& q, table_facts const& ta
     double best_cost = total;
     for (std::size_t i = 0; !wanted.empty() && i < table.indexes.size(); ++i) {
         auto reverse = order_of_index(q, table.indexes[i], source, wanted, {});
-        if (!reverse || (!table.indexes[i].primary && !hurried)) continue;
+        if (!reverse || table.indexes[i].partial || (!table.indexes[i].primary && !hurried)) continue;
         best.index = static_cast<node>(i);
         best.kind = table.indexes[i].primary ? access::full : access::index_range;
         best.reverse = *reverse;

@@ -29,7 +29,8 @@ public:
           unbound_(unbound),
           takes_lists_(table.takes_any_bound && !is_lookup) {
         for (node c : conjuncts) {
-            if (auto compared = as_comparison(q, c, source, unbound, takes_lists_)) usable_.push_back(*compared);
+            if (auto compared = as_comparison(q, c, source, unbound, takes_lists_, table.expressions))
+                usable_.push_back(*compared);
         }
         for (node c : conjuncts) {
             if (takes_lists_ && q.expressions[c].kind == expression_kind::logical_or) add_bounds_of_or(c);
@@ -40,7 +41,8 @@ public:
     constexpr std::optional<priced_access> cheapest(array_view<query::sort_key> order = {}) const {
         growing_array<index_match> matches;
         for (std::size_t i = 0; i < table_.indexes.size(); ++i) {
-            matches.push_back(match_index(q, table_, i, source_, usable_));
+            if (table_.indexes[i].partial && !table_.expressions->covers(q, source_, i, conjuncts_)) continue;
+            matches.push_back(match_index(q, table_, i, source_, usable_, true));
             // One row by its key needs no statistics, and stays right however the table grows.
             if (matches.back().whole) return priced(matches.back(), 1, 1);
         }
@@ -48,6 +50,8 @@ public:
         priced_access best = priced({}, 1, total);
         bool has_best = order.empty();
         auto const consider = [&](index_match const& match, double seeks, double visited) {
+            index_facts const& way = table_.indexes[match.choice.index];
+            if (way.partial) visited = lesser(visited, way.entries);
             priced_access const candidate = priced(match, seeks, larger(visited, 1));
             if (!has_best || candidate.cost <= best.cost) best = candidate;
             has_best = true;
@@ -57,7 +61,7 @@ public:
             if (takes_lists_ && order.empty()) for_each_list(match, consider);
             if (index.hashed && match.fixed.size() < index.columns.size()) continue;
             auto const reverse = order_of_index(q, with_row_key(table_, index), source_, order, match.fixed);
-            if (!reverse || (match.bounding.empty() && order.empty())) continue;
+            if (!reverse || (match.bounding.empty() && order.empty() && !(index.partial && takes_lists_))) continue;
             match.choice.reverse = *reverse;
             match.choice.skips_nulls = table_.takes_any_bound && refuses_nulls(index, match);
             if (match.bounding.empty() && index.primary) match.choice.kind = access::full;
@@ -81,7 +85,7 @@ private:
     constexpr bool refuses_nulls(index_facts const& index, index_match const& match) const {
         if (match.fixed.size() == index.columns.size()) return false;
         node const column = index.columns[match.fixed.size()];
-        if (!q.columns_of(source_)[column].nullable) return false;
+        if (!is_nullable_key(q, source_, column)) return false;
         for (node c : conjuncts_) {
             if (q.expressions[c].kind != expression_kind::is_not_null) continue;
             expression const& e = q.expressions[without_relabels(q, q.lists[q.expressions[c].arguments.first])];
@@ -98,7 +102,7 @@ private:
         bool const is_last = place + 1 == index.columns.size();
         if (place == index.columns.size() || (index.hashed && !is_last)) return;
         for (node c : conjuncts_) {
-            auto const list = as_alternatives(q, c, source_, unbound_);
+            auto const list = as_alternatives(q, c, source_, unbound_, index.expressions);
             if (!list || list->column != index.columns[place]) continue;
             index_match match = prefix;
             match.choice.lower = match.choice.upper = {};

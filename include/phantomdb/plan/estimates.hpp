@@ -49,7 +49,8 @@ public:
         if (table_facts const* const table = table_of(source)) {
             if (column == q.sources[source].columns.count) return rows_of(*table);  // the row key
             for (index_facts const& index : table->indexes) {
-                if (index.unique && index.columns.size() == 1 && index.columns[0] == column) return rows_of(*table);
+                if (index.unique && !index.partial && index.columns.size() == 1 && index.columns[0] == column)
+                    return rows_of(*table);
             }
             if (static_cast<std::size_t>(column) < table->distinct.size()) return table->distinct[column];
             return table->values == nullptr ? 0 : table->values->distinct(static_cast<std::int16_t>(column));

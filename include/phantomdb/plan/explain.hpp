@@ -290,6 +290,9 @@ private:
     }
     std::string column_name(node source, growing_array<std::int16_t> const& columns, std::size_t at) const {
         if (at >= columns.size()) return "key";
+        if (columns[at] > q_.sources[source].columns.count)
+            return std::string(
+                tables_[q_.relations[q_.sources[source].relation].table].expressions->text_of(columns[at]));
         return std::string(q_.name(q_.columns_of(source)[static_cast<std::size_t>(columns[at])].name));
     }
     void describe(plan_node const& p, query::relation const& r, explained_node& made) {
@@ -357,6 +360,7 @@ private:
 
 public:
     std::function<growing_array<std::int16_t>(node table, node index)> columns_;
+    array_view<table_facts> tables_;
 
 private:
     query::query_view q_;
@@ -421,6 +425,7 @@ inline void write_text(std::string& out, explained_node const& n, int depth, arr
 inline explained_node explain(query::query_view query, plan_view plan, array_view<table_facts> tables,
                               index_names const& names = {}, format_settings const& settings = {}) {
     detail::explainer made(query, plan, names, settings);
+    made.tables_ = tables;
     made.columns_ = [tables](node table, node index) -> growing_array<std::int16_t> {
         auto t = static_cast<std::size_t>(table), i = static_cast<std::size_t>(index < 0 ? 0 : index);
         if (t >= tables.size() || i >= tables[t].indexes.size()) return {};

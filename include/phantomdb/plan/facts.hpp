@@ -5,8 +5,24 @@
 #include <phantomdb/query/ir.hpp>
 
 #include <cstdint>
+#include <string_view>
 
 namespace phantomdb::plan {
+
+/// The predicates and computed keys of a table's indexes, known at run time only. Such a key counts as a column beyond the row key.
+class index_expressions {
+public:
+    /// The column that stands for an expression over `source`, or none.
+    virtual query::node column_of(query::query_view const& q, query::node source, query::node expression) const = 0;
+    virtual std::string_view text_of(query::node column) const = 0;
+    /// Whether a partial index has all rows of `source` for which the conjuncts hold.
+    virtual bool covers(query::query_view const& q, query::node source, std::size_t index,
+                        array_view<query::node> conjuncts) const = 0;
+
+protected:
+    constexpr index_expressions() = default;
+    constexpr ~index_expressions() = default;
+};
 
 /// An index as the planner sees it.
 struct index_facts {
@@ -14,9 +30,12 @@ struct index_facts {
     growing_array<std::uint8_t> descending;  ///< truth values
     growing_array<std::uint8_t> nulls_first;
     bool unique = false;
-    bool primary = false;            ///< the table itself is ordered by this key
-    bool hashed = false;             ///< finds rows by equality on all columns and in no other way
-    bool ends_with_row_key = false;  ///< the key of the row follows `columns` in each entry
+    bool primary = false;                            ///< the table itself is ordered by this key
+    bool hashed = false;                             ///< finds rows by equality on all columns and in no other way
+    bool ends_with_row_key = false;                  ///< the key of the row follows `columns` in each entry
+    bool partial = false;                            ///< all of the above holds only for the rows that it covers
+    double entries = 0;                              ///< of a partial index
+    index_expressions const* expressions = nullptr;  ///< if a key is computed
 };
 
 /// What is known of the values in a table. Asked only where a plan depends on it, as finding it out takes time.
@@ -46,6 +65,7 @@ struct table_facts {
     value_facts const* values = nullptr;  ///< knows those; null: nobody does
     /// Whoever runs the plan can read an index for each of several values, and up to what a subquery gives.
     bool takes_any_bound = false;
+    index_expressions const* expressions = nullptr;  ///< if an index is partial or has a computed key
 };
 
 }  // namespace phantomdb::plan

@@ -4,6 +4,7 @@
 #include <phantomdb/plan/access_path.hpp>
 
 #include <optional>
+#include <utility>
 
 namespace phantomdb::plan {
 
@@ -19,7 +20,8 @@ struct alternatives {
 
 /// Recognises several values of one column of `source`, under the conditions of `as_comparison`.
 constexpr std::optional<alternatives> as_alternatives(query_view const& q, node conjunct, node source,
-                                                      source_set const& unbound) {
+                                                      source_set const& unbound,
+                                                      index_expressions const* computed = nullptr) {
     expression const& e = q.expressions[conjunct];
     alternatives made;
     if (e.kind == expression_kind::logical_or) {
@@ -42,8 +44,8 @@ constexpr std::optional<alternatives> as_alternatives(query_view const& q, node 
     if (e.flag || !(made.in_array || e.kind == expression_kind::in_list)) return std::nullopt;
     if (signature_of(e.function).name != "=") return std::nullopt;
     expression const& column = q.expressions[without_relabels(q, q.lists[e.arguments.first])];
-    if (column.kind != expression_kind::column || column.source != source || q.is_row_key(column)) return std::nullopt;
-    made.column = column.column;
+    made.column = key_column(q, q.lists[e.arguments.first], source, computed);
+    if (made.column == none) return std::nullopt;
     for (node i = 1; i < e.arguments.count; ++i) {
         node const value = q.lists[e.arguments.first + i];
         type_id const type = q.expressions[value].type.id;
@@ -52,6 +54,17 @@ constexpr std::optional<alternatives> as_alternatives(query_view const& q, node 
         made.values.push_back(value);
     }
     return made;
+}
+
+/// The values of a conjunct that a plan has as its `any_of`, and the type of the key that they are for.
+constexpr std::pair<alternatives, type_id> listed_values(query_view const& q, node conjunct, node source) {
+    if (auto const list = as_alternatives(q, conjunct, source, {}))
+        return {*list, q.columns_of(source)[static_cast<std::size_t>(list->column)].type.id};
+    expression const& e = q.expressions[conjunct];  // IN or ANY over a computed key
+    alternatives list;
+    list.in_array = e.kind == expression_kind::array_test;
+    for (node i = 1; i < e.arguments.count; ++i) list.values.push_back(q.lists[e.arguments.first + i]);
+    return {list, q.expressions[without_relabels(q, q.lists[e.arguments.first])].type.id};
 }
 
 /// Whether two expressions are one, or the same parameter. Equal literals are not: the plan serves other literals, too.

@@ -31,6 +31,17 @@ inline constexpr access_method access_methods[] = {
     {9004, "hybrid", "hybridhandler", false, schema::engine::hybrid},
 };
 
+/// PostgreSQL's methods that no engine stands for. Their indexes are definitions without entries.
+inline constexpr access_method absent_methods[] = {{783, "gist", "gisthandler"},
+                                                   {2742, "gin", "ginhandler"},
+                                                   {3580, "brin", "brinhandler"},
+                                                   {4000, "spgist", "spghandler"}};
+
+inline access_method const* find_absent_method(std::string_view name) {
+    auto const* const method = std::ranges::find(absent_methods, name, &access_method::name);
+    return method == std::end(absent_methods) ? nullptr : method;
+}
+
 inline access_method const& method_of_table(schema::engine kept_by) {
     return *std::ranges::find_if(access_methods, [&](auto const& m) { return m.of_tables && m.kept_by == kept_by; });
 }
@@ -40,6 +51,7 @@ inline access_method const& method_of_index(schema::engine kept_by) {
 /// A primary key is the table itself, and kept by the table's engine.
 inline access_method const& method_of_index(schema::table_descriptor const& table,
                                             schema::index_descriptor const& index) {
+    if (auto const* absent = find_absent_method(index.absent_method)) return *absent;
     return method_of_index(index.primary ? table.method : index.method);
 }
 

@@ -93,22 +93,32 @@ void serialize(Archive& a, schema::expression_code& c, unsigned) {
     a & c.parts;
 }
 template <class Archive>
+void serialize(Archive& a, schema::collation_descriptor& c, unsigned) {
+    a & c.id & c.name & c.locale & c.of_icu & c.deterministic & c.owner;
+}
+template <class Archive>
 void serialize(Archive& a, schema::column_descriptor& c, unsigned version) {
     a & c.name & c.type & c.not_null & c.dropped & c.generated & c.default_expression & c.missing & c.sequence &
         c.comment;
     if (version >= 1) a & c.grants;
     if (version >= 2) a & c.code;
     if (version >= 3) a & c.domain & c.default_of_domain;
+    if (version >= 4) a & c.collation;
 }
 template <class Archive>
-void serialize(Archive& a, schema::index_key& k, unsigned) {
+void serialize(Archive& a, schema::index_key& k, unsigned version) {
     a & k.column & k.descending & k.nulls_first;
+    if (version >= 1) a & k.expression & k.code & k.operator_class & k.collation & k.says_collation & k.sort_version;
 }
 template <class Archive>
 void serialize(Archive& a, schema::index_descriptor& i, unsigned version) {
     a & i.id & i.name & i.keys & i.unique & i.primary & i.constraint & i.method & i.comment;
     if (version >= 1) a & i.documents_by_bytes;
     else i.documents_by_bytes = true;
+    if (version >= 2) {
+        a & i.predicate & i.predicate_code & i.included & i.options & i.absent_method & i.nulls_not_distinct &
+            i.deferrable & i.initially_deferred & i.stands_for_primary;
+    }
 }
 template <class Archive>
 void serialize(Archive& a, schema::domain_origin& o, unsigned) {
@@ -169,11 +179,13 @@ template <class Archive>
 void serialize(Archive& a, schema::schema_descriptor& s, unsigned version) {
     a & s.id & s.database & s.name & s.comment;
     serialize_access(a, s.access, version);
+    if (version >= 2) a & s.collations;
 }
 template <class Archive>
 void serialize(Archive& a, schema::database_descriptor& d, unsigned version) {
     a & d.id & d.name & d.owner & d.comment;
     serialize_access(a, d.access, version);
+    if (version >= 2) a & d.collation;
 }
 template <class Archive>
 void serialize(Archive& a, schema::default_privileges& d, unsigned) {
@@ -197,16 +209,17 @@ void serialize(Archive& a, schema::role_descriptor& r, unsigned version) {
 
 }  // namespace boost::serialization
 
-BOOST_CLASS_VERSION(phantomdb::schema::column_descriptor, 3)
-BOOST_CLASS_VERSION(phantomdb::schema::index_descriptor, 1)
+BOOST_CLASS_VERSION(phantomdb::schema::column_descriptor, 4)
+BOOST_CLASS_VERSION(phantomdb::schema::index_descriptor, 2)
+BOOST_CLASS_VERSION(phantomdb::schema::index_key, 1)
 BOOST_CLASS_VERSION(phantomdb::schema::check_descriptor, 3)
 BOOST_CLASS_VERSION(phantomdb::schema::foreign_key_descriptor, 1)
 BOOST_CLASS_VERSION(phantomdb::schema::table_descriptor, 2)
 BOOST_CLASS_VERSION(phantomdb::schema::type_descriptor, 3)
 BOOST_CLASS_VERSION(phantomdb::schema::view_descriptor, 1)
 BOOST_CLASS_VERSION(phantomdb::schema::sequence_descriptor, 1)
-BOOST_CLASS_VERSION(phantomdb::schema::schema_descriptor, 1)
-BOOST_CLASS_VERSION(phantomdb::schema::database_descriptor, 1)
+BOOST_CLASS_VERSION(phantomdb::schema::schema_descriptor, 2)
+BOOST_CLASS_VERSION(phantomdb::schema::database_descriptor, 2)
 BOOST_CLASS_VERSION(phantomdb::schema::role_descriptor, 2)
 
 namespace phantomdb::schema {

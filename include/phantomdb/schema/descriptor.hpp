@@ -6,6 +6,7 @@
 /// prefix of its keys in the store.
 #pragma once
 
+#include <phantomdb/schema/collation.hpp>
 #include <phantomdb/schema/expression_code.hpp>
 #include <phantomdb/schema/rights.hpp>
 #include <phantomdb/schema/table_options.hpp>
@@ -97,12 +98,22 @@ struct column_descriptor {
     expression_code code{};               ///< `default_expression`, unless it is a constant or a sequence
     object_id domain = 0;                 ///< the domain it was declared with; `type` is what that is made of
     bool default_of_domain = false;       ///< `default_expression` and `sequence` are the domain's, and follow it
+    collation_descriptor collation{};
 };
 
 struct index_key {
-    std::int16_t column = -1;  ///< ordinal in the table
+    std::int16_t column = -1;  ///< ordinal in the table; -1 for an expression
     bool descending = false;
     bool nulls_first = false;
+    std::string expression{};      ///< SQL text
+    expression_code code{};        ///< the same as `expression`
+    std::string operator_class{};  ///< only shown; empty for the default
+    collation_descriptor collation{};
+    bool says_collation = false;  ///< by a COLLATE of its own
+    std::string sort_version{};   ///< of ICU's sort keys, if entries hold those in place of the text
+
+    bool has_sort_key() const { return !sort_version.empty(); }
+    bool is_computed() const { return column < 0 || has_sort_key(); }
 };
 
 /// A secondary index, or the primary key (`primary`; then the index is the table itself and has no entries of its own).
@@ -120,6 +131,23 @@ struct index_descriptor {
     engine method = engine::btree;
     std::string comment;
     bool documents_by_bytes = false;  ///< jsonb in its keys is in the older form (`codec::key_order`)
+    std::string predicate{};          ///< SQL text; only rows for which it holds have entries
+    expression_code predicate_code{};
+    std::vector<std::int16_t> included{};  ///< INCLUDE; only shown
+    std::vector<std::string> options{};    ///< "name=value"; only shown
+    std::string absent_method{};           ///< "gin" and its like: the index has no entries
+    bool nulls_not_distinct = false;
+    bool deferrable = false, initially_deferred = false;
+    bool stands_for_primary = false;  ///< a PRIMARY KEY that is kept as a unique index over numbered rows
+
+    bool is_primary_constraint() const { return primary || stands_for_primary; }
+    bool is_definition_only() const { return !absent_method.empty(); }
+    bool is_partial() const { return !predicate.empty() || is_definition_only(); }
+    bool is_computed() const {
+        return std::any_of(keys.begin(), keys.end(), [](index_key const& key) { return key.is_computed(); });
+    }
+    /// Whether foreign keys and typed plans can rely on it: it has all rows, by their columns, and if unique is so at all times.
+    bool is_plain() const { return !is_partial() && !is_computed() && !deferrable; }
 };
 
 /// Where a table has a rule from that a column's domain asks for. Tables hold copies, so that whoever writes a row finds all its rules there.
@@ -189,6 +217,13 @@ struct table_descriptor {
 
     index_descriptor const* primary_key() const {
         return !indexes.empty() && indexes.front().primary ? &indexes.front() : nullptr;
+    }
+    /// The PRIMARY KEY of SQL, also where rows are not stored by it.
+    index_descriptor const* primary_constraint() const {
+        for (index_descriptor const& index : indexes) {
+            if (index.is_primary_constraint()) return &index;
+        }
+        return nullptr;
     }
     /// Whether the column is NOT NULL, or its domain is.
     bool is_never_null(std::size_t column) const {
@@ -270,6 +305,7 @@ struct schema_descriptor {
     std::string name;
     std::string comment;
     object_access access;
+    std::vector<collation_descriptor> collations{};
 };
 
 struct database_descriptor {
@@ -281,6 +317,7 @@ struct database_descriptor {
     std::string owner = "postgres";
     std::string comment;
     object_access access;  ///< its owner is `owner`
+    collation_descriptor collation{};
 };
 
 /// That a role belongs to another one. Kept with the member.

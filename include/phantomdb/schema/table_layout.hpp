@@ -7,6 +7,7 @@
 /// "Rest of the row key" is the row key without the table's id. A unique index leaves it out of the entry's key unless a
 /// column is null, so that equal keys collide. Hash indexes are never unique; they have no entry where a column is null, and
 /// equality on all of their columns is one span whose keys share their first 12 bytes.
+/// A deferrable index has the entries of one that is not unique. Computed keys are read from a longer row: exec/table/index_rows.hpp.
 #pragma once
 
 #include <phantomdb/codec/hash64.hpp>
@@ -17,6 +18,7 @@
 
 #include <algorithm>
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -30,11 +32,27 @@ struct key_part {
     codec::key_order order{};
 };
 
+/// The type of a key's column or expression.
+inline sql_type type_of_key(table_descriptor const& table, index_key const& key) {
+    if (key.column >= 0) return table.columns[static_cast<std::size_t>(key.column)].type;
+    return key.code.empty() ? sql_type{type_id::text} : key.code.parts.back().type;
+}
+
+inline std::string const& name_of_key(table_descriptor const& table, index_key const& key) {
+    return key.column >= 0 ? table.columns[static_cast<std::size_t>(key.column)].name : key.expression;
+}
+
+/// Where the value of a computed key stands, behind the columns and the row key; its sort key follows it.
+inline std::size_t computed_place(table_descriptor const& table, std::size_t key) {
+    return table.columns.size() + 1 + 2 * key;
+}
+
 inline std::vector<key_part> key_parts(table_descriptor const& table, index_descriptor const& index) {
     std::vector<key_part> parts;
     for (index_key const& key : index.keys) {
-        parts.push_back({key.column,
-                         table.columns[static_cast<std::size_t>(key.column)].type.id,
+        auto const place = static_cast<std::int16_t>(computed_place(table, parts.size()) + key.has_sort_key());
+        parts.push_back({key.is_computed() ? place : key.column,
+                         key.has_sort_key() ? type_id::bytea : type_of_key(table, key).id,
                          {key.descending, key.nulls_first, index.primary, index.documents_by_bytes}});
     }
     return parts;
@@ -43,7 +61,7 @@ inline std::vector<key_part> key_parts(table_descriptor const& table, index_desc
 /// Whether an index has jsonb in the older form of keys, whose order and equality are not those of SQL.
 inline bool has_documents_by_bytes(table_descriptor const& table, index_descriptor const& index) {
     return index.documents_by_bytes && std::any_of(index.keys.begin(), index.keys.end(), [&](index_key const& key) {
-               return table.columns[static_cast<std::size_t>(key.column)].type.id == type_id::jsonb;
+               return type_of_key(table, key).id == type_id::jsonb;
            });
 }
 
@@ -72,7 +90,13 @@ struct table_layout {
         object_id id = 0;
         std::vector<key_part> parts;
         bool unique = false, primary = false;
-        bool hashed = false;  ///< found by the hash of all columns, in no order
+        bool hashed = false;         ///< found by the hash of all columns, in no order
+        bool partial = false;        ///< rows may lack entries
+        bool computed = false;       ///< some parts are no columns of the table
+        bool nulls_collide = false;  ///< NULLS NOT DISTINCT
+        bool deferrable = false;     ///< unique by a later check; `unique` is false
+
+        bool is_plain() const { return !partial && !computed; }
     };
 
     std::shared_ptr<table_descriptor const> table;
@@ -86,7 +110,9 @@ struct table_layout {
         for (auto const& column : table->columns) types.push_back(column.type.id);
         rows = codec::make_row_layout(types);
         for (auto const& one : table->indexes)
-            indexes.push_back({one.id, key_parts(*table, one), one.unique, one.primary, one.method == engine::hash});
+            indexes.push_back({one.id, key_parts(*table, one), one.unique && !one.deferrable, one.primary,
+                               one.method == engine::hash, one.is_partial(), one.is_computed(), one.nulls_not_distinct,
+                               one.deferrable});
         if (auto const* primary = table->primary_key()) row_key = key_parts(*table, *primary);
     }
 
@@ -161,7 +187,16 @@ inline bool has_null(table_layout::index const& index, row_reference row) {
 
 /// Whether the index's own columns do not tell entries apart: not unique, or a column is null.
 inline bool needs_row_key(table_layout::index const& index, row_reference row) {
-    return !index.unique || has_null(index, row);
+    return !index.unique || (!index.nulls_collide && has_null(index, row));
+}
+
+/// What the entries of a row and of its duplicates begin with, if the index is deferrable and the row can have duplicates.
+inline std::optional<std::string> deferrable_key(table_layout::index const& index, row_reference row) {
+    if (!index.deferrable || (!index.nulls_collide && has_null(index, row))) return std::nullopt;
+    std::string key;
+    append_id(key, index.id);
+    append_columns(key, index.parts, row);
+    return key;
 }
 
 /// Whether the index has an entry for this row. Equality finds no nulls, and a hash index knows nothing else.

@@ -12,7 +12,7 @@ inline index_descriptor const* target_index(table_descriptor const& target, fore
     index_descriptor const* oldest = nullptr;
     for (index_descriptor const& one : target.indexes) {
         bool const covers =
-            one.unique && one.keys.size() == key.referenced_columns.size() &&
+            one.unique && one.is_plain() && one.keys.size() == key.referenced_columns.size() &&
             std::ranges::all_of(one.keys, [&](index_key const& part) {
                 return std::ranges::find(key.referenced_columns, part.column) != key.referenced_columns.end();
             });

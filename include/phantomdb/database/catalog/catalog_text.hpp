@@ -37,27 +37,6 @@ inline std::vector<std::int16_t> columns_of(schema::index_descriptor const& inde
     return columns;
 }
 
-/// A column of an index as CREATE INDEX has it.
-inline std::string index_column(schema::table_descriptor const& table, schema::index_key const& key) {
-    std::string text = quote_name(table.columns[static_cast<std::size_t>(key.column)].name);
-    if (key.descending) text += " DESC";
-    if (key.nulls_first != key.descending) text += key.nulls_first ? " NULLS FIRST" : " NULLS LAST";
-    return text;
-}
-
-inline std::string index_definition(schema::table_descriptor const& table, schema::index_descriptor const& index) {
-    std::string columns;
-    for (auto const& key : index.keys) columns += (columns.empty() ? "" : ", ") + index_column(table, key);
-    return std::string("CREATE ") + (index.unique ? "UNIQUE " : "") + "INDEX " + quote_name(index.name) + " ON " +
-           quote_name(table.schema_name) + "." + quote_name(table.name) + " USING " +
-           std::string(codec::engine_name(index.primary ? table.method : index.method)) + " (" + columns + ")";
-}
-
-inline std::string index_constraint_definition(schema::table_descriptor const& table,
-                                               schema::index_descriptor const& index) {
-    return (index.primary ? "PRIMARY KEY (" : "UNIQUE (") + column_list(table, columns_of(index)) + ")";
-}
-
 /// How definitions that are kept as text name a sequence, whatever it is called.
 inline std::string sequence_in_text(schema::object_id sequence) { return "'" + std::to_string(sequence) + "'::oid"; }
 

@@ -35,7 +35,7 @@
     X(2601, "pg_am", "oid oid, amname name, amhandler text, amtype char", fill_am) \
     X(1255, "pg_proc", "oid oid, proname name, pronamespace oid, proowner oid, prokind char, proisstrict bool, proretset bool, provolatile char, pronargs int2, prorettype oid, proargtypes oidvector, prosrc text", fill_proc) \
     X(1213, "pg_tablespace", "oid oid, spcname name, spcowner oid, spcacl _text, spcoptions _text", fill_tablespace) \
-    X(3456, "pg_collation", "oid oid, collname name, collnamespace oid, collowner oid, collprovider char, collisdeterministic bool, collencoding int4, collcollate text, collctype text", fill_collation) \
+    X(3456, "pg_collation", "oid oid, collname name, collnamespace oid, collowner oid, collprovider char, collisdeterministic bool, collencoding int4, collcollate text, collctype text, colliculocale text, collversion text", fill_collation) \
     X(826, "pg_default_acl", "oid oid, defaclrole oid, defaclnamespace oid, defaclobjtype char, defaclacl _text", fill_default_acl) \
     X(2611, "pg_inherits", "inhrelid oid, inhparent oid, inhseqno int4, inhdetachpending bool", nullptr) \
     X(3256, "pg_policy", "oid oid, polname name, polrelid oid, polcmd char, polpermissive bool, polroles _oid, polqual text, polwithcheck text", nullptr) \
@@ -53,7 +53,7 @@
     X(3118, "pg_foreign_table", "ftrelid oid, ftserver oid, ftoptions text", nullptr) \
     X(1417, "pg_foreign_server", "oid oid, srvname name, srvowner oid, srvfdw oid", nullptr) \
     X(3350, "pg_partitioned_table", "partrelid oid, partstrat char, partnatts int2, partdefid oid", nullptr) \
-    X(2616, "pg_opclass", "oid oid, opcmethod oid, opcname name, opcnamespace oid, opcdefault bool", nullptr) \
+    X(2616, "pg_opclass", "oid oid, opcmethod oid, opcname name, opcnamespace oid, opcdefault bool", fill_opclass) \
     X(12009, "pg_matviews", "schemaname name, matviewname name, matviewowner name, tablespace name, hasindexes bool, ispopulated bool, definition text", nullptr) \
     X(12010, "pg_locks", "locktype text, database oid, relation oid, pid int4, mode text, granted bool", nullptr)
 

@@ -3,6 +3,7 @@
 
 #include <phantomdb/database/catalog/catalog_text.hpp>
 #include <phantomdb/database/catalog/function_ids.hpp>
+#include <phantomdb/database/catalog/index_text.hpp>
 #include <phantomdb/database/system/call.hpp>
 #include <phantomdb/schema/statistics_objects.hpp>
 #include <phantomdb/value/array.hpp>
@@ -150,10 +151,8 @@ private:
         for (auto const& [id, table] : catalog_.tables()) {
             for (auto const& index : table->indexes) {
                 if (index.id != oid(0)) continue;
-                if (column == 0) return made(index_definition(*table, index));
-                if (column > static_cast<std::int64_t>(index.keys.size())) return made("");
-                auto const& key = index.keys[static_cast<std::size_t>(column - 1)];
-                return made(quote_name(table->columns[static_cast<std::size_t>(key.column)].name));
+                index_writer const writer(catalog_, *table, index, visibility());
+                return made(column == 0 ? writer.definition() : writer.column(static_cast<std::size_t>(column - 1)));
             }
         }
         return {};
@@ -169,7 +168,7 @@ private:
         for (auto const& [id, table] : catalog_.tables()) {
             for (auto const& index : table->indexes) {
                 if (index.constraint && derived_id(id, index.name) == oid(0))
-                    return made(index_constraint_definition(*table, index));
+                    return made(index_writer(catalog_, *table, index, visibility()).constraint());
             }
             for (auto const& check : table->checks) {
                 if (check.origin) continue;

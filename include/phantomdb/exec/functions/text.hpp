@@ -3,7 +3,9 @@
 
 #include <phantomdb/base/cancellation.hpp>
 #include <phantomdb/base/config.hpp>
+#include <phantomdb/exec/functions/collation.hpp>
 #include <phantomdb/exec/functions/kernel.hpp>
+#include <phantomdb/exec/functions/row_place.hpp>
 #include <phantomdb/exec/functions/utf8.hpp>
 #include <phantomdb/value/text_io.hpp>
 

@@ -9,6 +9,8 @@
 /// 4. Sequences must have a state. One that will give numbers its column has already is worth a remark: users may want it so.
 #pragma once
 
+#include <phantomdb/exec/collation_library.hpp>
+#include <phantomdb/exec/table/index_rows.hpp>
 #include <phantomdb/exec/table/reference_key.hpp>
 #include <phantomdb/exec/table/row_errors.hpp>
 #include <phantomdb/exec/table/sequences.hpp>
@@ -208,6 +210,11 @@ private:
         std::vector<one_index> indexes;
         for (std::size_t i = 0; i < of.indexes.size(); ++i) {
             if (of.indexes[i].primary) continue;
+            if (!has_current_sort_keys(table.indexes[i])) {
+                if (linked_collations != nullptr)
+                    found("index \"" + table.indexes[i].name + "\" was built with another version of ICU");
+                continue;
+            }
             indexes.push_back(
                 {&of.indexes[i], "index \"" + table.indexes[i].name + "\" of table " + name_of(table), {}, 0, true});
         }
@@ -266,8 +273,9 @@ private:
             seen->second.value = std::max(seen->second.value, values_[i].i);
         }
         for (auto& one : indexes) {
-            if (!schema::has_entry(*one.index, cells)) continue;
-            schema::make_entry_key(entry_key_, *one.index, cells, row.key);
+            schema::row_reference keys = cells;
+            if (!indexed_.admit(of, *one.index, keys)) continue;
+            schema::make_entry_key(entry_key_, *one.index, keys, row.key);
             one.entries.add(entry_key_, row.key.substr(schema::id_bytes), at);
             ++one.expected;
         }
@@ -289,7 +297,8 @@ private:
     /// Whether a column alone is a unique key, so that a number given twice is an error.
     static bool is_unique(schema::table_descriptor const& table, std::size_t column) {
         return std::any_of(table.indexes.begin(), table.indexes.end(), [&](auto const& index) {
-            return index.unique && index.keys.size() == 1 && static_cast<std::size_t>(index.keys[0].column) == column;
+            return index.unique && !index.is_partial() && index.keys.size() == 1 &&
+                   static_cast<std::size_t>(index.keys[0].column) == column;
         });
     }
 
@@ -346,8 +355,8 @@ private:
                 }
                 if (!of.rows.is_sound(there->value)) return;  // told with the table
                 of.decode(there->value, values_, nulls_);
-                schema::row_reference const cells{values_.data(), nulls_.data()};
-                bool fits = schema::has_entry(*one.index, cells);
+                schema::row_reference cells{values_.data(), nulls_.data()};
+                bool fits = indexed_.admit(of, *one.index, cells);
                 if (fits) schema::make_entry_key(entry_key_, *one.index, cells, targets.keys[i]);
                 if (!fits || entry_key_ != slices[i].key) {
                     found("the entry " + hex(slices[i].key) + " is not that of " +
@@ -389,12 +398,12 @@ private:
         return "row " + columns_text(of, *of.primary(), row);
     }
     std::string columns_text(layout const& of, layout::index const& index, storage::slice row) {
-        std::vector<std::int16_t> columns;
-        for (auto const& part : index.parts) columns.push_back(part.column);
         of.decode(row.value, shown_values_, shown_nulls_);
+        schema::row_reference cells{shown_values_.data(), shown_nulls_.data()};
+        indexed_.admit(of, index, cells);
+        auto const ordinal = static_cast<std::size_t>(&index - of.indexes.data());
         constexpr std::string_view word = "Key ";
-        return key_text(*of.table, columns, schema::row_reference{shown_values_.data(), shown_nulls_.data()}, settings_)
-            .substr(word.size());
+        return index_key_text(*of.table, of.table->indexes[ordinal], cells, settings_).substr(word.size());
     }
 
     static std::string hex(std::string_view bytes) {
@@ -454,6 +463,7 @@ private:
     std::uint64_t findings_ = 0;
     std::vector<datum> values_, shown_values_;
     std::vector<std::uint8_t> nulls_, shown_nulls_;
+    index_rows indexed_;
     std::string entry_key_;
 };
 

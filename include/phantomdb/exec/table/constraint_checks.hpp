@@ -16,6 +16,7 @@ struct pending_check {
     enum class kind : std::uint8_t {
         child_row,   ///< a referencing row was written: `bytes` is its row key
         parent_row,  ///< a referenced row was changed or removed: `bytes` is the stored row as it was
+        unique_key,  ///< a deferrable index may have duplicates: `bytes` is what their entries begin with
     };
     kind what = kind::child_row;
     schema::object_id table = 0;  ///< the referencing table, which has the foreign key
@@ -34,7 +35,9 @@ public:
         std::map<std::pair<schema::object_id, std::string>, bool> named;
     };
 
-    bool is_deferred(schema::object_id table, schema::foreign_key_descriptor const& key) const {
+    /// Of a foreign key or an index.
+    template <class Key>
+    bool is_deferred(schema::object_id table, Key const& key) const {
         if (!key.deferrable) return false;
         if (auto named = said_.named.find({table, key.name}); named != said_.named.end()) return named->second;
         if (said_.all >= 0) return said_.all == 1;

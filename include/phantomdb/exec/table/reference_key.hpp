@@ -48,7 +48,7 @@ struct target_key {
 inline target_key key_of_target(schema::table_layout const& parent, schema::foreign_key_descriptor const& key,
                                 schema::table_layout const& child, schema::row_reference row) {
     for (auto const& index : parent.indexes) {
-        if (!index.unique || index.parts.size() != key.columns.size()) continue;
+        if (!index.unique || !index.is_plain() || index.parts.size() != key.columns.size()) continue;
         target_key made;
         made.is_row = index.primary;
         schema::append_id(made.bytes, index.primary ? parent.table->id : index.id);

@@ -67,6 +67,7 @@ inline void table_writer::note_parent_change(schema::table_layout const& layout,
 }
 
 inline bool table_writer::is_deferred(pending_check const& check) const {
+    if (auto const* index = index_of(check)) return with_.checks.is_deferred(check.table, *index);
     auto const child = with_.catalog.table(check.table);
     return child && std::ranges::any_of(child->foreign_keys, [&](schema::foreign_key_descriptor const& key) {
                return key.name == check.foreign_key && with_.checks.is_deferred(check.table, key);
@@ -77,6 +78,7 @@ inline void table_writer::run(pending_check const& check) {
     check_cancelled();
     auto child = layout_of(check.table);
     if (!child) return;
+    if (check.what == pending_check::kind::unique_key) return run_unique(check, *child);
     for (auto const& key : child->table->foreign_keys) {
         if (key.name != check.foreign_key) continue;
         if (check.what == pending_check::kind::child_row) run_child(check, *child, key);
@@ -130,7 +132,7 @@ inline std::vector<std::pair<std::string, std::string>> table_writer::referring(
     for (auto const& index : child.indexes) {
         std::size_t run = 0;
         while (run < index.parts.size() && is_key(index.parts[run].column)) ++run;
-        if (index.hashed && run < index.parts.size()) continue;
+        if (index.partial || (index.hashed && run < index.parts.size())) continue;
         if (run > longest) longest = run, best = &index;
     }
     std::string from;
@@ -193,7 +195,7 @@ inline void table_writer::run_parent(pending_check const& check, schema::table_l
         if (action != restrict_) {
             // Another row may have taken the key meanwhile.
             for (auto const& index : parent->indexes) {
-                if (!index.unique || index.parts.size() != key.referenced_columns.size()) continue;
+                if (!index.unique || !index.is_plain() || index.parts.size() != key.referenced_columns.size()) continue;
                 bool same = std::all_of(index.parts.begin(), index.parts.end(), [&](schema::key_part const& part) {
                     return std::find(key.referenced_columns.begin(), key.referenced_columns.end(), part.column) !=
                            key.referenced_columns.end();

@@ -63,6 +63,20 @@ inline std::string key_text(schema::table_descriptor const& table, std::vector<s
     return key_text(table, columns, values, types, settings);
 }
 
+/// For a row that `index_rows` has admitted.
+inline std::string index_key_text(schema::table_descriptor const& table, schema::index_descriptor const& index,
+                                  schema::row_reference row, format_settings const& settings) {
+    std::string names, shown;
+    for (std::size_t i = 0; i < index.keys.size(); ++i) {
+        schema::index_key const& key = index.keys[i];
+        std::size_t const place =
+            key.column < 0 ? schema::computed_place(table, i) : static_cast<std::size_t>(key.column);
+        names += (i ? ", " : "") + schema::name_of_key(table, key);
+        shown += (i ? ", " : "") + shown_value(schema::type_of_key(table, key), row.at(place), settings, false);
+    }
+    return "Key (" + names + ")=(" + shown + ")";
+}
+
 [[noreturn]] inline void throw_null_in(schema::table_descriptor const& table, std::size_t column,
                                        schema::row_reference row, format_settings const& settings) {
     throw error(errc::not_null_violation, "null value in column \"" + table.columns[column].name + "\" of relation \"" +
@@ -85,10 +99,8 @@ inline std::string key_text(schema::table_descriptor const& table, std::vector<s
 [[noreturn]] inline void throw_duplicate(schema::table_descriptor const& table, std::size_t index,
                                          schema::row_reference row, format_settings const& settings) {
     schema::index_descriptor const& broken = table.indexes[index];
-    std::vector<std::int16_t> columns;
-    for (auto const& key : broken.keys) columns.push_back(key.column);
     throw error(errc::unique_violation, "duplicate key value violates unique constraint \"" + broken.name + "\"")
-        .with_detail(key_text(table, columns, row, settings) + " already exists.")
+        .with_detail(index_key_text(table, broken, row, settings) + " already exists.")
         .on_table(table.schema_name, table.name)
         .on_constraint(broken.name);
 }

@@ -12,6 +12,7 @@
 #pragma once
 
 #include <phantomdb/exec/table/constraint_checks.hpp>
+#include <phantomdb/exec/table/index_rows.hpp>
 #include <phantomdb/exec/table/reference_key.hpp>
 #include <phantomdb/exec/table/relation_usage.hpp>
 #include <phantomdb/exec/table/request_meter.hpp>
@@ -42,6 +43,8 @@ public:
         if (!found || found->table != table) found = std::make_shared<schema::table_layout const>(table);
         return found;
     }
+
+    index_rows indexed;
 
 private:
     std::map<schema::object_id, std::shared_ptr<schema::table_layout const>> layouts_;
@@ -108,13 +111,20 @@ public:
         refuse_nulls(layout, row);
         for (std::size_t i = 0; i < layout.indexes.size(); ++i) {
             auto const& one = layout.indexes[i];
-            if ((index && *index != i) || !one.unique) continue;
+            if (index && *index != i) continue;
+            if (one.deferrable) {
+                throw error(
+                    errc::object_not_in_prerequisite_state,
+                    "ON CONFLICT does not support deferrable unique constraints/exclusion constraints as arbiters");
+            }
+            schema::row_reference keys = row;
+            if (!one.unique || !admit(layout, i, keys)) continue;
             if (one.primary) {
                 row_key_ = schema::row_key(layout, row);
                 with_.transaction.lock(row_key_);
                 if (is_there(row_key_)) return conflict{row_key_, i};
-            } else if (!schema::needs_row_key(one, row)) {
-                schema::make_entry_key(entry_key_, one, row, {});
+            } else if (!schema::needs_row_key(one, keys)) {
+                schema::make_entry_key(entry_key_, one, keys, {});
                 with_.transaction.lock(entry_key_);
                 if (auto rest = with_.transaction.latest(entry_key_)) {
                     std::string key;
@@ -140,10 +150,10 @@ public:
         for (std::size_t i = 0; i < layout.indexes.size(); ++i) {
             auto const& index = layout.indexes[i];
             if (index.primary) continue;
-            schema::make_entry_key(entry_key_, index, before, old_key);
-            schema::make_entry_key(other_key_, index, after, row_key_);
+            make_entry_key(entry_key_, layout, i, before, old_key);
+            make_entry_key(other_key_, layout, i, after, row_key_);
             changed_[i] = entry_key_ != other_key_;  // also right where one of the two, or both, have no entry
-            unique_changes |= changed_[i] && index.unique;
+            unique_changes |= changed_[i] && index.unique && index.is_plain();
         }
         if (locks) {
             with_.transaction.lock_row(old_key,
@@ -193,14 +203,14 @@ public:
                                 schema::row_reference row) {
         row_key_ = row_key;
         auto const& one = layout.indexes[index];
-        if (!schema::has_entry(one, row)) return 0;
+        if (layout.table->indexes[index].stands_for_primary) refuse_nulls(layout, row);
+        if (!admit(layout, index, row)) return 0;
         schema::make_entry_key(entry_key_, one, row, row_key_);
-        if (one.unique && is_there(entry_key_)) {
+        auto const shared = schema::deferrable_key(one, row);
+        if ((one.unique && is_there(entry_key_)) || (shared && entry_with(*shared, 0))) {
             schema::index_descriptor const& broken = layout.table->indexes[index];
-            std::vector<std::int16_t> columns;
-            for (auto const& part : broken.keys) columns.push_back(part.column);
             throw error(errc::unique_violation, "could not create unique index \"" + broken.name + "\"")
-                .with_detail(key_text(*layout.table, columns, row, with_.settings) + " is duplicated.")
+                .with_detail(index_key_text(*layout.table, broken, row, with_.settings) + " is duplicated.")
                 .on_table(layout.table->schema_name, layout.table->name)
                 .on_constraint(broken.name);
         }
@@ -296,10 +306,22 @@ private:
         row_key_ = schema::numbered_row_key(layout.table->id, counter_->fetch_add(1, std::memory_order_relaxed));
     }
 
+    bool admit(schema::table_layout const& layout, std::size_t i, schema::row_reference& row) const {
+        return with_.layouts.indexed.admit(layout, layout.indexes[i], row);
+    }
+
+    /// Leaves `key` empty where the row has no entry.
+    void make_entry_key(std::string& key, schema::table_layout const& layout, std::size_t i, schema::row_reference row,
+                        std::string_view row_key) const {
+        if (admit(layout, i, row)) schema::make_entry_key(key, layout.indexes[i], row, row_key);
+        else key.clear();
+    }
+
     void add_entry(schema::table_layout const& layout, std::size_t i, schema::row_reference row, bool locks) {
         auto const& index = layout.indexes[i];
-        if (!schema::has_entry(index, row)) return;
+        if (!admit(layout, i, row)) return;
         schema::make_entry_key(entry_key_, index, row, row_key_);
+        if (index.deferrable) check_deferrable(layout, i, row);
         if (!schema::needs_row_key(index, row)) {
             if (locks) with_.transaction.lock(entry_key_);
             if (is_there(entry_key_)) refuse_duplicate(layout, i, row, entry_key_);
@@ -308,7 +330,7 @@ private:
     }
 
     void move_entry(schema::table_layout const& layout, std::size_t i, schema::row_reference row) {
-        if (!schema::has_entry(layout.indexes[i], row)) return;
+        if (!admit(layout, i, row)) return;
         schema::make_entry_key(entry_key_, layout.indexes[i], row, row_key_);
         with_.transaction.put(entry_key_, std::string_view(row_key_).substr(schema::id_bytes));
     }
@@ -316,9 +338,10 @@ private:
     void remove_entry(schema::table_layout const& layout, std::size_t i, schema::row_reference row,
                       std::string_view row_key, bool locks) {
         auto const& index = layout.indexes[i];
-        if (!schema::has_entry(index, row)) return;
+        if (!admit(layout, i, row)) return;
         schema::make_entry_key(entry_key_, index, row, row_key);
         if (locks && !schema::needs_row_key(index, row)) with_.transaction.lock(entry_key_);
+        if (auto const shared = schema::deferrable_key(index, row); shared && locks) with_.transaction.lock(*shared);
         with_.transaction.erase(entry_key_);
     }
 
@@ -334,6 +357,15 @@ private:
         }
         return a != b;
     }
+
+    // --- deferrable unique keys, in deferrable_keys.hpp
+    /// The value of an entry that begins with `key`, after `skipped` of them, in the newest state.
+    std::optional<std::string> entry_with(std::string const& key, std::size_t skipped) const;
+    /// Before an entry is added: queues a check unless its value is certainly free.
+    void check_deferrable(schema::table_layout const& layout, std::size_t i, schema::row_reference row);
+    /// Null for a check of a foreign key, and once the index is dropped.
+    schema::index_descriptor const* index_of(pending_check const& check) const;
+    void run_unique(pending_check const& check, schema::table_layout const& layout);
 
     // --- foreign keys, in references.hpp
     /// Locks the target. With `lock_wait::skip`, false also where that would have to wait.
@@ -379,4 +411,5 @@ private:
 
 }  // namespace phantomdb::exec
 
+#include <phantomdb/exec/table/deferrable_keys.hpp>
 #include <phantomdb/exec/table/references.hpp>

@@ -108,8 +108,7 @@ compiled plan_compiler::scan(node number) {
         if (p.any_of == none) {
             made.run = detail::erased<operation>(number, reader_of(p), std::move(bounds), chunks_of(layout, r.source));
         } else {
-            auto const list = *plan::as_alternatives(q_, p.any_of, r.source, {});
-            type_id const column = q_.columns_of(r.source)[static_cast<std::size_t>(list.column)].type.id;
+            auto const [list, column] = plan::listed_values(q_, p.any_of, r.source);
             operation one{reader_of(p), std::move(bounds), chunks_of(layout, r.source)};
             made.run =
                 detail::erased<listed_scan>(number, std::move(one), row_of(list.values, {}), list.in_array, column);

@@ -52,7 +52,8 @@ private:
         table_facts const& facts = tables[table.table];
         for (std::size_t i = 0; i < facts.indexes.size(); ++i) {
             index_match const match = match_index(view(), facts, i, table.source, usable);
-            if (match.bounding.size() != conditions.size() || facts.indexes[i].hashed) continue;
+            if (match.bounding.size() != conditions.size() || facts.indexes[i].hashed || facts.indexes[i].partial)
+                continue;
             for (bool const nulls_first : {false, true}) {
                 query::sort_key const key{arguments(call)[0], name == "max", nulls_first};
                 if (order_of_index(view(), with_row_key(facts, facts.indexes[i]), table.source, {key}, match.fixed))

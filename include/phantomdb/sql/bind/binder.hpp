@@ -95,6 +95,7 @@ struct bound_statement {
     std::vector<literal_source> literal_sources;  ///< by literal
     std::vector<noted_name> names;                ///< as `bind_context::notes_names` asks, also in subqueries
     std::vector<relation_use> uses;               ///< of tables and views, in the order in which rights are asked for
+    std::vector<schema::collation_descriptor> collations;  ///< of `columns`; empty if all are the default
     std::uint64_t catalog_version = 0;
 };
 

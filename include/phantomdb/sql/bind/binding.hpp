@@ -86,6 +86,7 @@ private:
     std::vector<parsed_script> stored_scripts_;
     std::vector<std::string> views_in_progress_;
     std::vector<lock_clause> locks_below_;  ///< what the clauses around the next SELECT ask of its tables
+    std::vector<schema::collation_descriptor> collations_;  ///< that COLLATE has named
     int recursions_ = 0;
     int next_scope_ = 0;
     char const* stack_base_ = nullptr;
@@ -226,6 +227,7 @@ private:
     node column_reference(ast reference);
     node find_column(scope& from, scope_item const* only, std::string_view name, ast reference, bool notes = false);
     scope_item* find_item(std::string_view schema, std::string_view name, scope*& found_in, ast reference);
+    node system_column(scope& from, scope_item const* only, std::string_view name, ast reference);
     node refer(scope_column const& column, ast reference);
     std::string prefix_of(scope_item const& item, scope_column const& column) const;
     [[noreturn]] void no_such_column(std::string_view table, std::string_view column, ast reference);
@@ -339,7 +341,7 @@ private:
     node assigned(schema::table_descriptor const& table, std::size_t column, node value);
     void add_constraints(node change, shared_table const& table);
     void on_conflict(ast clause_node, node change, shared_table const& table, std::string const& name);
-    node conflict_index(ast infer, schema::table_descriptor const& table) const;
+    node conflict_index(ast infer, node change, shared_table const& table, std::string const& alias);
     void assignments(ast_list items, schema::table_descriptor const& table, std::vector<node>& columns,
                      std::vector<node>& values);
     node assignment_value(ast value, schema::table_descriptor const& table, std::size_t column);

@@ -329,8 +329,20 @@ node binding::value_function(ast e) {
 node binding::collate_node(ast e) {
     node value = expression(e["arg"]);
     bool const shows = positions_ && !text_.empty();
-    require_collation(e.list("collname"), type(value), shows ? character_position(text_, e.location()) : 0);
-    return resolve_unknown(value);
+    int const position = shows ? character_position(text_, e.location()) : 0;
+    value = resolve_unknown(value);
+    require_collatable(type(value), position);
+    auto const collation = collation_named(context_.names, e.list("collname"), position, !shows);
+    query::expression mark;  // for apply_collations
+    mark.kind = query::expression_kind::cast;
+    mark.flag = true;
+    mark.type = expr(value).type;
+    mark.nullable = expr(value).nullable;
+    mark.detail = static_cast<node>(std::ranges::find(collations_, collation.id, &schema::collation_descriptor::id) -
+                                    collations_.begin());
+    mark.arguments = q_.add_list({value});
+    if (mark.detail == static_cast<node>(collations_.size())) collations_.push_back(collation);
+    return q_.add(mark);
 }
 
 /// One subscript of jsonb, as text.

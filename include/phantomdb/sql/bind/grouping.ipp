@@ -161,6 +161,7 @@ std::string binding::column_label(node column) const {
     }
     auto const& source = q_.sources[static_cast<std::size_t>(e.source)];
     std::string_view table = q_.view().name(source.name);
+    if (q_.view().is_row_key(e)) return std::string(table) + ".ctid";
     std::string_view name = q_.view().name(q_.columns[static_cast<std::size_t>(source.columns.first + e.column)].name);
     return table.empty() ? std::string(name) : std::string(table) + "." + std::string(name);
 }
@@ -292,7 +293,7 @@ node binding::grouped(node relation, std::vector<target>& targets, std::vector<s
         query::column column;
         column.type = expr(value).type;
         column.nullable = expr(value).nullable;
-        if (expr(value).kind == expression_kind::column) {
+        if (expr(value).kind == expression_kind::column && !q_.view().is_row_key(expr(value))) {
             query::slice inner = q_.sources[static_cast<std::size_t>(expr(value).source)].columns;
             auto place = static_cast<std::size_t>(inner.first + expr(value).column);
             column.name = q_.columns[place].name;

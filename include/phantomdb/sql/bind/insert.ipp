@@ -2,6 +2,7 @@
 #pragma once
 
 #include <phantomdb/sql/bind/binding.hpp>
+#include <phantomdb/sql/index/definition.hpp>
 #include <phantomdb/sql/parse/types.hpp>
 
 #include <algorithm>
@@ -169,36 +170,6 @@ bound_rows binding::insert(ast statement) {
     return changed(change, table, name, {}, statement.list("returningList"));
 }
 
-node binding::conflict_index(ast infer, schema::table_descriptor const& table) const {
-    if (std::string_view name = infer.text("conname"); !name.empty()) {
-        for (std::size_t i = 0; i < table.indexes.size(); ++i) {
-            if (table.indexes[i].name == name && table.indexes[i].constraint) return static_cast<node>(i);
-        }
-        throw error(errc::undefined_object,
-                    "constraint \"" + std::string(name) + "\" for table \"" + table.name + "\" does not exist");
-    }
-    std::vector<int> wanted;
-    for (ast element : infer.list("indexElems")) {
-        std::string_view column = element.text("name");
-        if (column.empty())
-            throw at(error(errc::feature_not_supported, "ON CONFLICT over expressions is not supported"), infer);
-        int number = table.find_column(column);
-        if (number < 0)
-            throw at(error(errc::undefined_column, "column \"" + std::string(column) + "\" does not exist"), infer);
-        if (std::find(wanted.begin(), wanted.end(), number) == wanted.end()) wanted.push_back(number);
-    }
-    for (std::size_t i = 0; i < table.indexes.size(); ++i) {
-        auto const& index = table.indexes[i];
-        bool same = index.unique && index.keys.size() == wanted.size() &&
-                    std::all_of(index.keys.begin(), index.keys.end(), [&](auto const& key) {
-                        return std::find(wanted.begin(), wanted.end(), key.column) != wanted.end();
-                    });
-        if (same) return static_cast<node>(i);
-    }
-    throw error(errc::invalid_column_reference,
-                "there is no unique or exclusion constraint matching the ON CONFLICT specification");
-}
-
 void binding::on_conflict(ast clause_node, node change, shared_table const& table, std::string const& name) {
     bool nothing = clause_node.text("action") == "ONCONFLICT_NOTHING";
     ast infer = clause_node["infer"];
@@ -207,12 +178,12 @@ void binding::on_conflict(ast clause_node, node change, shared_table const& tabl
                      .with_hint("For example, ON CONFLICT (column_name)."),
                  clause_node);
     }
-    node index = infer ? conflict_index(infer, *table) : none;
+    node index = infer ? conflict_index(infer, change, table, name) : none;
     node const use = source_uses_[static_cast<std::size_t>(rel(change).source)];
     if (index != none) {  // to look for rows in its way is to read them
         made_.uses[static_cast<std::size_t>(use)].rights |= schema::rights::select;
-        for (auto const& key : table->indexes[static_cast<std::size_t>(index)].keys)
-            made_.uses[static_cast<std::size_t>(use)].read.push_back(key.column);
+        for (std::int16_t column : ddl::columns_used(*table, table->indexes[static_cast<std::size_t>(index)]))
+            made_.uses[static_cast<std::size_t>(use)].read.push_back(column);
     }
     rel(change).conflict = nothing ? query::conflict_action::nothing : query::conflict_action::update;
     rel(change).conflict_index = index;

@@ -129,7 +129,7 @@ node binding::find_column(scope& from, scope_item const* only, std::string_view 
             if (item.shown && (!item.lateral_only || from.lateral_active)) search(item);
         }
     }
-    if (!found) return none;
+    if (!found) return system_column(from, only, name, reference);
     if (found_item->lateral_only && !found_item->lateral_allowed) {
         throw at(error(errc::invalid_column_reference,
                        "invalid reference to FROM-clause entry for table \"" + found_item->name + "\"")

@@ -5,6 +5,7 @@
 #include <phantomdb/base/cancellation.hpp>
 #include <phantomdb/base/stack_left.hpp>
 #include <phantomdb/sql/bind/binding.hpp>
+#include <phantomdb/sql/bind/collations.hpp>
 
 #include <algorithm>
 #include <map>
@@ -61,6 +62,7 @@ bound_statement binding::take(ast statement) {
     q_.root = rows.relation;
     made_.output = rows.source;
     note_columns(rows);
+    apply_collations(made_, context_.names, collations_);
     return std::move(made_);
 }
 

@@ -6,6 +6,7 @@
 #include <phantomdb/sql/define/drop.hpp>
 #include <phantomdb/sql/define/enumeration.hpp>
 #include <phantomdb/sql/define/rows.hpp>
+#include <phantomdb/sql/index/definition.hpp>
 #include <phantomdb/sql/parse/source_text.hpp>
 #include <phantomdb/sql/parse/statement_option.hpp>
 #include <phantomdb/sql/parse/types.hpp>
@@ -238,7 +239,7 @@ private:
                 throw error(errc::syntax_error,
                             "column \"" + name + "\" of relation \"" + table.name + "\" is an identity column");
             }
-            if (auto const* primary = table.primary_key()) {
+            if (auto const* primary = table.primary_constraint()) {
                 for (auto const& key : primary->keys) {
                     if (static_cast<std::size_t>(key.column) == ordinal) {
                         throw error(errc::invalid_table_definition, "column \"" + name + "\" is in a primary key");
@@ -346,9 +347,7 @@ private:
         // Everything of the table's own that has the column in it goes with it.
         for (std::size_t i = now()->indexes.size(); i-- > 0;) {
             auto table = now();
-            bool has = std::any_of(table->indexes[i].keys.begin(), table->indexes[i].keys.end(),
-                                   [&](auto const& key) { return key.column == ordinal; });
-            if (!has) continue;
+            if (!uses(columns_used(*table, table->indexes[i]))) continue;
             release_references(*table, table->indexes[i], what, cascade);
             remove_index(i);
         }
@@ -458,7 +457,6 @@ private:
         name_space const names = session_.names();
         sql_type from = before.columns[ordinal].type, to = type_of(definition["typeName"], text_, &names);
         bool has_using = static_cast<bool>(definition["raw_default"]);
-        require_collation(definition["collClause"], to.id, text_);
         for (schema::object_id id : views_over(session_.edit().now(), id_)) {
             auto columns = referenced_columns(parse(session_.edit().now().view(id)->query).statements().front().node);
             if (std::find(columns.begin(), columns.end(), name) == columns.end()) continue;
@@ -510,12 +508,13 @@ private:
         auto const domain = domain_of(definition["typeName"], names);
         bool const has_new_rules = domain && domain->id != column.domain;
         column.domain = domain ? domain->id : 0;
+        column.collation = column_collation(session_, definition["collClause"], column.type.id, column.domain, text_);
         require_type_usage(session_, column.type, column.domain);
         copy_domain(session_.edit().now(), after, ordinal);
         auto is_text = [](type_id id) { return id == type_id::text || id == type_id::varchar; };
         bool same_bytes = !has_using && !has_new_rules && is_text(from.id) && is_text(to.id) &&
                           (to.modifier < 0 || (from.modifier >= 0 && to.modifier >= from.modifier));
-        if (same_bytes) {
+        if (same_bytes && column.collation.id == before.columns[ordinal].collation.id) {
             column.missing = before.columns[ordinal].missing;
             session_.edit().put(std::move(after));
             return;
@@ -765,8 +764,9 @@ std::string alter_table(session_core& session, ast node, std::string_view text) 
                              "cannot change owner of index \"" + name.name + "\"", {},
                              "Change the ownership of the index's table, instead.");
             }
-            if (is_index && what == "AT_SetRelOptions")
-                check_storage_parameters(session, command["def"].list("items"), true);
+            if (is_index && (what == "AT_SetRelOptions" || what == "AT_ResetRelOptions"))
+                alter_index_options(session, found->table, found->id, command["def"].list("items"),
+                                    what == "AT_SetRelOptions");
             if (found->type == schema::relation_type::view && what != "AT_ChangeOwner")
                 set_view_options(session, found->id, command["def"].list("items"), what == "AT_SetRelOptions");
             if (what == "AT_ChangeOwner" || what == "AT_SetRelOptions" || what == "AT_ResetRelOptions") continue;

@@ -2,7 +2,10 @@
 #include <phantomdb/sql/bind/immutability.hpp>
 #include <phantomdb/sql/define/ddl.hpp>
 #include <phantomdb/sql/define/domain.hpp>
+#include <phantomdb/sql/define/drop.hpp>
+#include <phantomdb/sql/define/rows.hpp>
 #include <phantomdb/sql/define/statistics.hpp>
+#include <phantomdb/sql/index/definition.hpp>
 #include <phantomdb/sql/parse/source_text.hpp>
 #include <phantomdb/sql/parse/types.hpp>
 
@@ -46,8 +49,15 @@ bool comparable(type_id from, type_id to) {
     return group(from) == group(to) || (is_integer(from) && to == type_id::numeric);
 }
 
+void require_exact_target(schema::column_descriptor const& column) {
+    if (column.collation.deterministic) return;
+    throw error(errc::feature_not_supported,
+                "foreign keys to columns with nondeterministic collations are not supported");
+}
+
 void require_comparable(std::string const& key, schema::column_descriptor const& from,
                         schema::column_descriptor const& to) {
+    require_exact_target(to);
     if (comparable(from.type.id, to.type.id)) return;
     throw error(errc::datatype_mismatch, "foreign key constraint \"" + key + "\" cannot be implemented")
         .with_detail("Key columns \"" + from.name + "\" and \"" + to.name +
@@ -153,7 +163,7 @@ void table_builder::add_column(ast definition) {
         throw error(errc::invalid_table_definition,
                     "column \"" + name + "\" has pseudo-type " + std::string(facts(column.type.id).name));
     }
-    require_collation(definition["collClause"], column.type.id, text_);
+    column.collation = column_collation(session_, definition["collClause"], column.type.id, column.domain, text_);
     check_compression(session_, definition.text("compression"), column.type.id);
     if (serial) add_sequence(column, ordinal, *serial, {});
     table.columns.push_back(column);
@@ -245,7 +255,14 @@ void table_builder::apply_attributes(ast_list constraints) {
         }
         if (type != "CONSTR_ATTR_DEFERRABLE" && type != "CONSTR_ATTR_DEFERRED") continue;
         if (what == "CONSTR_UNIQUE" || what == "CONSTR_PRIMARY") {
-            throw error(errc::feature_not_supported, "deferrable unique constraints are not supported");
+            auto added = new_indexes.rbegin();
+            for (std::size_t k = before + 1; k < constraints.size(); ++k) {
+                std::string_view const later = constraints[k].text("contype");
+                if (later == "CONSTR_UNIQUE" || later == "CONSTR_PRIMARY") ++added;
+            }
+            auto& index = *std::ranges::find(table.indexes, added->id, &schema::index_descriptor::id);
+            index.deferrable = true;
+            if (type == "CONSTR_ATTR_DEFERRED") index.initially_deferred = true;
         }
         for (waiting_key& key : waiting_) {
             if (key.constraint.identity() != constraints[before].identity()) continue;
@@ -280,34 +297,22 @@ void table_builder::add_constraint(ast constraint, std::string_view column) {
 
 void table_builder::add_key(ast constraint, std::string_view column, bool primary) {
     refuse_tablespace(constraint.text("indexspace"));
-    if (constraint.flag("deferrable")) {
-        throw error(errc::feature_not_supported, "deferrable unique constraints are not supported");
-    }
-    if (constraint.flag("nulls_not_distinct"))
-        throw error(errc::feature_not_supported, "NULLS NOT DISTINCT is not supported");
-    if (primary && table.primary_key()) {
+    if (primary && table.primary_constraint()) {
         throw error(errc::invalid_table_definition,
                     "multiple primary keys for table \"" + table.name + "\" are not allowed")
             .at(character_position(text_, constraint.location()));
     }
+    if (constraint.has("indexname")) return add_key_using_index(constraint, primary);
     schema::index_descriptor index;
     index.unique = index.constraint = true;
     index.primary = primary;
+    index.deferrable = constraint.flag("deferrable");
+    index.initially_deferred = constraint.flag("initdeferred");
+    index.nulls_not_distinct = constraint.flag("nulls_not_distinct");
     std::vector<std::string> names;
-    if (std::string existing(constraint.text("indexname")); !existing.empty()) {
-        auto found =
-            std::find_if(table.indexes.begin(), table.indexes.end(), [&](auto const& i) { return i.name == existing; });
-        if (found == table.indexes.end())
-            throw error(errc::undefined_object, "index \"" + existing + "\" does not exist");
-        if (!found->unique) throw error(errc::wrong_object_type, "\"" + existing + "\" is not a unique index");
-        if (primary) throw error(errc::feature_not_supported, "PRIMARY KEY USING INDEX is not supported");
-        found->constraint = true;
-        if (std::string name(constraint.text("conname")); !name.empty()) found->name = name;
-        return;
-    }
-    for (std::string_view included : constraint.names("including")) key_column(included, constraint);
-    if (constraint.has("including")) note_no_effect(session_, "INCLUDE");
-    check_storage_parameters(session_, constraint.list("options"), true);
+    for (std::string_view included : constraint.names("including"))
+        index.included.push_back(key_column(included, constraint));
+    set_index_options(session_, index, constraint.list("options"));
     if (constraint.has("keys")) {
         for (std::string_view key : constraint.names("keys")) names.emplace_back(key);
     } else {
@@ -330,11 +335,35 @@ void table_builder::add_key(ast constraint, std::string_view column, bool primar
         }
         if (primary) described.not_null = true;
     }
+    names = index_column_names(table, index);
     index.name = constraint_name(constraint, primary ? std::string() : joined(names), primary ? "pkey" : "key", true);
     index.id = session_.new_id();
     new_indexes.push_back(index);
     if (primary) table.indexes.insert(table.indexes.begin(), std::move(index));
     else table.indexes.push_back(std::move(index));
+}
+
+void table_builder::add_key_using_index(ast constraint, bool primary) {
+    if (is_new_) throw error(errc::feature_not_supported, "cannot use an existing index in CREATE TABLE");
+    schema::table_descriptor const before = table;
+    schema::index_descriptor index = take_index(table, std::string(constraint.text("indexname")));
+    if (constraint.flag("deferrable")) require_no_reference(session_, before, index, "index " + index.name);
+    if (std::string const name(constraint.text("conname")); !name.empty() && name != index.name) {
+        session_.note(
+            severity::notice, sqlstate{"00000"},
+            "ALTER TABLE / ADD CONSTRAINT USING INDEX will rename index \"" + index.name + "\" to \"" + name + "\"");
+        index.name = constraint_name(constraint, {}, {}, true);
+    }
+    index.constraint = true;
+    index.primary = primary;
+    index.deferrable = constraint.flag("deferrable");
+    index.initially_deferred = constraint.flag("initdeferred");
+    for (auto const& key : index.keys) table.columns[static_cast<std::size_t>(key.column)].not_null |= primary;
+    if (primary || index.deferrable) {  // these are stored in another form
+        erase_all(session_, std::exchange(index.id, session_.new_id()));
+        new_indexes.push_back(index);
+    }
+    table.indexes.insert(primary ? table.indexes.begin() : table.indexes.end(), index);
 }
 
 void table_builder::add_check(ast constraint, std::string_view column) {
@@ -415,20 +444,22 @@ void table_builder::add_like(ast clause) {
     }
     if (options & indexes) {
         for (schema::index_descriptor index : source.indexes) {
-            if (index.primary && table.primary_key()) {
+            bool const is_primary = index.is_primary_constraint();
+            if (is_primary && table.primary_constraint()) {
                 throw error(errc::invalid_table_definition,
                             "multiple primary keys for table \"" + table.name + "\" are not allowed");
             }
-            std::vector<std::string> names;
+            std::vector<std::string> const names = index_column_names(source, index);
+            for (std::int16_t& column : index.included) column = now[static_cast<std::size_t>(column)];
             for (auto& key : index.keys) {
+                if (key.column < 0) continue;
                 key.column = now[static_cast<std::size_t>(key.column)];
-                names.push_back(table.columns[static_cast<std::size_t>(key.column)].name);
                 if (index.primary) table.columns[static_cast<std::size_t>(key.column)].not_null = true;
             }
             index.id = session_.new_id();
             index.documents_by_bytes = false;
-            index.name = constraint_name(ast(), index.primary ? std::string() : joined(names),
-                                         index.primary      ? "pkey"
+            index.name = constraint_name(ast(), is_primary ? std::string() : joined(names),
+                                         is_primary         ? "pkey"
                                          : index.constraint ? "key"
                                                             : "idx",
                                          true);
@@ -481,7 +512,7 @@ void table_builder::add_foreign_key(waiting_key const& waiting) {
             key.referenced_columns.push_back(static_cast<std::int16_t>(ordinal));
         }
     } else {
-        auto const* primary = target.primary_key();
+        auto const* primary = target.primary_constraint();
         if (!primary) {
             throw error(errc::undefined_object, "there is no primary key for referenced table \"" + target.name + "\"");
         }
@@ -494,12 +525,21 @@ void table_builder::add_foreign_key(waiting_key const& waiting) {
         std::sort(ordinals.begin(), ordinals.end());
         return ordinals;
     };
+    bool has_deferrable_key = false;
     bool has_key =
         std::any_of(target.indexes.begin(), target.indexes.end(), [&](schema::index_descriptor const& index) {
             std::vector<std::int16_t> ordinals;
             for (auto const& part : index.keys) ordinals.push_back(part.column);
-            return index.unique && sorted(ordinals) == sorted(key.referenced_columns);
+            bool const fits = index.unique && sorted(ordinals) == sorted(key.referenced_columns);
+            has_deferrable_key |= fits && index.deferrable;
+            return fits && index.is_plain();
         });
+    for (std::int16_t column : key.referenced_columns)
+        require_exact_target(target.columns[static_cast<std::size_t>(column)]);
+    if (!has_key && has_deferrable_key) {
+        throw error(errc::object_not_in_prerequisite_state,
+                    "cannot use a deferrable unique constraint for referenced table \"" + target.name + "\"");
+    }
     if (!has_key) {
         throw error(errc::invalid_foreign_key,
                     "there is no unique constraint matching given keys for referenced table \"" + target.name + "\"");
@@ -615,6 +655,7 @@ void table_builder::finish() {
     for (waiting_key const& key : waiting_) add_foreign_key(key);
     session_.edit().put(table);
     settle_expressions();
+    for (auto const& index : new_indexes) bind_indexes(session_, table.id, index.id);
     // Stored expressions are bound once, as INSERT will, so that mistakes come to light here.
     name_space names = session_.names();
     names.catalog = &session_.edit().now();

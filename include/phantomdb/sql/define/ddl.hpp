@@ -107,6 +107,7 @@ private:
         bool deferrable = false, initially_deferred = false;
     };
     void add_key(ast constraint, std::string_view column, bool primary);
+    void add_key_using_index(ast constraint, bool primary);
     void add_check(ast constraint, std::string_view column);
     void add_foreign_key(waiting_key const& waiting);
     void apply_attributes(ast_list constraints);

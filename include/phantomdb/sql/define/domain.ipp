@@ -226,7 +226,7 @@ std::string create_domain(session_core& session, ast node, std::string_view text
                     "\"" + std::string(facts(domain.value.type.id).name) + "\" is not a valid base type for a domain")
             .at(character_position(text, node["typeName"].location()));
     }
-    require_collation(node["collClause"], domain.value.type.id, text);
+    domain.value.collation = column_collation(session, node["collClause"], domain.value.type.id, domain.over, text);
     made.id = session.new_id();
     session.new_id();  // of its array
 

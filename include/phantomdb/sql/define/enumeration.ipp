@@ -7,6 +7,7 @@
 #include <phantomdb/sql/define/ddl.hpp>
 #include <phantomdb/sql/define/domain.hpp>
 #include <phantomdb/sql/define/enumeration.hpp>
+#include <phantomdb/sql/index/definition.hpp>
 #include <phantomdb/sql/parse/ast_walk.hpp>
 #include <phantomdb/sql/parse/source_text.hpp>
 #include <phantomdb/sql/parse/types.hpp>
@@ -111,6 +112,11 @@ void rename_in_texts(session_core& session, schema::type_descriptor const& next)
         }
         for (auto& check : changed.checks) {
             if (may_name_label(check.expression)) check.expression = renamed("SELECT (", check.expression, behind);
+        }
+        for (std::string* stored : index_texts(changed)) {
+            if (!may_name_label(*stored)) continue;
+            *stored = renamed("SELECT (", *stored, behind);
+            has_type = true;
         }
         bool const is_same =
             std::ranges::equal(changed.columns, table->columns, {}, &schema::column_descriptor::default_expression,
@@ -296,6 +302,7 @@ void rename_type_in_texts(session_core& session, schema::type_descriptor const& 
         bool changed = false;
         for (auto& column : next.columns) changed |= !column.dropped && renamed(column.default_expression);
         for (auto& check : next.checks) changed |= renamed(check.expression);
+        for (std::string* stored : index_texts(next)) changed |= renamed(*stored);
         if (changed) session.edit().put(std::move(next));
     }
     for (auto const& [id, view] : before.views()) {

@@ -25,6 +25,11 @@ public:
         write(q_.list(root.expressions)[0]);
         return can_say_all_ ? std::move(made_) : beyond();
     }
+    code over(query::node expression, query::node source) {
+        only_source_ = source;
+        write(expression);
+        return std::move(made_);
+    }
     static code beyond() {
         code made;
         made.parts.emplace_back();
@@ -32,10 +37,20 @@ public:
     }
 
 private:
+    bool is_beyond_source(query::expression const& e) const {
+        constexpr std::size_t most_parts = 4096;
+        if (e.kind == query::expression_kind::column) return e.source != only_source_ || q_.is_row_key(e);
+        return e.kind == query::expression_kind::parameter || made_.parts.size() > most_parts;
+    }
+
     std::uint32_t write(query::node number) {
         using kind = query::expression_kind;
         query::expression const& e = q_.expressions[static_cast<std::size_t>(number)];
-        if (e.kind == kind::column) {
+        if (only_source_ != query::none && is_beyond_source(e)) {
+            made_.parts.emplace_back();
+            return static_cast<std::uint32_t>(made_.parts.size() - 1);
+        }
+        if (e.kind == kind::column && only_source_ == query::none) {
             query::node const defined_by = q_.sources[static_cast<std::size_t>(e.source)].relation;
             auto const& below = q_.relations[static_cast<std::size_t>(defined_by)];
             if (below.kind ==
@@ -92,6 +107,7 @@ private:
 
     query::query_view q_;
     code made_;
+    query::node only_source_ = query::none;
     bool can_say_all_ = true;
 };
 
@@ -111,6 +127,10 @@ bool needs_code(schema::column_descriptor const& column) {
 bool lacks_codes(schema::table_descriptor const& table) {
     return std::ranges::any_of(table.checks, [](auto const& check) { return check.code.empty(); }) ||
            std::ranges::any_of(table.columns, [](auto const& one) { return needs_code(one) && one.code.empty(); });
+}
+
+schema::expression_code code_over_source(query::query_view const& q, query::node expression, query::node source) {
+    return code_writer(q).over(expression, source);
 }
 
 schema::expression_code code_over_value(session_core& session, std::string const& condition, sql_type type) {

@@ -1,4 +1,5 @@
 #include <phantomdb/base/cancellation.hpp>
+#include <phantomdb/sql/bind/collations.hpp>
 #include <phantomdb/sql/define/ddl.hpp>
 #include <phantomdb/sql/define/drop.hpp>
 #include <phantomdb/sql/define/enumeration.hpp>
@@ -98,9 +99,7 @@ std::string create_database(session_core& session, ast node, std::string_view te
         } else if (what == "tablespace") {
             refuse_tablespace(value);
         } else if (what == "locale" || what == "lc_collate" || what == "icu_locale") {
-            if (value == "C" || value == "POSIX" || value == "C.UTF-8" || value == "C.utf8") continue;
-            session.note(severity::warning, errc::warning,
-                         "text is ordered by its bytes, not as locale \"" + value + "\" says");
+            continue;  // read together, below
         } else if (what == "connection_limit" || what == "allow_connections" || what == "is_template") {
             bool const changes_nothing = what == "connection_limit" ? integer_constant(option, text) == -1
                                                                     : option_flag(option) == (what[0] == 'a');
@@ -128,6 +127,7 @@ std::string create_database(session_core& session, ast node, std::string_view te
                 .at(character_position(text, option.location()));
         }
     }
+    database.collation = database_collation(session, node.list("options"));
     require_creating_databases(session, "permission denied to create database");
     require_membership(session, new_owner);
     database.owner = edit.now().role(new_owner)->name;

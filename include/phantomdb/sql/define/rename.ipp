@@ -1,6 +1,7 @@
 #include <phantomdb/sql/define/ddl.hpp>
 #include <phantomdb/sql/define/domain.hpp>
 #include <phantomdb/sql/define/enumeration.hpp>
+#include <phantomdb/sql/index/definition.hpp>
 #include <phantomdb/sql/parse/source_text.hpp>
 
 #include <algorithm>
@@ -45,6 +46,7 @@ void rename_column(session_core& session, schema::relation_reference found, std:
     auto const otherwise = rename_in_views(session, {{found.id, from, quote_name(to)}});
     // Stored expressions are text, which names the column.
     for (auto& check : table.checks) check.expression = with_column_renamed(check.expression, from, to);
+    for (std::string* stored : index_texts(table)) *stored = with_column_renamed(*stored, from, to);
     for (auto& column : table.columns) {
         if (column.dropped || column.generated != schema::generation::always_stored) continue;
         column.default_expression = with_column_renamed(column.default_expression, from, to);

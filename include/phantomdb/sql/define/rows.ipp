@@ -1,5 +1,6 @@
 #include <phantomdb/sql/define/index_build.hpp>
 #include <phantomdb/sql/define/rows.hpp>
+#include <phantomdb/sql/index/definition.hpp>
 #include <phantomdb/sql/parse/source_text.hpp>
 #include <phantomdb/sql/session/maintenance_work.hpp>
 
@@ -53,6 +54,7 @@ std::string written(schema::table_descriptor const& table) {
 }  // namespace
 
 void fill_index(session_core& session, schema::table_descriptor const& table, std::size_t index, bool is_new) {
+    if (table.indexes[index].is_definition_only()) return;
     require_newest_rows(session, table.id);
     auto layout = session.layouts.of(session.catalog().table(table.id));
     std::vector<datum> values;
@@ -212,6 +214,7 @@ void rewrite(session_core& session, schema::table_descriptor const& before, sche
     schema::table_descriptor renewed = after;
     for (auto& index : renewed.indexes) index.documents_by_bytes = false;
     session.edit().put(std::move(renewed));
+    bind_indexes(session, after.id);
     session.finish_edit();
     // Whether values still have what they refer to is looked at by who has changed them: old rows may break what is NOT VALID.
     auto described = std::make_shared<schema::table_descriptor>(*session.catalog().table(after.id));

@@ -1,8 +1,8 @@
 #include <phantomdb/mvcc/store_services.hpp>
 #include <phantomdb/schema/access_methods.hpp>
-#include <phantomdb/sql/bind/collations.hpp>
 #include <phantomdb/sql/define/ddl.hpp>
 #include <phantomdb/sql/define/rows.hpp>
+#include <phantomdb/sql/index/definition.hpp>
 #include <phantomdb/sql/parse/source_text.hpp>
 #include <phantomdb/sql/parse/statement_option.hpp>
 #include <phantomdb/sql/parse/types.hpp>
@@ -49,28 +49,6 @@ schema::engine engine_of(session_core& session, ast node) {
     if (method == schema::engine::hybrid && !mvcc::moves_online(*session.shared.shard))
         session.note(severity::warning, errc::warning, "in a cluster, tables using hybrid stay in the B+tree");
     return method;
-}
-
-void refuse_for_hash(ast node) {
-    auto unsupported = [](std::string_view what) {
-        return error(errc::feature_not_supported, "access method \"hash\" does not support " + std::string(what));
-    };
-    if (node.flag("unique")) throw unsupported("unique indexes");
-    if (!node.list("indexIncludingParams").empty()) throw unsupported("included columns");
-    if (node.list("indexParams").size() > 1) throw unsupported("multicolumn indexes");
-}
-
-void refuse_order_for_hash(ast element) {
-    auto said = [&](std::string_view field, std::string_view nothing) {
-        std::string_view order = element.text(field);
-        return !order.empty() && order != nothing;
-    };
-    if (said("ordering", "SORTBY_DEFAULT")) {
-        throw error(errc::feature_not_supported, "access method \"hash\" does not support ASC/DESC options");
-    }
-    if (said("nulls_ordering", "SORTBY_NULLS_DEFAULT")) {
-        throw error(errc::feature_not_supported, "access method \"hash\" does not support NULLS FIRST/LAST options");
-    }
 }
 
 }  // namespace
@@ -169,6 +147,7 @@ std::string create_table_as(session_core& session, prepared_statement const& pre
         schema::column_descriptor column;
         column.name = i < names.size() ? std::string(names[i].text("sval")) : bound.columns[i].name;
         column.type = bound.columns[i].type;
+        if (!bound.collations.empty()) column.collation = bound.collations[i];
         if (column.type.id == type_id::unknown) column.type.id = type_id::text;
         require_type_usage(session, column.type, column.domain);
         if (table.find_column(column.name) >= 0) {
@@ -208,52 +187,10 @@ std::string create_index(session_core& session, ast node, std::string_view text)
     auto before = table_named(session, name_of(node["relation"]), text);
     require_relation_owner(session, {schema::relation_type::table, before->id, 0});
     refuse_tablespace(node.text("tableSpace"));
-    std::string_view method = node.text("accessMethod");
-    schema::index_descriptor index;
-    index.method = method.empty() ? schema::engine::btree : index_engine_named(method);
-    bool hashed = index.method == schema::engine::hash;
-    if (hashed) refuse_for_hash(node);
-    note_engine(session, index.method);
-    if (node["whereClause"]) throw error(errc::feature_not_supported, "partial indexes are not supported");
-    if (node.flag("nulls_not_distinct"))
-        throw error(errc::feature_not_supported, "NULLS NOT DISTINCT is not supported");
-
     if (node.flag("concurrent")) note_waiting_writers(session);
     session.lock_for_definition(before->id);
     schema::table_descriptor table = *session.edit().now().table(before->id);
-    index.unique = node.flag("unique");
-    std::vector<std::string> names;
-    for (ast element : node.list("indexParams")) {
-        if (element["expr"]) throw error(errc::feature_not_supported, "indexes on expressions are not supported");
-        std::string column(element.text("name"));
-        schema::index_key key;
-        int ordinal = table.find_column(column);
-        if (ordinal < 0) throw error(errc::undefined_column, "column \"" + column + "\" does not exist");
-        key.column = static_cast<std::int16_t>(ordinal);
-        if (table.columns[static_cast<std::size_t>(ordinal)].type.id == type_id::json) {
-            throw error(errc::undefined_object, "data type json has no default operator class for access method \"" +
-                                                    std::string(codec::engine_name(index.method)) + "\"")
-                .with_hint(
-                    "You must specify an operator class for the index or define a default operator class for the data "
-                    "type.");
-        }
-        require_collation(element.list("collation"), table.columns[static_cast<std::size_t>(ordinal)].type.id, 0);
-        check_operator_class(element.list("opclass"), table.columns[static_cast<std::size_t>(ordinal)].type.id,
-                             index.method);
-        if (hashed) refuse_order_for_hash(element);
-        key.descending = element.text("ordering") == "SORTBY_DESC";
-        std::string_view nulls = element.text("nulls_ordering");
-        key.nulls_first = nulls == "SORTBY_NULLS_FIRST" || (nulls != "SORTBY_NULLS_LAST" && key.descending);
-        index.keys.push_back(key);
-        names.push_back(std::move(column));
-    }
-    for (ast element : node.list("indexIncludingParams")) {
-        std::string const column(element.text("name"));
-        if (table.find_column(column) < 0)
-            throw error(errc::undefined_column, "column \"" + column + "\" does not exist");
-    }
-    if (!node.list("indexIncludingParams").empty()) note_no_effect(session, "INCLUDE");
-    check_storage_parameters(session, node.list("options"), true);
+    schema::index_descriptor index = read_index(session, table, node, text);
     std::string given(node.text("idxname"));
     if (!given.empty() && session.edit().now().find_relation(table.schema, given)) {
         if (node.flag("if_not_exists")) {
@@ -264,7 +201,7 @@ std::string create_index(session_core& session, ast node, std::string_view text)
         throw error(errc::duplicate_table, "relation \"" + given + "\" already exists");
     }
     std::string columns;
-    for (auto const& one : names) columns += (columns.empty() ? "" : "_") + one;
+    for (auto const& one : index_column_names(table, index)) columns += (columns.empty() ? "" : "_") + one;
     index.name = given.empty() ? free_relation_name(session, table.schema, table.name, columns, "idx") : given;
     index.id = session.new_id();
     table.indexes.push_back(index);
@@ -288,12 +225,14 @@ void rebuild_indexes(session_core& session, schema::table_descriptor const& give
     schema::table_descriptor table = given;
     bool renewed = false;
     for (auto& index : table.indexes) {
-        if (index.primary || !is_meant(index) || !schema::has_documents_by_bytes(given, index)) continue;
+        bool const is_outdated = schema::has_documents_by_bytes(given, index) || !exec::has_current_sort_keys(index);
+        if (index.primary || !is_meant(index) || !is_outdated) continue;
         index.documents_by_bytes = false;
         renewed = true;
     }
     if (renewed) {
         session.edit().put(table);
+        bind_indexes(session, table.id, only);
         session.finish_edit();
     }
     for (std::size_t i = 0; i < table.indexes.size(); ++i) {

@@ -28,6 +28,7 @@ std::vector<schema::column_descriptor> columns_of(bound_statement const& bound) 
         schema::column_descriptor column;
         column.name = one.name;
         column.type = one.type.id == type_id::unknown ? sql_type{type_id::text, -1} : one.type;
+        if (!bound.collations.empty()) column.collation = bound.collations[columns.size()];
         columns.push_back(std::move(column));
     }
     return columns;

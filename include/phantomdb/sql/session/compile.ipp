@@ -1,5 +1,6 @@
 /// @file Defines `compile` and `fit_plan`: how a statement gets its plan, and how long it keeps it.
 #include <phantomdb/plan/optimizer.hpp>
+#include <phantomdb/sql/index/planning.hpp>
 #include <phantomdb/sql/session/compiled_query.hpp>
 #include <phantomdb/sql/session/core.hpp>
 #include <phantomdb/sql/statistics/join_sampler.hpp>
@@ -22,6 +23,7 @@ plan::table_facts facts_of(schema::table_layout const& layout, exec::sql_view co
         one.unique = index.unique;
         one.primary = index.primary;
         one.hashed = index.hashed;
+        if (index.partial) one.entries = static_cast<double>(counted_rows(view, index.id));
         one.ends_with_row_key = !index.unique && !index.hashed;
         for (auto const& part : index.parts) {
             if (part.type == type_id::jsonb && part.order.documents_by_bytes) {
@@ -127,6 +129,8 @@ void add_plan(session_core& session, compiled_query& query, parameter_values par
         exec::table_binding binding;
         binding.layout = session.layouts.of(table);
         query.facts.push_back(facts_of(*binding.layout, view));
+        if (auto computed = add_index_expressions(*binding.layout, query.facts.back()))
+            query.index_expressions.push_back(std::move(computed));
         if (table->id < schema::first_user_id) binding.produce = producer_of(session, *table);
         else query.facts.back().values = &estimators.emplace_back(planning, *binding.layout);
         query.tables.push_back(std::move(binding));
@@ -202,6 +206,7 @@ std::shared_ptr<compiled_query const> compile(session_core& session, prepared_st
     arena memory;
     std::vector<nullable_datum> constants;
     if (prepared.literals_apart && made->bound.cacheable) {
+        keep_index_constants(made->bound);
         made->literals = take_literals(made->bound, session.running_text);
         if (!made->literals.fill(session.running_text, memory, session.settings.active().formats, constants))
             constants.clear();

@@ -20,6 +20,7 @@ namespace phantomdb::sql {
 /// The parts refer to each other: it stays where it was made.
 struct compiled_query {
     bound_statement bound;
+    std::vector<std::shared_ptr<plan::index_expressions const>> index_expressions;  ///< `facts` borrow them
     std::vector<plan::table_facts> facts;
     plan::plan plan;
     std::vector<exec::table_binding> tables;

@@ -1,3 +1,4 @@
+#include <phantomdb/database/catalog/index_text.hpp>
 #include <phantomdb/exec/vector/executable.hpp>
 #include <phantomdb/sql/parse/source_text.hpp>
 #include <phantomdb/sql/parse/types.hpp>
@@ -349,6 +350,9 @@ void session_core::apply_rules(schema::table_layout const& layout, std::vector<d
             types.push_back(column.type);
             names += (names.empty() ? "" : ", ") + quote_name(column.name);
             parameters += (parameters.empty() ? "$" : ", $") + std::to_string(types.size());
+            if (!column.collation.is_default())
+                parameters +=
+                    " COLLATE " + collation_text(catalog(), column.collation, [](schema::object_id) { return false; });
         }
         std::string const from = " FROM (VALUES (" + parameters + ")) AS " + quote_name(table.name) + "(" + names + ")";
         auto over_row = [&](std::string const& expressions, std::vector<sql_type> assigned_to) {

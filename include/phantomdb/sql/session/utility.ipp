@@ -346,12 +346,16 @@ std::string run_constraints_set(session_core& session, ast node) {
         for (auto const& [id, table] : session.catalog().tables()) {
             auto home = session.catalog().schema(table->schema);
             if (!home || home->database != session.database || (!place.empty() && home->name != place)) continue;
-            for (auto const& key : table->foreign_keys) {
-                if (key.name != name) continue;
+            auto const set = [&, owner = id](auto const& key) {
+                if (key.name != name) return;
                 found = true;
                 if (!key.deferrable)
                     throw error(errc::wrong_object_type, "constraint \"" + name + "\" is not deferrable");
-                session.checks->set(id, name, deferred);
+                session.checks->set(owner, name, deferred);
+            };
+            for (auto const& key : table->foreign_keys) set(key);
+            for (auto const& index : table->indexes) {
+                if (index.constraint) set(index);
             }
         }
         if (!found) throw error(errc::undefined_object, "constraint \"" + name + "\" does not exist");

@@ -31,7 +31,7 @@ double sum_over_list(column_condition const& condition, parameter_values paramet
 /// The conditions in the order of the index's columns: single values, then any one condition. Empty if they do not fit so.
 std::vector<column_condition const*> along_index(schema::table_layout::index const& index,
                                                  std::span<column_condition const> conditions) {
-    if (index.hashed || index.parts.size() < conditions.size()) return {};
+    if (index.hashed || index.partial || index.parts.size() < conditions.size()) return {};
     std::vector<column_condition const*> order;
     for (schema::key_part const& part : std::span(index.parts).first(conditions.size())) {
         auto const condition = std::ranges::find(conditions, part.column, &column_condition::column);

@@ -133,6 +133,7 @@ private:
 
     index_way index_for(class_set shared) const {
         for (std::size_t i = 0; loaded_.weight > 1 && i < layout_.indexes.size(); ++i) {
+            if (layout_.indexes[i].partial) continue;
             schema::key_part const& first = layout_.indexes[i].parts[0];
             for (key_column const& key : keys_) {
                 // Keys of real and double precision differ, although their values hash alike.

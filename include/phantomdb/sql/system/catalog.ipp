@@ -5,6 +5,7 @@
 #include <phantomdb/schema/target_index.hpp>
 #include <phantomdb/sql/define/extensions.hpp>
 #include <phantomdb/sql/system/dependencies.hpp>
+#include <phantomdb/sql/system/indexes.hpp>
 #include <phantomdb/sql/system/planner_statistics.hpp>
 #include <phantomdb/sql/system/rows.hpp>
 #include <phantomdb/value/array.hpp>
@@ -35,10 +36,10 @@ void fill_namespace(system_rows& rows) {
 void fill_class(system_rows& rows) {
     auto add = [&](schema::object_id id, std::string const& name, guarded_object const& object,
                    schema::object_id method, double tuples, bool has_index, std::string_view kind, std::size_t columns,
-                   std::size_t checks, bool triggers) {
+                   std::size_t checks, bool triggers, std::optional<std::string> const& options = {}) {
         rows.add(id, name, object.schema, 0, 0, object.owner, method, id, 0, 0, tuples, 0, 0, has_index, false, "p",
                  kind, columns, checks, kind == "v", triggers, false, false, false, true, kind == "r" ? "d" : "n",
-                 false, 0, 0, 0, kind == "i" ? std::nullopt : rows.privileges_of(object), nullptr, nullptr);
+                 false, 0, 0, 0, kind == "i" ? std::nullopt : rows.privileges_of(object), options, nullptr);
     };
     rows.each_table([&](schema::table_descriptor const& table) {
         double tuples = -1;
@@ -55,8 +56,8 @@ void fill_class(system_rows& rows) {
             static_cast<std::size_t>(std::ranges::count_if(table.checks, [](auto const& one) { return !one.origin; })),
             triggers);
         for (auto const& index : table.indexes) {
-            add(index.id, index.name, object, method_of_index(table, index).id, tuples, false, "i", index.keys.size(),
-                0, false);
+            add(index.id, index.name, object, method_of_index(table, index).id, tuples, false, "i",
+                index.keys.size() + index.included.size(), 0, false, index_options(index));
         }
     });
     rows.each_view([&](schema::view_descriptor const& view) {
@@ -89,7 +90,7 @@ void fill_attribute(system_rows& rows) {
                  is_array(column.type.id) ? 1 : 0, -1, modifier, type.size > 0 && type.size <= 8, "i",
                  type.size < 0 ? "x" : "p", "", column.not_null, has_default, column.missing.has_value(), identity,
                  column.generated == schema::generation::always_stored ? "s" : "", column.dropped, true, 0,
-                 type.category == 'S' ? 100 : 0,
+                 type.category == 'S' || !column.collation.is_default() ? column.collation.id : 0,
                  column.grants.empty() ? std::nullopt : std::optional(privileges_array(column.grants, rows.catalog)),
                  nullptr, nullptr, nullptr);
     };
@@ -101,13 +102,8 @@ void fill_attribute(system_rows& rows) {
             add(table.id, i, column, has_own_default(column) && !identity);
         }
         for (auto const& index : table.indexes) {
-            for (std::size_t i = 0; i < index.keys.size(); ++i) {
-                schema::column_descriptor column;
-                column.name = table.columns[static_cast<std::size_t>(index.keys[i].column)].name;
-                column.type = table.columns[static_cast<std::size_t>(index.keys[i].column)].type;
-                column.domain = table.columns[static_cast<std::size_t>(index.keys[i].column)].domain;
-                add(index.id, i, column, false);
-            }
+            auto const columns = index_attributes(table, index);
+            for (std::size_t i = 0; i < columns.size(); ++i) add(index.id, i, columns[i], false);
         }
     });
     rows.each_view([&](schema::view_descriptor const& view) {
@@ -131,7 +127,7 @@ void add_domain(system_rows& rows, schema::type_descriptor const& domain) {
              base.size > 0 && base.size <= 8, "d", std::string(1, base.category), false, true, ",", 0, 0, 0, domain_in,
              value_function_of(is_array(value.type.id) ? "array" : std::string(base.pg_name), "out"), value.not_null,
              over != 0 ? over : oid_of(value.type), has_modifier ? value.type.modifier + (adds_header ? 4 : 0) : -1,
-             is_array(value.type.id) ? 1 : 0, base.category == 'S' ? 100 : 0, shown_default,
+             is_array(value.type.id) ? 1 : 0, base.category == 'S' ? value.collation.id : 0, shown_default,
              rows.privileges_of(guarded_object_of(rows.catalog, domain)));
 }
 
@@ -180,20 +176,6 @@ void fill_enum(system_rows& rows) {
 
 // ---- keys and constraints ----
 
-void fill_index(system_rows& rows) {
-    rows.each_table([&](schema::table_descriptor const& table) {
-        for (auto const& index : table.indexes) {
-            std::vector<int> options;
-            for (auto const& key : index.keys) options.push_back((key.descending ? 1 : 0) | (key.nulls_first ? 2 : 0));
-            std::string const zeros = make_array(type_id::oidvector, std::vector<int>(options.size()));
-            rows.add(index.id, table.id, index.keys.size(), index.keys.size(), index.unique, false, index.primary,
-                     false, true, false, true, false, true, true, false,
-                     attribute_numbers(type_id::int2vector, columns_of(index)), zeros, zeros,
-                     make_array(type_id::int2vector, options), nullptr, nullptr);
-        }
-    });
-}
-
 std::string_view action_letter(schema::referential_action action) {
     switch (action) {
         case schema::referential_action::restrict_: return "r";
@@ -209,8 +191,9 @@ void fill_constraint(system_rows& rows) {
     rows.each_table([&](schema::table_descriptor const& table) {
         for (auto const& index : table.indexes) {
             if (!index.constraint) continue;
-            rows.add(derived_id(table.id, index.name), index.name, table.schema, index.primary ? "p" : "u", false,
-                     false, true, table.id, 0, index.id, 0, 0, " ", " ", " ", true, 0, true,
+            rows.add(derived_id(table.id, index.name), index.name, table.schema,
+                     index.is_primary_constraint() ? "p" : "u", index.deferrable, index.initially_deferred, true,
+                     table.id, 0, index.id, 0, 0, " ", " ", " ", true, 0, true,
                      attribute_numbers(array_of(type_id::int2), columns_of(index)), nullptr, nullptr);
         }
         for (auto const& check : table.checks) {
@@ -309,8 +292,11 @@ void fill_pg_sequences(system_rows& rows) {
 void fill_database(system_rows& rows) {
     for (auto const& [id, one] : rows.catalog.databases()) {
         guarded_object const object = guarded_object_of(rows.catalog, *one);
-        rows.add(id, one->name, object.owner, 6, "c", one->name == "template1", true, -1, 1663, "C", "C", nullptr,
-                 nullptr, rows.privileges_of(object));
+        auto const& order = one->collation;
+        std::string const locale = order.of_icu || order.locale.empty() ? "C" : order.locale;
+        rows.add(id, one->name, object.owner, 6, order.of_icu ? "i" : "c", one->name == "template1", true, -1, 1663,
+                 locale, locale, order.of_icu ? std::optional(order.locale) : std::nullopt, nullptr,
+                 rows.privileges_of(object));
     }
 }
 
@@ -491,7 +477,8 @@ void fill_pg_tables(system_rows& rows) {
 void fill_indexes(system_rows& rows) {
     rows.each_table([&](schema::table_descriptor const& table) {
         for (auto const& index : table.indexes) {
-            rows.add(table.schema_name, table.name, index.name, nullptr, index_definition(table, index));
+            rows.add(table.schema_name, table.name, index.name, nullptr,
+                     index_writer(rows.catalog, table, index, rows.visibility()).definition());
         }
     });
 }
@@ -506,6 +493,7 @@ void fill_am(system_rows& rows) {
     for (access_method const& one : access_methods) {
         rows.add(one.id, one.name, one.handler, one.of_tables ? "t" : "i");
     }
+    for (access_method const& one : absent_methods) rows.add(one.id, one.name, one.handler, "i");
 }
 
 void fill_proc(system_rows& rows) {
@@ -538,11 +526,6 @@ void fill_extension(system_rows& rows) {
     for (auto const& one : built_in_extensions) {
         rows.add(id++, one.name, postgres_role, schema::pg_catalog_id, false, one.version);
     }
-}
-
-void fill_collation(system_rows& rows) {
-    rows.add(100, "default", schema::pg_catalog_id, postgres_role, "d", true, -1, nullptr, nullptr);
-    rows.add(950, "C", schema::pg_catalog_id, postgres_role, "c", true, -1, "C", "C");
 }
 
 }  // namespace

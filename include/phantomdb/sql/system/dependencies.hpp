@@ -6,6 +6,7 @@
 #include <phantomdb/database/catalog/catalog_text.hpp>
 #include <phantomdb/schema/object_head.hpp>
 #include <phantomdb/schema/target_index.hpp>
+#include <phantomdb/sql/index/definition.hpp>
 #include <phantomdb/sql/system/rows.hpp>
 
 #include <cstddef>
@@ -75,7 +76,8 @@ private:
         for (auto const& index : table.indexes) {
             address const user = index.constraint ? constraint_at(table.id, index.name) : relation_at(index.id);
             if (index.constraint) add(relation_at(index.id), user, internal);
-            for (auto const& key : index.keys) add(user, relation_at(table.id, key.column), automatic);
+            for (std::int16_t column : ddl::columns_used(table, index))
+                add(user, relation_at(table.id, column), automatic);
         }
         for (auto const& check : table.checks) {
             if (!check.origin) add(constraint_at(table.id, check.name), relation_at(table.id), automatic);

@@ -130,7 +130,9 @@ void fill_table_constraints(system_rows& rows) {
                      deferrable ? "YES" : "NO", deferred ? "YES" : "NO", "YES");
         };
         for (auto const& index : table.indexes) {
-            if (index.constraint) add(index.name, index.primary ? "PRIMARY KEY" : "UNIQUE", false, false);
+            if (index.constraint)
+                add(index.name, index.is_primary_constraint() ? "PRIMARY KEY" : "UNIQUE", index.deferrable,
+                    index.initially_deferred);
         }
         for (auto const& key : table.foreign_keys) add(key.name, "FOREIGN KEY", key.deferrable, key.initially_deferred);
         for (auto const& check : table.checks) {

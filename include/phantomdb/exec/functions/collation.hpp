@@ -1,0 +1,37 @@
+/// @file Defines the functions that the binder writes for collations (sql/collation/apply.ipp).
+#pragma once
+
+#include <phantomdb/exec/call_context.hpp>
+#include <phantomdb/exec/collation_library.hpp>
+#include <phantomdb/value/array.hpp>
+
+#include <string_view>
+
+namespace phantomdb::exec::functions {
+
+inline std::string_view sort_key(call_context& context, std::string_view text, std::string_view locale,
+                                 bool keeps_text) {
+    return collations().sort_key(context.memory, text, locale, keeps_text);
+}
+
+inline std::string_view sort_keys(call_context& context, std::string_view array, std::string_view locale,
+                                  bool keeps_text) {
+    array_value const texts(array);
+    array_builder keys(type_id::bytea);
+    for (std::size_t i = 0; i < texts.size(); ++i) {
+        nullable_datum cell = texts[i];
+        if (!cell.null) cell.value = datum{sort_key(context, cell.value.t, locale, keeps_text)};
+        keys.add(cell);
+    }
+    return context.memory.copy(keys.take());
+}
+
+/// The text that a sort key has kept.
+inline std::string_view sort_key_text(std::string_view key) { return key.substr(key.find('\0') + 1); }
+
+inline std::string_view case_in_locale(call_context& context, std::string_view text, std::string_view locale,
+                                       bool to_upper) {
+    return collations().change_case(context.memory, text, locale, to_upper);
+}
+
+}  // namespace phantomdb::exec::functions

@@ -1,0 +1,41 @@
+/// @file Defines `index_rows`, which computes the predicates, expressions and sort keys of indexes for whoever writes or checks entries.
+#pragma once
+
+#include <phantomdb/base/arena.hpp>
+#include <phantomdb/schema/table_layout.hpp>
+
+#include <map>
+#include <memory>
+#include <optional>
+#include <vector>
+
+namespace phantomdb::exec {
+
+/// Keeps the programs of the indexes that it has met. Not thread-safe.
+class index_rows {
+public:
+    /// Whether the index has an entry for `row`. If so `row` becomes the row that the index's parts refer to, valid until the next call.
+    /// Throws what expressions throw; 55000 for sort keys of another version of ICU, 0A000 without ICU.
+    bool admit(schema::table_layout const& layout, schema::table_layout::index const& index,
+               schema::row_reference& row) {
+        return (index.is_plain() || extend(layout, index, row)) && schema::has_entry(index, row);
+    }
+
+private:
+    struct programs;
+    bool extend(schema::table_layout const& layout, schema::table_layout::index const& index,
+                schema::row_reference& row);
+
+    std::map<schema::object_id, std::shared_ptr<programs const>> programs_;
+    std::vector<datum> values_;
+    std::vector<std::uint8_t> nulls_;
+    arena memory_;
+};
+
+/// Whether this program makes the same sort keys as those in the index; true if it has none.
+bool has_current_sort_keys(schema::index_descriptor const& index);
+
+/// Whether an immutable condition that reads no column is true.
+bool is_true_constant(schema::expression_code const& condition);
+
+}  // namespace phantomdb::exec

@@ -1,0 +1,285 @@
+/// @file Implements the collations of the catalog: their names, statements and rows. Each is kept in the record of its schema.
+#pragma once
+
+#include <phantomdb/sql/bind/collations.hpp>
+#include <phantomdb/sql/define/ddl.hpp>
+#include <phantomdb/sql/define/drop.hpp>
+#include <phantomdb/sql/define/rows.hpp>
+#include <phantomdb/sql/parse/source_text.hpp>
+#include <phantomdb/sql/parse/statement_option.hpp>
+#include <phantomdb/sql/system/rows.hpp>
+
+#include <algorithm>
+#include <map>
+
+namespace phantomdb::sql {
+
+namespace {
+
+using schema::collation_descriptor;
+
+struct collation_place {
+    schema::object_id home = 0;
+    collation_descriptor collation;
+};
+
+std::optional<collation_place> find_collation(name_space const& names, ddl::written_name const& written,
+                                              bool is_stored = false) {
+    std::vector<schema::object_id> path = names.search_path;
+    for (auto const& [id, home] : names.catalog->schemas()) {
+        if (home->database == names.database && (is_stored || !written.schema.empty())) path.push_back(id);
+    }
+    for (schema::object_id id : path) {
+        auto const home = names.catalog->schema(id);
+        if (!home || (!written.schema.empty() && home->name != written.schema)) continue;
+        bool const is_system = id == schema::pg_catalog_id;
+        std::string name = written.name;
+        if (is_system && name.ends_with(".UTF-8")) name.replace(name.size() - 5, 5, "utf8");
+        for (auto const& one : is_system ? built_in_collations() : home->collations) {
+            if (one.name == name) return collation_place{id, one};
+        }
+    }
+    return std::nullopt;
+}
+
+error no_such_collation(ddl::written_name const& name) {
+    return error(errc::undefined_object, "collation \"" + name.text() + "\" for encoding \"UTF8\" does not exist");
+}
+
+std::map<std::string, std::string> locale_options(ast_list options) {
+    std::map<std::string, std::string> words;
+    for (ast option : options) {
+        ast const given = option["arg"];
+        auto const word = given.is("TypeName") ? given.names("names").back() : given.text("sval");
+        if (!words.emplace(option.text("defname"), word).second)
+            throw error(errc::syntax_error, "conflicting or redundant options");
+    }
+    return words;
+}
+
+collation_descriptor read_collation(name_space const& names, ast_list options) {
+    auto words = locale_options(options);
+    collation_descriptor collation;
+    for (ast option : options) {
+        std::string const what(option.text("defname"));
+        if (what == "from") {
+            ast_list const model = option["arg"].list(option["arg"].is("List") ? "items" : "names");
+            if (options.size() > 1 || model.empty())
+                throw error(errc::syntax_error, "conflicting or redundant options");
+            collation = collation_named(names, model, 0);
+            if (!collation.is_default()) return collation;
+            throw error(errc::invalid_object_definition, "collation \"default\" cannot be copied");
+        }
+        if (what == "deterministic") collation.deterministic = option_flag(option);
+        else if (what != "provider" && what != "locale" && what != "lc_collate" && what != "lc_ctype" &&
+                 what != "version")
+            throw error(errc::syntax_error, "collation attribute \"" + what + "\" not recognized");
+    }
+    std::string const provider = boost::algorithm::to_lower_copy(words["provider"]);
+    if (!provider.empty() && provider != "icu" && provider != "libc")
+        throw error(errc::invalid_object_definition, "unrecognized collation provider: " + provider);
+    collation.of_icu = provider == "icu";
+    std::string const source = collation.of_icu || words.contains("locale") ? "locale" : "lc_collate";
+    if (!words.contains(source))
+        throw error(errc::invalid_object_definition, "parameter \"" + source + "\" must be specified");
+    collation.locale = words[source];
+    if (!collation.deterministic && !collation.of_icu)
+        throw error(errc::feature_not_supported, "nondeterministic collations not supported with this provider");
+    require_locale(collation);
+    return collation;
+}
+
+void create_collation(session_core& session, ast node, std::string_view text) {
+    session.edit();
+    auto const name = ddl::name_of(node.list("defnames"));
+    schema::schema_descriptor home = ddl::schema_for(session, name, text);
+    ddl::refuse_system_objects(home.id, name.name);
+    collation_descriptor collation = read_collation(session.names(), node.list("definition"));
+    if (std::ranges::count(home.collations, name.name, &collation_descriptor::name) > 0) {
+        std::string const message = "collation \"" + name.name + "\" already exists";
+        if (!node.flag("if_not_exists")) throw error(errc::duplicate_object, message);
+        return session.note(severity::notice, errc::duplicate_object, message + ", skipping");
+    }
+    collation.id = session.new_id();
+    collation.name = name.name;
+    collation.owner = session.role;
+    home.collations.push_back(std::move(collation));
+    session.edit().put(std::move(home));
+}
+
+collation_place owned_collation(session_core& session, ddl::written_name const& name) {
+    auto const place = find_collation(session.names(), name);
+    if (!place) throw no_such_collation(name);
+    ddl::refuse_system_objects(place->home, name.name);
+    auto const owner = session.catalog().role(place->collation.owner);
+    if (owner) ddl::require_membership(session, owner->id);
+    else ddl::require_schema_owner(session, *session.catalog().schema(place->home));
+    return *place;
+}
+
+/// Whether stored SQL has a COLLATE with this name.
+bool says_collate(std::string_view text, std::string const& name) {
+    token_reader reader(text);
+    for (token t = reader.next(); !t.text.empty(); t = reader.next()) {
+        if (!t.is_word("collate")) continue;
+        t = reader.next();
+        for (token_reader ahead = reader; ahead.next().is('.');) t = ahead.next();
+        if (t.is_word(name) || t.text == quote_name(name) || t.text == "\"" + name + "\"") return true;
+    }
+    return false;
+}
+
+/// Drops what uses a collation, or refuses with 2BP01.
+void drop_collation_users(session_core& session, collation_descriptor const& collation, bool cascade) {
+    using ddl::object_kind;
+    schema::catalog const before = session.edit().now();
+    ddl::dropping plan(session);
+    auto const is_here = [&](schema::object_id home) { return before.schema(home)->database == session.database; };
+    auto const names_it = [&](std::string const& text) { return says_collate(text, collation.name); };
+    auto const announce = [&](std::string const& user) {
+        if (cascade) return session.note(severity::notice, sqlstate{"00000"}, "drop cascades to " + user);
+        std::string const what = "collation " + quote_name(collation.name);
+        throw error(errc::dependent_objects_still_exist, "cannot drop " + what + " because other objects depend on it")
+            .with_detail(user + " depends on " + what)
+            .with_hint("Use DROP ... CASCADE to drop the dependent objects too.");
+    };
+    auto const add = [&](ddl::dropped_object const& user) {
+        announce(plan.description(user));
+        plan.target(user);
+    };
+    auto const is_in_key = [&](schema::index_key const& key) {
+        return (key.says_collation && key.collation.id == collation.id) || names_it(key.expression);
+    };
+    for (auto const& [id, table] : before.tables()) {
+        if (!is_here(table->schema)) continue;
+        for (auto const& column : table->columns) {
+            if (column.dropped) continue;
+            bool const is_named = names_it(column.default_expression);
+            if (column.collation.id == collation.id || (is_named && column.generated != schema::generation::none))
+                add({object_kind::column, id, column.name});
+            else if (is_named) add({object_kind::column_default, id, column.name});
+        }
+        for (auto const& check : table->checks) {
+            if (!check.origin && names_it(check.expression)) add({object_kind::check, id, check.name});
+        }
+        for (auto const& index : table->indexes) {
+            if (!names_it(index.predicate) && std::ranges::none_of(index.keys, is_in_key)) continue;
+            announce("index " + index.name);
+            session.lock_for_definition(id);
+            schema::table_descriptor next = *session.edit().now().table(id);
+            ddl::require_no_reference(session, next, index, "index " + index.name);
+            ddl::erase_all(session, index.id);
+            std::erase_if(next.indexes, [&](auto const& one) { return one.id == index.id; });
+            session.edit().put(std::move(next));
+        }
+    }
+    for (auto const& [id, view] : before.views()) {
+        if (is_here(view->schema) && names_it(view->query)) add({object_kind::view, id, {}});
+    }
+    for (auto const& [id, type] : before.types()) {
+        if (!type->domain || !is_here(type->schema)) continue;
+        for (auto const& check : type->domain->checks) {
+            if (names_it(check.expression)) add({object_kind::domain_check, id, check.name});
+        }
+        if (type->domain->value.collation.id == collation.id) add({object_kind::type, id, {}});
+    }
+    plan.execute(true);
+}
+
+void drop_collation(session_core& session, ddl::written_name const& name, ast node) {
+    session.edit();
+    if (node.flag("missing_ok") && !find_collation(session.names(), name))
+        return session.note(severity::notice, sqlstate{"00000"},
+                            "collation \"" + name.text() + "\" does not exist, skipping");
+    collation_place const place = owned_collation(session, name);
+    drop_collation_users(session, place.collation, node.text("behavior") == "DROP_CASCADE");
+    schema::schema_descriptor home = *session.edit().now().schema(place.home);
+    std::erase_if(home.collations, [&](auto const& one) { return one.id == place.collation.id; });
+    session.edit().put(std::move(home));
+}
+
+void change_collation_owner(session_core& session, ast node) {
+    session.edit();
+    collation_place const place = owned_collation(session, ddl::name_of(node["object"].list("items")));
+    schema::object_id const owner = ddl::role_of(session, node["newowner"])->id;
+    ddl::require_membership(session, owner);
+    schema::schema_descriptor home = *session.edit().now().schema(place.home);
+    std::ranges::find(home.collations, place.collation.id, &collation_descriptor::id)->owner = owner;
+    session.edit().put(std::move(home));
+}
+
+}  // namespace
+
+void require_collatable(type_id type, int position) {
+    if (is_collatable(type)) return;
+    throw error(errc::datatype_mismatch, "collations are not supported by type " + format_type({type})).at(position);
+}
+
+collation_descriptor collation_named(name_space const& names, ast_list name, int position, bool is_stored) {
+    auto const written = ddl::name_of(name);
+    if (auto const place = find_collation(names, written, is_stored)) return place->collation;
+    throw no_such_collation(written).at(position);
+}
+
+collation_descriptor column_collation(session_core& session, ast written, type_id type, schema::object_id domain,
+                                      std::string_view text) {
+    if (!written)
+        return domain != 0 ? session.edit().now().type(domain)->domain->value.collation : collation_descriptor();
+    int const position = character_position(text, written.location());
+    collation_descriptor collation = collation_named(session.names(), written.list("collname"), position);
+    require_collatable(type, position);
+    return collation;
+}
+
+collation_descriptor database_collation(session_core& session, ast_list options) {
+    auto words = locale_options(options);
+    collation_descriptor collation;
+    collation.of_icu = words["locale_provider"] == "icu";
+    collation.locale = words[collation.of_icu ? "icu_locale" : words.contains("lc_collate") ? "lc_collate" : "locale"];
+    if (collation.of_icu && collation.locale.empty())
+        throw error(errc::invalid_parameter_value, "ICU locale must be specified");
+    try {
+        require_locale(collation);
+        return collation;
+    } catch (error const&) {  // a dump from Windows, say, still loads
+        session.note(severity::warning, errc::warning,
+                     "text is ordered by its bytes, not as locale \"" + collation.locale + "\" says");
+        return {};
+    }
+}
+
+std::optional<std::string> define_collation(session_core& session, ast node, std::string_view text) {
+    constexpr std::string_view kind = "OBJECT_COLLATION";
+    if (node.is("DefineStmt") && node.text("kind") == kind) {
+        create_collation(session, node, text);
+        return "CREATE COLLATION";
+    }
+    if (node.is("AlterOwnerStmt") && node.text("objectType") == kind) {
+        change_collation_owner(session, node);
+        return "ALTER COLLATION";
+    }
+    if (!node.is("DropStmt") || node.text("removeType") != kind) return std::nullopt;
+    for (ast object : node.list("objects")) drop_collation(session, ddl::name_of(object.list("items")), node);
+    return "DROP COLLATION";
+}
+
+void fill_collation(system_rows& rows) {
+    auto const add = [&](collation_descriptor const& one, schema::object_id home) {
+        constexpr int any_encoding = -1, utf8_encoding = 6;
+        std::optional<std::string> of_libc, of_icu;
+        if (!one.is_default()) (one.of_icu ? of_icu : of_libc) = one.locale;
+        rows.add(one.id, one.name, home, one.owner != 0 ? one.owner : postgres_role,
+                 of_icu    ? "i"
+                 : of_libc ? "c"
+                           : "d",
+                 one.deterministic, of_icu || one.id < schema::first_user_id ? any_encoding : utf8_encoding, of_libc,
+                 of_libc, of_icu, nullptr);
+    };
+    for (auto const& one : built_in_collations()) add(one, schema::pg_catalog_id);
+    for (auto const& [id, home] : rows.catalog.schemas()) {
+        if (!rows.is_here(id)) continue;
+        for (auto const& one : home->collations) add(one, id);
+    }
+}
+
+}  // namespace phantomdb::sql

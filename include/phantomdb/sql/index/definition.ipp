@@ -1,0 +1,375 @@
+/// @file Defines what sql/index/definition.hpp declares.
+#pragma once
+
+#include <phantomdb/exec/collation_library.hpp>
+#include <phantomdb/exec/table/row_program.hpp>
+#include <phantomdb/schema/access_methods.hpp>
+#include <phantomdb/sql/bind/collations.hpp>
+#include <phantomdb/sql/bind/immutability.hpp>
+#include <phantomdb/sql/define/ddl.hpp>
+#include <phantomdb/sql/define/expression_code.hpp>
+#include <phantomdb/sql/index/definition.hpp>
+#include <phantomdb/sql/parse/source_text.hpp>
+
+#include <algorithm>
+#include <set>
+
+namespace phantomdb::sql::ddl {
+
+namespace {
+
+std::string from_indexed(schema::table_descriptor const& table) {
+    return " FROM " + quote_name(table.schema_name) + "." + quote_name(table.name);
+}
+
+std::string index_method_name(schema::index_descriptor const& index) {
+    return index.is_definition_only() ? index.absent_method : std::string(codec::engine_name(index.method));
+}
+
+/// Whether labels of enums or names of objects, which can change, are read or written.
+bool converts_names(schema::expression_code const& stored) {
+    auto const has_names = [](type_id type) {
+        return is_enumerated(type) || (is_object_id(type) && type != type_id::oid);
+    };
+    return std::ranges::any_of(stored.parts, [&](auto const& part) {
+        if (part.what != schema::expression_code::step::cast && part.function != " ||") return false;
+        return std::ranges::any_of(part.operands, [&](std::uint32_t operand) {
+            return has_names(stored.parts[operand].type.id) != has_names(part.type.id);
+        });
+    });
+}
+
+/// Such a function cannot be run by every writer of a table.
+bool calls_the_session(query::expression const& e) {
+#define X(enumerator, ...) function_id::enumerator,
+    static constexpr function_id of_sessions[] = {PHANTOMDB_SYSTEM_FUNCTIONS(X)};
+#undef X
+    return e.kind == query::expression_kind::call && std::ranges::count(of_sessions, e.function) > 0;
+}
+
+/// Gives an index its codes and collations. The table is in the session's edit.
+class index_binder {
+public:
+    index_binder(session_core& session, schema::table_descriptor const& table, schema::index_descriptor& index)
+        : session_(session), table_(table), index_(index) {}
+
+    void run() {
+        if (!index_.predicate.empty()) {
+            bound("SELECT 1" + from_indexed(table_) + " WHERE (" + index_.predicate + ")");
+            index_.predicate_code = code_of(selected("(" + index_.predicate + ")::boolean"), "predicate");
+        }
+        for (schema::index_key& key : index_.keys) {
+            if (key.column < 0) bind_expression(key);
+            else if (!key.says_collation)
+                key.collation = table_.columns[static_cast<std::size_t>(key.column)].collation;
+            if (key.says_collation) require_collatable(schema::type_of_key(table_, key).id, 0);
+            if (!index_.is_definition_only()) choose_form(key);
+        }
+    }
+
+private:
+    bound_statement bound(std::string const& text) const {
+        bind_context context = session_.binding();
+        context.names.catalog = &session_.edit().now();
+        context.names.role = 0;
+        parsed_script const script = parse(text);
+        return sql::bind(script.statements().front().node, {}, context);
+    }
+    bound_statement selected(std::string const& text) const {
+        bound("SELECT 1" + from_indexed(table_) + " WHERE (" + text + ") IS NULL");  // no aggregates, windows or sets
+        return bound("SELECT (" + text + ")" + from_indexed(table_));
+    }
+
+    schema::expression_code code_of(bound_statement const& statement, std::string const& what) const {
+        query::query_view const q = statement.query.view();
+        query::relation const& root = q.relations[q.root];
+        query::node const result = q.list(root.expressions)[0];
+        schema::expression_code stored = code_over_source(q, result, q.relations[root.left].source);
+        if (!index_.is_definition_only() && !exec::row_program::of(stored))
+            throw error(errc::feature_not_supported, "this index " + what + " is not supported");
+        if (!is_immutable(q, result) || converts_names(stored))
+            throw error(errc::invalid_object_definition, "functions in index " + what + " must be marked IMMUTABLE");
+        if (std::ranges::any_of(q.expressions, calls_the_session)) {
+            if (index_.unique)
+                throw error(errc::feature_not_supported, "a unique index can call built-in functions only");
+            index_.absent_method = index_method_name(index_);
+        }
+        return stored;
+    }
+
+    void bind_expression(schema::index_key& key) const {
+        // Full-text search is not there, but its indexes should not stop a migration.
+        if (index_.is_definition_only() && key.expression.find("to_tsvector") != std::string::npos) return;
+        bound_statement const statement = selected(key.expression);
+        key.code = code_of(statement, "expression");
+        if (key.says_collation) return;
+        key.collation = statement.collations.empty() ? schema::collation_descriptor() : statement.collations[0];
+    }
+
+    /// Bytes serve equality, foreign keys and programs without ICU, so sort keys are kept only where asked for or needed.
+    void choose_form(schema::index_key& key) const {
+        type_id const type = schema::type_of_key(table_, key).id;
+        if (type == type_id::json) {
+            throw error(errc::undefined_object, "data type json has no default operator class for access method \"" +
+                                                    index_method_name(index_) + "\"")
+                .with_hint(
+                    "You must specify an operator class for the index or define a default operator class for the data "
+                    "type.");
+        }
+        if (key.says_collation && key.collation.is_default())
+            key.collation = session_.catalog().database(session_.database)->collation;
+        bool const is_ordered =
+            key.says_collation && key.operator_class.empty() && index_.method != schema::engine::hash;
+        bool const has_sort_key =
+            is_string(type) && !key.collation.is_bytewise() && (is_ordered || !key.collation.deterministic);
+        key.sort_version = has_sort_key ? exec::collations().version(key.collation.locale) : "";
+    }
+
+    session_core& session_;
+    schema::table_descriptor const& table_;
+    schema::index_descriptor& index_;
+};
+
+void require_method_features(ast node, std::string const& method) {
+    if (method != "hash" && find_absent_method(method) == nullptr) return;
+    auto const refuse_if = [&](bool is_said, std::string const& what) {
+        if (is_said)
+            throw error(errc::feature_not_supported, "access method \"" + method + "\" does not support " + what);
+    };
+    refuse_if(node.flag("unique"), "unique indexes");
+    refuse_if(node.has("indexIncludingParams") && !method.ends_with("gist"), "included columns");
+    refuse_if(node.list("indexParams").size() > 1 && (method == "hash" || method == "spgist"), "multicolumn indexes");
+    for (ast element : node.list("indexParams")) {
+        refuse_if(!element.text("ordering").ends_with("DEFAULT"), "ASC/DESC options");
+        refuse_if(!element.text("nulls_ordering").ends_with("DEFAULT"), "NULLS FIRST/LAST options");
+    }
+}
+
+std::int16_t indexed_column(schema::table_descriptor const& table, std::string_view name) {
+    int const ordinal = table.find_column(name);
+    if (ordinal < 0) throw error(errc::undefined_column, "column \"" + std::string(name) + "\" does not exist");
+    return static_cast<std::int16_t>(ordinal);
+}
+
+std::string settled_for_index(session_core& session, schema::table_descriptor const& table, std::string_view written) {
+    // `clause` ends at the last token, so that no comment swallows what is put behind.
+    std::string_view const bare = clause(without_parentheses(written), 0);
+    return settled_expression(session, "SELECT (", std::string(bare), ")" + from_indexed(table));
+}
+
+/// The expression at the start of a key: up to the parenthesis that closes the first one.
+std::string_view leading_expression(std::string_view key) {
+    token_reader reader(key);
+    int depth = 0;
+    for (token t = reader.next(); !t.text.empty(); t = reader.next()) {
+        depth += t.is('(') - t.is(')');
+        if (t.is(')') && depth == 0) return key.substr(0, t.end());
+    }
+    return token_reader(key).next().text;
+}
+
+schema::index_key read_index_key(session_core& session, schema::table_descriptor const& table, ast element,
+                                 std::string_view written) {
+    schema::index_key key;
+    ast expression = element["expr"];
+    ast_list collation = element.list("collation");
+    if (expression.is("CollateClause")) {
+        if (collation.empty()) collation = expression.list("collname");
+        expression = expression["arg"];
+    }
+    bool const is_star = expression.is("ColumnRef") && expression.list("fields").back().is("A_Star");
+    if (is_star || expression.is("RowExpr"))
+        throw error(errc::feature_not_supported, "indexes on row values are not supported");
+    if (!expression) key.column = indexed_column(table, element.text("name"));
+    else if (expression.is("ColumnRef")) key.column = indexed_column(table, expression.names("fields").back());
+    else key.expression = settled_for_index(session, table, leading_expression(written));
+    key.says_collation = !collation.empty();
+    if (key.says_collation) key.collation = collation_named(session.names(), collation, 0);
+    if (element.has("opclass")) key.operator_class = element.names("opclass").back();
+    key.descending = element.text("ordering") == "SORTBY_DESC";
+    std::string_view const nulls = element.text("nulls_ordering");
+    key.nulls_first = nulls == "SORTBY_NULLS_FIRST" || (nulls != "SORTBY_NULLS_LAST" && key.descending);
+    return key;
+}
+
+std::string name_of_index_expression(ast expression) {
+    while (expression.is("TypeCast") || expression.is("CollateClause") || expression.is("A_Indirection"))
+        expression = expression["arg"];
+    if (expression.is("FuncCall")) return std::string(expression.names("funcname").back());
+    if (expression.is("ColumnRef")) return std::string(expression.names("fields").back());
+    return expression.is("CoalesceExpr") ? "coalesce" : expression.is("CaseExpr") ? "case" : "expr";
+}
+
+bool is_index_option(std::string_view method, std::string_view name) {
+    if (method == "gin") return name == "fastupdate" || name == "gin_pending_list_limit";
+    if (method == "brin") return name == "pages_per_range" || name == "autosummarize";
+    return name == "fillfactor" || name == (method == "gist" ? "buffering" : "deduplicate_items");
+}
+
+std::string index_option_value(ast given) {
+    if (!given) return "true";
+    if (given.is("Integer")) return std::to_string(given.number("ival"));
+    if (given.is("TypeName")) return std::string(given.names("names").back());
+    return std::string(given.text(given.is("Float") ? "fval" : "sval"));
+}
+
+}  // namespace
+
+schema::index_descriptor read_index(session_core& session, schema::table_descriptor const& table, ast node,
+                                    std::string_view text) {
+    schema::index_descriptor index;
+    std::string const method(node.text("accessMethod"));
+    if (find_absent_method(method) != nullptr) index.absent_method = method;
+    else if (!method.empty()) index.method = index_engine_named(method);
+    require_method_features(node, method);
+    note_engine(session, index.method);
+    index.unique = node.flag("unique");
+    index.nulls_not_distinct = node.flag("nulls_not_distinct");
+    ast_list const elements = node.list("indexParams");
+    if (elements.size() + node.list("indexIncludingParams").size() > 32)
+        throw error(errc::too_many_columns, "cannot use more than 32 columns in an index");
+
+    std::size_t const begin = place_of(node["relation"]);
+    if (node["whereClause"]) {
+        refuse_subqueries(node["whereClause"], text, "index predicate");
+        index.predicate = settled_for_index(session, table, clause(text, after_word(text, begin, "where")));
+    }
+    std::string_view const list = parenthesized(text, begin);
+    std::size_t at = 0;
+    for (ast element : elements) {
+        if (element["expr"]) refuse_subqueries(element["expr"], text, "index expression");
+        std::string_view const written = clause(list, at);
+        at = token_reader(list, static_cast<std::size_t>(written.data() - list.data()) + written.size()).next().end();
+        index.keys.push_back(read_index_key(session, table, element, written));
+    }
+    for (ast element : node.list("indexIncludingParams")) {
+        if (element["expr"])
+            throw error(errc::feature_not_supported, "expressions are not supported in included columns");
+        index.included.push_back(indexed_column(table, element.text("name")));
+    }
+    index_binder(session, table, index).run();
+    for (std::size_t i = 0; i < elements.size() && !index.is_definition_only(); ++i) {
+        schema::index_key& key = index.keys[i];
+        check_operator_class(elements[i].list("opclass"), schema::type_of_key(table, key).id, index.method);
+        if (!key.operator_class.ends_with("_pattern_ops")) key.operator_class.clear();  // the type's default
+    }
+    set_index_options(session, index, node.list("options"));
+    if (index.is_definition_only()) {
+        std::string const which = find_absent_method(method) ? "using " + method : "over such a function";
+        session.note(severity::warning, errc::warning,
+                     "an index " + which + " speeds nothing up: only its definition is kept");
+    }
+    return index;
+}
+
+std::vector<std::string> index_column_names(schema::table_descriptor const& table,
+                                            schema::index_descriptor const& index) {
+    std::vector<std::string> names;
+    auto const add = [&](std::string const& stem) {
+        std::string name = stem;
+        for (int i = 1; std::ranges::count(names, name) > 0; ++i) name = stem + std::to_string(i);
+        names.push_back(name);
+    };
+    for (schema::index_key const& key : index.keys) {
+        add(key.column >= 0 ? schema::name_of_key(table, key)
+                            : name_of_index_expression(parse_expression(key.expression).root));
+    }
+    for (std::int16_t column : index.included) add(table.columns[static_cast<std::size_t>(column)].name);
+    return names;
+}
+
+void bind_indexes(session_core& session, schema::object_id table, schema::object_id only) {
+    schema::table_descriptor next = *session.edit().now().table(table);
+    for (schema::index_descriptor& index : next.indexes) {
+        if (only != 0 && index.id != only) continue;
+        settle_primary_key(next, index);
+        index_binder(session, next, index).run();
+    }
+    session.edit().put(std::move(next));
+}
+
+void set_index_options(session_core& session, schema::index_descriptor& index, ast_list options, bool sets) {
+    for (ast option : options) {
+        std::string const name(option.text("defname"));
+        std::erase_if(index.options, [&](std::string const& one) { return one.starts_with(name + "="); });
+        if (!sets) continue;
+        if (option.has("defnamespace") || !is_index_option(index_method_name(index), name))
+            throw error(errc::invalid_parameter_value, "unrecognized parameter \"" + name + "\"");
+        index.options.push_back(name + "=" + index_option_value(option["arg"]));
+        note_no_effect(session, "storage parameter \"" + name + "\"");
+    }
+}
+
+void alter_index_options(session_core& session, schema::object_id table, schema::object_id index, ast_list options,
+                         bool sets) {
+    session.edit();
+    session.lock_for_definition(table);
+    schema::table_descriptor next = *session.edit().now().table(table);
+    for (auto& one : next.indexes) {
+        if (one.id == index) set_index_options(session, one, options, sets);
+    }
+    session.edit().put(std::move(next));
+}
+
+schema::index_descriptor take_index(schema::table_descriptor& table, std::string const& name) {
+    auto const place = std::ranges::find(table.indexes, name, &schema::index_descriptor::name);
+    std::string const quoted = "\"" + name + "\"";
+    if (place == table.indexes.end()) throw error(errc::undefined_object, "index " + quoted + " does not exist");
+    schema::index_descriptor index = *place;
+    if (index.constraint)
+        throw error(errc::object_not_in_prerequisite_state,
+                    "index " + quoted + " is already associated with a constraint");
+    auto const refuse_if = [](bool is_wrong, std::string const& message) {
+        if (!is_wrong) return;
+        throw error(errc::wrong_object_type, message)
+            .with_detail("Cannot create a primary key or unique constraint using such an index.");
+    };
+    refuse_if(!index.unique, quoted + " is not a unique index");
+    refuse_if(index.is_partial(), quoted + " is a partial index");
+    for (std::size_t i = 0; i < index.keys.size(); ++i) {
+        schema::index_key const& key = index.keys[i];
+        refuse_if(key.column < 0, "index " + quoted + " contains expressions");
+        refuse_if(
+            key.descending || key.nulls_first || key.says_collation || !key.operator_class.empty(),
+            "index " + quoted + " column number " + std::to_string(i + 1) + " does not have default sorting behavior");
+    }
+    table.indexes.erase(place);
+    return index;
+}
+
+void settle_primary_key(schema::table_descriptor const& table, schema::index_descriptor& index) {
+    auto const is_exact = [&](schema::index_key const& key) {
+        return table.columns[static_cast<std::size_t>(key.column)].collation.deterministic;
+    };
+    if (!index.primary || (!index.deferrable && std::ranges::all_of(index.keys, is_exact))) return;
+    index.primary = false;
+    index.stands_for_primary = true;
+}
+
+std::vector<std::string*> index_texts(schema::table_descriptor& table) {
+    std::vector<std::string*> texts;
+    for (auto& index : table.indexes) {
+        if (!index.predicate.empty()) texts.push_back(&index.predicate);
+        for (auto& key : index.keys) {
+            if (key.column < 0) texts.push_back(&key.expression);
+        }
+    }
+    return texts;
+}
+
+std::vector<std::int16_t> columns_used(schema::table_descriptor const& table, schema::index_descriptor const& index) {
+    std::set<std::int16_t> columns(index.included.begin(), index.included.end());
+    auto const add = [&](std::string const& text) {
+        if (text.empty()) return;
+        for (std::string const& name : referenced_columns(parse_expression(text).root))
+            columns.insert(static_cast<std::int16_t>(table.find_column(name)));
+    };
+    add(index.predicate);
+    for (auto const& key : index.keys) {
+        columns.insert(key.column);
+        add(key.expression);
+    }
+    return {columns.lower_bound(0), columns.end()};
+}
+
+}  // namespace phantomdb::sql::ddl

@@ -1,0 +1,19 @@
+/// @file Defines what the planner is told of partial indexes and of computed keys.
+#pragma once
+
+#include <phantomdb/plan/facts.hpp>
+#include <phantomdb/schema/table_layout.hpp>
+#include <phantomdb/sql/bind/binder.hpp>
+
+#include <memory>
+
+namespace phantomdb::sql {
+
+/// Adds them to `facts`, which borrow the result from then on. Null if the table has only plain indexes.
+std::shared_ptr<plan::index_expressions const> add_index_expressions(schema::table_layout const& layout,
+                                                                     plan::table_facts& facts);
+
+/// Marks the constants that may decide whether an index serves, so that the statement cache does not make parameters of them.
+void keep_index_constants(bound_statement& statement);
+
+}  // namespace phantomdb::sql

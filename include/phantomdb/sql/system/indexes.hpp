@@ -1,0 +1,91 @@
+/// @file Defines what system tables show of indexes: pg_index, pg_opclass, and their part of pg_class and pg_attribute.
+#pragma once
+
+#include <phantomdb/database/catalog/index_text.hpp>
+#include <phantomdb/schema/access_methods.hpp>
+#include <phantomdb/sql/bind/collations.hpp>
+#include <phantomdb/sql/index/definition.hpp>
+#include <phantomdb/sql/system/rows.hpp>
+#include <phantomdb/value/array.hpp>
+
+#include <optional>
+#include <set>
+#include <string>
+#include <vector>
+
+namespace phantomdb::sql {
+
+/// Keys, then included columns.
+inline std::vector<schema::column_descriptor> index_attributes(schema::table_descriptor const& table,
+                                                               schema::index_descriptor const& index) {
+    std::vector<schema::index_key> keys = index.keys;
+    for (std::int16_t column : index.included) keys.push_back({column});
+    auto const names = ddl::index_column_names(table, index);
+    std::vector<schema::column_descriptor> columns(keys.size());
+    for (std::size_t i = 0; i < keys.size(); ++i) {
+        columns[i].name = names[i];
+        columns[i].type = schema::type_of_key(table, keys[i]);
+        columns[i].collation = keys[i].collation;
+        if (keys[i].column >= 0) columns[i].domain = table.columns[static_cast<std::size_t>(keys[i].column)].domain;
+    }
+    return columns;
+}
+
+/// `reloptions`.
+inline std::optional<std::string> index_options(schema::index_descriptor const& index) {
+    if (index.options.empty()) return std::nullopt;
+    array_builder options(type_id::text);
+    for (std::string_view option : index.options) options.add(datum{option});
+    return options.take();
+}
+
+inline std::string operator_class_name(schema::table_descriptor const& table, schema::index_key const& key) {
+    if (!key.operator_class.empty()) return key.operator_class;
+    type_id const type = schema::type_of_key(table, key).id;
+    if (is_array(type)) return "array_ops";
+    if (is_enumerated(type)) return "enum_ops";
+    return std::string(facts(type == type_id::varchar ? type_id::text : type).pg_name) + "_ops";
+}
+
+/// The operator classes that indexes use.
+inline void fill_opclass(system_rows& rows) {
+    std::set<schema::object_id> seen;
+    rows.each_table([&](schema::table_descriptor const& table) {
+        for (auto const& index : table.indexes) {
+            schema::object_id const method = method_of_index(table, index).id;
+            for (auto const& key : index.keys) {
+                std::string const name = operator_class_name(table, key);
+                schema::object_id const id = derived_id(method, name);
+                if (seen.insert(id).second)
+                    rows.add(id, method, name, schema::pg_catalog_id, key.operator_class.empty());
+            }
+        }
+    });
+}
+
+inline void fill_index(system_rows& rows) {
+    rows.each_table([&](schema::table_descriptor const& table) {
+        for (auto const& index : table.indexes) {
+            index_writer const writer(rows.catalog, table, index, rows.visibility());
+            std::vector<std::int64_t> columns, collations, classes, options;
+            std::optional<std::string> expressions, predicate;
+            for (auto const& key : index.keys) {
+                columns.push_back(key.column + 1);
+                collations.push_back(is_collatable(schema::type_of_key(table, key).id) ? key.collation.id : 0);
+                classes.push_back(derived_id(method_of_index(table, index).id, operator_class_name(table, key)));
+                options.push_back((key.descending ? 1 : 0) | (key.nulls_first ? 2 : 0));
+                if (key.column < 0)
+                    expressions = (expressions ? *expressions + ", " : "") + writer.expression(key.expression);
+            }
+            for (std::int16_t column : index.included) columns.push_back(column + 1);
+            if (!index.predicate.empty()) predicate = writer.expression(index.predicate);
+            rows.add(index.id, table.id, columns.size(), index.keys.size(), index.unique, index.nulls_not_distinct,
+                     index.is_primary_constraint(), false, !index.deferrable, false, true, false, true, true, false,
+                     make_array(type_id::int2vector, columns), make_array(type_id::oidvector, collations),
+                     make_array(type_id::oidvector, classes), make_array(type_id::int2vector, options), expressions,
+                     predicate);
+        }
+    });
+}
+
+}  // namespace phantomdb::sql

@@ -1,0 +1,86 @@
+-- Collations of ICU on columns, expressions and indexes.
+create table word (id int primary key, de text collate "de-x-icu", sv varchar(9) collate "sv-x-icu", plain text, padded char(5) collate "en-x-icu");
+insert into word select row_number() over (), w, w, w, w from unnest(array['a', 'B', 'ä', 'Z', 'b', 'z', 'A', '', null]) w;
+select de from word order by de;
+select sv from word order by 1 desc;
+select plain from word order by plain collate "und-x-icu";
+select de from word order by de collate "C";
+select padded from word where padded <= 'b' order by padded;
+select min(de), max(de), max(sv), max(plain), max(padded), string_agg(de, ',' order by de), array_agg(distinct sv) from word;
+select id, de < 'b', sv between 'a' and 'z', greatest(de, 'b'), de > any (array['b', 'c']), de >= all (select plain from word where id < 4) from word order by id;
+select rank() over (order by sv), max(de) over (order by id) from word order by id;
+with w as (select de || plain as x from word) select x from w union select x from w order by 1;
+select de, count(*) from word group by de having max(sv) > 'b' order by de;
+select distinct de from word order by de;
+select array[de] from word order by 1;
+select de < sv from word;
+select de < sv collate "C" from word order by id;
+select de collate "C" < sv collate "POSIX" from word;
+select upper('i' collate "tr-x-icu"), lower('I' collate "tr-x-icu"), upper('ß' collate "de-x-icu");
+create view shown as select plain collate "sv-x-icu" as x from word;
+create table kept as select * from shown;
+select x from kept order by x;
+create domain german as text collate "de-x-icu" check (value is distinct from 'x');
+create table listed (g german check (g < 'c'));
+insert into listed values ('B'), ('ä');
+insert into listed values ('Z');
+select attname, collname from pg_attribute join pg_collation c on c.oid = attcollation
+    where attrelid in ('word'::regclass, 'shown'::regclass, 'listed'::regclass) order by 1;
+select count(*) = count(distinct oid) from pg_collation;
+
+insert into word (id, de, plain) select i, 'm' || i, 'M' || i from generate_series(10, 1000) i;
+create index by_bytes on word (de);
+create index by_order on word (plain collate "de-x-icu" desc);
+create unique index on word (lower(de)) where id >= 10;
+insert into word (id, de) values (2000, 'M10') on conflict (lower(de)) where id >= 10 do nothing;
+select pg_get_indexdef('by_order'::regclass);
+select de from word where de < 'b' order by de limit 5;
+select plain from word where plain collate "de-x-icu" < 'b' order by plain collate "de-x-icu" limit 5;
+select plain from word order by plain limit 5;
+alter table word alter de type text collate "sv-x-icu";
+select max(de) from word;
+
+-- Rows that a foreign key changes are checked in their collation.
+create table owner (name text primary key);
+create table owned (name text collate "de-x-icu" references owner on update cascade check (name < 'c'));
+insert into owner values ('a');
+insert into owned values ('a');
+update owner set name = 'ä';
+update owner set name = 'Z';
+drop table owned;
+
+create collation numbers (provider = icu, locale = 'en-u-kn-true');
+create collation numbers from "C";
+create collation if not exists numbers from "C";
+create collation copied from numbers;
+alter collation copied owner to current_user;
+select 'a9' < 'a10' collate public.copied;
+create collation wrong (provider = icu);
+create collation wrong (locale = 'C', deterministic = false);
+drop collation numbers, copied;
+drop collation numbers;
+drop collation if exists numbers;
+
+create collation any_case (provider = icu, locale = 'und-u-ks-level2', deterministic = false);
+select collprovider, collisdeterministic, colliculocale, collcollate from pg_collation where collname = 'any_case';
+create table account (name text collate any_case primary key, team text collate any_case, n int);
+insert into account values ('Ann', 'RED', 1), ('Bob', 'red', 2), ('Cy', 'blue', 3);
+insert into account values ('ANN');
+insert into account values ('bob') on conflict (name) do update set n = 20 returning *;
+select n from account where name = 'ann';
+select n, name in ('ANN', 'cy'), name = any ('{BOB}'), name in (select 'CY'), nullif(team, 'Red'), team is distinct from 'BLUE' from account order by n;
+select team, sum(n), max(name) from account group by team order by team;
+select * from (select team, count(*) from account group by team) g where team = 'Red';
+select count(distinct team), (select count(*) from (select distinct team from account) d) from account;
+select count(*) from (select team from account union select 'Blue') u;
+select count(*) over (partition by team) from account order by n;
+select count(*) from account a join account b using (team);
+select n from account where name like 'a%';
+select n from account where name collate "C" like 'A%';
+create unique index on account (team);
+alter table owner alter name type text collate any_case;
+insert into owner values ('Ä');
+select * from owner where name = 'Ä';
+drop collation any_case;
+drop collation any_case cascade;
+select * from account order by n;

@@ -1,0 +1,22 @@
+-- tableoid and ctid. Values of ctid differ from PostgreSQL's; which rows they tell apart does not.
+create table loose (a int, b text);
+insert into loose values (1, 'first'), (1, 'second'), (2, 'first'), (2, 'second'), (3, 'first');
+create table keyed (k text primary key, a int);
+insert into keyed values ('x', 1), ('y', 1), ('z', 9);
+create table counted (id bigint primary key);
+insert into counted values (-1), (0), (1), (281474976710657);
+select distinct tableoid::regclass from loose;
+select tableoid::regclass from pg_class where relname = 'loose';
+select distinct k, l.tableoid::regclass from keyed left join loose l using (a) order by k;
+select count(distinct ctid) from counted;
+select count(*) from (select ctid from keyed group by k) g;
+select count(l.ctid) from keyed left join loose l using (a);
+select count(*) from loose x where exists (select from loose y where y.a = x.a and y.ctid < x.ctid);
+delete from loose x using loose y where x.a = 1 and x.a = y.a and x.ctid > y.ctid;
+delete from loose where ctid not in (select distinct on (a) ctid from loose order by a, ctid) returning *, tableoid::regclass;
+update keyed set a = 0 where ctid = any (array(select ctid from keyed order by k limit 2 for update));
+select * from loose order by a;
+select * from keyed order by k;
+select ctid from loose, keyed;
+select ctid from loose group by a;
+select ctid from (select * from loose) s;

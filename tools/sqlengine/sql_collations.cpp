@@ -1,0 +1,3 @@
+#include <phantomdb/sql/collation/apply.ipp>
+#include <phantomdb/sql/collation/catalog.ipp>
+#include <phantomdb/sql/collation/icu.ipp>
