@@ -12,6 +12,8 @@ select count(distinct ctid) from counted;
 select count(*) from (select ctid from keyed group by k) g;
 select count(l.ctid) from keyed left join loose l using (a);
 select count(*) from loose x where exists (select from loose y where y.a = x.a and y.ctid < x.ctid);
+select count(*) from loose where ctid not in (select min(ctid) from loose group by a);
+select pg_typeof(max(ctid)) from keyed;
 delete from loose x using loose y where x.a = 1 and x.a = y.a and x.ctid > y.ctid;
 delete from loose where ctid not in (select distinct on (a) ctid from loose order by a, ctid) returning *, tableoid::regclass;
 update keyed set a = 0 where ctid = any (array(select ctid from keyed order by k limit 2 for update));

@@ -28,7 +28,7 @@ void require_locale(schema::collation_descriptor const& collation);
 
 constexpr bool is_collatable(type_id type) {
     type_id const plain = is_array(type) ? element_of(type) : type;
-    return is_string(plain) && plain != type_id::char_;
+    return is_string(plain) && plain != type_id::char_ && plain != type_id::citext;
 }
 /// 42804.
 void require_collatable(type_id type, int position);

@@ -29,10 +29,21 @@ inline std::string read_tid(type_id, std::string_view text, format_settings cons
         throw invalid_input("tid", text);
     return bytes_of(static_cast<uint128>((negative ? -block : block) << 16 | offset), 6);
 }
+/// The ctid of a row whose key is no small number is longer than a tid's forms allow (exec/functions/row_place.hpp).
+inline void require_short_tid(std::string_view stored) {
+    if (stored.size() == 6) return;
+    throw error(errc::feature_not_supported, "the ctid of this row can be compared, but not shown")
+        .with_hint("Select the primary key instead.");
+}
+inline void send_tid(std::string& out, type_id, std::string_view stored) {
+    require_short_tid(stored);
+    out += stored;
+}
 inline void print_tid(std::string& out, type_id, std::string_view stored, format_settings const&) {
+    require_short_tid(stored);
     out += '(' + std::to_string(number_of(stored) >> 16) + ',' + std::to_string(number_of(stored) & 0xffff) + ')';
 }
-inline constexpr forms tid_forms{read_tid, print_tid};
+inline constexpr forms tid_forms{read_tid, print_tid, nullptr, send_tid};
 
 inline std::string read_lsn(type_id, std::string_view text, format_settings const&) {
     std::string_view rest = text;
