@@ -10,6 +10,7 @@
 #include <phantomdb/base/object_list.ipp>
 #include <phantomdb/codec/array_key.ipp>
 #include <phantomdb/codec/document_key.ipp>
+#include <phantomdb/codec/record_key.ipp>
 #include <phantomdb/database/backup.ipp>
 #include <phantomdb/database/catalog/name_space.ipp>
 #include <phantomdb/database/catalog/object_lookup.ipp>
@@ -31,6 +32,9 @@
 #include <phantomdb/database/untyped_database.ipp>
 #include <phantomdb/database/untyped_work.ipp>
 #include <phantomdb/exec/functions/compiled.ipp>
+#include <phantomdb/exec/functions/json_records.ipp>
+#include <phantomdb/exec/functions/ordered_sets.ipp>
+#include <phantomdb/exec/functions/records.ipp>
 #include <phantomdb/exec/functions/regex_cache.ipp>
 #include <phantomdb/exec/functions/scalar_calls.ipp>
 #include <phantomdb/exec/functions/similar_pattern.ipp>
@@ -55,10 +59,13 @@
 #include <phantomdb/query/function_resolution.ipp>
 #include <phantomdb/query/to_sql.ipp>
 #include <phantomdb/query/value_list.ipp>
+#include <phantomdb/schema/implied_types.ipp>
 #include <phantomdb/value/array_forms.ipp>
 #include <phantomdb/value/document_builder.ipp>
 #include <phantomdb/value/named_time_zone.ipp>
 #include <phantomdb/value/numeric.ipp>
+#include <phantomdb/value/record.ipp>
+#include <phantomdb/value/record_forms.ipp>
 #include <phantomdb/value/temporal_styles.ipp>
 #include <phantomdb/value/text_encoding.ipp>
 

@@ -318,7 +318,7 @@ bool is_comparable(function_id id) {
         type_id const type = row.arguments[i];
         if ((is_polymorphic(type) && type != any_type && type != any_non_array) || is_enumerated(type)) return false;
     }
-    if (row.name == "array[]") return false;
+    if (row.name == "array[]" || row.name == "[row]") return false;
     static std::set<std::string_view> const of_the_session{
 #define X(enumerator, name, ...) name,
         PHANTOMDB_SYSTEM_FUNCTIONS(X)

@@ -72,7 +72,7 @@ bool has_other_meanings(std::string_view name) {
                                                   PHANTOMDB_SYSTEM_FUNCTIONS(X)
 #undef X
     };
-    return names.contains(name);
+    return names.contains(name) || name == "[mode]";
 }
 
 }  // namespace

@@ -30,7 +30,8 @@ TEST_CASE("phantomsql: a dump tells what PhantomDB will not load, and what it le
           "public.kept\nphantomsql: not in the dump: triggers (1): touched on fine\n");
 
     auto const refused = dump(
-        "create type size as (width int); create table people (id int primary key, s size); create index on "
+        "create type size as range (subtype = float8); create table people (id int primary key, s size); create index "
+        "on "
         "people (s); "
         "create table hosts (address inet[])");
     CHECK(refused.status == 3);

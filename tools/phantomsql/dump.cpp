@@ -73,11 +73,16 @@ public:
                 "o.deptype = 'i' WHERE" +
                 users_schema + "AND o.objid IS NULL ORDER BY c.oid");
         // Their conditions come after all of them, as they may name each other.
-        section("Domains",
-                std::string("SELECT format('CREATE DOMAIN %I.%I AS %s%s%s;', n.nspname, t.typname, "
-                            "format_type(t.typbasetype, t.typtypmod), ' DEFAULT (' || t.typdefault || ')', CASE WHEN "
-                            "t.typnotnull THEN ' NOT NULL' END) FROM pg_type t JOIN pg_namespace n ON n.oid = "
-                            "t.typnamespace WHERE t.typtype = 'd' AND") +
+        section("Domains and composite types",
+                std::string(
+                    "SELECT CASE t.typtype WHEN 'c' THEN format('CREATE TYPE %I.%I AS (%s);', n.nspname, t.typname, "
+                    "(SELECT string_agg(format('%I %s', attname, format_type(atttypid, atttypmod)), ', ' ORDER BY "
+                    "attnum) FROM pg_attribute WHERE attrelid = t.typrelid AND NOT attisdropped)) "
+                    "ELSE format('CREATE DOMAIN %I.%I AS %s%s%s;', n.nspname, t.typname, "
+                    "format_type(t.typbasetype, t.typtypmod), ' DEFAULT (' || t.typdefault || ')', CASE WHEN "
+                    "t.typnotnull THEN ' NOT NULL' END) END FROM pg_type t JOIN pg_namespace n ON n.oid = "
+                    "t.typnamespace WHERE (t.typtype = 'd' OR t.typrelid IN (SELECT oid FROM pg_class WHERE relkind = "
+                    "'c')) AND") +
                     users_schema + "ORDER BY t.oid");
         domain_constraints("Conditions of domains", true);
         auto const made = tables();
@@ -123,7 +128,7 @@ public:
             "Comments on types",
             std::string("SELECT format('COMMENT ON %s %I.%I IS %L;', CASE t.typtype WHEN 'd' THEN 'DOMAIN' ELSE 'TYPE' "
                         "END, n.nspname, t.typname, obj_description(t.oid, 'pg_type')) FROM pg_type t JOIN "
-                        "pg_namespace n ON n.oid = t.typnamespace WHERE t.typtype IN ('d', 'e') AND "
+                        "pg_namespace n ON n.oid = t.typnamespace WHERE t.typtype IN ('c', 'd', 'e') AND "
                         "obj_description(t.oid, 'pg_type') IS NOT NULL AND") +
                 users_schema + "ORDER BY t.oid");
     }
@@ -237,7 +242,7 @@ WITH mine AS (SELECT oid, nspname FROM pg_namespace n WHERE n.nspname NOT LIKE '
      things AS (
   SELECT 1 AS place, 'extensions' AS kind, extname::text AS name FROM pg_extension WHERE extname <> 'plpgsql'
   UNION ALL SELECT 2, 'types', format_type(t.oid, NULL) FROM pg_type t JOIN mine ON mine.oid = t.typnamespace
-    LEFT JOIN pg_class c ON c.oid = t.typrelid WHERE (t.typtype = 'r' OR c.relkind = 'c')
+    WHERE t.typtype = 'r'
     AND (('pg_type'::regclass::oid, t.oid) NOT IN (SELECT classid, objid FROM extended))
   UNION ALL SELECT 3, 'functions', p.oid::regprocedure::text FROM pg_proc p JOIN mine ON mine.oid = p.pronamespace
     WHERE ('pg_proc'::regclass::oid, p.oid) NOT IN (SELECT classid, objid FROM extended)

@@ -52,7 +52,7 @@ struct key_order {
 /// the key still sorts and compares right, and the row holds the value.
 constexpr bool is_decodable(type_id type) {
     return physical_of(type) != physical::numeric && physical_of(type) != physical::interval &&
-           type != type_id::bpchar && type != type_id::jsonb && !is_array(type);
+           type != type_id::bpchar && type != type_id::jsonb && !is_array(type) && type != type_id::record;
 }
 
 namespace detail {
@@ -146,6 +146,8 @@ inline void append_interval_key(std::string& out, interval value) {
 
 /// What the key of an array escapes. Defined in codec/array_key.ipp.
 void append_array_key(std::string& out, std::string_view array);
+/// The same for a record. Defined in codec/record_key.ipp.
+void append_record_key(std::string& out, std::string_view record);
 
 /// Bytes of the payload at the front of `in`; the bytes are as written, maybe inverted.
 inline std::size_t payload_size(std::string_view in, type_id type, char invert) {
@@ -197,9 +199,9 @@ inline void append_key(std::string& out, type_id type, nullable_datum const& val
                 detail::append_text_key(out, document);
                 break;
             }
-            if (is_array(type)) {
+            if (is_array(type) || type == type_id::record) {
                 std::string elements;
-                detail::append_array_key(elements, text);
+                (is_array(type) ? detail::append_array_key : detail::append_record_key)(elements, text);
                 detail::append_text_key(out, elements);
                 break;
             }

@@ -5,6 +5,7 @@
 /// Rows that differ in types only are made by the small macros above the lists.
 #pragma once
 
+#include <phantomdb/query/function_record_list.hpp>
 #include <phantomdb/query/function_system_list.hpp>
 
 // clang-format off
@@ -574,7 +575,8 @@
     X(regexp_split_to_table_flags, "regexp_split_to_table", (text, text, text), text, returns_set)\
     X(unnest, "unnest", (anyarray), anyelement, returns_set)                  \
     X(generate_subscripts, "generate_subscripts", (anyarray, int4), int4, returns_set)\
-    X(expand_array, "_pg_expandarray", (array_of(int2)), array_of(int4), returns_set)\
+    X(expand_array, "_pg_expandarray", (anyarray), int4, returns_set)        \
+    PHANTOMDB_RECORD_ROW_FUNCTIONS(X)                                         \
     X(generate_subscripts_reverse, "generate_subscripts", (anyarray, int4, boolean), int4, returns_set)\
     X(phantomdb_check, "phantomdb_check", (), text, returns_set | volatile_)
 
@@ -591,6 +593,7 @@
     PHANTOMDB_JSON_FUNCTIONS(X)                                      \
     PHANTOMDB_JSON_BUILD_FUNCTIONS(X)                                \
     PHANTOMDB_ARRAY_FUNCTIONS(X)                                     \
+    PHANTOMDB_RECORD_FUNCTIONS(X)                                    \
     PHANTOMDB_SESSION_FUNCTIONS(X)                                   \
     PHANTOMDB_UUID_FUNCTIONS(X)                                      \
     PHANTOMDB_BYTES_FUNCTIONS(X)                                     \

@@ -164,6 +164,7 @@ void serialize(Archive& a, schema::type_descriptor& t, unsigned version) {
     if (version >= 1) a & t.domain;
     if (version >= 2) a & t.access.owner;
     if (version >= 3) a & t.access.kept & t.access.grants;
+    if (version >= 4) a & t.attributes;
 }
 template <class Archive>
 void serialize(Archive& a, schema::schema_descriptor& s, unsigned version) {
@@ -202,7 +203,7 @@ BOOST_CLASS_VERSION(phantomdb::schema::index_descriptor, 1)
 BOOST_CLASS_VERSION(phantomdb::schema::check_descriptor, 3)
 BOOST_CLASS_VERSION(phantomdb::schema::foreign_key_descriptor, 1)
 BOOST_CLASS_VERSION(phantomdb::schema::table_descriptor, 2)
-BOOST_CLASS_VERSION(phantomdb::schema::type_descriptor, 3)
+BOOST_CLASS_VERSION(phantomdb::schema::type_descriptor, 4)
 BOOST_CLASS_VERSION(phantomdb::schema::view_descriptor, 1)
 BOOST_CLASS_VERSION(phantomdb::schema::sequence_descriptor, 1)
 BOOST_CLASS_VERSION(phantomdb::schema::schema_descriptor, 1)

@@ -3,6 +3,7 @@
 
 #include <phantomdb/base/error.hpp>
 #include <phantomdb/schema/catalog.hpp>
+#include <phantomdb/schema/implied_types.hpp>
 #include <phantomdb/value/object_names.hpp>
 
 #include <cstdint>
@@ -24,6 +25,9 @@ public:
     enum_type const* find_enum(std::uint32_t id) const override {
         auto const found = catalog_.type(id);
         return found ? &found->labels : nullptr;
+    }
+    std::shared_ptr<record_type const> find_record(std::uint32_t id) const override {
+        return describe_record(catalog_, id);
     }
 
 private:

@@ -247,7 +247,7 @@ struct domain_descriptor {
     std::vector<check_descriptor> checks;  ///< their expressions call the value VALUE
 };
 
-/// A type made by CREATE TYPE … AS ENUM or CREATE DOMAIN. Its array has the next object id.
+/// A type made by CREATE TYPE or CREATE DOMAIN. Its array has the next object id.
 struct type_descriptor {
     static constexpr record_kind kind = record_kind::type;
     static constexpr kind_terms terms{"type", 'T', pg_type_id};
@@ -257,8 +257,9 @@ struct type_descriptor {
     std::string schema_name;
     enum_type labels;  ///< with the type's name; a domain has no labels
     std::string comment;
-    std::optional<domain_descriptor> domain;  ///< empty: an enumeration
+    std::optional<domain_descriptor> domain;  ///< empty: an enumeration or composite type
     object_access access{};
+    std::optional<std::vector<column_descriptor>> attributes{};  ///< of a composite type
 };
 
 struct schema_descriptor {

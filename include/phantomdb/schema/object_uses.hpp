@@ -2,6 +2,7 @@
 #pragma once
 
 #include <phantomdb/schema/catalog.hpp>
+#include <phantomdb/schema/implied_types.hpp>
 #include <phantomdb/schema/object_head.hpp>
 #include <phantomdb/schema/statistics_objects.hpp>
 
@@ -69,7 +70,7 @@ inline void add_types(std::set<object_id>& uses, std::vector<column_descriptor> 
     for (auto const& column : columns) {
         if (column.dropped) continue;
         uses.insert(column.domain);
-        if (is_enumerated(column.type.id)) uses.insert(static_cast<object_id>(column.type.modifier));
+        if (is_enumerated(column.type.id)) uses.insert(object_of_type(static_cast<object_id>(column.type.modifier)));
     }
 }
 
@@ -94,6 +95,7 @@ inline void add_own_uses(std::set<object_id>& uses, sequence_descriptor const& s
     uses.insert(sequence.owner_table);
 }
 inline void add_own_uses(std::set<object_id>& uses, type_descriptor const& type) {
+    if (type.attributes) add_types(uses, *type.attributes);
     if (type.domain) {
         uses.insert({type.domain->over, type.domain->value.sequence});
         add_types(uses, {type.domain->value});

@@ -131,12 +131,8 @@ void conversation::parse(std::string_view body) {
     for (auto const oid : message.parameter_types) {
         auto const [found, id] = oid == 0 ? type_lookup{true, type_id::unknown} : type_by_oid(oid);
         object_names const& names = *session_.formats().names;
-        if (!found && names.find_enum(oid) != nullptr) {
-            types.push_back({type_id::enumeration, static_cast<std::int32_t>(oid)});
-            continue;
-        }
-        if (!found && names.find_enum(oid - 1) != nullptr) {
-            types.push_back({array_of(type_id::enumeration), static_cast<std::int32_t>(oid - 1)});
+        if (sql_type const own = found ? sql_type{} : names.find_type(oid); own.id != type_id::unknown) {
+            types.push_back(own);
             continue;
         }
         if (!found) {

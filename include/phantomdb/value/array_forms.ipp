@@ -380,7 +380,8 @@ std::string_view parse_array_binary(sql_type type, std::string_view bytes, arena
     }
     if (take_big_endian<std::uint32_t>(bytes) > 1) detail::throw_bad_binary("invalid array flags");
     auto const sent = take_big_endian<std::uint32_t>(bytes);
-    if (sent != oid_of(element)) {
+    if (sent != oid_of(element) && !(settings.names && !type_by_oid(sent).found &&
+                                     settings.names->find_type(sent).id == element.id)) {  // or a domain over it
         auto const known = type_by_oid(sent);
         throw error(errc::datatype_mismatch, "binary data has array element type " + std::to_string(sent) + " (" +
                                                  std::string(known.found ? facts(known.id).name : "???") +

@@ -9,6 +9,7 @@
 #include <phantomdb/value/json.hpp>
 #include <phantomdb/value/modifier.hpp>
 #include <phantomdb/value/numeric_text.hpp>
+#include <phantomdb/value/record_forms.hpp>
 #include <phantomdb/value/temporal.hpp>
 #include <phantomdb/value/text_io.hpp>
 #include <phantomdb/value/utf8.hpp>
@@ -112,7 +113,7 @@ inline numeric take_binary_numeric(std::string_view& bytes) {
 
 }  // namespace detail
 
-/// Appends the value in binary format; never fails. `settings` matter to enumerations alone.
+/// Appends the value in binary format; never fails. `settings` matter to enumerations and records alone.
 inline void append_binary(std::string& out, sql_type type, datum value, format_settings const& settings = {}) {
     using detail::append_big_endian;
     switch (type.id) {
@@ -152,6 +153,7 @@ inline void append_binary(std::string& out, sql_type type, datum value, format_s
         case type_id::json: out += value.t; return;
         case type_id::char_: out += value.t.empty() ? '\0' : value.t[0]; return;
         case type_id::void_: return;
+        case type_id::record: return append_record_binary(out, value.t, settings);
         case type_id::enumeration: return detail::append_label(out, type, value.i, settings);
         case type_id::int2vector:
         case type_id::oidvector: break;
@@ -233,6 +235,7 @@ inline datum parse_binary(sql_type type, std::string_view bytes, arena& memory, 
             return memory.copy(std::string(byte != 0, static_cast<char>(byte)));
         }
         case type_id::void_: return std::string_view{};
+        case type_id::record: return parse_record_binary(type, bytes, memory, settings);
         case type_id::enumeration: return detail::parse_label(type, bytes, settings);
         case type_id::int2vector:
         case type_id::oidvector: return parse_array_binary(type, bytes, memory, settings);

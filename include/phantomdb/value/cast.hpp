@@ -3,6 +3,7 @@
 
 #include <phantomdb/value/castable.hpp>
 #include <phantomdb/value/compare.hpp>
+#include <phantomdb/value/record_forms.hpp>
 #include <phantomdb/value/text_io.hpp>
 
 #include <cmath>
@@ -123,6 +124,7 @@ inline datum cast(datum value, sql_type from, sql_type to, arena& memory, format
                               context == cast_context::explicit_only ? overlong::cut : overlong::refuse);
     };
     bool from_text = is_string(from.id) || from.id == type_id::unknown;
+    if (from.id == to.id && holds_records(to.id)) return cast_records(value.t, from, to, memory, settings, context);
     if (is_binary_coercible(from.id, to.id)) return modified(value);
     if (castable(from.id, to.id) == cast_context::none) {
         throw error(errc::cannot_coerce,

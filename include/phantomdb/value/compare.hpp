@@ -9,6 +9,7 @@
 #include <phantomdb/value/hash.hpp>
 #include <phantomdb/value/interval.hpp>
 #include <phantomdb/value/numeric.hpp>
+#include <phantomdb/value/record_forms.hpp>
 #include <phantomdb/value/type.hpp>
 
 #include <bit>
@@ -67,6 +68,7 @@ inline std::strong_ordering compare(type_id type, datum const& a, datum const& b
         return without_trailing_blanks(a.t).compare(without_trailing_blanks(b.t)) <=> 0;
     }
     if (type == type_id::jsonb) return compare(document_view(a.t), document_view(b.t));
+    if (type == type_id::record) return compare_records(a.t, b.t);
     if (is_array(type)) return compare_arrays(a.t, b.t);
     if (!is_comparable(type)) throw_not_comparable(type);
     return a.t.compare(b.t) <=> 0;
@@ -86,6 +88,7 @@ inline std::uint64_t hash_of(type_id type, datum const& value) {
     }
     if (type == type_id::bpchar) return hash_of(without_trailing_blanks(value.t));
     if (type == type_id::jsonb) return hash_of(document_view(value.t));
+    if (type == type_id::record) return hash_of_record(value.t);
     if (is_array(type)) return hash_of_array(value.t);
     if (!is_comparable(type)) throw_not_comparable(type);
     return hash_of(value.t);

@@ -1,15 +1,19 @@
 /// @file Defines `object_names`: how values of regclass, regtype and their kin find the names of what they stand for.
 #pragma once
 
+#include <phantomdb/value/datum.hpp>
 #include <phantomdb/value/type.hpp>
 
 #include <algorithm>
 #include <cstdint>
+#include <memory>
 #include <string>
 #include <string_view>
 #include <vector>
 
 namespace phantomdb {
+
+struct record_type;  // record.hpp
 
 /// What the catalog knows of a type made by CREATE TYPE … AS ENUM. A datum is the `value` of a label.
 struct enum_type {
@@ -46,6 +50,12 @@ public:
     virtual void append(std::string& out, type_id type, std::uint32_t id) const = 0;
     /// The enumeration with this object id, null where there is none. Borrowed until the session's catalog changes.
     virtual enum_type const* find_enum(std::uint32_t) const { return nullptr; }
+    /// The composite type or row type with this object id, null where there is none.
+    virtual std::shared_ptr<record_type const> find_record(std::uint32_t) const { return nullptr; }
+    /// How values of the type with this object id are held; `unknown` where there is none.
+    virtual sql_type find_type(std::uint32_t) const { return {}; }
+    /// Throws 23502 or 23514 unless the value is one of the domain with this object id.
+    virtual void require_domain(std::uint32_t, nullable_datum const&) const {}
 };
 
 }  // namespace phantomdb

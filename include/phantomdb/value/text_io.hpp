@@ -11,6 +11,7 @@
 #include <phantomdb/value/modifier.hpp>
 #include <phantomdb/value/numeric_text.hpp>
 #include <phantomdb/value/object_names.hpp>
+#include <phantomdb/value/record_forms.hpp>
 #include <phantomdb/value/temporal_styles.hpp>
 #include <phantomdb/value/temporal_text.hpp>
 #include <phantomdb/value/utf8.hpp>
@@ -180,6 +181,7 @@ inline void append_text(std::string& out, sql_type type, datum value, format_set
         case type_id::regconfig:
         case type_id::regnamespace:
         case type_id::regrole: return detail::append_reference(out, type.id, value.i, settings);
+        case type_id::record: return append_record_text(out, value.t, settings);
         case type_id::enumeration: return detail::append_label(out, type, value.i, settings);
         case type_id::int2vector:
         case type_id::oidvector: break;
@@ -235,6 +237,7 @@ inline datum parse_text(sql_type type, std::string_view text, arena& memory, for
         case type_id::regconfig:
         case type_id::regnamespace:
         case type_id::regrole: return detail::parse_reference(type.id, text, settings);
+        case type_id::record: return parse_record_text(type, text, memory, settings);
         case type_id::enumeration: return detail::parse_label(type, text, settings);
         case type_id::int2vector:
         case type_id::oidvector: break;

@@ -48,9 +48,10 @@ enum class type_id : std::uint8_t {
     int2vector,
     oidvector,
     enumeration,  ///< all that CREATE TYPE … AS ENUM makes; which one, the modifier says
+    record,       ///< composite types and row types, by the modifier; a negative one: an anonymous record
 };
 /// Types with a name of their own; each may have an array, see `array_of`.
-inline constexpr int type_count = static_cast<int>(type_id::enumeration) + 1;
+inline constexpr int type_count = static_cast<int>(type_id::record) + 1;
 
 /// The array of a type has the type's number and this bit. Between the two lie pseudo-types (query/function.hpp).
 inline constexpr unsigned array_bit = 0x80;
@@ -127,6 +128,7 @@ inline constexpr type_facts type_table[type_count] = {
     {"int2vector", "int2vector", 22, 1006, -1, 'A', physical::text, 0},
     {"oidvector", "oidvector", 30, 1013, -1, 'A', physical::text, 0},
     {"enum", "anyenum", 3500, 0, 4, 'E', physical::integer, 4},
+    {"record", "record", 2249, 2287, -1, 'C', physical::text, 0},
 };
 
 namespace detail {
@@ -193,11 +195,15 @@ constexpr bool is_known_type(type_id id) {
     return (static_cast<unsigned>(id) & ~array_bit) < static_cast<unsigned>(type_count) &&
            (static_cast<unsigned>(id) < array_bit || facts(id).oid != 0 || id == array_of(type_id::enumeration));
 }
-/// Whether values of the type are enumerations, or arrays of them.
-constexpr bool is_enumerated(type_id id) { return id == type_id::enumeration || id == array_of(type_id::enumeration); }
+/// Whether values of the type are records, or arrays of them.
+constexpr bool holds_records(type_id id) { return id == type_id::record || id == array_of(type_id::record); }
+/// Whether the modifier says which type it is: enumerations, records, and arrays of them.
+constexpr bool is_enumerated(type_id id) {
+    return id == type_id::enumeration || id == array_of(type_id::enumeration) || holds_records(id);
+}
 /// PostgreSQL's object id of the type. The array of an enumeration has the id behind that of the enumeration.
 constexpr std::uint32_t oid_of(sql_type type) {
-    if (!is_enumerated(type.id)) return facts(type.id).oid;
+    if (!is_enumerated(type.id) || type.modifier < 0) return facts(type.id).oid;
     return static_cast<std::uint32_t>(type.modifier) + (is_array(type.id) ? 1 : 0);
 }
 constexpr bool is_integer(type_id id) { return id == type_id::int2 || id == type_id::int4 || id == type_id::int8; }

@@ -10,6 +10,7 @@ import uuid
 import psycopg
 import psycopg_pool
 from psycopg import errors
+from psycopg.types.composite import CompositeInfo, register_composite
 from psycopg.types.json import Jsonb
 
 CLUSTER_PORTS = os.environ["CLUSTER_PORTS"]
@@ -42,6 +43,20 @@ class Driver(unittest.TestCase):
                 stored = cursor.fetchone()
                 self.assertEqual(stored, row)
                 self.assertEqual(str(stored[9]), "-12345678901234567890.0500")
+
+    def test_composite_types(self):
+        self.connection.execute("create domain score as int check (value > 0); create type card as (n int, suit text); create type hand as (s score)")
+        card = CompositeInfo.fetch(self.connection, "card")
+        assert card
+        register_composite(card, self.connection)
+        assert card.python_type
+        ace = card.python_type(1, 'a "b"')
+        for binary, place in ((False, "%t"), (True, "%b")):
+            with self.subTest(binary=binary):
+                cursor = self.connection.execute(f"select {place}, {place}, row('x'::text, null::int)", (ace, [ace]), binary=binary)
+                self.assertEqual(cursor.fetchone(), (ace, [ace], ("x", None)))
+        with self.assertRaises(errors.CheckViolation):
+            self.connection.execute("select %s::hand", ("(0)",))
 
     def test_errors(self):
         self.connection.execute("create table errors (a int primary key)")

@@ -5,6 +5,7 @@
 #include <phantomdb/database/catalog/quoting.hpp>
 #include <phantomdb/database/catalog/token_reader.hpp>
 #include <phantomdb/schema/catalog.hpp>
+#include <phantomdb/schema/implied_types.hpp>
 
 #include <algorithm>
 #include <charconv>
@@ -181,7 +182,7 @@ inline bool is_quoted(std::string_view text) {
 inline std::string type_text(schema::catalog const& catalog, sql_type type,
                              std::function<bool(schema::object_id schema)> const& is_visible) {
     if (!is_enumerated(type.id)) return format_type({type.id});
-    auto const entry = catalog.type(static_cast<schema::object_id>(type.modifier));
+    auto const entry = schema::describe_type(catalog, static_cast<schema::object_id>(type.modifier));
     if (!entry) return "???";
     return (is_visible(entry->schema) ? "" : quote_name(entry->schema_name) + ".") + quote_name(entry->labels.name) +
            (is_array(type.id) ? "[]" : "");

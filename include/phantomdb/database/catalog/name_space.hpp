@@ -2,6 +2,7 @@
 #pragma once
 
 #include <phantomdb/schema/catalog.hpp>
+#include <phantomdb/schema/implied_types.hpp>
 #include <phantomdb/value/type.hpp>
 
 #include <cstdint>
@@ -33,13 +34,13 @@ std::optional<type_id> find_type(std::string_view name);
 /// As PostgreSQL's format_type: "character varying(20)", "numeric(10,2)".
 std::string format_type(sql_type type);
 
-/// The type of this name that the catalog has, enumeration or domain: by the search path where no schema is said. Null where there is none.
+/// The type of this name that the catalog has, row types included: by the search path where no schema is said. Null where there is none.
 std::shared_ptr<schema::type_descriptor const> find_made_type(name_space const& names, std::string_view schema,
                                                               std::string_view name);
 /// Its name, with its schema where the search path does not find it without.
 std::string shown_name(name_space const& names, schema::type_descriptor const& type);
 
-/// The enumeration of this name, or the array of it where the name is `_name`.
+/// The enumeration or composite type of this name, or the array of it where the name is `_name`.
 std::optional<sql_type> find_enumeration(name_space const& names, std::string_view schema, std::string_view name);
 
 /// The type with PostgreSQL's object id, built in or in the catalog.

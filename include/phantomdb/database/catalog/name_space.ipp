@@ -51,17 +51,23 @@ std::string format_type(sql_type type) {
 
 std::shared_ptr<schema::type_descriptor const> find_made_type(name_space const& names, std::string_view schema_name,
                                                               std::string_view name) {
+    auto const find_in = [&](schema::object_id place) {
+        auto const type = names.catalog->find_type(place, name);
+        auto const relation = type ? std::nullopt : names.catalog->find_relation(place, name);
+        return relation ? schema::describe_type(*names.catalog, schema::row_type_id(relation->id)) : type;
+    };
     if (!schema_name.empty()) {
         auto const* const schema = names.catalog->find_schema(names.database, schema_name);
-        return schema ? names.catalog->find_type(schema->id, name) : nullptr;
+        return schema ? find_in(schema->id) : nullptr;
     }
     for (schema::object_id id : names.search_path) {
-        if (auto found = names.catalog->find_type(id, name)) return found;
+        if (auto found = find_in(id)) return found;
     }
     return nullptr;
 }
 
 std::string shown_name(name_space const& names, schema::type_descriptor const& type) {
+    if (auto const element = schema::element_domain(*names.catalog, type.id)) return shown_name(names, *element) + "[]";
     auto const found = find_made_type(names, {}, type.labels.name);
     bool const visible = found && found->id == type.id;
     return (visible ? std::string() : quote_name(type.schema_name) + ".") + quote_name(type.labels.name);
@@ -69,25 +75,24 @@ std::string shown_name(name_space const& names, schema::type_descriptor const& t
 
 std::optional<sql_type> find_enumeration(name_space const& names, std::string_view schema, std::string_view name) {
     if (auto const found = find_made_type(names, schema, name); found && !found->domain)
-        return sql_type{type_id::enumeration, static_cast<std::int32_t>(found->id)};
+        return schema::value_type_of(*found);
     if (!name.starts_with('_')) return std::nullopt;
     auto const found = find_made_type(names, schema, name.substr(1));
     if (!found || found->domain) return std::nullopt;
-    return sql_type{array_of(type_id::enumeration), static_cast<std::int32_t>(found->id)};
+    return sql_type{array_of(schema::value_type_of(*found).id), static_cast<std::int32_t>(found->id)};
 }
 
 std::optional<sql_type> type_with_oid(schema::catalog const& catalog, std::uint32_t oid) {
     if (auto const known = type_by_oid(oid); known.found) return sql_type{known.id, -1};
-    if (auto const made = catalog.type(oid); made && made->domain) return made->domain->value.type;
-    else if (made) return sql_type{type_id::enumeration, static_cast<std::int32_t>(oid)};
-    if (auto const made = oid != 0 ? catalog.type(oid - 1) : nullptr; made && !made->domain)
-        return sql_type{array_of(type_id::enumeration), static_cast<std::int32_t>(oid - 1)};
+    if (auto const made = schema::describe_type(catalog, oid)) return schema::value_type_of(*made);
+    if (auto const made = schema::describe_type(catalog, oid - 1); made && !made->domain)
+        return sql_type{array_of(schema::value_type_of(*made).id), static_cast<std::int32_t>(oid - 1)};
     return std::nullopt;
 }
 
 std::string format_type(name_space const& names, sql_type type) {
-    if (!is_enumerated(type.id)) return format_type(type);
-    auto const entry = names.catalog->type(static_cast<schema::object_id>(type.modifier));
+    if (!is_enumerated(type.id) || type.modifier < 0) return format_type(type);
+    auto const entry = schema::describe_type(*names.catalog, static_cast<schema::object_id>(type.modifier));
     if (!entry) return "???";
     return shown_name(names, *entry) + (is_array(type.id) ? "[]" : "");
 }

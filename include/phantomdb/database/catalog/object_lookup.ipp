@@ -33,7 +33,6 @@ constexpr named_type types_without_values[] = {{"tid", "tid", 27},
                                                {"cid", "cid", 29},
                                                {"pg_node_tree", "pg_node_tree", 194},
                                                {"aclitem", "aclitem", 1033},
-                                               {"record", "record", 2249},
                                                {"cstring", "cstring", 2275},
                                                {"\"any\"", "any", 2276},
                                                {"anyarray", "anyarray", 2277},
@@ -69,9 +68,10 @@ std::string text_of_type(std::uint32_t oid) {
 
 /// The enumeration or domain with this name; 0 where there is none.
 std::uint32_t made_type_called(name_space const& names, std::string_view schema, std::string_view name, bool array) {
-    if (auto const made = find_made_type(names, schema, name); made && made->domain) return array ? 0 : made->id;
+    if (auto const made = find_made_type(names, schema, name); made && made->domain)
+        return !array ? made->id : schema::element_domain(*names.catalog, made->id + 1) ? made->id + 1 : 0;
     auto known = find_enumeration(names, schema, name);
-    if (known && array) known->id = array_of(type_id::enumeration);
+    if (known && array) known->id = array_of(known->id);
     return known ? oid_of(*known) : 0;
 }
 
@@ -316,7 +316,7 @@ void object_lookup::append(std::string& out, type_id type, std::uint32_t id) con
     switch (type) {
         case type_id::regclass: return append_relation(out, *this, id);
         case type_id::regtype:
-            if (auto const made = names.catalog->type(id); made && made->domain) {
+            if (auto const made = schema::describe_type(*names.catalog, id); made && made->domain) {
                 out += shown_name(names, *made);
                 return;
             }

@@ -32,7 +32,7 @@ inline constexpr value_function value_functions[] = {
     {"void_out", 2299}, {"uuid_in", 2952}, {"uuid_out", 2953}, {"anyenum_in", 3504}, {"anyenum_out", 3505},
     {"enum_in", 3506}, {"enum_out", 3507}, {"regconfigin", 3736}, {"regconfigout", 3737}, {"jsonb_out", 3804},
     {"jsonb_in", 3806}, {"regnamespacein", 4084}, {"regnamespaceout", 4085}, {"regroleout", 4092},
-    {"regrolein", 4098}};
+    {"regrolein", 4098}, {"record_in", 2290}, {"record_out", 2291}};
 // clang-format on
 
 /// 0 where there is none.

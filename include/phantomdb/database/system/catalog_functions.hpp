@@ -133,7 +133,8 @@ private:
 
     nullable_datum type_text() {
         if (arguments_[0].null) return {};
-        if (auto const type = catalog_.type(oid(0)); type && type->domain) return made(shown_name(names(), *type));
+        if (auto const type = schema::describe_type(catalog_, oid(0)); type && type->domain)
+            return made(shown_name(names(), *type));
         auto const found = type_with_oid(catalog_, oid(0));
         if (!found) return made(oid(0) == 0 ? "-" : "???");
         sql_type type = *found;
@@ -191,6 +192,7 @@ private:
         if (auto table = catalog_.table(oid(0))) return is_visible(table->schema, table->name);
         if (auto view = catalog_.view(oid(0))) return is_visible(view->schema, view->name);
         if (auto sequence = catalog_.sequence(oid(0))) return is_visible(sequence->schema, sequence->name);
+        if (auto type = catalog_.type(oid(0) - 2); type && type->attributes) return boolean(visibility()(type->schema));
         for (auto const& [id, table] : catalog_.tables()) {
             for (auto const& index : table->indexes) {
                 if (index.id == oid(0)) return is_visible(table->schema, index.name);

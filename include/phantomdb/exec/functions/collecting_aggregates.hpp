@@ -112,6 +112,8 @@ template <bool Binary>
 struct json_array : json_parts {
     static void add(call_context& context, state& s, call_arguments const& in) {
         s.parts.push_back(json_part<Binary>(context, in.type(0), in[0]));
+        bool const takes_a_line = is_array(in.type(0).id) || in.type(0).id == type_id::record;
+        if (!Binary && takes_a_line && !in[0].null && s.parts.size() > 1) s.parts.back() = "\n " + s.parts.back();
     }
     static std::optional<std::string_view> finish(call_context& context, state const& s) {
         if (s.parts.empty()) return std::nullopt;

@@ -46,6 +46,10 @@ void nest_array(array_value const& array, Lists& to, std::size_t& next, std::siz
 inline void append_json(std::string& out, call_context& context, sql_type type, nullable_datum const& from);
 inline void build_json(document_builder& out, call_context& context, sql_type type, nullable_datum const& from);
 
+/// The same for records; defined in json_records.ipp.
+void append_record_json(std::string& out, call_context& context, std::string_view record, bool pretty = false);
+void build_record_json(document_builder& out, call_context& context, std::string_view record);
+
 struct json_lists {
     std::string& out;
     call_context& context;
@@ -84,6 +88,8 @@ inline void append_json(std::string& out, call_context& context, sql_type type, 
         out += value.t;
     } else if (type.id == type_id::jsonb) {
         append_text(out, document_view(value.t));
+    } else if (type.id == type_id::record) {
+        append_record_json(out, context, value.t);
     } else if (is_array(type.id)) {
         nest_array(value.t, json_lists{out, context, element_of(type)});
     } else if ((is_number(type.id) && !is_float && (type.id != type_id::numeric || value.n.is_finite())) ||
@@ -104,6 +110,7 @@ inline void build_json(document_builder& out, call_context& context, sql_type ty
         case type_id::int2:
         case type_id::int4:
         case type_id::int8: return out.number(from.value.i);
+        case type_id::record: return build_record_json(out, context, from.value.t);
         case type_id::jsonb: return out.value(document_view(from.value.t));
         case type_id::json: return out.value(document_view(parse_document(from.value.t)));
         case type_id::numeric:
@@ -128,7 +135,7 @@ inline void build_json(document_builder& out, call_context& context, sql_type ty
 
 /// The text of an object's key. Throws 22023 for NULL and for values that are no scalars.
 inline std::string key_text(call_context& context, sql_type type, nullable_datum const& key) {
-    if (type.id == type_id::json || type.id == type_id::jsonb || is_array(type.id)) {
+    if (type.id == type_id::json || type.id == type_id::jsonb || is_array(type.id) || type.id == type_id::record) {
         throw error(errc::invalid_parameter_value, "key value must be scalar, not array, composite, or json");
     }
     std::string text;

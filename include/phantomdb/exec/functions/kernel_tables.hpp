@@ -7,7 +7,7 @@
 namespace phantomdb::exec::tables {
 
 extern kernel const comparison[], arithmetic[], math[], numeric_math[], text[], pattern[], regex[], temporal[], json[],
-    json_build[], arrays[], session[], uuids[], bytes[], format[], system[];
+    json_build[], arrays[], records[], session[], uuids[], bytes[], format[], system[];
 extern aggregate_kernel const numeric_aggregates[], extreme_aggregates[], collecting_aggregates[];
 
 }  // namespace phantomdb::exec::tables

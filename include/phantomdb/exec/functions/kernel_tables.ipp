@@ -40,6 +40,7 @@ kernel kernel_of(function_id id) {
         {tables::json, 0 PHANTOMDB_JSON_FUNCTIONS(X)},
         {tables::json_build, 0 PHANTOMDB_JSON_BUILD_FUNCTIONS(X)},
         {tables::arrays, 0 PHANTOMDB_ARRAY_FUNCTIONS(X)},
+        {tables::records, 0 PHANTOMDB_RECORD_FUNCTIONS(X)},
         {tables::session, 0 PHANTOMDB_SESSION_FUNCTIONS(X)},
         {tables::uuids, 0 PHANTOMDB_UUID_FUNCTIONS(X)},
         {tables::bytes, 0 PHANTOMDB_BYTES_FUNCTIONS(X)},

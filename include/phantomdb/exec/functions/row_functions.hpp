@@ -3,6 +3,7 @@
 
 #include <phantomdb/exec/functions/arithmetic.hpp>
 #include <phantomdb/exec/functions/json.hpp>
+#include <phantomdb/exec/functions/records.hpp>
 #include <phantomdb/exec/functions/regex.hpp>
 #include <phantomdb/exec/functions/row_function.hpp>
 #include <phantomdb/exec/system_services.hpp>
@@ -198,11 +199,8 @@ inline void unnest(call_context&, call_arguments const& in, row_emitter const& e
 inline void expand_array(call_context&, call_arguments const& in, row_emitter const& emit) {
     array_value const array(in[0].value.t);
     for (std::size_t i = 0; i < array.size(); ++i) {
-        array_builder pair(type_id::int4);
-        pair.add(array[i]);
-        pair.add(datum{static_cast<std::int64_t>(i + 1)});
-        std::string const bytes = pair.take();
-        if (!detail::emit_one(emit, datum{std::string_view(bytes)})) return;
+        nullable_datum const pair[] = {array[i], datum{static_cast<std::int64_t>(i + 1)}};
+        if (!emit(pair)) return;
     }
 }
 

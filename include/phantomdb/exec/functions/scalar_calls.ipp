@@ -7,6 +7,7 @@
 #include <phantomdb/exec/functions/comparison.hpp>
 #include <phantomdb/exec/functions/compiled.ipp>
 #include <phantomdb/exec/functions/format.hpp>
+#include <phantomdb/exec/functions/records.hpp>
 #include <phantomdb/exec/functions/regex.hpp>
 #include <phantomdb/exec/functions/scalar_calls.hpp>
 #include <phantomdb/exec/functions/session.hpp>
@@ -34,6 +35,7 @@ scalar_call scalar_call_of(function_id id) {
         PHANTOMDB_ARITHMETIC_FUNCTIONS(X)
         PHANTOMDB_REGEX_FUNCTIONS(X)
         PHANTOMDB_ARRAY_FUNCTIONS(X)
+        PHANTOMDB_RECORD_FUNCTIONS(X)
         PHANTOMDB_SESSION_FUNCTIONS(X)
         PHANTOMDB_UUID_FUNCTIONS(X)
         PHANTOMDB_BYTES_FUNCTIONS(X)

@@ -5,6 +5,7 @@
 #include <phantomdb/exec/functions/bytes.hpp>
 #include <phantomdb/exec/table/row_program.hpp>
 #include <phantomdb/schema/catalog.hpp>
+#include <phantomdb/schema/implied_types.hpp>
 
 #include <cstdint>
 #include <map>
@@ -66,6 +67,12 @@ public:
             throw error(errc::statement_too_complex, "stack depth limit exceeded")
                 .with_hint("The conditions of a domain cast to the domain itself.");
         }
+        if (schema::element_domain(catalog, id)) {
+            if (value.null) return;
+            for (nullable_datum const& element : values_of_array(value.value.t))
+                require(catalog, id - 1, call, element);
+            return;
+        }
         auto const domain = catalog.type(id);
         if (!domain || !domain->domain) throw error(errc::undefined_object, "the domain does not exist any more");
         require(catalog, domain, call, value, functions::detail::quoted_identifier(domain->labels.name));
@@ -75,6 +82,7 @@ private:
     void require(schema::catalog const& catalog, std::shared_ptr<schema::type_descriptor const> const& domain,
                  call_context& call, nullable_datum const& value, std::string const& shown) {
         if (auto const below = catalog.type(domain->domain->over)) require(catalog, below, call, value, shown);
+        else if (domain->domain->over != 0) require(catalog, domain->domain->over, call, value);
         of(domain)->require(call, value, shown);
     }
     std::shared_ptr<domain_rules const> of(std::shared_ptr<schema::type_descriptor const> const& domain) {

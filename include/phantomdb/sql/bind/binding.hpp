@@ -16,6 +16,12 @@
 ///     expression.ipp        expressions
 ///     compare.ipp           operators, IN, BETWEEN, rows, subqueries as operands
 ///     array.ipp             ARRAY, subscripts of arrays, ANY and ALL over them
+///     record.ipp            ROW, whole rows, fields
+///     record_function.ipp   functions that return records
+///     column_part.ipp       assignments to fields and elements
+///     grouping_sets.ipp     GROUP BY with GROUPING SETS, ROLLUP, CUBE
+///     ordered_set.ipp       WITHIN GROUP
+///     changed_view.ipp      changes through views
 ///     call.ipp              function and aggregate calls
 ///     window.ipp            window calls
 ///     coerce.ipp            literals, types, casts
@@ -30,9 +36,12 @@
 #include <phantomdb/sql/bind/binder.hpp>
 #include <phantomdb/sql/bind/scope.hpp>
 #include <phantomdb/sql/parse/parser.hpp>
+#include <phantomdb/value/record.hpp>
 
 #include <functional>
+#include <map>
 #include <optional>
+#include <set>
 #include <span>
 #include <string>
 #include <string_view>
@@ -50,6 +59,9 @@ struct target {
     node value = none;
     bool hidden = false;
 };
+
+/// Each holds numbers of targets.
+using grouping_sets = std::vector<std::set<std::size_t>>;
 
 /// ORDER BY on a target.
 struct target_order {
@@ -90,6 +102,8 @@ private:
     int next_scope_ = 0;
     char const* stack_base_ = nullptr;
     std::ptrdiff_t stack_allowance_ = 0;
+    std::vector<std::shared_ptr<record_type const>> record_shapes_;  ///< of anonymous records
+    std::map<node, node> row_markers_;  ///< by source: the source that tells whether an outer join found a row of it
 
     class scope_entry;   // opens a scope for a C++ block
     class clause_entry;  // says for a C++ block where expressions stand
@@ -201,7 +215,7 @@ private:
     from_item from_subquery(ast item);
     from_item flattened(ast select, std::vector<lock_clause> locks);
     from_item from_function(ast item);
-    bound_rows functions_together(std::vector<ast> const& written);
+    bound_rows functions_together(ast_list functions);
     from_item from_join(ast item);
     from_item from_rows(bound_rows const& rows, std::string name);
     scope_item table_item(std::shared_ptr<schema::table_descriptor const> const& table, std::string name,
@@ -250,6 +264,7 @@ private:
     node collate_node(ast e);
     node indirection_node(ast e);
     node subscript(ast e);
+    node subscripted(node value, ast_list steps);
     node logical(query::expression_kind kind, std::vector<node> operands, int position);
     node negated(node e, int position);
 
@@ -330,7 +345,7 @@ private:
     bound_rows erase(ast statement);
     bound_rows changed(node change, shared_table const& table, std::string name, std::vector<scope_item> others,
                        ast_list returning);
-    shared_table changed_table(ast range, std::string_view verb) const;
+    shared_table changed_table(ast range, std::string_view verb);
     std::vector<std::size_t> insert_columns(ast statement, schema::table_descriptor const& table) const;
     node insert_rows(ast statement, shared_table const& table, std::vector<std::size_t> const& columns,
                      std::vector<node>& values);
@@ -345,6 +360,65 @@ private:
     node assignment_value(ast value, schema::table_descriptor const& table, std::size_t column);
     std::size_t assigned_column(ast item, schema::table_descriptor const& table) const;
     node stored_expression(std::string_view sql, clause where, scope_item const* row);
+
+    // bind_record
+    sql_type type_of_shape(record_type const& shape);
+    std::shared_ptr<record_type const> shape_of(sql_type of) const;
+    sql_type common_record_type(type_id wanted, std::span<node const> values) const;
+    node typed_call(function_id id, sql_type result, std::vector<node> const& operands, std::int64_t location);
+    node record_of_nulls(record_type const& shape);
+    node record_of(record_type const& shape, std::vector<node> fields, std::int64_t location);
+    bool is_constructor(node e) const;
+    node row_node(ast e);
+    node whole_row(ast reference);
+    node value_if(node test, node value);
+    node has_value(node source, int column);
+    bound_rows with_marker(node relation);
+    node is_present(scope_item const& item, node record);
+    node field_at(node record, record_type const& shape, std::size_t ordinal);
+    node field_named(node record, std::string const& name);
+    static ast_list leading_subscripts(ast_list steps);
+    node part_of(node value, ast_list steps);
+    bool expand_fields(ast e, std::vector<target>& into);
+    node in_domain_of(record_type::field const& field, node value);
+    node coerce_record(node e, sql_type to, coercion how);
+    void require_similar_records(sql_type left, sql_type right) const;
+
+    // bind_record_function
+    node call_as_records(node called, std::vector<output_column> const& columns);
+    record_type defined_columns(ast_list definitions) const;
+    node defined_call(ast e, ast_list definitions);
+    [[noreturn]] void refuse_undefined_columns(std::int64_t location) const;
+    bool spread_records(bound_rows& rows, std::int64_t location);
+
+    // bind_column_part
+    sql_type type_of_part(sql_type whole, ast item) const;
+    node replace_part(node before, ast_list steps, node value, ast item);
+    void refuse_default_part(ast item, ast value) const;
+    node updated_part(node before, ast item);
+    node insert_parts(ast statement, shared_table const& table, std::vector<std::size_t> const& columns,
+                      std::vector<node>& given);
+
+    // bind_grouping_sets
+    node grouping_node(ast e);
+    grouping_sets sets_of(ast item, std::function<std::size_t(ast)> const& key_of);
+    grouping_sets group_clause(ast statement, std::vector<target>& targets, std::vector<std::size_t>& groups);
+    bound_rows rows_of_sets(grouping_sets const& sets, std::vector<target> const& targets,
+                            std::vector<std::size_t> const& groups);
+    node joined_to_sets(node relation, bound_rows const& sets, bool has_empty_set);
+    node grouped_by_sets(node relation, std::vector<target>& targets, std::vector<std::size_t> const& groups,
+                         grouping_sets const& sets, node& having);
+
+    // bind_changed_view
+    schema::relation_reference below_views(schema::relation_reference relation, std::string_view verb);
+    scope_item through_views(scope_item row, std::vector<node>* where);
+    int changed_column(schema::table_descriptor const& table, std::string_view name) const;
+    std::vector<std::size_t> insertable_columns() const;
+    void note_changed_views(node change);
+
+    // bind_ordered_set
+    static bool is_ordered_set(std::string_view name);
+    node ordered_set_call(ast e, std::string const& name, std::vector<node> const& direct);
 };
 
 /// Opens a scope; the previous one is its outer one.

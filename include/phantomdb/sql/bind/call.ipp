@@ -45,6 +45,7 @@ node binding::call_node(ast e) {
                !(names[names.size() - 2] == "information_schema" && name == "_pg_expandarray")) {
         no_such_function(std::string(names[names.size() - 2]) + "." + std::string(name), operands, location, false);
     }
+    if (e.flag("agg_within_group")) return ordered_set_call(e, std::string(name), operands);
     bool aggregate = is_aggregate_name(name);
     bool window_only = is_window_function(name);
     if (e.has("over")) {
@@ -114,6 +115,7 @@ std::string binding::shown(sql_type of) const {
 /// `wanted` as a type: where it is an enumeration, the one that is among `values`.
 sql_type binding::meant_by(type_id wanted, std::span<node const> values) const {
     if (!is_enumerated(wanted)) return {wanted, -1};
+    if (holds_records(wanted)) return common_record_type(wanted, values);
     for (node value : values) {
         if (is_enumerated(type(value))) return {wanted, expr(value).type.modifier};
     }
@@ -127,10 +129,13 @@ sql_type binding::coerce_arguments(function_signature const& signature, std::vec
     query::generic_types generics = query::match_generics(signature, given).types;
     if (generics.compatible == type_id::unknown) generics.compatible = type_id::text;
     auto meant = [&](type_id declared) {
+        if (declared == type_id::record) return sql_type{declared};
         type_id const found = generics(declared);
         if (found != type_id::unknown) return meant_by(found, operands);
         throw error(errc::datatype_mismatch, "could not determine polymorphic type because input has type unknown");
     };
+    if (operands.size() == 2 && signature.argument(1) == type_id::record)
+        require_similar_records(expr(operands[0]).type, expr(operands[1]).type);
     sql_type const result = meant(signature.result);
     std::vector<sql_type> wanted;
     for (std::size_t i = 0; i < operands.size(); ++i) {
@@ -253,9 +258,6 @@ bool depends_on_order(aggregate_id id) {
 
 node binding::aggregate_call(ast e, std::string_view name, std::vector<node> operands) {
     std::int64_t location = e.location();
-    if (e.flag("agg_within_group")) {
-        throw at(error(errc::feature_not_supported, "ordered-set aggregates are not supported"), location);
-    }
     std::vector<type_id> types;
     for (node operand : operands) types.push_back(type(operand));
     if (operands.empty() && !e.flag("agg_star")) {

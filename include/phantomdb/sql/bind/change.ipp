@@ -19,7 +19,7 @@ constexpr sqlstate generated_always{"428C9"};
 
 }  // namespace
 
-binding::shared_table binding::changed_table(ast range, std::string_view verb) const {
+binding::shared_table binding::changed_table(ast range, std::string_view verb) {
     std::string name(range.text("relname"));
     if (!range.has("schemaname")) {
         if (auto common = find_common_table(name)) {
@@ -29,11 +29,7 @@ binding::shared_table binding::changed_table(ast range, std::string_view verb) c
         }
     }
     schema::relation_reference found = find_relation(range);
-    if (found.type == schema::relation_type::view) {
-        throw error(errc::object_not_in_prerequisite_state, "cannot " + std::string(verb) + " view \"" + name + "\"")
-            .with_detail("Views are not updatable.")
-            .with_hint("Change the tables that the view reads.");
-    }
+    if (found.type == schema::relation_type::view) found = below_views(found, verb);
     if (found.type != schema::relation_type::table) {
         throw error(errc::wrong_object_type,
                     "cannot change " + std::string(found.type == schema::relation_type::index ? "index" : "sequence") +
@@ -47,14 +43,11 @@ binding::shared_table binding::changed_table(ast range, std::string_view verb) c
 
 std::size_t binding::assigned_column(ast item, schema::table_descriptor const& table) const {
     std::string name(item.text("name"));
-    int column = table.find_column(name);
+    int column = changed_column(table, name);
     if (column < 0) {
         throw at(
             error(errc::undefined_column, "column \"" + name + "\" of relation \"" + table.name + "\" does not exist"),
             item);
-    }
-    if (item.has("indirection") && !is_array(table.columns[static_cast<std::size_t>(column)].type.id)) {
-        throw at(error(errc::feature_not_supported, "assignment to a part of a column is not supported"), item);
     }
     return static_cast<std::size_t>(column);
 }
@@ -116,6 +109,7 @@ void binding::add_constraints(node change, shared_table const& table) {
 bound_rows binding::changed(node change, shared_table const& table, std::string name, std::vector<scope_item> others,
                             ast_list returning) {
     if (rel(change).kind != relation_kind::erase) add_constraints(change, table);
+    note_changed_views(change);
     bound_rows rows;
     rows.relation = change;
     if (returning.empty()) return rows;
@@ -126,7 +120,7 @@ bound_rows binding::changed(node change, shared_table const& table, std::string 
     row.schema = table->schema_name;
     row.table = table;
     scope_->items.clear();
-    add_items({std::move(row)});
+    add_items({through_views(std::move(row), nullptr)});
     add_items(std::move(others));
     std::vector<target> targets = target_list(returning, clause::returning);
     for (auto& each : targets) each.value = resolve_unknown(each.value);
@@ -140,13 +134,13 @@ void binding::assignments(ast_list items, schema::table_descriptor const& table,
         std::size_t column = assigned_column(item, table);
         auto const earlier = std::find(columns.begin(), columns.end(), static_cast<node>(column));
         ast_list const part = item.list("indirection");
-        if (!part.empty() && !item["val"].is("SetToDefault") && !item["val"].is("MultiAssignRef")) {
+        if (!part.empty() && table.columns[column].generated != schema::generation::always_stored) {
             // What the assignment before left, or the column itself.
             auto const place = static_cast<std::size_t>(earlier - columns.begin());
             node const before = earlier == columns.end()
                                     ? column_of(scope_->items.front().source, static_cast<int>(column))
                                     : values[place];
-            node const made = with_part(before, part, expression(item["val"], clause::update_source), item);
+            node const made = updated_part(before, item);
             if (earlier != columns.end()) {
                 values[place] = made;
             } else {
@@ -188,6 +182,11 @@ node binding::assignment_value(ast value, schema::table_descriptor const& table,
          count = static_cast<std::size_t>(value.number("ncolumns"));
     if (given.is("RowExpr")) {
         ast_list fields = given.list("args");
+        if (std::ranges::any_of(
+                fields, [](ast field) { return field.is("ColumnRef") && field.list("fields").back().is("A_Star"); })) {
+            clause_entry entered(*this, clause::update_source);
+            if (auto const all = row_of(given); all.size() == count) return assigned(table, column, all[number]);
+        }
         if (fields.size() != count)
             throw at(error(errc::syntax_error, "number of columns does not match number of values"), given);
         return assignment_value(fields[number], table, column);
@@ -219,7 +218,8 @@ bound_rows binding::update(ast statement) {
     std::string name(range.has("alias") ? range["alias"].text("aliasname") : range.text("relname"));
     scope_item item = table_item(table, name, schema::rights::update);
     node target_source = item.source, relation = item.relation;
-    add_items({std::move(item)});
+    std::vector<node> where;
+    add_items({through_views(std::move(item), &where)});
     if (statement.has("fromClause")) {
         query::relation joined;
         joined.kind = relation_kind::join;
@@ -227,7 +227,7 @@ bound_rows binding::update(ast statement) {
         joined.right = from(statement.list("fromClause"));
         relation = q_.add(joined);
     }
-    std::vector<node> columns, values, where;
+    std::vector<node> columns, values;
     assignments(statement.list("targetList"), *table, columns, values);
     use_of(target_source)->updated.assign(columns.begin(), columns.end());
     if (statement.has("whereClause")) add_conjuncts(condition(statement["whereClause"], clause::where, "WHERE"), where);
@@ -257,7 +257,8 @@ bound_rows binding::erase(ast statement) {
     std::string name(range.has("alias") ? range["alias"].text("aliasname") : range.text("relname"));
     scope_item item = table_item(table, name, schema::rights::erase);
     node target_source = item.source, relation = item.relation;
-    add_items({std::move(item)});
+    std::vector<node> where;
+    add_items({through_views(std::move(item), &where)});
     if (statement.has("usingClause")) {
         query::relation joined;
         joined.kind = relation_kind::join;
@@ -265,7 +266,6 @@ bound_rows binding::erase(ast statement) {
         joined.right = from(statement.list("usingClause"));
         relation = q_.add(joined);
     }
-    std::vector<node> where;
     if (statement.has("whereClause")) add_conjuncts(condition(statement["whereClause"], clause::where, "WHERE"), where);
 
     query::relation made;

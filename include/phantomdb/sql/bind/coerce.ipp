@@ -137,7 +137,7 @@ node binding::unfolded_cast(node e, sql_type to, bool explicit_cast) {
 }
 
 bool asks_the_clock(std::string_view text, type_id to) {
-    if (facts(is_array(to) ? element_of(to) : to).category != 'D') return false;
+    if (facts(is_array(to) ? element_of(to) : to).category != 'D' && !holds_records(to)) return false;
     std::string lower(text);
     for (char& c : lower) c = c >= 'A' && c <= 'Z' ? static_cast<char>(c + 32) : c;
     for (std::string_view word : {"now", "today", "tomorrow", "yesterday"}) {
@@ -191,6 +191,7 @@ node binding::coerce(node e, sql_type to, coercion how) {
         }
         return make_cast(e, to, how == coercion::explicit_);
     }
+    if (from.id == to.id && holds_records(to.id)) return coerce_record(e, to, how);
     if (is_enumerated(from.id) && is_enumerated(to.id) && from.modifier != to.modifier) return none;
     if (from.id == to.id)
         return to.modifier < 0 || to.modifier == from.modifier ? e : make_cast(e, to, how == coercion::explicit_);

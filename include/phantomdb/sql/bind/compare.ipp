@@ -58,13 +58,8 @@ node binding::row_operator(ast e, std::string_view symbol) {
     ast left = e["lexpr"], right = e["rexpr"];
     if (is_row(left) && is_row(right)) return row_comparison(symbol, row_of(left), row_of(right), e.location());
     if (!is_row(left) || !right.is("SubLink") || right.text("subLinkType") != "EXPR_SUBLINK") {
-        bool row_first = is_row(left);
-        std::string shown = left ? std::string(row_first ? "record" : facts(type(expression(left))).name) + " " : "";
-        shown += std::string(symbol) + " " + std::string(row_first ? facts(type(expression(right))).name : "record");
-        throw at(error(errc::undefined_function, "operator does not exist: " + shown)
-                     .with_hint("No operator matches the given name and argument types. You might need to add explicit "
-                                "type casts."),
-                 e);
+        node const value = left ? expression(left) : none;
+        return operation(symbol, value, expression(right), e.location());
     }
     // (a, b) = (SELECT x, y …): the comparison moves into the subquery, which gives null where there is no row.
     std::vector<node> tests = row_of(left);
@@ -111,6 +106,7 @@ node binding::operation(std::string_view symbol, node left, node right, std::int
             location);
     }
     bool const other_enumeration = operands.size() == 2 && is_enumerated(types[0]) && is_enumerated(types[1]) &&
+                                   !holds_records(types[0]) &&
                                    expr(operands[0]).type.modifier != expr(operands[1]).type.modifier;
     if (!found || other_enumeration) no_such_operator(symbol, left, right, location);
     return function_call(found.id, std::move(operands), location);
@@ -175,7 +171,7 @@ node binding::in_node(ast e) {
                        static_cast<int>(e.location() + 1));
     };
     ast_list items = e["rexpr"].list("items");
-    if (is_row(e["lexpr"])) {
+    if (is_row(e["lexpr"]) && std::ranges::all_of(items, [&](ast item) { return is_row(item); })) {
         std::vector<node> row = row_of(e["lexpr"]), tests;
         for (ast item : items) tests.push_back(row_comparison(symbol, row, row_of(item), e.location()));
         return combine(std::move(tests));
@@ -187,7 +183,7 @@ node binding::in_node(ast e) {
         bool has_column = contains(bound, [&](node part) { return expr(part).kind == expression_kind::column; });
         (has_column ? varying : fixed).push_back(bound);
     }
-    if (auto common = fixed.size() > 2 ? try_common_type(fixed) : std::nullopt) {
+    if (auto common = fixed.size() > 2 && type(value) != type_id::record ? try_common_type(fixed) : std::nullopt) {
         query::expression made;
         made.kind = expression_kind::in_list;
         made.type = {type_id::boolean};
@@ -228,7 +224,7 @@ node binding::distinct_node(ast e) {
         made.position = position;
         return q_.add(made);
     };
-    if (is_row(e["lexpr"]) && is_row(e["rexpr"])) {
+    if (is_row(e["lexpr"]) && is_row(e["rexpr"]) && e["lexpr"].has("args")) {
         std::vector<node> left = row_of(e["lexpr"]), right = row_of(e["rexpr"]), tests;
         if (left.size() != right.size())
             throw at(error(errc::syntax_error, "unequal number of entries in row expressions"), e);
@@ -257,7 +253,11 @@ bool binding::is_row(ast e) const { return e.is("RowExpr"); }
 std::vector<node> binding::row_of(ast e) {
     if (!e.is("RowExpr")) throw at(error(errc::datatype_mismatch, "a row is expected here"), e);
     std::vector<node> fields;
-    for (ast field : e.list("args")) fields.push_back(expression(field));
+    for (ast field : e.list("args")) {
+        std::vector<target> expanded;
+        if (!expand_fields(field, expanded)) fields.push_back(expression(field));
+        for (target const& each : expanded) fields.push_back(each.value);
+    }
     return fields;
 }
 

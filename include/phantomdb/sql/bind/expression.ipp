@@ -38,17 +38,17 @@ node binding::expression(ast e) {
         {"CollateClause", &binding::collate_node},
         {"A_Indirection", &binding::indirection_node},
         {"A_ArrayExpr", &binding::array_node},
+        {"RowExpr", &binding::row_node},
+        {"GroupingFunc", &binding::grouping_node},
     };
     check_stack();
     auto found = parts.find(e.kind());
     if (found != parts.end()) return (this->*found->second)(e);
 
     if (e.is("SetToDefault")) throw at(error(errc::syntax_error, "DEFAULT is not allowed in this context"), e);
-    std::string_view what = e.is("RowExpr")                           ? "row values are not supported here"
-                            : e.is("GroupingFunc")                    ? "GROUPING is not supported"
-                            : e.is("XmlExpr") || e.is("XmlSerialize") ? "XML is not supported"
-                            : e.is("CurrentOfExpr")                   ? "WHERE CURRENT OF is not supported"
-                                                                      : "this kind of expression is not supported";
+    std::string_view what = e.is("XmlExpr") || e.is("XmlSerialize") ? "XML is not supported"
+                            : e.is("CurrentOfExpr")                 ? "WHERE CURRENT OF is not supported"
+                                                                    : "this kind of expression is not supported";
     throw at(error(errc::feature_not_supported, std::string(what)), e);
 }
 
@@ -260,9 +260,13 @@ node binding::null_test(ast e) {
     if (is_row(e["arg"])) {
         std::vector<node> tests;
         for (node field : row_of(e["arg"])) tests.push_back(test(field));
-        return logical(expression_kind::logical_and, std::move(tests), static_cast<int>(e.location() + 1));
+        if (!tests.empty())
+            return logical(expression_kind::logical_and, std::move(tests), static_cast<int>(e.location() + 1));
     }
     node value = expression(e["arg"]);
+    if (type(value) == type_id::record)
+        return function_call(is_null ? function_id::record_is_null : function_id::record_is_not_null, {value},
+                             e.location());
     return test(expr(value).kind == expression_kind::literal ? resolve_unknown(value) : value);
 }
 
@@ -348,37 +352,24 @@ node binding::subscript(ast e) {
     return must_coerce(value, {type_id::text}, coercion::implicit);
 }
 
-node binding::indirection_node(ast e) {
-    ast_list steps = e.list("indirection");
-    if (!steps.empty() && steps.front().is("A_Indices")) {
-        node value = expression(e["arg"]);
-        if (is_array(type(value))) return subscripts(value, steps, location_of(value));
-        if (type(value) != type_id::jsonb) {
-            throw at(error(errc::datatype_mismatch, "cannot subscript type " + std::string(facts(type(value)).name) +
-                                                        " because it does not support subscripting"),
-                     location_of(value));
-        }
-        // Subscripts are a path: unlike ->, they find nothing in a scalar, and '1' is an element of an array.
-        std::vector<node> path{value};
-        for (ast step : steps) {
-            if (!step.is("A_Indices") || step.flag("is_slice")) {
-                throw at(error(errc::datatype_mismatch, "jsonb subscript does not support slices"), step["uidx"]);
-            }
-            path.push_back(subscript(step["uidx"]));
-        }
-        return call("jsonb_extract_path", std::move(path), location_of(value));
+node binding::indirection_node(ast e) { return part_of(expression(e["arg"]), e.list("indirection")); }
+
+node binding::subscripted(node value, ast_list steps) {
+    if (is_array(type(value))) return subscripts(value, steps, location_of(value));
+    if (type(value) != type_id::jsonb) {
+        throw at(error(errc::datatype_mismatch,
+                       "cannot subscript type " + shown_type(value) + " because it does not support subscripting"),
+                 location_of(value));
     }
-    node value = expression(e["arg"]);
-    // The pairs of _pg_expandarray are arrays here; PostgreSQL's have the fields x and n.
-    std::string_view const field = steps.front().text("sval");
-    if (type(value) == array_of(type_id::int4) && steps.size() == 1 && (field == "x" || field == "n")) {
-        node const number = add_literal({type_id::int4}, datum{std::int64_t{field == "x" ? 1 : 2}}, -1);
-        return function_call(function_id::array_element, {value, number}, location_of(value));
+    // Subscripts are a path: unlike ->, they find nothing in a scalar, and '1' is an element of an array.
+    std::vector<node> path{value};
+    for (ast step : steps) {
+        if (!step.is("A_Indices") || step.flag("is_slice")) {
+            throw at(error(errc::datatype_mismatch, "jsonb subscript does not support slices"), step["uidx"]);
+        }
+        path.push_back(subscript(step["uidx"]));
     }
-    throw at(error(errc::wrong_object_type, "column notation ." + std::string(steps.front().text("sval")) +
-                                                " applied to type " + std::string(facts(type(value)).name) +
-                                                ", which is not a composite type"),
-             location_of(value));
+    return call("jsonb_extract_path", std::move(path), location_of(value));
 }
 
 }  // namespace phantomdb::sql

@@ -317,6 +317,7 @@ binding::from_item binding::from_view(std::shared_ptr<schema::view_descriptor co
     }
     made.items[0].schema = view->schema_name;
     made.items[0].stored_as = view->id;
+    made.items[0].row_type = schema::row_type_id(view->id);
     made.items[0].location = item.location();
     apply_alias(made.items[0], alias, "table");
     return made;

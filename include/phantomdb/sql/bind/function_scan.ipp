@@ -54,9 +54,10 @@ node binding::set_function(node called) {
                  location);
     };
     if (name.starts_with("json_each") || name.starts_with("jsonb_each")) {
-        only_in_from();
         columns.push_back({"key", {type_id::text}, false, {}, 0});
     }
+    bool const expands = expr(called).function == function_id::expand_array;
+    if (expands) columns.push_back({"x", element_of(expr(argument(called, 0)).type), true, {}, 0});
     bool const checks = expr(called).function == function_id::phantomdb_check;
     if (checks) {
         only_in_from();
@@ -64,7 +65,12 @@ node binding::set_function(node called) {
     }
     // Without an alias for its column, a function in FROM names it after itself, unless it has a name for it.
     bool named = !columns.empty() || name.find("array_elements") != std::string_view::npos;
-    columns.push_back({checks ? "problem" : named ? "value" : "", expr(called).type, true, {}, 0});
+    columns.push_back({checks ? "problem" : expands ? "n" : named ? "value" : "", expr(called).type, true, {}, 0});
+    if (columns.size() > 1 && scope_->where != clause::from_function) {
+        called = call_as_records(called, columns);
+        q_.lists[static_cast<std::size_t>(scan.expressions.first)] = called;
+        columns = {{"", expr(called).type, true, {}, 0}};
+    }
     node source = add_source("", columns, made);
     rel(made).source = source;
     scope_->set_calls.push_back({made});
@@ -164,29 +170,32 @@ void binding::refuse_set_calls(std::size_t known, std::string_view message) cons
 }
 
 /// ROWS FROM (f(), g()) and unnest(a, b): a row has the next value of each, NULL where one has ended.
-bound_rows binding::functions_together(std::vector<ast> const& written) {
+bound_rows binding::functions_together(ast_list functions) {
     clause_entry entered(*this, clause::from_function);
     std::size_t const known = scope_->set_calls.size();
     std::vector<node> calls;
     std::vector<output_column> columns;
     auto take = [&](node value, std::string const& name, ast e) {
-        node const call = set_call_of(expr(value));
-        query::slice const made =
-            call == none ? query::slice{} : q_.sources[static_cast<std::size_t>(expr(value).source)].columns;
-        if (made.count != 1 || scope_->set_calls.size() != known + 1) {
-            throw at(error(errc::feature_not_supported, "ROWS FROM takes functions that return rows of one column"), e);
+        node call = set_call_of(expr(value));
+        if (call == none || scope_->set_calls.size() != known + 1) {
+            throw at(error(errc::feature_not_supported, "ROWS FROM takes functions that return sets"), e);
         }
+        std::vector<output_column> own;
+        for (auto const& column : q_.view().columns_of(expr(value).source))
+            own.push_back({std::string(q_.view().name(column.name)), column.type, true, {}, 0});
+        if (own.size() > 1) call = call_as_records(call, own);
         scope_->set_calls.pop_back();
         calls.push_back(call);
         columns.push_back({name, expr(call).type, true, {}, 0});
     };
-    for (ast e : written) {
+    for (ast one : functions) {
+        ast const e = one.list("items").front();
         std::string const name = figure_name(e);
         ast_list const given = e.list("args");
         if (is_unnest_of_several(e)) {
             for (ast array : given) take(call("unnest", {expression(array)}, e.location()), name, e);
         } else {
-            take(expression(e), name, e);
+            take(defined_call(e, one.list("items").back().list("items")), name, e);
         }
     }
     bound_rows rows;
@@ -201,7 +210,8 @@ bound_rows binding::functions_together(std::vector<ast> const& written) {
 /// A function in FROM may always refer to items on its left.
 binding::from_item binding::from_function(ast item) {
     ast_list functions = item.list("functions");
-    if (item.has("coldeflist")) throw error(errc::feature_not_supported, "a column definition list is not supported");
+    ast_list const definitions =
+        item.has("coldeflist") ? item.list("coldeflist") : functions.front().list("items").back().list("items");
     ast e = functions.front().list("items").front();
     bool before = std::exchange(scope_->lateral_active, true);
     std::string name = figure_name(e);
@@ -210,14 +220,16 @@ binding::from_item binding::from_function(ast item) {
     bound_rows rows;
     bool const several = functions.size() > 1 || is_unnest_of_several(e);
     if (several) {
-        std::vector<ast> written;
-        for (ast one : functions) written.push_back(one.list("items").front());
-        rows = functions_together(written);
+        if (item.has("coldeflist"))
+            throw at(
+                error(errc::syntax_error, "ROWS FROM() with multiple functions cannot have a column definition list"),
+                definitions.front());
+        rows = functions_together(functions);
     } else {
         // A set-returning call leaves its scan behind, just as in a select list.
         std::size_t known = scope_->set_calls.size();
         clause_entry entered(*this, clause::from_function);
-        value = expression(e);
+        value = defined_call(e, definitions);
         set = scope_->set_calls.size() > known;
         if (set && (scope_->set_calls.size() > known + 1 || set_call_of(expr(value)) == none)) {
             node const inner = rel(scope_->set_calls[known].scan).expressions.first;
@@ -240,12 +252,15 @@ binding::from_item binding::from_function(ast item) {
     } else {
         rows = projected(unary(relation_kind::nothing, none), {{name, value}}, name);
     }
+    bool const has_fields = spread_records(rows, e.location());
     from_item made = from_rows(rows, name);
     made.lateral = uses_scope(rows.relation, scope_->number);
     scope_item& only = made.items[0];
     ast alias = item["alias"];
     if (alias) only.name = alias.text("aliasname");
-    if (!several && (!set || only.columns[0].name.empty())) only.columns[0].name = only.name;
+    only.is_scalar = !has_fields && only.columns.size() == 1;
+    if (has_fields && !several && expr(value).type.modifier >= 0) only.row_type = oid_of(expr(value).type);
+    if (only.is_scalar && (!set || only.columns[0].name.empty())) only.columns[0].name = only.name;
     if (item.flag("ordinality")) {  // the number of the row, counted by a window over all of them
         query::expression count;
         count.kind = expression_kind::window_call;

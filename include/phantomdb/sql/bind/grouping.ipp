@@ -184,6 +184,7 @@ node binding::grouped(node relation, std::vector<target>& targets, std::vector<s
         bool whole = std::all_of(primary->keys.begin(), primary->keys.end(), [&](auto const& part) {
             return std::any_of(keys.begin(), keys.end(), [&](node key) {
                 auto const& e = expr(key);
+                if (std::ranges::count(scope_->partial_keys, key) != 0) return false;
                 return e.kind == expression_kind::column && e.source == item.source && e.column == part.column;
             });
         });

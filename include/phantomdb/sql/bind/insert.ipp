@@ -14,6 +14,7 @@ using query::relation_kind;
 std::vector<std::size_t> binding::insert_columns(ast statement, schema::table_descriptor const& table) const {
     std::vector<std::size_t> columns;
     if (!statement.has("cols")) {
+        if (!scope_->changed_views.empty()) return insertable_columns();
         for (std::size_t i = 0; i < table.columns.size(); ++i) {
             if (!table.columns[i].dropped) columns.push_back(i);
         }
@@ -21,10 +22,9 @@ std::vector<std::size_t> binding::insert_columns(ast statement, schema::table_de
     }
     for (ast item : statement.list("cols")) {
         std::size_t column = assigned_column(item, table);
-        if (item.has("indirection")) {
-            throw at(error(errc::feature_not_supported, "INSERT into a part of a column is not supported"), item);
-        }
-        if (std::find(columns.begin(), columns.end(), column) != columns.end()) {
+        auto const earlier = static_cast<std::size_t>(std::ranges::find(columns, column) - columns.begin());
+        if (earlier < columns.size() &&
+            !(item.has("indirection") && statement.list("cols")[earlier].has("indirection"))) {
             throw at(
                 error(errc::duplicate_column, "column \"" + table.columns[column].name + "\" specified more than once"),
                 item);
@@ -122,7 +122,7 @@ bound_rows binding::insert(ast statement) {
     add_items({std::move(unseen)});
     std::vector<std::size_t> columns = insert_columns(statement, *table);
     std::vector<node> given;
-    node rows = insert_rows(statement, table, columns, given);
+    node rows = insert_parts(statement, table, columns, given);
     use_of(source)->inserted.assign(columns.begin(), columns.begin() + static_cast<std::ptrdiff_t>(given.size()));
 
     // Values for identity and generated columns are not for the user to give, DEFAULT aside.
@@ -182,7 +182,7 @@ node binding::conflict_index(ast infer, schema::table_descriptor const& table) c
         std::string_view column = element.text("name");
         if (column.empty())
             throw at(error(errc::feature_not_supported, "ON CONFLICT over expressions is not supported"), infer);
-        int number = table.find_column(column);
+        int number = changed_column(table, column);
         if (number < 0)
             throw at(error(errc::undefined_column, "column \"" + std::string(column) + "\" does not exist"), infer);
         if (std::find(wanted.begin(), wanted.end(), number) == wanted.end()) wanted.push_back(number);
@@ -225,7 +225,7 @@ void binding::on_conflict(ast clause_node, node change, shared_table const& tabl
     rel(change).excluded = excluded.source;
     source_uses_[static_cast<std::size_t>(row.source)] = source_uses_[static_cast<std::size_t>(excluded.source)] = use;
     scope_->items.clear();
-    add_items({std::move(row), std::move(excluded)});
+    add_items({through_views(std::move(row), nullptr), through_views(std::move(excluded), nullptr)});
     std::vector<node> columns, values;
     assignments(clause_node.list("targetList"), *table, columns, values);
     made_.uses[static_cast<std::size_t>(use)].rights |= schema::rights::update;

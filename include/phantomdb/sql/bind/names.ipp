@@ -57,9 +57,7 @@ std::size_t distance(std::string_view a, std::string_view b) {
 
 node binding::column_reference(ast reference) {
     ast_list fields = reference.list("fields");
-    if (fields.back().is("A_Star")) {
-        throw at(error(errc::feature_not_supported, "whole rows are not supported as values"), reference);
-    }
+    if (fields.back().is("A_Star")) return whole_row(reference);
     auto names = reference.names("fields");
     if (!scope_) {
         // Stored defaults stand outside of any query.
@@ -74,13 +72,7 @@ node binding::column_reference(ast reference) {
         for (scope* from = scope_; from; from = from->outer) {
             if (node found = find_column(*from, nullptr, names[0], reference, true); found != none) return found;
         }
-        scope* found_in = nullptr;
-        for (scope* from = scope_; from; from = from->outer) {
-            for (auto const& item : from->items) {
-                if (item.named && item.name == names[0] && !item.name.empty()) found_in = from;
-            }
-        }
-        if (found_in) throw at(error(errc::feature_not_supported, "whole rows are not supported as values"), reference);
+        if (node row = whole_row(reference); row != none) return row;
         no_such_column("", names[0], reference);
     }
     if (names.size() > 4) {
@@ -170,6 +162,11 @@ std::string binding::prefix_of(scope_item const& item, scope_column const& colum
 }
 
 node binding::refer(scope_column const& column, ast reference) {
+    if (column.view_use != none) {
+        relation_use& use = made_.uses[static_cast<std::size_t>(column.view_use)];
+        use.rights |= schema::rights::select;
+        use.read.push_back(column.view_column);
+    }
     if (column.merged != none) {
         contains(column.merged, [&](node part) {
             if (expr(part).kind == query::expression_kind::column) note_read(expr(part));

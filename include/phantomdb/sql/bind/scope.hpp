@@ -63,6 +63,8 @@ struct scope_column {
     std::string name;
     query::expression prototype{};
     node merged = none;
+    node view_use = none;  ///< of a view that is changed: the entry of the uses that notes reads of `view_column`
+    std::int16_t view_column = 0;
 };
 
 /// One item of FROM, or the columns of a join.
@@ -74,13 +76,15 @@ struct scope_item {
     schema::object_id stored_as = 0;  ///< the table or view whose columns these are, under their own names; 0: none
     node source = none;               ///< the one source of the item, none for joins
     node relation = none;
-    bool named = true;            ///< `name.column` reaches it
-    bool shown = true;            ///< bare column names and `*` reach it
-    bool lateral_only = false;    ///< stands to the left of the FROM item being bound
-    bool lateral_allowed = true;  ///< false on the wrong side of an outer join
-    bool completed = false;       ///< an outer join may give a row of nulls in its place
-    std::int64_t location = -1;   ///< of a table's name in the text
-    std::vector<node> parts;      ///< of a flattened view or subquery: the sources of its tables
+    bool named = true;               ///< `name.column` reaches it
+    bool shown = true;               ///< bare column names and `*` reach it
+    bool lateral_only = false;       ///< stands to the left of the FROM item being bound
+    bool lateral_allowed = true;     ///< false on the wrong side of an outer join
+    bool completed = false;          ///< an outer join may give a row of nulls in its place
+    std::int64_t location = -1;      ///< of a table's name in the text
+    std::vector<node> parts;         ///< of a flattened view or subquery: the sources of its tables
+    schema::object_id row_type = 0;  ///< of a view's or function's rows; 0: the table's, or anonymous
+    bool is_scalar = false;          ///< a function whose name stands for its only column
 };
 
 /// FOR UPDATE or one of its kin.
@@ -141,6 +145,16 @@ struct set_call {
     bool placed = false;  ///< the scan is part of the query
 };
 
+/// A view through which a statement changes a table.
+struct changed_view {
+    std::shared_ptr<schema::view_descriptor const> view;
+    ast query;
+    std::string_view verb;       ///< "insert into", for messages
+    node use = none;             ///< its entry among the statement's uses
+    schema::object_id role = 0;  ///< whose rights count below it
+    std::vector<int> ordinals;   ///< of its columns in the table; -1: computed
+};
+
 struct scope {
     scope* outer = nullptr;
     int number = 0;  ///< grows with nesting, never used twice in a statement
@@ -154,6 +168,9 @@ struct scope {
     std::vector<set_call> set_calls;
     ast_list window_definitions;
     std::vector<lock_clause> locking;
+    std::vector<node> groupings;              ///< the GROUPING(…) of this level
+    std::vector<node> partial_keys;           ///< keys that some grouping sets lack
+    std::vector<changed_view> changed_views;  ///< from the table upwards
 };
 
 }  // namespace phantomdb::sql

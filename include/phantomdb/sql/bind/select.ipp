@@ -54,33 +54,7 @@ bound_rows binding::simple_select(ast statement, bool keep_unknown) {
     std::vector<target_order> order = order_by(statement.list("sortClause"), targets);
 
     std::vector<std::size_t> groups;
-    for (ast item : statement.list("groupClause")) {
-        if (item.is("GroupingSet")) {
-            if (item.text("kind") == "GROUPING_SET_EMPTY") continue;
-            throw at(error(errc::feature_not_supported, "GROUPING SETS, ROLLUP and CUBE are not supported"), item);
-        }
-        ast_list parts = item.is("RowExpr") ? item.list("args") : ast_list();
-        auto add = [&](ast part) {
-            std::size_t number = output_target(part, targets, clause::group_by, false);
-            check_groupable(targets[number].value, location_of(targets[number].value));
-            contains(targets[number].value, [&](node inside) {
-                bool const is_window_call = expr(inside).kind == expression_kind::column &&
-                                            std::ranges::any_of(scope_->windows, [&](window const& over) {
-                                                return over.source == expr(inside).source;
-                                            });
-                if (is_window_call)
-                    throw at(error(errc::windowing_error, "window functions are not allowed in GROUP BY"),
-                             expr(inside).position - 1);
-                return false;
-            });
-            groups.push_back(number);
-        };
-        if (item.is("RowExpr")) {
-            for (ast part : parts) add(part);
-        } else {
-            add(item);
-        }
-    }
+    grouping_sets const sets = group_clause(statement, targets, groups);
 
     // DISTINCT is a list with one empty element; DISTINCT ON a list of expressions.
     bool distinct = statement.has("distinctClause");
@@ -150,12 +124,13 @@ bound_rows binding::simple_select(ast statement, bool keep_unknown) {
             error(errc::invalid_recursion, "aggregate functions are not allowed in a recursive query's recursive term"),
             expr(inner.aggregates[0]).position - 1);
     }
-    bool grouping = !inner.aggregates.empty() || statement.has("groupClause") || having != none;
+    bool grouping =
+        !inner.aggregates.empty() || statement.has("groupClause") || having != none || !inner.groupings.empty();
     if (grouping) {
         std::vector<node> keys;
         for (std::size_t number : groups) keys.push_back(targets[number].value);
         relation = with_set_calls(relation, keys);
-        relation = grouped(relation, targets, groups, having);
+        relation = grouped_by_sets(relation, targets, groups, sets, having);
         if (having != none) {
             std::vector<node> conjuncts;
             add_conjuncts(having, conjuncts);

@@ -80,6 +80,7 @@ bound_rows binding::query_of(ast statement, bool keep_unknown) {
 void binding::note_columns(bound_rows const& rows) {
     for (auto const& column : rows.columns) {
         made_.columns.push_back({column.name, column.type, column.from.table, column.from.column});
+        if (column.type.modifier < -1) made_.columns.back().type.modifier = -1;  // shapes of records end here
     }
 }
 

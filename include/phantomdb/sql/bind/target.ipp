@@ -17,10 +17,7 @@ std::vector<target> binding::target_list(ast_list items, clause where) {
     std::vector<target> targets;
     for (ast item : items) {
         ast value = item["val"];
-        if (value.is("ColumnRef") && value.list("fields").back().is("A_Star")) {
-            expand_star(value, targets);
-            continue;
-        }
+        if (expand_fields(value, targets)) continue;
         node bound = expression(value);
         std::string_view name = item.text("name");
         targets.push_back({name.empty() ? figure_name(value) : std::string(name), bound});

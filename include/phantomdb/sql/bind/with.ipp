@@ -115,7 +115,8 @@ void binding::recursive_query(ast item, common_table& table) {
                          .with_hint("Cast the output of the non-recursive term to the correct type."),
                      left.columns[i].position - 1);
         }
-        if (common.modifier != types[i].modifier && right.columns[i].type.id != type_id::unknown) {
+        if (common.modifier != types[i].modifier && types[i].modifier >= -1 &&
+            right.columns[i].type.id != type_id::unknown) {
             throw at(
                 error(errc::datatype_mismatch,
                       "recursive query \"" + table.name + "\" column " + std::to_string(i + 1) + " has type " +

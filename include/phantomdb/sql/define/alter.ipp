@@ -1,6 +1,7 @@
 #include <phantomdb/query/function.hpp>
 #include <phantomdb/schema/access_methods.hpp>
 #include <phantomdb/sql/bind/collations.hpp>
+#include <phantomdb/sql/define/composite.hpp>
 #include <phantomdb/sql/define/ddl.hpp>
 #include <phantomdb/sql/define/domain.hpp>
 #include <phantomdb/sql/define/drop.hpp>
@@ -31,6 +32,7 @@ public:
         bool cascade = command.text("behavior") == "DROP_CASCADE", missing_ok = command.flag("missing_ok");
         if (what == "AT_AddColumn") {
             add_column(command["def"], missing_ok);
+            check_uses_of_fields(session_, schema::row_type_id(id_));
             // Views of older versions name columns without their table.
             check_views_over(session_, id_, "add column \"" + std::string(command["def"].text("colname")) + "\"");
         } else if (what == "AT_DropColumn") drop_column(name, cascade, missing_ok);
@@ -336,6 +338,7 @@ private:
             return;
         }
         std::int16_t ordinal = column_named(*start, name);
+        require_movable_fields(session_, schema::row_type_id(id_));
         auto uses = [&](std::vector<std::int16_t> const& columns) {
             return std::find(columns.begin(), columns.end(), ordinal) != columns.end();
         };
@@ -511,6 +514,8 @@ private:
         bool const has_new_rules = domain && domain->id != column.domain;
         column.domain = domain ? domain->id : 0;
         require_type_usage(session_, column.type, column.domain);
+        require_storable(session_, column, schema::row_type_id(id_));
+        require_movable_fields(session_, schema::row_type_id(id_));
         copy_domain(session_.edit().now(), after, ordinal);
         auto is_text = [](type_id id) { return id == type_id::text || id == type_id::varchar; };
         bool same_bytes = !has_using && !has_new_rules && is_text(from.id) && is_text(to.id) &&

@@ -1,5 +1,6 @@
 #include <phantomdb/sql/bind/collations.hpp>
 #include <phantomdb/sql/bind/immutability.hpp>
+#include <phantomdb/sql/define/composite.hpp>
 #include <phantomdb/sql/define/ddl.hpp>
 #include <phantomdb/sql/define/domain.hpp>
 #include <phantomdb/sql/define/statistics.hpp>
@@ -149,6 +150,7 @@ void table_builder::add_column(ast definition) {
     column.type = serial ? sql_type{*serial, -1} : type_of(definition["typeName"], text_, &names);
     if (auto const domain = domain_of(definition["typeName"], names)) column.domain = domain->id;
     require_type_usage(session_, column.type, column.domain);
+    require_storable(session_, column, schema::row_type_id(table.id));
     if (column.type.id == type_id::unknown || column.type.id == type_id::void_) {
         throw error(errc::invalid_table_definition,
                     "column \"" + name + "\" has pseudo-type " + std::string(facts(column.type.id).name));

@@ -1,3 +1,4 @@
+#include <phantomdb/sql/define/composite.hpp>
 #include <phantomdb/sql/define/ddl.hpp>
 #include <phantomdb/sql/define/domain.hpp>
 #include <phantomdb/sql/define/enumeration.hpp>
@@ -41,6 +42,7 @@ std::optional<std::string> define(session_core& session, prepared_statement cons
     std::string_view text = prepared.text(), kind = node.kind();
     session.statement_ran = true;
     if (auto tag = define_statistics(session, node, text)) return tag;
+    if (auto tag = define_composite(session, node, text)) return tag;
     if (kind == "CreateStmt") return create_table(session, node, text);
     if (kind == "CreateTableAsStmt" || kind == "SelectStmt") return create_table_as(session, prepared, parameters);
     if (kind == "IndexStmt") return create_index(session, node, text);

@@ -33,6 +33,9 @@ std::vector<domain_rule> rules_of(schema::catalog const& catalog, schema::type_d
 
 namespace ddl {
 
+/// Whether `domain` is `wanted`, or a domain over it at any depth.
+bool is_made_over(schema::catalog const& catalog, schema::object_id domain, schema::object_id wanted);
+
 /// Writes the rules of a column's domain into its table, in place of what stood there, and the domain's default where the column has none
 /// of its own. Also for a column that has no domain any more.
 void copy_domain(schema::catalog const& catalog, schema::table_descriptor& table, std::size_t column);

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <phantomdb/sql/bind/collations.hpp>
+#include <phantomdb/sql/define/composite.hpp>
 #include <phantomdb/sql/define/ddl.hpp>
 #include <phantomdb/sql/define/domain.hpp>
 #include <phantomdb/sql/define/enumeration.hpp>
@@ -22,13 +23,22 @@ std::shared_ptr<schema::type_descriptor const> domain_of(ast type_name, name_spa
     std::string_view const schema = parts.size() > 1 ? parts[parts.size() - 2] : std::string_view();
     if (schema == "pg_catalog" || (schema.empty() && find_type(parts.back()))) return nullptr;
     auto found = find_made_type(names, schema, parts.back());
-    return found && found->domain ? found : nullptr;
+    if (!found || !found->domain) return nullptr;
+    return type_name.has("arrayBounds") ? schema::describe_type(*names.catalog, found->id + 1) : found;
 }
 
 std::vector<domain_rule> rules_of(schema::catalog const& catalog, schema::type_descriptor const& domain) {
     std::vector<domain_rule> rules;
-    if (auto const below = catalog.type(domain.domain->over); below && below->domain) rules = rules_of(catalog, *below);
-    if (domain.domain->value.not_null) rules.push_back({{}, "VALUE IS NOT NULL", domain.id});
+    if (auto const element = schema::element_domain(catalog, domain.id)) {
+        // Never false: the cast raises the error.
+        std::string const array = quote_name(element->schema_name) + "." + quote_name(element->labels.name) + "[]";
+        return {{"elements", "cardinality(CAST(VALUE AS " + array + ")) >= 0", domain.id}};
+    }
+    if (auto const below = schema::describe_type(catalog, domain.domain->over); below && below->domain)
+        rules = rules_of(catalog, *below);
+    bool const is_record = domain.domain->value.type.id == type_id::record;  // IS NOT NULL would ask its fields
+    if (domain.domain->value.not_null)
+        rules.push_back({{}, is_record ? "num_nulls(VALUE) = 0" : "VALUE IS NOT NULL", domain.id});
     for (auto const& check : domain.domain->checks)
         rules.push_back({check.name, check.expression, domain.id, check.validated});
     return rules;
@@ -36,14 +46,14 @@ std::vector<domain_rule> rules_of(schema::catalog const& catalog, schema::type_d
 
 namespace ddl {
 
-namespace {
-
 bool is_made_over(schema::catalog const& catalog, schema::object_id domain, schema::object_id wanted) {
     for (auto type = catalog.type(domain); type && type->domain; type = catalog.type(type->domain->over)) {
         if (type->id == wanted) return true;
     }
     return false;
 }
+
+namespace {
 
 /// Gives a check the condition that is written, as the catalog keeps it.
 void set_condition(session_core& session, schema::check_descriptor& check, sql_type type, ast tree,
@@ -178,7 +188,7 @@ void copy_domain(schema::catalog const& catalog, schema::table_descriptor& table
         column.default_expression.clear();
         column.sequence = 0;
     }
-    auto const domain = catalog.type(column.domain);
+    auto const domain = schema::describe_type(catalog, column.domain);
     if (!domain) return;
     std::vector<schema::check_descriptor> copies;
     for (domain_rule const& rule : rules_of(catalog, *domain)) {
@@ -221,7 +231,9 @@ std::string create_domain(session_core& session, ast node, std::string_view text
     if (auto const over = domain_of(node["typeName"], names)) domain.over = over->id;
     require_type_usage(session, domain.value.type, domain.over);
     if (char const category = facts(domain.value.type.id).category;
-        domain.value.type.id == type_id::unknown || (category == 'P' && !is_enumerated(domain.value.type.id))) {
+        domain.value.type.id == type_id::unknown ||
+        (holds_records(domain.value.type.id) && domain.value.type.modifier < 0) ||
+        (category == 'P' && !is_enumerated(domain.value.type.id))) {
         throw error(errc::datatype_mismatch,
                     "\"" + std::string(facts(domain.value.type.id).name) + "\" is not a valid base type for a domain")
             .at(character_position(text, node["typeName"].location()));
@@ -309,6 +321,7 @@ std::string alter_domain(session_core& session, ast node, std::string_view text)
     } else {
         throw error(errc::feature_not_supported, "this form of ALTER DOMAIN is not supported");
     }
+    if (has_new_rule) require_not_nested(session, id);
     session.edit().put(std::move(next));
     copy_to_tables(session, id, [&](schema::check_descriptor const& check) {
         return has_new_rule && check.origin.domain == id && check.origin.rule == new_rule;

@@ -21,6 +21,7 @@ enum class object_kind : std::uint8_t {
     check,
     column_default,
     domain_check,
+    attribute,
     statistics
 };
 

@@ -2,6 +2,7 @@
 #include <phantomdb/database/catalog/quoting.hpp>
 #include <phantomdb/schema/statistics_objects.hpp>
 #include <phantomdb/schema/target_index.hpp>
+#include <phantomdb/sql/define/composite.hpp>
 #include <phantomdb/sql/define/ddl.hpp>
 #include <phantomdb/sql/define/domain.hpp>
 #include <phantomdb/sql/define/drop.hpp>
@@ -56,6 +57,8 @@ std::string dropping::description(dropped_object const& object) const {
         case object_kind::type:
             return "type " + format_type(names, {type_id::enumeration, static_cast<std::int32_t>(object.id)});
         case object_kind::column: return "column " + object.name + " of table " + table_name(object.id);
+        case object_kind::attribute:
+            return "column " + object.name + " of composite " + description({object_kind::type, object.id, {}});
         case object_kind::domain_check: return "constraint " + object.name;
         case object_kind::statistics: {
             auto const statistics = schema::find_statistics(now, object.id);
@@ -145,18 +148,18 @@ void dropping::follow_text(schema::object_id id_in_text, dropped_object const& o
 // Finds the columns of a type, and the views that name it.
 void dropping::follow_type(dropped_object const& object) {
     schema::catalog const& now = session_.edit().now();
-    auto const is_of_type = [&](schema::column_descriptor const& column) {
-        bool const is_label =
-            is_enumerated(column.type.id) && static_cast<schema::object_id>(column.type.modifier) == object.id;
-        return !column.dropped && (column.domain == object.id || (is_label && column.domain == 0));
-    };
+    schema::object_id const type_oid = object.kind == object_kind::type ? object.id : schema::row_type_id(object.id);
+    auto const is_of_type = [&](schema::column_descriptor const& column) { return is_declared_with(column, type_oid); };
+    for (auto const& [id, attribute] : attributes_of_type(now, type_oid)) {
+        if (!contains({object_kind::type, id, {}})) depend({object_kind::attribute, id, attribute}, object);
+    }
     for (auto const& [id, other] : now.types()) {
         if (!other->domain) continue;
-        bool const is_over = other->domain->over == object.id;
+        bool const is_over = other->domain->over == type_oid || other->domain->over == type_oid + 1;
         if (is_over || (other->domain->over == 0 && is_of_type(other->domain->value)))
             depend({object_kind::type, id, {}}, object);
     }
-    schema::type_descriptor const& type = *now.type(object.id);
+    schema::type_descriptor const type = *schema::describe_type(now, type_oid);
     std::string const full_name = quote_name(type.schema_name) + "." + quote_name(type.labels.name);
     auto const names_type = [&](std::string const& text) {  // definitions name types with their schemas
         auto const goes_on = [&](std::size_t place) {
@@ -196,7 +199,8 @@ void dropping::follow_type(dropped_object const& object) {
             walk(query.statements().front().node, [&](std::string_view kind, boost::json::value const& part) {
                 if (kind != "typeName") return;
                 auto const parts = ast(&part).names("names");
-                bool const is_elsewhere = parts.size() > 1 && parts[parts.size() - 2] != type.schema_name;
+                bool const is_elsewhere =
+                    parts.size() > 1 ? parts[parts.size() - 2] != type.schema_name : schema::is_row_type(type_oid);
                 names_it = names_it || (!parts.empty() && parts.back() == name && !is_elsewhere);
             });
         }
@@ -218,6 +222,7 @@ void dropping::follow(dropped_object const& object) {
                 }
             }
             for (schema::object_id id : views_over(now, object.id)) depend({object_kind::view, id, {}}, object);
+            follow_type(object);
             for (auto const& [id, sequence] : now.sequences()) {
                 if (sequence->owner_table == object.id) follow_sequence(id, object);
             }
@@ -226,6 +231,7 @@ void dropping::follow(dropped_object const& object) {
         }
         case object_kind::view:
             for (schema::object_id id : views_over(now, object.id)) depend({object_kind::view, id, {}}, object);
+            follow_type(object);
             follow_text(object.id, object);
             break;
         case object_kind::sequence: follow_sequence(object.id, object); break;
@@ -260,6 +266,7 @@ void dropping::follow(dropped_object const& object) {
         case object_kind::foreign_key:
         case object_kind::column_default:
         case object_kind::statistics:
+        case object_kind::attribute:
         case object_kind::domain_check: break;
     }
 }
@@ -309,6 +316,9 @@ void dropping::remove(dropped_object const& object) {
             return edit.erase(schema::record_kind::schema, object.id);
         case object_kind::type: return edit.erase(schema::record_kind::type, object.id);
         case object_kind::statistics: return remove_statistics(session_, object.id);
+        case object_kind::attribute:
+            if (!contains({object_kind::type, object.id, {}})) remove_attribute(session_, object.id, object.name);
+            return;
         case object_kind::column: return remove_column(session_, object.id, object.name);
         case object_kind::foreign_key: return remove_foreign_key(session_, object.id, object.name);
         case object_kind::check: {

@@ -43,6 +43,7 @@ public:
     enum_type const* find_enum(std::uint32_t id) const override {
         return id == type_ ? &labels_ : others_.find_enum(id);
     }
+    std::shared_ptr<record_type const> find_record(std::uint32_t id) const override { return others_.find_record(id); }
 
 private:
     schema::catalog_enums others_;
@@ -76,7 +77,8 @@ void rename_in_texts(session_core& session, schema::type_descriptor const& next)
             literal_source const& source = bound.literal_sources[i];
             query::literal const& read = q.literals[i];
             bool const is_label =
-                is_enumerated(read.type.id) && static_cast<schema::object_id>(read.type.modifier) == next.id;
+                holds_records(read.type.id) ||
+                (is_enumerated(read.type.id) && static_cast<schema::object_id>(read.type.modifier) == next.id);
             if (!is_label || read.null || source.how != literal_source::step::read || source.from < 0) continue;
             literal_source const& token = bound.literal_sources[static_cast<std::size_t>(source.from)];
             if (token.how != literal_source::step::token || token.location < 0) continue;
@@ -165,7 +167,11 @@ std::shared_ptr<schema::type_descriptor const> made_type_named(session_core& ses
     written_name const name = name_of(parts);
     session.edit();
     name_space const names = session.names();
-    if (auto found = find_made_type(names, name.schema, name.name)) return found;
+    if (auto found = find_made_type(names, name.schema, name.name)) {
+        if (!schema::is_row_type(found->id)) return found;
+        throw error(errc::wrong_object_type, shown_name(names, *found) + " is a table's row type")
+            .with_hint("Use ALTER TABLE or DROP TABLE instead.");
+    }
     if (!name.schema.empty() && !names.catalog->find_schema(names.database, name.schema))
         throw error(errc::invalid_schema_name, "schema \"" + name.schema + "\" does not exist");
     if (find_type(name.name) && (name.schema.empty() || name.schema == "pg_catalog")) return nullptr;
@@ -215,7 +221,8 @@ std::string create_enum(session_core& session, ast node, std::string_view text) 
 
 std::string alter_enum(session_core& session, ast node) {
     schema::type_descriptor next = *type_named(session, node.list("typeName"));
-    if (next.domain) throw error(errc::wrong_object_type, "\"" + next.labels.name + "\" is not an enum");
+    if (next.domain || next.attributes)
+        throw error(errc::wrong_object_type, "\"" + next.labels.name + "\" is not an enum");
     auto& labels = next.labels.labels;
     auto const place_of = [&](std::string const& label) {
         return static_cast<std::size_t>(std::ranges::find(labels, label, &enum_type::label::name) - labels.begin());

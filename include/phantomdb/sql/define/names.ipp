@@ -107,7 +107,8 @@ schema::schema_descriptor const& place_for(session_core& session, written_name c
                     "permission denied to create \"" + place.name + "." + name.name + "\"")
             .with_detail("System catalog modifications are currently disallowed.");
     }
-    if (session.catalog().find_relation(place.id, name.name)) {
+    auto const type = session.catalog().find_type(place.id, name.name);
+    if (session.catalog().find_relation(place.id, name.name) || (type && type->attributes)) {
         throw error(errc::duplicate_table, "relation \"" + name.name + "\" already exists");
     }
     return place;

@@ -1,3 +1,4 @@
+#include <phantomdb/sql/define/composite.hpp>
 #include <phantomdb/sql/define/ddl.hpp>
 #include <phantomdb/sql/define/domain.hpp>
 #include <phantomdb/sql/define/enumeration.hpp>
@@ -181,6 +182,7 @@ std::string rename(session_core& session, ast node, std::string_view text) {
     require_relation_owner(session, *found);
     if (type == "OBJECT_COLUMN") {
         rename_column(session, *found, from, to);
+        check_uses_of_fields(session, schema::row_type_id(found->id));
         return "ALTER " + std::string(object_word(node.text("relationType")));
     }
     if (type == "OBJECT_TABCONSTRAINT") {

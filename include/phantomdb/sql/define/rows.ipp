@@ -108,14 +108,15 @@ void verify_references_to(session_core& session, schema::table_descriptor const&
 
 void verify_not_null(session_core& session, schema::table_descriptor const& table, std::size_t column) {
     require_newest_rows(session, table.id);
-    session.query(
-        "SELECT 1 FROM " + written(table) + " WHERE " + quote_name(table.columns[column].name) + " IS NULL LIMIT 1",
-        [&](std::span<nullable_datum const>) {
-            throw error(errc::not_null_violation, "column \"" + table.columns[column].name + "\" of relation \"" +
-                                                      table.name + "\" contains null values")
-                .on_table(table.schema_name, table.name)
-                .on_column(table.columns[column].name);
-        });
+    session.query("SELECT 1 FROM " + written(table) + " WHERE num_nulls(" + quote_name(table.columns[column].name) +
+                      ") = 1 LIMIT 1",
+                  [&](std::span<nullable_datum const>) {
+                      throw error(errc::not_null_violation, "column \"" + table.columns[column].name +
+                                                                "\" of relation \"" + table.name +
+                                                                "\" contains null values")
+                          .on_table(table.schema_name, table.name)
+                          .on_column(table.columns[column].name);
+                  });
 }
 
 void erase_all(session_core& session, schema::object_id id) {

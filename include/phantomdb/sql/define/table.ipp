@@ -1,6 +1,7 @@
 #include <phantomdb/mvcc/store_services.hpp>
 #include <phantomdb/schema/access_methods.hpp>
 #include <phantomdb/sql/bind/collations.hpp>
+#include <phantomdb/sql/define/composite.hpp>
 #include <phantomdb/sql/define/ddl.hpp>
 #include <phantomdb/sql/define/rows.hpp>
 #include <phantomdb/sql/parse/source_text.hpp>
@@ -171,6 +172,7 @@ std::string create_table_as(session_core& session, prepared_statement const& pre
         column.type = bound.columns[i].type;
         if (column.type.id == type_id::unknown) column.type.id = type_id::text;
         require_type_usage(session, column.type, column.domain);
+        require_storable(session, column, 0);
         if (table.find_column(column.name) >= 0) {
             throw error(errc::duplicate_column, "column \"" + column.name + "\" specified more than once");
         }

@@ -1,4 +1,5 @@
 #include <phantomdb/sql/bind/settled_text.hpp>
+#include <phantomdb/sql/define/composite.hpp>
 #include <phantomdb/sql/define/ddl.hpp>
 #include <phantomdb/sql/parse/ast_walk.hpp>
 #include <phantomdb/sql/parse/source_text.hpp>
@@ -138,6 +139,7 @@ std::string create_view(session_core& session, prepared_statement const& prepare
     std::size_t const old_columns = replaces ? edit.now().view(view.id)->columns.size() : 0;
     for (std::size_t i = old_columns; i < view.columns.size(); ++i)
         require_type_usage(session, view.columns[i].type, view.columns[i].domain);
+    for (auto const& column : view.columns) require_storable(session, column, schema::row_type_id(view.id));
     edit.put(std::move(view));
     return "CREATE VIEW";
 }
@@ -304,6 +306,9 @@ renamed_views rename_in_views(session_core& session, std::vector<new_name> const
         renamed.push_back(std::move(view));
     }
     for (schema::view_descriptor& view : renamed) session.edit().put(std::move(view));
+    for (new_name const& one : names) {
+        if (one.column.empty()) rename_row_type(session, one.relation, one.text);
+    }
     return otherwise;
 }
 

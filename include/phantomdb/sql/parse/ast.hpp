@@ -7,6 +7,7 @@
 #include <boost/json/value.hpp>
 
 #include <cstdint>
+#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -78,7 +79,9 @@ private:
 class ast_list {
 public:
     ast_list() = default;
-    explicit ast_list(boost::json::array const* items) : items_(items) {}
+    explicit ast_list(boost::json::array const* items) {
+        if (items) items_ = {items->data(), items->size()};
+    }
 
     class iterator {
     public:
@@ -95,16 +98,21 @@ public:
         boost::json::value const* at_ = nullptr;
     };
 
-    std::size_t size() const { return items_ ? items_->size() : 0; }
+    std::size_t size() const { return items_.size(); }
     bool empty() const { return size() == 0; }
-    ast operator[](std::size_t i) const { return ast(&(*items_)[i]); }
+    ast operator[](std::size_t i) const { return ast(&items_[i]); }
     ast front() const { return (*this)[0]; }
     ast back() const { return (*this)[size() - 1]; }
-    iterator begin() const { return items_ ? iterator(items_->data()) : iterator(); }
-    iterator end() const { return items_ ? iterator(items_->data() + items_->size()) : iterator(); }
+    iterator begin() const { return iterator(items_.data()); }
+    iterator end() const { return iterator(items_.data() + items_.size()); }
+    /// The first `count` nodes, and all behind them.
+    ast_list first(std::size_t count) const { return ast_list(items_.first(count)); }
+    ast_list after(std::size_t count) const { return ast_list(items_.subspan(count)); }
 
 private:
-    boost::json::array const* items_ = nullptr;
+    explicit ast_list(std::span<boost::json::value const> items) : items_(items) {}
+
+    std::span<boost::json::value const> items_;
 };
 
 inline ast_list ast::list(std::string_view field) const {

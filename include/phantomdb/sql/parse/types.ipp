@@ -92,15 +92,16 @@ sql_type read_type(ast type_name, std::string_view text, int position, name_spac
         if (auto const domain = find_made_type(*others, schema, names.back()); domain && domain->domain) {
             if (!type_name.list("typmods").empty())
                 throw error(errc::syntax_error, "type modifier is not allowed for type \"" + shown + "\"").at(position);
-            if (!type_name.list("arrayBounds").empty())
-                throw error(errc::feature_not_supported, "arrays of domains are not supported").at(position);
-            return domain->domain->value.type;
+            if (type_name.list("arrayBounds").empty()) return domain->domain->value.type;
+            if (auto const array = schema::describe_type(*others->catalog, domain->id + 1))
+                return array->domain->value.type;
+            throw error(errc::feature_not_supported, "arrays of domains over arrays are not supported").at(position);
         }
         auto made = find_enumeration(*others, schema, names.back());
         if (made && !type_name.list("typmods").empty()) {
             throw error(errc::syntax_error, "type modifier is not allowed for type \"" + shown + "\"").at(position);
         }
-        if (made && !type_name.list("arrayBounds").empty()) made->id = array_of(type_id::enumeration);
+        if (made && !type_name.list("arrayBounds").empty()) made->id = array_of(made->id);
         if (made) return *made;
     }
     if (!found || *found == type_id::void_) {

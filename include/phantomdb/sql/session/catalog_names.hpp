@@ -21,11 +21,14 @@ class session_core;
 /// Names and objects as one session sees them: by its search path, in the catalog of its transaction. Used by the session's thread.
 class catalog_names final : public object_names {
 public:
-    explicit catalog_names(session_core const& session) : session_(session) {}
+    explicit catalog_names(session_core& session) : session_(session) {}
 
     std::uint32_t find(type_id type, std::string_view name) const override;
     void append(std::string& out, type_id type, std::uint32_t id) const override;
     enum_type const* find_enum(std::uint32_t id) const override;
+    std::shared_ptr<record_type const> find_record(std::uint32_t id) const override;
+    sql_type find_type(std::uint32_t id) const override;
+    void require_domain(std::uint32_t id, nullable_datum const& cell) const override;
 
 private:
     struct index_place {
@@ -35,7 +38,8 @@ private:
 
     index_place const* find_index(schema::catalog const& catalog, schema::object_id id) const;
 
-    session_core const& session_;
+    session_core& session_;
+    mutable schema::record_type_cache records_;
     mutable std::shared_ptr<schema::type_descriptor const> asked_type_;  ///< what `find_enum` gave last
     // Indexes by id, of the catalog that was asked last: the catalog itself finds them by name alone.
     mutable std::uint64_t indexed_version_ = 0;

@@ -59,6 +59,23 @@ enum_type const* catalog_names::find_enum(std::uint32_t id) const {
     return asked_type_ ? &asked_type_->labels : nullptr;
 }
 
+std::shared_ptr<record_type const> catalog_names::find_record(std::uint32_t id) const {
+    return records_.find(session_.transaction ? *session_.names().catalog : *session_.shared.catalog.current(), id);
+}
+
+sql_type catalog_names::find_type(std::uint32_t id) const {
+    return type_with_oid(session_.transaction ? *session_.names().catalog : *session_.shared.catalog.current(), id)
+        .value_or(sql_type{});
+}
+
+void catalog_names::require_domain(std::uint32_t id, nullable_datum const& cell) const {
+    arena memory;
+    exec::call_context call = session_.call(memory);
+    if (!session_.transaction) call.services = nullptr;  // parameters are read before their statement begins
+    session_.shared.engine.domains.require(
+        session_.transaction ? *session_.names().catalog : *session_.shared.catalog.current(), id, call, cell);
+}
+
 void catalog_names::append(std::string& out, type_id type, std::uint32_t id) const {
     object_lookup const lookup = lookup_of(session_, session_.names());
     auto const* const index = type == type_id::regclass ? find_index(*lookup.names.catalog, id) : nullptr;

@@ -4,6 +4,7 @@
 #include <phantomdb/schema/access_methods.hpp>
 #include <phantomdb/schema/target_index.hpp>
 #include <phantomdb/sql/define/extensions.hpp>
+#include <phantomdb/sql/system/composite_types.hpp>
 #include <phantomdb/sql/system/dependencies.hpp>
 #include <phantomdb/sql/system/planner_statistics.hpp>
 #include <phantomdb/sql/system/rows.hpp>
@@ -36,9 +37,13 @@ void fill_class(system_rows& rows) {
     auto add = [&](schema::object_id id, std::string const& name, guarded_object const& object,
                    schema::object_id method, double tuples, bool has_index, std::string_view kind, std::size_t columns,
                    std::size_t checks, bool triggers) {
-        rows.add(id, name, object.schema, 0, 0, object.owner, method, id, 0, 0, tuples, 0, 0, has_index, false, "p",
-                 kind, columns, checks, kind == "v", triggers, false, false, false, true, kind == "r" ? "d" : "n",
-                 false, 0, 0, 0, kind == "i" ? std::nullopt : rows.privileges_of(object), nullptr, nullptr);
+        schema::object_id const row_type = kind == "c"                  ? id - 2
+                                           : kind == "r" || kind == "v" ? schema::row_type_id(id)
+                                                                        : 0;
+        rows.add(id, name, object.schema, row_type, 0, object.owner, method, id, 0, 0, tuples, 0, 0, has_index, false,
+                 "p", kind, columns, checks, kind == "v", triggers, false, false, false, true, kind == "r" ? "d" : "n",
+                 false, 0, 0, 0, kind == "i" || kind == "c" ? std::nullopt : rows.privileges_of(object), nullptr,
+                 nullptr);
     };
     rows.each_table([&](schema::table_descriptor const& table) {
         double tuples = -1;
@@ -65,6 +70,10 @@ void fill_class(system_rows& rows) {
     });
     rows.each_sequence([&](schema::sequence_descriptor const& sequence) {
         add(sequence.id, sequence.name, guarded_object_of(rows.catalog, sequence), 0, 1, false, "S", 3, 0, false);
+    });
+    each_composite(rows, [&](schema::type_descriptor const& type) {
+        add(schema::relation_of_type(type.id), type.labels.name, guarded_object_of(rows.catalog, type), 0, -1, false,
+            "c", type.attributes->size(), 0, false);
     });
 }
 
@@ -113,6 +122,10 @@ void fill_attribute(system_rows& rows) {
     rows.each_view([&](schema::view_descriptor const& view) {
         for (std::size_t i = 0; i < view.columns.size(); ++i) add(view.id, i, view.columns[i], false);
     });
+    each_composite(rows, [&](schema::type_descriptor const& type) {
+        for (std::size_t i = 0; i < type.attributes->size(); ++i)
+            add(schema::relation_of_type(type.id), i, (*type.attributes)[i], false);
+    });
 }
 
 constexpr std::uint32_t domain_in = 2597;  // the function of this name
@@ -128,7 +141,8 @@ void add_domain(system_rows& rows, schema::type_descriptor const& domain) {
     nullable_datum shown_default;
     if (!said.empty()) shown_default = nullable_datum{datum{std::string_view{said}}};
     rows.add(domain.id, domain.labels.name, domain.schema, owner_of(rows.catalog, domain), base.size,
-             base.size > 0 && base.size <= 8, "d", std::string(1, base.category), false, true, ",", 0, 0, 0, domain_in,
+             base.size > 0 && base.size <= 8, "d", std::string(1, base.category), false, true, ",", 0, 0,
+             is_array(value.type.id) ? 0 : domain.id + 1, domain_in,
              value_function_of(is_array(value.type.id) ? "array" : std::string(base.pg_name), "out"), value.not_null,
              over != 0 ? over : oid_of(value.type), has_modifier ? value.type.modifier + (adds_header ? 4 : 0) : -1,
              is_array(value.type.id) ? 1 : 0, base.category == 'S' ? 100 : 0, shown_default,
@@ -138,7 +152,7 @@ void add_domain(system_rows& rows, schema::type_descriptor const& domain) {
 void fill_type(system_rows& rows) {
     for (int i = 0; i < type_count; ++i) {
         type_facts type = type_table[i];
-        if (static_cast<type_id>(i) == type_id::enumeration) type.category = 'P';
+        if (is_enumerated(static_cast<type_id>(i))) type.category = 'P';
         bool pseudo = type.category == 'P' || type.category == 'X';
         bool preferred = type.pg_name == "bool" || type.pg_name == "text" || type.pg_name == "float8" ||
                          type.pg_name == "timestamptz" || type.pg_name == "interval" || type.pg_name == "oid";
@@ -155,8 +169,9 @@ void fill_type(system_rows& rows) {
             element == type_id::unknown ? 0 : facts(element).oid, type.array_oid);
         if (type.array_oid != 0) add(type.array_oid, "_" + std::string(type.pg_name), -1, 'A', type.oid, 0);
     }
+    add_composite_types(rows);
     for (auto const& [id, type] : rows.catalog.types()) {
-        if (!rows.is_here(type->schema)) continue;
+        if (!rows.is_here(type->schema) || type->attributes) continue;
         if (type->domain) {
             add_domain(rows, *type);
             continue;

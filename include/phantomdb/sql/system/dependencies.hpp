@@ -111,6 +111,10 @@ private:
 
     void add_type(schema::type_descriptor const& type) {
         address const place{schema::pg_type_id, type.id};
+        if (type.attributes) {
+            add(relation_at(schema::relation_of_type(type.id)), place, internal);
+            add_columns(schema::relation_of_type(type.id), *type.attributes);
+        }
         if (!type.domain) return add({schema::pg_type_id, type.id + 1}, place, internal);
         add_type_use(place, type.domain->value.type, type.domain->over);
         for (auto const& check : type.domain->checks) add(constraint_at(type.id, check.name), place, automatic);

@@ -78,8 +78,9 @@ void add_column(system_rows& rows, std::string const& schema, std::string const&
     std::string_view shown_type = type.name, type_schema = "pg_catalog";
     std::string type_name(type.pg_name);
     if (is_array(id)) shown_type = "ARRAY";
-    auto const made =
-        is_enumerated(id) ? rows.catalog.type(static_cast<schema::object_id>(column.type.modifier)) : nullptr;
+    auto const made = is_enumerated(id)
+                          ? schema::describe_type(rows.catalog, static_cast<schema::object_id>(column.type.modifier))
+                          : nullptr;
     if (made) {
         if (!is_array(id)) shown_type = "USER-DEFINED";
         type_schema = made->schema_name;

@@ -1,0 +1,48 @@
+/// @file Implements the ordered-set aggregates mode, percentile_disc and percentile_cont: each is a function over array_agg.
+#pragma once
+
+#include <phantomdb/sql/bind/binding.hpp>
+
+namespace phantomdb::sql {
+
+bool binding::is_ordered_set(std::string_view name) {
+    return name == "mode" || name == "percentile_disc" || name == "percentile_cont";
+}
+
+node binding::ordered_set_call(ast e, std::string const& name, std::vector<node> const& direct) {
+    if (is_window_function(name))
+        throw at(error(errc::feature_not_supported, "hypothetical-set aggregates are not supported"), e);
+    ast_list const order = e.list("agg_order");
+    std::size_t const set_calls = set_call_count();
+    std::vector<node> all = direct;
+    for (ast const key : order) all.push_back(expression(key["node"]));
+    refuse_set_calls(set_calls, "aggregate function calls cannot contain set-returning function calls");
+    if (!is_ordered_set(name) || order.size() != 1 || direct.size() != (name == "mode" ? 0u : 1u))
+        no_such_function(name, all, e.location(), false);
+    if (e.has("over"))
+        throw at(error(errc::feature_not_supported, "OVER is not supported for ordered-set aggregate " + name), e);
+
+    auto const typed = [&](node operand, type_id wanted) {
+        node const result = coerce(operand, {wanted}, coercion::implicit);
+        if (result == none) no_such_function(name, all, e.location(), false);
+        return result;
+    };
+    bool const interpolates = name == "percentile_cont";
+    node value = all.back();
+    if (interpolates)
+        value = typed(value, type(value) == type_id::interval || type(value) == type_id::time ? type_id::interval
+                                                                                              : type_id::float8);
+    if (is_array(type(value))) throw at(error(errc::feature_not_supported, name + " over arrays is not supported"), e);
+    node const group = aggregate_call(e, "array_agg", {resolve_unknown(value)});
+    expr(group).order = {};  // the function sorts
+    node const descending = add_literal({type_id::boolean}, datum{std::int64_t{direction_of(order.front()).first}}, -1);
+    if (direct.empty()) return function_call(function_id::ordered_mode, {group, descending}, e.location());
+    if (is_array(type(direct.front()))) {
+        return function_call(interpolates ? function_id::percentiles_cont : function_id::percentiles_disc,
+                             {group, descending, typed(direct.front(), array_of(type_id::float8))}, e.location());
+    }
+    return function_call(interpolates ? function_id::percentile_cont : function_id::percentile_disc,
+                         {group, descending, typed(direct.front(), type_id::float8)}, e.location());
+}
+
+}  // namespace phantomdb::sql

@@ -1,0 +1,33 @@
+-- GROUPING SETS, ROLLUP, CUBE, and ordered-set aggregates.
+create table sales (id int primary key, shop text not null, kind text, amount int not null);
+select shop, count(*), sum(amount) from sales group by rollup (shop);
+select count(*), array_agg(1) from sales group by grouping sets ((), (), shop);
+insert into sales values (1, 'a', 'x', 10), (2, 'a', 'y', 20), (3, 'b', null, 5), (4, 'b', 'x', 5);
+select shop, kind, grouping(shop, kind), sum(amount), count(distinct kind) from sales group by cube (shop, kind) order by 3, 1, 2;
+select shop, kind, count(*) filter (where amount > 5), max(shop) from sales group by shop, rollup (kind);
+select shop, kind from sales group by rollup ((shop, kind)), grouping sets (shop, ());
+select shop, kind from sales group by distinct rollup (shop, kind), rollup (shop);
+select coalesce(upper(shop), 'all'), upper(shop) is null, sum(100 / amount) from sales group by rollup (upper(shop));
+select shop, sum(amount) from sales group by rollup (1) having shop is null;
+select * from (select shop, sum(amount) from sales group by rollup (shop)) s where shop is null or shop = 'a';
+select shop, rank() over (partition by grouping(shop) order by sum(amount)) from sales group by rollup (shop) order by grouping(shop), shop;
+select shop, (select grouping(shop)) from sales group by shop;
+select 1 as one, count(*) from sales group by rollup (one);
+select id, shop from sales group by id, rollup (kind);
+select id, shop from sales group by rollup (id);
+select grouping(kind) from sales group by shop;
+select grouping(kind) from sales;
+select 1 from sales where grouping(shop) = 0 group by shop;
+select n, s.* from generate_series(3, 5) n, lateral (select shop, count(*) from sales where id > n group by rollup (shop)) s;
+select row(shop, kind) from sales group by row(shop, kind);
+create view totals as select shop as s, sum(amount) from sales group by rollup (s);
+select * from totals;
+
+select percentile_cont(0.5) within group (order by amount), percentile_disc(0.5) within group (order by amount desc), mode() within group (order by kind) from sales;
+select shop, percentile_cont(array[0, 0.25, null, 1]) within group (order by amount), percentile_disc(array[0, 1]) within group (order by kind) from sales group by rollup (shop);
+select percentile_cont(0.4) within group (order by amount * interval '1 day') filter (where id > 1), mode() within group (order by shop desc) from sales;
+select percentile_cont(0.5) within group (order by amount), mode() within group (order by kind) from sales where false;
+select percentile_cont(2) within group (order by amount) from sales;
+select percentile_cont(0.5) within group (order by shop) from sales;
+select percentile_cont(amount) within group (order by amount) from sales;
+select mode() within group (order by amount) over () from sales;

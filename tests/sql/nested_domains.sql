@@ -1,0 +1,35 @@
+-- Domains in arrays and composite types, and over them.
+create domain positive as int not null check (value > 0);
+select '{1,2}'::positive[]::text, 'positive[]'::regtype, null::positive[] is null;
+select '{1,-2}'::positive[];
+select array[1, null]::positive[];
+create type pair as (a positive, b positive[]);
+select '(1,{2})'::pair, row(1, null)::pair;
+select '(0,)'::pair;
+select '(,)'::pair;
+select '(1,{0})'::pair;
+select row(0, null)::pair;
+select json_populate_record(null::pair, '{"a":-1}');
+create domain small_pair as pair not null check ((value).a < 10);
+create domain few as positive[] check (cardinality(value) < 3);
+select '(10,)'::small_pair;
+select '{0}'::few;
+create table t (many positive[], p small_pair, f few);
+insert into t values ('{1}', '(1,)', '{1}');
+insert into t values ('{0}', '(1,)');
+insert into t values ('{1}', '(1,)', '{0}');
+insert into t values ('{1}', null);
+update t set many[2] = -1;
+update t set p.a = 11;
+update t set p.a = 0;
+update t set p.a = 2, many[2] = 5 returning many::text, p;
+select attname, format_type(atttypid, atttypmod) from pg_attribute where attrelid = 't'::regclass and attnum > 0;
+select domain_name::text from information_schema.domains where domain_schema = 'public';
+-- any message
+alter domain positive add check (value < 100);
+alter domain positive rename to above_zero;
+update t set many[1] = 0;
+drop domain small_pair cascade;
+drop domain above_zero;
+drop domain above_zero cascade;
+select * from t;

@@ -1,0 +1,2 @@
+// Instantiates the kernels of the functions of records.
+#include <phantomdb/exec/functions/record_kernels.ipp>
