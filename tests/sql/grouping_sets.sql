@@ -17,6 +17,7 @@ select id, shop from sales group by id, rollup (kind);
 select id, shop from sales group by rollup (id);
 select grouping(kind) from sales group by shop;
 select grouping(kind) from sales;
+select sum(grouping(kind)) from sales group by kind;
 select 1 from sales where grouping(shop) = 0 group by shop;
 select n, s.* from generate_series(3, 5) n, lateral (select shop, count(*) from sales where id > n group by rollup (shop)) s;
 select row(shop, kind) from sales group by row(shop, kind);
@@ -24,7 +25,7 @@ create view totals as select shop as s, sum(amount) from sales group by rollup (
 select * from totals;
 
 select percentile_cont(0.5) within group (order by amount), percentile_disc(0.5) within group (order by amount desc), mode() within group (order by kind) from sales;
-select shop, percentile_cont(array[0, 0.25, null, 1]) within group (order by amount), percentile_disc(array[0, 1]) within group (order by kind) from sales group by rollup (shop);
+select shop, percentile_cont(array[0, 0.25, null, 1]) within group (order by amount), percentile_disc(array[0, 1]) within group (order by kind) from sales group by rollup (shop) order by 1;
 select percentile_cont(0.4) within group (order by amount * interval '1 day') filter (where id > 1), mode() within group (order by shop desc) from sales;
 select percentile_cont(0.5) within group (order by amount), mode() within group (order by kind) from sales where false;
 select percentile_cont(2) within group (order by amount) from sales;

@@ -59,7 +59,7 @@ select (jsonb_each_text('{"a":1,"b":null}')).*, generate_series(1, 3);
 select (e).key, (e).value from (select jsonb_each('{"a":1}') as e) s;
 select e from jsonb_each('{"a":1}') e;
 select e, g from jsonb_array_elements('[1,{"a":2}]') e, generate_series(1, 1) g (n);
-select * from rows from (jsonb_each('{"a":1}'), generate_series(1, 2)) with ordinality;
+select * from rows from (jsonb_each('{"a":1}'), json_array_elements('[1,2]')) with ordinality;
 select information_schema._pg_expandarray(array['a', 'b']), (information_schema._pg_expandarray(array[5, 6])).n;
 select * from information_schema._pg_expandarray('3 4'::int2vector);
 select * from unnest(array[row(1, 'a'::text)]) as u (a int, b text);

@@ -6,6 +6,7 @@
 #include <phantomdb/exec/table/row_program.hpp>
 #include <phantomdb/schema/catalog.hpp>
 #include <phantomdb/schema/implied_types.hpp>
+#include <phantomdb/value/array_forms.hpp>
 
 #include <cstdint>
 #include <map>

@@ -95,7 +95,8 @@ scope_item binding::through_views(scope_item row, std::vector<node>* where) {
     return row;
 }
 
-/// The ordinal in the table of the column that the statement calls `name`; -1 where there is none. 0A000 for one that a view computes.
+/// The ordinal in the table of the column that the statement calls `name`; -1 where a table lacks it. Of a view, 42703 for
+/// that, and 0A000 for a computed column.
 int binding::changed_column(schema::table_descriptor const& table, std::string_view name) const {
     if (scope_->changed_views.empty()) return table.find_column(name);
     changed_view const& layer = scope_->changed_views.back();

@@ -186,7 +186,7 @@ bound_rows binding::functions_together(ast_list functions) {
         if (own.size() > 1) call = call_as_records(call, own);
         scope_->set_calls.pop_back();
         calls.push_back(call);
-        columns.push_back({name, expr(call).type, true, {}, 0});
+        columns.push_back({own[0].name.empty() ? name : own[0].name, expr(call).type, true, {}, 0});
     };
     for (ast one : functions) {
         ast const e = one.list("items").front();

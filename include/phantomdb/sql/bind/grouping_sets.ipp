@@ -87,6 +87,7 @@ grouping_sets binding::sets_of(ast item, std::function<std::size_t(ast)> const& 
 /// Binds GROUP BY; no sets where there is none.
 grouping_sets binding::group_clause(ast statement, std::vector<target>& targets, std::vector<std::size_t>& groups) {
     if (!statement.has("groupClause")) return {};
+    bool has_twins = false;  // two result columns of one expression, which PostgreSQL keeps apart
     auto const key_of = [&](ast item) {
         std::size_t const number = output_target(item, targets, clause::group_by, false);
         node const key = targets[number].value;
@@ -103,10 +104,14 @@ grouping_sets binding::group_clause(ast statement, std::vector<target>& targets,
         });
         auto const same =
             std::ranges::find_if(groups, [&](std::size_t other) { return equal(targets[other].value, key); });
+        has_twins = has_twins || (same != groups.end() && *same != number);
         return same != groups.end() ? *same : groups.emplace_back(number);
     };
     grouping_sets sets(1);
     for (ast const item : statement.list("groupClause")) sets = product_of_sets(sets, sets_of(item, key_of));
+    if (has_twins && sets.size() > 1)
+        throw error(errc::feature_not_supported,
+                    "grouping sets over two result columns of the same expression are not supported");
     if (statement.flag("groupDistinct")) {
         std::ranges::sort(sets);
         sets.erase(std::unique(sets.begin(), sets.end()), sets.end());
@@ -180,6 +185,9 @@ node binding::joined_to_sets(node relation, bound_rows const& sets, bool has_emp
 node binding::grouped_by_sets(node relation, std::vector<target>& targets, std::vector<std::size_t> const& groups,
                               grouping_sets const& sets, node& having) {
     if (sets.size() <= 1 && scope_->groupings.empty()) return grouped(relation, targets, groups, having);
+    auto const is_grouping = [&](node part) { return std::ranges::count(scope_->groupings, part) != 0; };
+    if (std::ranges::any_of(scope_->aggregates, [&](node each) { return contains(each, is_grouping); }))
+        throw error(errc::grouping_error, "aggregate function calls cannot be nested");
     bound_rows const rows = rows_of_sets(sets, targets, groups);
     relation = joined_to_sets(relation, rows, std::ranges::any_of(sets, [](auto const& set) { return set.empty(); }));
 

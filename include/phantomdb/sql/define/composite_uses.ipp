@@ -173,6 +173,7 @@ void require_movable_fields(session_core& session, schema::object_id type) {
     require_not_nested(session, type);
     field_users const search(session, type);
     for (auto const& user : search.users) {
+        // Views are bound again after a change of a composite type, but not after that of a table.
         if (!user.view || schema::is_row_type(type)) throw type_in_use(session, type, user.description);
     }
 }
