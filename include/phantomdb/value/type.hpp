@@ -48,6 +48,7 @@ enum class type_id : std::uint8_t {
     int2vector,
     oidvector,
     enumeration,  ///< all that CREATE TYPE … AS ENUM makes; which one, the modifier says
+    record,       ///< composite types and row types, by the modifier; a negative one: an anonymous record
     // The packed types (packed.hpp).
     int4range,
     int8range,
@@ -156,6 +157,7 @@ inline constexpr type_facts type_table[type_count] = {
     {"int2vector", "int2vector", 22, 1006, -1, 'A', physical::text, 0},
     {"oidvector", "oidvector", 30, 1013, -1, 'A', physical::text, 0},
     {"enum", "anyenum", 3500, 0, 4, 'E', physical::integer, 4},
+    {"record", "record", 2249, 2287, -1, 'C', physical::text, 0},
     {"int4range", "int4range", 3904, 3905, -1, 'R', physical::text, 0},
     {"int8range", "int8range", 3926, 3927, -1, 'R', physical::text, 0},
     {"numrange", "numrange", 3906, 3907, -1, 'R', physical::text, 0},
@@ -250,11 +252,15 @@ constexpr bool is_known_type(type_id id) {
     return (static_cast<unsigned>(id) & ~array_bit) < static_cast<unsigned>(type_count) &&
            (static_cast<unsigned>(id) < array_bit || facts(id).oid != 0 || id == array_of(type_id::enumeration));
 }
-/// Whether values of the type are enumerations, or arrays of them.
-constexpr bool is_enumerated(type_id id) { return id == type_id::enumeration || id == array_of(type_id::enumeration); }
+/// Whether values of the type are records, or arrays of them.
+constexpr bool holds_records(type_id id) { return id == type_id::record || id == array_of(type_id::record); }
+/// Whether the modifier says which type it is: enumerations, records, and arrays of them.
+constexpr bool is_enumerated(type_id id) {
+    return id == type_id::enumeration || id == array_of(type_id::enumeration) || holds_records(id);
+}
 /// PostgreSQL's object id of the type. The array of an enumeration has the id behind that of the enumeration.
 constexpr std::uint32_t oid_of(sql_type type) {
-    if (!is_enumerated(type.id)) return facts(type.id).oid;
+    if (!is_enumerated(type.id) || type.modifier < 0) return facts(type.id).oid;
     return static_cast<std::uint32_t>(type.modifier) + (is_array(type.id) ? 1 : 0);
 }
 /// Whether all that is done with values of the type is behind packed.hpp.

@@ -1,5 +1,6 @@
 #include <phantomdb/mvcc/store_services.hpp>
 #include <phantomdb/schema/access_methods.hpp>
+#include <phantomdb/sql/define/composite.hpp>
 #include <phantomdb/sql/define/ddl.hpp>
 #include <phantomdb/sql/define/rows.hpp>
 #include <phantomdb/sql/define/temporary.hpp>
@@ -143,6 +144,7 @@ std::string create_table_as(session_core& session, prepared_statement const& pre
         if (!bound.collations.empty()) column.collation = bound.collations[i];
         if (column.type.id == type_id::unknown) column.type.id = type_id::text;
         require_type_usage(session, column.type, column.domain);
+        require_storable(session, column, 0);
         if (table.find_column(column.name) >= 0) {
             throw error(errc::duplicate_column, "column \"" + column.name + "\" specified more than once");
         }
