@@ -17,6 +17,7 @@
 #include <phantomdb/database/catalog/privilege_list.ipp>
 #include <phantomdb/database/catalog/quoting.ipp>
 #include <phantomdb/database/catalog/system_tables.ipp>
+#include <phantomdb/database/catalog/system_view.ipp>
 #include <phantomdb/database/catalog/token_reader.ipp>
 #include <phantomdb/database/catalog/written_type.ipp>
 #include <phantomdb/database/configuration.ipp>

@@ -19,26 +19,15 @@ TEST_CASE("phantomsql: a dump tells what PhantomDB will not load, and what it le
     CHECK(nothing.status == 0);
     CHECK(nothing.errors.empty());
 
-    auto const left_out = dump(
-        "create function touch() returns trigger language plpgsql as 'begin return new; end'; create trigger touched "
-        "before "
-        "update on fine for each row execute function touch(); create materialized view kept as select 1 as one");
+    auto const left_out = dump("create materialized view kept as select 1 as one");
     CHECK(left_out.status == 0);
-    CHECK(left_out.errors ==
-          "phantomsql: not in the dump: functions (1): public.touch()\nphantomsql: not in the dump: materialized views "
-          "(1): "
-          "public.kept\nphantomsql: not in the dump: triggers (1): touched on fine\n");
+    CHECK(left_out.errors == "phantomsql: not in the dump: materialized views (1): public.kept\n");
 
-    auto const refused = dump(
-        "create type size as (width int); create table people (id int primary key, s size); create index on "
-        "people (s); "
-        "create table hosts (address inet[])");
+    auto const refused = dump("create table places (id int, spot point); create index on places (id)");
     CHECK(refused.status == 3);
-    CHECK(refused.errors.find("phantomsql: not in the dump: types (1): public.size\n") != std::string::npos);
-    CHECK(refused.errors.find(
-              "phantomsql: PhantomDB will not load: CREATE TABLE public.people: type \"public.size\" does not "
-              "exist\nphantomsql: PhantomDB will not load: CREATE TABLE public.hosts: type \"inet[]\" does not "
-              "exist\nphantomsql: statements that need these: 1\n") != std::string::npos);
+    CHECK(refused.errors.find("phantomsql: PhantomDB will not load: CREATE TABLE public.places: ") !=
+          std::string::npos);
+    CHECK(refused.errors.find("phantomsql: statements that need these: 1\n") != std::string::npos);
     // The rest of it loads.
     REQUIRE(shell(folder / "to", {"-q", "-f", "-"}, refused.output).status == 3);
     CHECK(shell(folder / "to", {"-t", "-c", "select * from fine"}).output == "  1 | x\n");
@@ -97,4 +86,18 @@ TEST_CASE("phantomsql: statistics objects outlast a restart and a dump") {
                      "select concat_ws(' ', pg_get_statisticsobjdef(oid), stxstattarget, obj_description(oid, "
                      "'pg_statistic_ext')) from pg_statistic_ext"})
               .output == " CREATE STATISTICS public.s (mcv) ON a, b FROM t 7 why\n");
+}
+
+TEST_CASE("phantomsql: owners and privileges are dumped on request") {
+    temporary_folder folder;
+    std::string const from = folder / "from", to = folder / "to", roles = "create role keeper; create role reader;";
+    REQUIRE(shell(from, {"-q", "-c",
+                         roles + "create type mood as enum ('calm'); alter type mood owner to keeper; revoke usage on "
+                                 "type mood from public; grant usage on type mood to reader with grant option"})
+                .status == 0);
+    CHECK(shell(from, {"--dump"}).output.find("keeper") == std::string::npos);
+    REQUIRE(shell(to, {"-q", "--stop-on-error", "-f", "-"}, roles + shell(from, {"--dump", "--privileges"}).output)
+                .status == 0);
+    CHECK(shell(to, {"-t", "-c", "select typacl from pg_type where typname = 'mood'"}).output ==
+          " {keeper=U/keeper,reader=U*/keeper}\n");
 }

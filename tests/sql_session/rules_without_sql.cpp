@@ -270,7 +270,10 @@ TEST_CASE("every function about the system answers a rule as it does in a sessio
     constexpr pdb::function_id functions[] = {PHANTOMDB_SYSTEM_FUNCTIONS(X)};
 #undef X
     std::vector<std::string> calls;
-    for (pdb::function_id const id : functions) calls.push_back(sample_call(id));
+    for (pdb::function_id const id : functions) {
+        std::string_view const name = pdb::signature_of(id).name;
+        if (name != "crypt" && name != "gen_salt") calls.push_back(sample_call(id));  // their library comes with SQL
+    }
     CHECK(refused_alike(calls) ==
           "phantom.remove_node(1::int8) is null refused 55000\nphantom.transfer_leadership(1::int8) is null refused "
           "55000\n");

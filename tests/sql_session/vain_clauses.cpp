@@ -45,8 +45,7 @@ TEST_CASE("a clause without an effect answers with a warning") {
              {"explain verbose select 1", "EXPLAIN option VERBOSE has no effect"},
              {"create database c lc_ctype 'tr_TR.UTF-8'",
               "letters change their case as Unicode says, not as locale \"tr_TR.UTF-8\" does"},
-             {"drop extension pgcrypto", "extension \"pgcrypto\" is built in, and stays"},
-             {"comment on extension pgcrypto is 'x'", "comments on extensions are not kept"},
+             {"drop extension plpgsql", "extension \"plpgsql\" is built in, and stays"},
              {"begin; lock table t; commit", "who reads table \"t\" does not wait for ACCESS EXCLUSIVE"}}) {
         INFO(statement);
         CHECK(said(s, statement) == std::vector{warning});

@@ -1,7 +1,11 @@
 #include "dump.hpp"
 
+#include "dump_privileges.hpp"
+#include "dump_programs.hpp"
 #include "queries.hpp"
 #include "rehearsal.hpp"
+
+#include <phantomdb/database/catalog/extension_list.hpp>
 
 #include <optional>
 #include <string>
@@ -17,9 +21,19 @@ std::string sequence_options(std::string const& of) {
            ".seqcycle THEN ' CYCLE' ELSE '' END)";
 }
 
+/// Those that PhantomDB has, as a list of constants.
+std::string known_extensions() {
+    std::string list;
+    for (auto const& extension : phantomdb::sql::built_in_extensions)
+        list += (list.empty() ? "'" : ", '") + std::string(extension.name) + "'";
+    return list;
+}
+
 /// One line a column, as it stands in CREATE TABLE.
 std::string columns_of(std::string const& table) {
-    return "SELECT format('%I %s', a.attname, format_type(a.atttypid, a.atttypmod)) || "
+    return "SELECT format('%I %s', a.attname, format_type(a.atttypid, a.atttypmod)) || " +
+           collate_clause("a.attcollation", "a.atttypid") +
+           " || "
            "CASE WHEN a.attgenerated = 's' THEN format(' GENERATED ALWAYS AS (%s) STORED', pg_get_expr(d.adbin, "
            "d.adrelid)) "
            "WHEN a.attidentity <> '' THEN format(' GENERATED %s AS IDENTITY (SEQUENCE NAME %I.%I %s)', "
@@ -57,6 +71,12 @@ public:
         section("Schemas",
                 std::string("SELECT format('CREATE SCHEMA IF NOT EXISTS %I;', n.nspname) FROM pg_namespace n WHERE") +
                     users_schema + "AND n.nspname <> 'public' ORDER BY n.nspname");
+        section("Extensions",
+                "SELECT format('CREATE EXTENSION IF NOT EXISTS %I SCHEMA %I;', extname, nspname) FROM pg_extension e "
+                "JOIN pg_namespace n ON n.oid = extnamespace WHERE e.oid >= 16384 AND extname IN (" +
+                    known_extensions() + ") ORDER BY extname");
+        if (has_rows(users_collations()))
+            section("Collations", std::string("SELECT ") + collation_statement + users_collations() + "ORDER BY x.oid");
         section("Types",
                 std::string("SELECT format('CREATE TYPE %I.%I AS ENUM (%s);', n.nspname, t.typname, (SELECT "
                             "string_agg(quote_literal(e.enumlabel::text), ', ' ORDER BY e.enumsortorder) FROM pg_enum "
@@ -72,21 +92,21 @@ public:
                 "c.relnamespace LEFT JOIN pg_depend o ON o.objid = c.oid AND o.classid = 'pg_class'::regclass AND "
                 "o.deptype = 'i' WHERE" +
                 users_schema + "AND o.objid IS NULL ORDER BY c.oid");
-        // Their conditions come after all of them, as they may name each other.
-        section("Domains",
-                std::string("SELECT format('CREATE DOMAIN %I.%I AS %s%s%s;', n.nspname, t.typname, "
-                            "format_type(t.typbasetype, t.typtypmod), ' DEFAULT (' || t.typdefault || ')', CASE WHEN "
-                            "t.typnotnull THEN ' NOT NULL' END) FROM pg_type t JOIN pg_namespace n ON n.oid = "
-                            "t.typnamespace WHERE t.typtype = 'd' AND") +
-                    users_schema + "ORDER BY t.oid");
+        routines(routines_after::enums);
+        // Conditions of domains come after all types, as they may name each other.
+        section("Domains and compound types", compound_types());
+        routines(routines_after::types);
         domain_constraints("Conditions of domains", true);
         auto const made = tables();
+        routines(routines_after::tables);
         section("Views",
-                std::string("SELECT format(E'CREATE VIEW %I.%I (%s) AS\n%s', n.nspname, c.relname, (SELECT "
+                std::string("SELECT format(E'CREATE VIEW %I.%I (%s)%s AS\n%s', n.nspname, c.relname, (SELECT "
                             "string_agg(quote_ident(a.attname), ', ' ORDER BY a.attnum) FROM pg_attribute a WHERE "
-                            "a.attrelid = c.oid AND a.attnum > 0), pg_get_viewdef(c.oid)) FROM pg_class c JOIN "
+                            "a.attrelid = c.oid AND a.attnum > 0), ' WITH (' || btrim(c.reloptions::text, '{}') || "
+                            "')', pg_get_viewdef(c.oid)) FROM pg_class c JOIN "
                             "pg_namespace n ON n.oid = c.relnamespace WHERE c.relkind = 'v' AND") +
                     users_schema + "ORDER BY c.oid");
+        routines(routines_after::views);
         // Rows may name any relation, as regclass.
         for (auto const& [oid, name] : made) rows(oid, name);
         section("Where the sequences are",
@@ -110,6 +130,7 @@ public:
         constraints("Foreign keys", "= 'f'");
         constraints("Checks that older rows may break", "= 'c' AND NOT k.convalidated");
         domain_constraints("Conditions of domains that older rows may break", false);
+        section("Triggers", users_triggers());
         section("Comments",
                 std::string("SELECT format('COMMENT ON %s %s IS %L;', CASE WHEN d.objsubid > 0 THEN 'COLUMN' WHEN "
                             "c.relkind = 'r' THEN 'TABLE' WHEN c.relkind = 'v' THEN 'VIEW' WHEN c.relkind = 'S' THEN "
@@ -123,9 +144,22 @@ public:
             "Comments on types",
             std::string("SELECT format('COMMENT ON %s %I.%I IS %L;', CASE t.typtype WHEN 'd' THEN 'DOMAIN' ELSE 'TYPE' "
                         "END, n.nspname, t.typname, obj_description(t.oid, 'pg_type')) FROM pg_type t JOIN "
-                        "pg_namespace n ON n.oid = t.typnamespace WHERE t.typtype IN ('d', 'e') AND "
+                        "pg_namespace n ON n.oid = t.typnamespace WHERE t.typtype IN ('c', 'd', 'e', 'r') AND "
                         "obj_description(t.oid, 'pg_type') IS NOT NULL AND") +
                 users_schema + "ORDER BY t.oid");
+        section("Comments on constraints",
+                std::string("SELECT format('COMMENT ON CONSTRAINT %I ON %s IS %L;', conname, CASE conrelid WHEN 0 THEN "
+                            "'DOMAIN ' || format_type(contypid, NULL) ELSE conrelid::regclass::text END, description) "
+                            "FROM pg_constraint k JOIN pg_description ON objoid = k.oid AND classoid = "
+                            "'pg_constraint'::regclass JOIN pg_namespace n ON n.oid = connamespace WHERE contype IN "
+                            "('p', 'u', 'f', 'c') AND") +
+                    users_schema + "ORDER BY 1");
+    }
+
+    /// Not rehearsed: the roles are not there.
+    void add_privileges() {
+        trial_ = nullptr;
+        section("Owners and privileges", owners_and_privileges);
     }
 
 private:
@@ -141,6 +175,19 @@ private:
             if (std::exchange(first, false)) out_("\n-- " + std::string(name) + "\n\n");
             define(cells[0].value_or(""));
         });
+    }
+
+    /// Older versions of PhantomDB lack the columns that describe what they cannot have.
+    bool has_rows(std::string const& from) {
+        bool found = false;
+        query(from_, "SELECT 1" + from + " LIMIT 1", [&](std::vector<cell> const&) { found = true; });
+        return found;
+    }
+
+    void routines(routines_after stage) {
+        if (!has_rows(" FROM pg_proc WHERE oid >= 16384")) return;
+        if (stage == routines_after::enums) define("\nSET check_function_bodies = off;");
+        section("Routines", "SELECT pg_get_functiondef(x.oid) || ';'" + users_routines(stage) + " ORDER BY x.oid");
     }
 
     void constraints(std::string_view name, std::string const& type) {
@@ -231,21 +278,17 @@ private:
 };
 
 /// Kind and names of what PostgreSQL may have and a dump has not.
-constexpr char const* left_out = R"(
+std::string const left_out = R"(
 WITH mine AS (SELECT oid, nspname FROM pg_namespace n WHERE n.nspname NOT LIKE 'pg\_%' AND n.nspname <> 'information_schema'),
      extended AS (SELECT classid, objid FROM pg_depend WHERE deptype = 'e'),
      things AS (
-  SELECT 1 AS place, 'extensions' AS kind, extname::text AS name FROM pg_extension WHERE extname <> 'plpgsql'
-  UNION ALL SELECT 2, 'types', format_type(t.oid, NULL) FROM pg_type t JOIN mine ON mine.oid = t.typnamespace
-    LEFT JOIN pg_class c ON c.oid = t.typrelid WHERE (t.typtype = 'r' OR c.relkind = 'c')
-    AND (('pg_type'::regclass::oid, t.oid) NOT IN (SELECT classid, objid FROM extended))
-  UNION ALL SELECT 3, 'functions', p.oid::regprocedure::text FROM pg_proc p JOIN mine ON mine.oid = p.pronamespace
-    WHERE ('pg_proc'::regclass::oid, p.oid) NOT IN (SELECT classid, objid FROM extended)
+  SELECT 1 AS place, 'extensions' AS kind, extname::text AS name FROM pg_extension WHERE extname NOT IN ()" +
+                             known_extensions() + R"()
+  UNION ALL SELECT 3, 'aggregates', p.oid::regprocedure::text FROM pg_proc p JOIN mine ON mine.oid = p.pronamespace
+    WHERE p.prokind = 'a' AND ('pg_proc'::regclass::oid, p.oid) NOT IN (SELECT classid, objid FROM extended)
   UNION ALL SELECT CASE c.relkind WHEN 'p' THEN 4 WHEN 'm' THEN 5 ELSE 6 END, CASE c.relkind WHEN 'p' THEN
     'partitioned tables (but for their partitions)' WHEN 'm' THEN 'materialized views' ELSE 'foreign tables' END,
     format('%I.%I', mine.nspname, c.relname) FROM pg_class c JOIN mine ON mine.oid = c.relnamespace WHERE c.relkind IN ('p', 'm', 'f')
-  UNION ALL SELECT 7, 'triggers', format('%I on %I', t.tgname, c.relname) FROM pg_trigger t JOIN pg_class c ON c.oid = t.tgrelid
-    WHERE NOT t.tgisinternal
   UNION ALL SELECT 8, 'rules', format('%I on %I', r.rulename, r.tablename) FROM pg_rules r JOIN mine ON mine.nspname = r.schemaname
   UNION ALL SELECT 9, 'policies', format('%I on %I', p.policyname, p.tablename) FROM pg_policies p
   UNION ALL SELECT 10, 'exclusion constraints', format('%I', k.conname) FROM pg_constraint k WHERE k.contype = 'x')
@@ -260,7 +303,7 @@ std::string shortened(std::string names) {
 
 }  // namespace
 
-dump_gaps dump(target& from, text_sink const& out) {
+dump_gaps dump(target& from, text_sink const& out, bool with_privileges) {
     std::optional<rehearsal> trial;  // PhantomDB loads what it has written itself
     if (!is_phantomdb(from)) trial.emplace();
     dump_gaps gaps;
@@ -270,7 +313,9 @@ dump_gaps dump(target& from, text_sink const& out) {
                                       "bytea_output = 'hex'", "extra_float_digits = 3"})
         query(from, std::string("SET LOCAL ") + setting, {});
     out("-- Database " + from.database() + ", as SQL. To load it: phantomsql WHERE --stop-on-error -q -f FILE\n");
-    dumping(from, out, trial ? &*trial : nullptr).run();
+    dumping script(from, out, trial ? &*trial : nullptr);
+    script.run();
+    if (with_privileges) script.add_privileges();
     if (trial) {
         query(from, left_out, [&](std::vector<cell> const& cells) {
             gaps.left_out.push_back(cells[0].value_or("") + " (" + cells[1].value_or("") +

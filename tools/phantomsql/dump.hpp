@@ -19,8 +19,8 @@ struct dump_gaps {
 
 /// Gives the statements that make the schemas, sequences, tables, rows, indexes, constraints, views and comments of a database again,
 /// piece by piece to `out`: all as they are at one moment, while others read and write. Rows come as COPY statements of some
-/// megabytes, so that loading them makes no large transaction. Roles and privileges are not in it. The catalogs it reads are
+/// megabytes, so that loading them makes no large transaction. Roles are not in it, owners and privileges on request. The catalogs it reads are
 /// those of PostgreSQL, too. Throws `report`.
-dump_gaps dump(target& from, std::function<void(std::string_view)> const& out);
+dump_gaps dump(target& from, std::function<void(std::string_view)> const& out, bool with_privileges);
 
 }  // namespace phantomsql

@@ -98,8 +98,9 @@ std::unique_ptr<target> open_directory(address const& where, bool may_ask) {
     return opened;
 }
 
-int write_dump(target& from) {
-    dump_gaps const gaps = dump(from, [](std::string_view text) { std::fwrite(text.data(), 1, text.size(), stdout); });
+int write_dump(target& from, bool with_privileges) {
+    dump_gaps const gaps =
+        dump(from, [](std::string_view text) { std::fwrite(text.data(), 1, text.size(), stdout); }, with_privileges);
     std::fflush(stdout);
     for (std::string const& things : gaps.left_out) std::cerr << "phantomsql: not in the dump: " << things << "\n";
     for (std::string const& statement : gaps.refused)
@@ -170,6 +171,9 @@ int main(int argc, char** argv) {
     app.add_flag("-x,--expanded", expanded, "one line per column");
     app.add_flag("-q,--quiet", quiet, "no command tags");
     app.add_flag("--dump", as_sql, "write the whole database as SQL, to be loaded with -f, and leave");
+    bool with_privileges = false;
+    app.add_flag("--privileges", with_privileges, "with owners and privileges; their roles must be where it is loaded")
+        ->needs("--dump");
     std::string space = "production";
     bool as_facts = false;
     auto* const facts =
@@ -219,7 +223,7 @@ int main(int argc, char** argv) {
         std::unique_ptr<target> to =
             to_open.is_server ? connect_to_server(to_open.where) : open_directory(to_open, at_terminal && !is_run);
         if (!to) return 0;
-        if (as_sql) return write_dump(*to);
+        if (as_sql) return write_dump(*to, with_privileges);
         if (as_facts) return write_facts(*to, space);
         shell sh(std::move(to), options);
         sh.quiet = quiet;

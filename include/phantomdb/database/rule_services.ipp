@@ -48,6 +48,10 @@ public:
             case function_id::pg_is_in_recovery: return boolean(false);
             case function_id::pg_stat_reset:
             case function_id::pg_stat_reset_table: return require_right_to_call(which), made("");
+            case function_id::password_hash:
+            case function_id::password_salt:
+            case function_id::password_salt_rounds:
+                throw error(errc::feature_not_supported, "crypt and gen_salt need a SQL session to run in");
             case function_id::remove_node:
             case function_id::transfer_leadership:
                 throw error(errc::object_not_in_prerequisite_state, "this program is no node of a cluster");

@@ -15,6 +15,11 @@
     X(setval_oid, "setval", (oid, int8), int8, volatile_)                                      \
     X(setval_oid_called, "setval", (oid, int8, boolean), int8, volatile_)                      \
     X(lastval, "lastval", (), int8, volatile_)                                                 \
+    X(sequence_last_value, "pg_sequence_last_value", (regclass), int8, volatile_)              \
+    X(sequence_value, "phantom.sequence_value", (regclass), int8, volatile_)                   \
+    X(password_hash, "crypt", (text, text), text, stable)                                      \
+    X(password_salt, "gen_salt", (text), text, volatile_)                                      \
+    X(password_salt_rounds, "gen_salt", (text, int4), text, volatile_)                         \
     X(current_setting, "current_setting", (text), text, stable)                                \
     X(current_setting_missing, "current_setting", (text, boolean), text, stable | nonstrict)   \
     X(set_config, "set_config", (text, text, boolean), text, volatile_ | nonstrict)            \

@@ -109,6 +109,7 @@ void serialize(Archive& a, schema::index_descriptor& i, unsigned version) {
     a & i.id & i.name & i.keys & i.unique & i.primary & i.constraint & i.method & i.comment;
     if (version >= 1) a & i.documents_by_bytes;
     else i.documents_by_bytes = true;
+    if (version >= 2) a & i.comment_of_index;
 }
 template <class Archive>
 void serialize(Archive& a, schema::domain_origin& o, unsigned) {
@@ -120,12 +121,14 @@ void serialize(Archive& a, schema::check_descriptor& c, unsigned version) {
     if (version >= 1) a & c.validated;
     if (version >= 2) a & c.code;
     if (version >= 3) a & c.origin;
+    if (version >= 4) a & c.comment;
 }
 template <class Archive>
 void serialize(Archive& a, schema::foreign_key_descriptor& f, unsigned version) {
     a & f.name & f.columns & f.referenced_table & f.referenced_columns & f.on_delete & f.on_update & f.deferrable &
         f.initially_deferred;
     if (version >= 1) a & f.validated;
+    if (version >= 2) a & f.comment;
 }
 template <class Archive>
 void serialize(Archive& a, schema::statistics_descriptor& s, unsigned) {
@@ -171,9 +174,14 @@ void serialize(Archive& a, schema::schema_descriptor& s, unsigned version) {
     serialize_access(a, s.access, version);
 }
 template <class Archive>
+void serialize(Archive& a, schema::extension_descriptor& e, unsigned) {
+    a & e.id & e.schema & e.name & e.comment;
+}
+template <class Archive>
 void serialize(Archive& a, schema::database_descriptor& d, unsigned version) {
     a & d.id & d.name & d.owner & d.comment;
     serialize_access(a, d.access, version);
+    if (version >= 2) a & d.extensions;
 }
 template <class Archive>
 void serialize(Archive& a, schema::default_privileges& d, unsigned) {
@@ -198,15 +206,15 @@ void serialize(Archive& a, schema::role_descriptor& r, unsigned version) {
 }  // namespace boost::serialization
 
 BOOST_CLASS_VERSION(phantomdb::schema::column_descriptor, 3)
-BOOST_CLASS_VERSION(phantomdb::schema::index_descriptor, 1)
-BOOST_CLASS_VERSION(phantomdb::schema::check_descriptor, 3)
-BOOST_CLASS_VERSION(phantomdb::schema::foreign_key_descriptor, 1)
+BOOST_CLASS_VERSION(phantomdb::schema::index_descriptor, 2)
+BOOST_CLASS_VERSION(phantomdb::schema::check_descriptor, 4)
+BOOST_CLASS_VERSION(phantomdb::schema::foreign_key_descriptor, 2)
 BOOST_CLASS_VERSION(phantomdb::schema::table_descriptor, 2)
 BOOST_CLASS_VERSION(phantomdb::schema::type_descriptor, 3)
 BOOST_CLASS_VERSION(phantomdb::schema::view_descriptor, 1)
 BOOST_CLASS_VERSION(phantomdb::schema::sequence_descriptor, 1)
 BOOST_CLASS_VERSION(phantomdb::schema::schema_descriptor, 1)
-BOOST_CLASS_VERSION(phantomdb::schema::database_descriptor, 1)
+BOOST_CLASS_VERSION(phantomdb::schema::database_descriptor, 2)
 BOOST_CLASS_VERSION(phantomdb::schema::role_descriptor, 2)
 
 namespace phantomdb::schema {

@@ -72,6 +72,9 @@ struct object_access {
     std::vector<privilege_grant> grants;
 };
 
+/// pg_dump writes any other comment of that schema, and the lack of one.
+inline constexpr char const* comment_of_public_schema = "standard public schema";
+
 /// Of the schema `public` of a new database: everybody may use it, the database's owner may create in it.
 inline object_access access_of_public_schema() {
     return {database_owner_role,
@@ -120,6 +123,7 @@ struct index_descriptor {
     engine method = engine::btree;
     std::string comment;
     bool documents_by_bytes = false;  ///< jsonb in its keys is in the older form (`codec::key_order`)
+    std::string comment_of_index{};   ///< where `comment` is that of its constraint
 };
 
 /// Where a table has a rule from that a column's domain asks for. Tables hold copies, so that whoever writes a row finds all its rules there.
@@ -138,6 +142,7 @@ struct check_descriptor {
     bool validated = true;   ///< false: rows from before it (NOT VALID) may break it
     expression_code code{};  ///< the same as `expression`
     domain_origin origin{};
+    std::string comment{};
 };
 
 /// A foreign key, kept with the referencing table.
@@ -151,6 +156,7 @@ struct foreign_key_descriptor {
     bool deferrable = false;
     bool initially_deferred = false;
     bool validated = true;  ///< as check_descriptor's
+    std::string comment{};
 };
 
 /// What CREATE STATISTICS says. Kept with its table, whose owner it belongs to.
@@ -272,6 +278,14 @@ struct schema_descriptor {
     object_access access;
 };
 
+/// What CREATE EXTENSION says. Kept with its database.
+struct extension_descriptor {
+    object_id id = 0;
+    object_id schema = 0;
+    std::string name;
+    std::string comment;
+};
+
 struct database_descriptor {
     static constexpr record_kind kind = record_kind::database;
     static constexpr kind_terms terms{"database", 'd', pg_database_id};
@@ -280,7 +294,8 @@ struct database_descriptor {
     std::string name;
     std::string owner = "postgres";
     std::string comment;
-    object_access access;  ///< its owner is `owner`
+    object_access access;                            ///< its owner is `owner`
+    std::vector<extension_descriptor> extensions{};  ///< empty: those of a new database
 };
 
 /// That a role belongs to another one. Kept with the member.

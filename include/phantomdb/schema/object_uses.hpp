@@ -99,6 +99,11 @@ inline void add_own_uses(std::set<object_id>& uses, type_descriptor const& type)
         add_types(uses, {type.domain->value});
     }
 }
+inline void add_own_uses(std::set<object_id>& uses, database_descriptor const& database) {
+    for (auto const& extension : database.extensions) {
+        if (extension.schema != pg_catalog_id) uses.insert(extension.schema);
+    }
+}
 inline void add_own_uses(std::set<object_id>& uses, role_descriptor const& role) {
     for (auto const& one : role.member_of) uses.insert({one.role, one.grantor});
     for (auto const& one : role.defaults) {

@@ -143,6 +143,7 @@ void require_use(schema::catalog const& catalog, object_id who, relation_use con
     if (missing == 0) return;
     if ((missing & ~rights::of_columns) != 0) refuse_access(*object);
     auto const* const columns = columns_in(catalog, use.relation);
+    if (!columns) refuse_access(*object);  // a sequence
     auto const allows = [&](schema::column_descriptor const& column, right_set right) {
         return !column.dropped && !column.grants.empty() &&
                (rights_in(catalog, who, column.grants, object->database_owner) & right) != 0;

@@ -40,22 +40,21 @@
     X(2611, "pg_inherits", "inhrelid oid, inhparent oid, inhseqno int4, inhdetachpending bool", nullptr) \
     X(3256, "pg_policy", "oid oid, polname name, polrelid oid, polcmd char, polpermissive bool, polroles _oid, polqual text, polwithcheck text", nullptr) \
     X(3381, "pg_statistic_ext", "oid oid, stxrelid oid, stxname name, stxnamespace oid, stxowner oid, stxstattarget int4, stxkeys int2vector, stxkind _char, stxexprs text", fill_statistic_ext) \
-    X(6104, "pg_publication", "oid oid, pubname name, pubowner oid, puballtables bool", nullptr) \
+    X(6104, "pg_publication", "oid oid, pubname name, pubowner oid, puballtables bool, pubinsert bool, pubupdate bool, pubdelete bool, pubtruncate bool, pubviaroot bool", nullptr) \
     X(6106, "pg_publication_rel", "oid oid, prpubid oid, prrelid oid, prqual text, prattrs int2vector", nullptr) \
     X(6237, "pg_publication_namespace", "oid oid, pnpubid oid, pnnspid oid", nullptr) \
     X(2620, "pg_trigger", "oid oid, tgrelid oid, tgparentid oid, tgname name, tgfoid oid, tgtype int2, tgenabled char, tgisinternal bool, tgconstrrelid oid, tgconstrindid oid, tgconstraint oid, tgdeferrable bool, tginitdeferred bool", nullptr) \
     X(3501, "pg_enum", "oid oid, enumtypid oid, enumsortorder float4, enumlabel name", fill_enum) \
     X(3541, "pg_range", "rngtypid oid, rngsubtype oid, rngmultitypid oid, rngcollation oid, rngsubopc oid", nullptr) \
-    X(3079, "pg_extension", "oid oid, extname name, extowner oid, extnamespace oid, extrelocatable bool, extversion text", fill_extension) \
     X(1261, "pg_auth_members", "roleid oid, member oid, grantor oid, admin_option bool", fill_auth_members) \
     X(2618, "pg_rewrite", "oid oid, rulename name, ev_class oid, ev_type char, ev_enabled char, is_instead bool", fill_rewrite) \
     X(2608, "pg_depend", "classid oid, objid oid, objsubid int4, refclassid oid, refobjid oid, refobjsubid int4, deptype char", fill_depend) \
-    X(3118, "pg_foreign_table", "ftrelid oid, ftserver oid, ftoptions text", nullptr) \
-    X(1417, "pg_foreign_server", "oid oid, srvname name, srvowner oid, srvfdw oid", nullptr) \
-    X(3350, "pg_partitioned_table", "partrelid oid, partstrat char, partnatts int2, partdefid oid", nullptr) \
+    X(3118, "pg_foreign_table", "ftrelid oid, ftserver oid, ftoptions _text", nullptr) \
+    X(1417, "pg_foreign_server", "oid oid, srvname name, srvowner oid, srvfdw oid, srvtype text, srvversion text, srvacl _text, srvoptions _text", nullptr) \
+    X(3350, "pg_partitioned_table", "partrelid oid, partstrat char, partnatts int2, partdefid oid, partattrs int2vector, partclass oidvector, partcollation oidvector, partexprs text", nullptr) \
     X(2616, "pg_opclass", "oid oid, opcmethod oid, opcname name, opcnamespace oid, opcdefault bool", nullptr) \
     X(12009, "pg_matviews", "schemaname name, matviewname name, matviewowner name, tablespace name, hasindexes bool, ispopulated bool, definition text", nullptr) \
-    X(12010, "pg_locks", "locktype text, database oid, relation oid, pid int4, mode text, granted bool", nullptr)
+    X(12010, "pg_locks", "locktype text, database oid, relation oid, page int4, tuple int2, virtualxid text, transactionid xid, classid oid, objid oid, objsubid int2, virtualtransaction text, pid int4, mode text, granted bool, fastpath bool, waitstart timestamptz", nullptr)
 
 #define PHANTOMDB_COLUMNS_OF_TABLES "relid oid, schemaname name, relname name, seq_scan int8, seq_tup_read int8, idx_scan int8, idx_tup_fetch int8, n_tup_ins int8, n_tup_upd int8, n_tup_del int8, n_tup_hot_upd int8, n_live_tup int8, n_dead_tup int8, n_mod_since_analyze int8, n_ins_since_vacuum int8, last_vacuum timestamptz, last_autovacuum timestamptz, last_analyze timestamptz, last_autoanalyze timestamptz, vacuum_count int8, autovacuum_count int8, analyze_count int8, autoanalyze_count int8"
 #define PHANTOMDB_COLUMNS_OF_INDEXES "relid oid, indexrelid oid, schemaname name, relname name, indexrelname name, idx_scan int8, idx_tup_read int8, idx_tup_fetch int8"
@@ -81,25 +80,19 @@
     X(12033, "pg_stat_bgwriter", "checkpoints_timed int8, checkpoints_req int8, checkpoint_write_time float8, checkpoint_sync_time float8, buffers_checkpoint int8, buffers_clean int8, maxwritten_clean int8, buffers_backend int8, buffers_backend_fsync int8, buffers_alloc int8, stats_reset timestamptz", fill_stat_bgwriter) \
     X(12034, "pg_stat_wal", "wal_records int8, wal_fpi int8, wal_bytes int8, wal_buffers_full int8, wal_write int8, wal_sync int8, wal_write_time float8, wal_sync_time float8, stats_reset timestamptz", fill_stat_wal)
 
+#define PHANTOMDB_BUILT_IN_TABLES(X) \
+    X(3079, "pg_extension", "oid oid, extname name, extowner oid, extnamespace oid, extrelocatable bool, extversion text, extconfig _oid, extcondition _text", fill_installed_extensions) \
+    X(12200, "pg_available_extensions", "name name, default_version text, installed_version text, comment text", fill_available_extensions) \
+    X(2617, "pg_operator", "oid oid, oprname name, oprnamespace oid, oprowner oid, oprkind char, oprcanmerge bool, oprcanhash bool, oprleft oid, oprright oid, oprresult oid, oprcom oid, oprnegate oid, oprcode regproc, oprrest regproc, oprjoin regproc", fill_built_in_operators) \
+    X(2605, "pg_cast", "oid oid, castsource oid, casttarget oid, castfunc oid, castcontext char, castmethod char", fill_built_in_casts) \
+    X(12202, "phantomdb_identity_columns", "attrelid oid, attnum int2, seqrelid oid", fill_identity_columns) \
+    X(12201, "phantomdb_log_files", "name text, size int8, modification timestamptz", fill_log_files)
+
 #define PHANTOMDB_INFORMATION_SCHEMA_TABLES(X) \
-    X(13101, "schemata", "catalog_name name, schema_name name, schema_owner name", fill_schemata) \
-    X(13102, "tables", "table_catalog name, table_schema name, table_name name, table_type varchar, is_insertable_into varchar, is_typed varchar, commit_action varchar", fill_tables) \
-    X(13103, "columns", "table_catalog name, table_schema name, table_name name, column_name name, ordinal_position int4, column_default varchar, is_nullable varchar, data_type varchar, character_maximum_length int4, character_octet_length int4, numeric_precision int4, numeric_precision_radix int4, numeric_scale int4, datetime_precision int4, interval_type varchar, domain_catalog name, domain_schema name, domain_name name, udt_catalog name, udt_schema name, udt_name name, is_identity varchar, identity_generation varchar, is_generated varchar, generation_expression varchar, is_updatable varchar", fill_columns) \
-    X(13104, "table_constraints", "constraint_catalog name, constraint_schema name, constraint_name name, table_catalog name, table_schema name, table_name name, constraint_type varchar, is_deferrable varchar, initially_deferred varchar, enforced varchar", fill_table_constraints) \
-    X(13105, "key_column_usage", "constraint_catalog name, constraint_schema name, constraint_name name, table_catalog name, table_schema name, table_name name, column_name name, ordinal_position int4, position_in_unique_constraint int4", fill_key_column_usage) \
-    X(13106, "constraint_column_usage", "table_catalog name, table_schema name, table_name name, column_name name, constraint_catalog name, constraint_schema name, constraint_name name", fill_constraint_column_usage) \
-    X(13107, "referential_constraints", "constraint_catalog name, constraint_schema name, constraint_name name, unique_constraint_catalog name, unique_constraint_schema name, unique_constraint_name name, match_option varchar, update_rule varchar, delete_rule varchar", fill_referential_constraints) \
-    X(13108, "views", "table_catalog name, table_schema name, table_name name, view_definition varchar, check_option varchar, is_updatable varchar, is_insertable_into varchar", fill_views) \
-    X(13109, "sequences", "sequence_catalog name, sequence_schema name, sequence_name name, data_type varchar, numeric_precision int4, numeric_precision_radix int4, numeric_scale int4, start_value varchar, minimum_value varchar, maximum_value varchar, increment varchar, cycle_option varchar", fill_sequences) \
-    X(13110, "check_constraints", "constraint_catalog name, constraint_schema name, constraint_name name, check_clause varchar", fill_check_constraints) \
-    X(13117, "domains", "domain_catalog name, domain_schema name, domain_name name, data_type varchar, character_maximum_length int4, domain_default varchar, udt_catalog name, udt_schema name, udt_name name", fill_domains) \
-    X(13118, "domain_constraints", "constraint_catalog name, constraint_schema name, constraint_name name, domain_catalog name, domain_schema name, domain_name name, is_deferrable varchar, initially_deferred varchar", fill_domain_constraints) \
     X(13113, "table_privileges", "grantor name, grantee name, table_catalog name, table_schema name, table_name name, privilege_type varchar, is_grantable varchar, with_hierarchy varchar", fill_table_privileges) \
     X(13114, "role_table_grants", "grantor name, grantee name, table_catalog name, table_schema name, table_name name, privilege_type varchar, is_grantable varchar, with_hierarchy varchar", fill_role_table_grants) \
     X(13115, "column_privileges", "grantor name, grantee name, table_catalog name, table_schema name, table_name name, column_name name, privilege_type varchar, is_grantable varchar", fill_column_privileges) \
-    X(13116, "enabled_roles", "role_name name", fill_enabled_roles) \
-    X(13111, "routines", "specific_name name, routine_schema name, routine_name name, routine_type varchar, data_type varchar", nullptr) \
-    X(13112, "triggers", "trigger_schema name, trigger_name name, event_manipulation varchar, event_object_table name", nullptr)
+    X(13116, "enabled_roles", "role_name name", fill_enabled_roles)
 
 #define PHANTOMDB_CLUSTER_TABLES(X) \
     X(14001, "cluster", "node int8, role text, address text, clients text, self bool, reachable bool, term int8, position int8, lag int8", fill_cluster)

@@ -4,6 +4,7 @@
 #include <phantomdb/database/catalog/name_space.hpp>
 #include <phantomdb/database/catalog/system_table_list.hpp>
 #include <phantomdb/database/catalog/system_tables.hpp>
+#include <phantomdb/database/catalog/system_view.hpp>
 
 #include <algorithm>
 #include <utility>
@@ -17,7 +18,8 @@ struct system_table_text {
     std::string_view name, columns;
 };
 #define X(id, name, columns, ...) {id, name, columns},
-constexpr system_table_text pg_catalog_texts[] = {PHANTOMDB_PG_CATALOG_TABLES(X) PHANTOMDB_STATISTICS_TABLES(X)};
+constexpr system_table_text pg_catalog_texts[] = {PHANTOMDB_PG_CATALOG_TABLES(X) PHANTOMDB_STATISTICS_TABLES(X)
+                                                      PHANTOMDB_BUILT_IN_TABLES(X)};
 constexpr system_table_text information_schema_texts[] = {PHANTOMDB_INFORMATION_SCHEMA_TABLES(X)};
 constexpr system_table_text phantom_texts[] = {PHANTOMDB_CLUSTER_TABLES(X)};
 #undef X
@@ -34,6 +36,7 @@ schema::table_descriptor system_table_descriptor(schema::object_id home, system_
     made.schema_name = name_of_system_schema(home);
     made.name = table.name;
     std::string_view rest = table.columns;
+    made.columns.reserve(static_cast<std::size_t>(std::ranges::count(rest, ',') + 1));
     while (!rest.empty()) {
         std::string_view one = rest.substr(0, rest.find(','));
         rest.remove_prefix(std::min(rest.size(), one.size() + 1));
@@ -49,6 +52,25 @@ schema::table_descriptor system_table_descriptor(schema::object_id home, system_
     return made;
 }
 
+/// Made once in a process: all catalogs share them.
+std::vector<schema::catalog::shared<schema::table_descriptor>> const& shared_system_tables() {
+    static auto const shared = [] {
+        std::vector<schema::table_descriptor> tables;
+        for (auto const& table : pg_catalog_texts)
+            tables.push_back(system_table_descriptor(schema::pg_catalog_id, table));
+        for (auto const& table : information_schema_texts)
+            tables.push_back(system_table_descriptor(schema::information_schema_id, table));
+        for (auto const& table : phantom_texts) tables.push_back(system_table_descriptor(schema::phantom_id, table));
+        add_system_views(tables);
+        schema::catalog_edit edit{schema::catalog()};  // gives them their versions
+        for (auto& table : tables) edit.put(std::move(table));
+        std::vector<schema::catalog::shared<schema::table_descriptor>> result;
+        for (auto const& entry : edit.now().tables()) result.push_back(entry.second);
+        return result;
+    }();
+    return shared;
+}
+
 }  // namespace
 
 void add_system_tables(schema::catalog_edit& edit) {
@@ -58,10 +80,7 @@ void add_system_tables(schema::catalog_edit& edit) {
         home.name = name_of_system_schema(id);
         edit.put(std::move(home));
     }
-    for (auto const& table : pg_catalog_texts) edit.put(system_table_descriptor(schema::pg_catalog_id, table));
-    for (auto const& table : information_schema_texts)
-        edit.put(system_table_descriptor(schema::information_schema_id, table));
-    for (auto const& table : phantom_texts) edit.put(system_table_descriptor(schema::phantom_id, table));
+    for (auto const& table : shared_system_tables()) edit.adopt(table);
     schema::role_descriptor owners;
     owners.id = schema::database_owner_role;
     owners.name = "pg_database_owner";

@@ -3,9 +3,11 @@
 
 #include <phantomdb/database/catalog/catalog_text.hpp>
 #include <phantomdb/database/catalog/function_ids.hpp>
+#include <phantomdb/database/catalog/part_comments.hpp>
 #include <phantomdb/database/system/call.hpp>
 #include <phantomdb/schema/statistics_objects.hpp>
 #include <phantomdb/value/array.hpp>
+#include <phantomdb/value/modifier.hpp>
 #include <phantomdb/value/text_io.hpp>
 
 #include <algorithm>
@@ -62,7 +64,7 @@ public:
             }
             case function_id::pg_get_serial_sequence: return serial_sequence();
             case function_id::pg_table_is_visible: return visible();
-            case function_id::pg_type_is_visible:
+            case function_id::pg_type_is_visible: return type_visible();
             case function_id::pg_function_is_visible: return boolean(true);
             case function_id::obj_description:
             case function_id::obj_description_any: return comment_of(oid(0));
@@ -143,6 +145,7 @@ private:
             bool header = plain == type_id::varchar || plain == type_id::bpchar || plain == type_id::numeric;
             type.modifier = static_cast<std::int32_t>(integer(1)) - (header ? 4 : 0);
         }
+        if (arguments_[1].null) return made(name_of(type));  // "character", which would have a length if it were read
         return made(format_type(type));
     }
 
@@ -199,6 +202,11 @@ private:
         return {};
     }
 
+    nullable_datum type_visible() const {
+        auto const type = catalog_.type(catalog_.type(oid(0)) ? oid(0) : oid(0) - 1);  // or the elements of an array
+        return boolean(!type || find_made_type(names(), {}, type->labels.name) == type);
+    }
+
     nullable_datum statistics_visible() const {
         auto const object = schema::find_statistics(catalog_, oid(0));
         if (!object) return {};
@@ -239,10 +247,15 @@ private:
         if (auto statistics = schema::find_statistics(catalog_, id)) return shown(statistics->comment);
         for (auto const& [table_id, table] : catalog_.tables()) {
             for (auto const& index : table->indexes) {
-                if (index.id == id || derived_id(table_id, index.name) == id) return shown(index.comment);
+                if ((index.constraint ? derived_id(table_id, index.name) : index.id) == id) return shown(index.comment);
             }
         }
-        return {};
+        nullable_datum found;
+        each_part_comment(catalog_, names().database,
+                          [&](schema::object_id part, schema::object_id, std::string const& comment) {
+                              if (part == id) found = made(comment);
+                          });
+        return found;
     }
     nullable_datum column_comment() {
         auto at = static_cast<std::size_t>(integer(1) - 1);

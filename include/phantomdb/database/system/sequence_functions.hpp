@@ -25,6 +25,15 @@ public:
             case function_id::setval_oid: return number(set(sequence_of(oid(0)), integer(1), true));
             case function_id::setval_oid_called: return number(set(sequence_of(oid(0)), integer(1), integer(2) != 0));
             case function_id::lastval: return number(last());
+            case function_id::sequence_value:
+            case function_id::sequence_last_value: {
+                auto const sequence = sequence_of(oid(0));
+                require_any_right(catalog_, caller_.role(), guarded_object_of(catalog_, *sequence),
+                                  schema::rights::usage | schema::rights::select);
+                auto const state = caller_.directory().sequences->now(*sequence);
+                return state.is_called || which == function_id::sequence_value ? number(state.last_value)
+                                                                               : nullable_datum{};
+            }
             default: return std::nullopt;
         }
     }

@@ -273,6 +273,7 @@ private:
             home.database = one.id;
             home.name = "public";
             home.access = schema::access_of_public_schema();
+            home.comment = schema::comment_of_public_schema;
             edit.put(home);
         }
     }

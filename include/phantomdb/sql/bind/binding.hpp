@@ -41,6 +41,8 @@
 
 namespace phantomdb::sql {
 
+struct inline_function;
+
 /// How willingly a value changes its type.
 enum class coercion : std::uint8_t { implicit, assignment, explicit_ };
 
@@ -221,6 +223,14 @@ private:
     schema::relation_reference find_relation(ast range) const;
     void note_schema(schema::relation_reference found, ast range);
     void note_new_name(schema::relation_reference found, ast range);
+
+    // bind_system_relations
+    std::shared_ptr<schema::view_descriptor const> view_in_place_of(schema::relation_reference found, ast item) const;
+    node system_table_oid(scope& within, scope_item const* only, ast reference);
+    node inline_expression(std::string_view body, std::vector<node> const& operands);
+    std::vector<node> inline_arguments(inline_function const& function, std::vector<node> const& operands, ast e);
+    node inline_call(ast e, std::span<std::string_view const> names, std::vector<node> const& operands);
+    std::optional<from_item> from_inline_function(ast item);
 
     // bind_names
     node column_reference(ast reference);

@@ -38,6 +38,7 @@ node binding::call_node(ast e) {
     }
     if (e.flag("func_variadic"))
         throw at(error(errc::feature_not_supported, "VARIADIC arguments are not supported"), e);
+    if (node const inlined = inline_call(e, names, operands); inlined != none) return inlined;
     if (names.size() > 1 && names[names.size() - 2] == "phantom") {
         own = "phantom." + std::string(name);
         name = own;

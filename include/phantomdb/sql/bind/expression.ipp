@@ -353,6 +353,11 @@ node binding::indirection_node(ast e) {
     if (!steps.empty() && steps.front().is("A_Indices")) {
         node value = expression(e["arg"]);
         if (is_array(type(value))) return subscripts(value, steps, location_of(value));
+        if (type(value) == type_id::name && steps.size() == 1 && !steps.front().flag("is_slice")) {
+            return inline_expression(
+                "case when arg2 between 0 and 63 then substr(arg1::text, arg2 + 1, 1)::\"char\" end",
+                {value, expression(steps.front()["uidx"])});
+        }
         if (type(value) != type_id::jsonb) {
             throw at(error(errc::datatype_mismatch, "cannot subscript type " + std::string(facts(type(value)).name) +
                                                         " because it does not support subscripting"),

@@ -39,6 +39,7 @@ binding::from_item binding::from_element(ast item) {
     check_stack();
     if (item.is("RangeVar")) return from_table(item);
     if (item.is("RangeSubselect")) return from_subquery(item);
+    if (auto inlined = item.is("RangeFunction") ? from_inline_function(item) : std::nullopt) return std::move(*inlined);
     if (item.is("RangeFunction")) return from_function(item);
     if (item.is("JoinExpr")) return from_join(item);
     throw at(
@@ -258,9 +259,7 @@ binding::from_item binding::from_table(ast item) {
                      .with_detail("This operation is not supported for indexes."),
                  item);
     }
-    if (found.type == schema::relation_type::sequence) {
-        throw at(error(errc::feature_not_supported, "reading a sequence as a table is not supported"), item);
-    }
+    if (auto const view = view_in_place_of(found, item)) return from_view(view, item);
     made.items.push_back(table_item(context_.names.catalog->table(found.id), std::string(name)));
     made.items[0].location = item.location();
     made.items[0].stored_as = found.id;

@@ -129,6 +129,9 @@ node binding::find_column(scope& from, scope_item const* only, std::string_view 
             if (item.shown && (!item.lateral_only || from.lateral_active)) search(item);
         }
     }
+    if (!found && name == "tableoid") {
+        if (node const id = system_table_oid(from, only, reference); id != none) return id;
+    }
     if (!found) return none;
     if (found_item->lateral_only && !found_item->lateral_allowed) {
         throw at(error(errc::invalid_column_reference,

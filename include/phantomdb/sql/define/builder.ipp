@@ -401,6 +401,7 @@ void table_builder::add_like(ast clause) {
     if (options & constraints) {
         for (schema::check_descriptor check : source.checks) {
             if (check.origin) continue;  // comes with its column
+            if (!(options & comments)) check.comment.clear();
             check.validated = true;
             table.checks.push_back(check);
             new_checks.push_back(std::move(check));

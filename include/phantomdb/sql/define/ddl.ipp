@@ -8,39 +8,13 @@ namespace phantomdb::sql::ddl {
 
 namespace {
 
-/// The version and the schema that CREATE EXTENSION names have to be there, though its functions are found wherever one looks.
-void check_extension_options(session_core& session, ast_list options, built_in_extension const& known) {
-    for (ast option : options) {
-        std::string const value(option["arg"].text("sval"));
-        if (option.text("defname") == "schema") session.creation_schema(value);
-        if (option.text("defname") != "new_version" || value == known.version) continue;
-        throw error(errc::invalid_parameter_value, "extension \"" + std::string(known.name) + "\" has version " +
-                                                       std::string(known.version) + ", not \"" + value + "\"");
-    }
-}
-
-std::string create_extension(session_core& session, ast node) {
-    constexpr std::string_view tag = "CREATE EXTENSION";
-    std::string const name(node.text("extname"));
-    if (name == "plpgsql") return std::string(tag);  // older dumps create what every database has
-    for (auto const& known : built_in_extensions) {
-        if (known.name != name) continue;
-        check_extension_options(session, node.list("options"), known);
-        if (!known.missing.empty()) {
-            session.note(severity::warning, errc::feature_not_supported,
-                         "of extension \"" + name + "\" these functions are not there: " + std::string(known.missing));
-        }
-        return std::string(tag);
-    }
-    throw error(errc::feature_not_supported, "extension \"" + name + "\" is not available");
-}
-
 std::optional<std::string> define(session_core& session, prepared_statement const& prepared,
                                   std::span<nullable_datum const> parameters) {
     ast node = prepared.node();
     std::string_view text = prepared.text(), kind = node.kind();
     session.statement_ran = true;
     if (auto tag = define_statistics(session, node, text)) return tag;
+    if (auto tag = define_extension(session, node)) return tag;
     if (kind == "CreateStmt") return create_table(session, node, text);
     if (kind == "CreateTableAsStmt" || kind == "SelectStmt") return create_table_as(session, prepared, parameters);
     if (kind == "IndexStmt") return create_index(session, node, text);
@@ -70,7 +44,6 @@ std::optional<std::string> define(session_core& session, prepared_statement cons
     if (kind == "AlterOwnerStmt") return alter_owner(session, node);
     if (kind == "ReassignOwnedStmt") return reassign_owned(session, node);
     if (kind == "DropOwnedStmt") return drop_owned(session, node);
-    if (kind == "CreateExtensionStmt") return create_extension(session, node);
     return std::nullopt;
 }
 

@@ -16,6 +16,7 @@ enum class object_kind : std::uint8_t {
     sequence,
     schema,
     type,
+    extension,
     column,
     foreign_key,
     check,

@@ -56,6 +56,7 @@ std::string dropping::description(dropped_object const& object) const {
         case object_kind::type:
             return "type " + format_type(names, {type_id::enumeration, static_cast<std::int32_t>(object.id)});
         case object_kind::column: return "column " + object.name + " of table " + table_name(object.id);
+        case object_kind::extension: return "extension " + object.name;
         case object_kind::domain_check: return "constraint " + object.name;
         case object_kind::statistics: {
             auto const statistics = schema::find_statistics(now, object.id);
@@ -229,6 +230,9 @@ void dropping::follow(dropped_object const& object) {
             follow_text(object.id, object);
             break;
         case object_kind::sequence: follow_sequence(object.id, object); break;
+        case object_kind::extension:
+            for (auto const& user : users_of_extension(now, object)) depend(user, object);
+            break;
         case object_kind::schema:
             for (auto const& [id, table] : now.tables()) {
                 if (table->schema == object.id) depend({object_kind::table, id, {}}, object);
@@ -249,6 +253,7 @@ void dropping::follow(dropped_object const& object) {
                 if (type->schema == object.id) depend({object_kind::type, id, {}}, object);
             }
             follow_text(object.id, object);
+            for (auto const& extension : extensions_in(now, object.id)) depend(extension, object);
             break;
         case object_kind::type:
             follow_type(object);
@@ -308,6 +313,7 @@ void dropping::remove(dropped_object const& object) {
             forget_default_privileges(session_, object.id);
             return edit.erase(schema::record_kind::schema, object.id);
         case object_kind::type: return edit.erase(schema::record_kind::type, object.id);
+        case object_kind::extension: return remove_extension(session_, object);
         case object_kind::statistics: return remove_statistics(session_, object.id);
         case object_kind::column: return remove_column(session_, object.id, object.name);
         case object_kind::foreign_key: return remove_foreign_key(session_, object.id, object.name);
@@ -509,18 +515,6 @@ std::string drop(session_core& session, ast node, std::string_view) {
         }
         plan.execute(cascade);
         return only_domains ? "DROP DOMAIN" : "DROP TYPE";
-    }
-    if (type == "OBJECT_EXTENSION") {
-        for (ast object : node.list("objects")) {
-            std::string const name(object.text("sval"));
-            if (is_built_in_extension(name)) {
-                session.note(severity::warning, errc::warning, "extension \"" + name + "\" is built in, and stays");
-                continue;
-            }
-            if (!missing_ok) throw error(errc::undefined_object, "extension \"" + name + "\" does not exist");
-            session.note(severity::notice, sqlstate{"00000"}, "extension \"" + name + "\" does not exist, skipping");
-        }
-        return "DROP EXTENSION";
     }
     auto kind = std::find_if(std::begin(kinds), std::end(kinds),
                              [&](kind_words const& one) { return one.removed_type == type; });

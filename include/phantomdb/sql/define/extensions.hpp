@@ -1,32 +1,30 @@
-/// @file Defines which of PostgreSQL's extensions have their functions built in. CREATE EXTENSION finds them in place.
+/// @file Defines the statements about extensions (database/catalog/extension_list.hpp). Private to the library.
 #pragma once
 
-#include <algorithm>
-#include <iterator>
-#include <string_view>
+#include <phantomdb/database/catalog/extension_list.hpp>
+#include <phantomdb/sql/parse/ast.hpp>
+
+#include <optional>
+#include <string>
+#include <vector>
 
 namespace phantomdb::sql {
 
-struct built_in_extension {
-    std::string_view name, version;
-    std::string_view missing;  ///< its functions that are not there, as told to who creates it; empty: all are
-};
+class session_core;
 
-inline constexpr built_in_extension built_in_extensions[] = {
-    {"pgcrypto", "1.3", "crypt, gen_salt, encrypt, decrypt and the pgp functions"},
-    {"uuid-ossp", "1.1", ""},
-};
+namespace ddl {
 
-/// plpgsql is there for who asks, as it is in each database of PostgreSQL.
-inline bool is_built_in_extension(std::string_view name) {
-    return name == "plpgsql" ||
-           std::ranges::find(built_in_extensions, name, &built_in_extension::name) != std::end(built_in_extensions);
-}
+struct dropped_object;
 
-/// Whether a function belongs to one of them: it may be called by the schema that the extension was put into elsewhere.
-inline bool is_of_extension(std::string_view function) {
-    constexpr std::string_view others[] = {"digest", "hmac", "gen_random_bytes", "gen_random_uuid"};
-    return function.starts_with("uuid_") || std::ranges::find(others, function) != std::end(others);
-}
+/// Runs CREATE, ALTER, DROP or COMMENT ON EXTENSION and gives its tag; nothing for any other statement. An extension belongs to the owner
+/// of its database.
+std::optional<std::string> define_extension(session_core& session, ast node);
 
+/// For DROP: the extensions of a schema. `id` is the database's.
+std::vector<dropped_object> extensions_in(schema::catalog const& catalog, schema::object_id home);
+/// The columns, domains, defaults, conditions and views that name one of its types or functions.
+std::vector<dropped_object> users_of_extension(schema::catalog const& catalog, dropped_object const& extension);
+void remove_extension(session_core& session, dropped_object const& extension);
+
+}  // namespace ddl
 }  // namespace phantomdb::sql

@@ -1,8 +1,8 @@
 #include <phantomdb/base/cancellation.hpp>
+#include <phantomdb/sql/define/constraint_comments.hpp>
 #include <phantomdb/sql/define/ddl.hpp>
 #include <phantomdb/sql/define/drop.hpp>
 #include <phantomdb/sql/define/enumeration.hpp>
-#include <phantomdb/sql/define/extensions.hpp>
 #include <phantomdb/sql/parse/statement_option.hpp>
 #include <phantomdb/sql/parse/types.hpp>
 
@@ -140,6 +140,7 @@ std::string create_database(session_core& session, ast node, std::string_view te
     home.database = database.id;
     home.name = "public";
     home.access = schema::access_of_public_schema();
+    home.comment = schema::comment_of_public_schema;
     edit.put(std::move(database));
     edit.put(std::move(home));
     return "CREATE DATABASE";
@@ -411,6 +412,7 @@ std::string comment_on(session_core& session, ast node, std::string_view text) {
         return error(errc::undefined_object, std::string(what) + " \"" + name + "\" does not exist");
     };
     if (type == "OBJECT_COLUMN" || type == "OBJECT_TABCONSTRAINT") {
+        if (parts.size() < 2) throw error(errc::syntax_error, "column name must be qualified");
         written_name owner;
         owner.name = parts[parts.size() - 2].text("sval");
         if (parts.size() > 2) owner.schema = parts[parts.size() - 3].text("sval");
@@ -430,12 +432,7 @@ std::string comment_on(session_core& session, ast node, std::string_view text) {
         if (type == "OBJECT_COLUMN") {
             table.columns[static_cast<std::size_t>(column_named(table, name))].comment = comment;
         } else {
-            auto index = std::find_if(table.indexes.begin(), table.indexes.end(),
-                                      [&](auto const& one) { return one.constraint && one.name == name; });
-            if (index == table.indexes.end()) {
-                throw error(errc::feature_not_supported, "comments on this kind of constraint are not supported");
-            }
-            index->comment = comment;
+            set_constraint_comment(table, name, comment);
         }
         edit.put(std::move(table));
         return "COMMENT";
@@ -465,12 +462,7 @@ std::string comment_on(session_core& session, ast node, std::string_view text) {
         comment_on_type(session, object.list("names"), std::move(comment));
         return "COMMENT";
     }
-    if (type == "OBJECT_EXTENSION") {
-        std::string const name(object.text("sval"));
-        if (!is_built_in_extension(name)) throw missing("extension", name);
-        session.note(severity::warning, errc::warning, "comments on extensions are not kept");
-        return "COMMENT";
-    }
+    if (type == "OBJECT_DOMCONSTRAINT") return comment_on_domain_constraint(session, parts, comment);
     if (type != "OBJECT_TABLE" && type != "OBJECT_VIEW" && type != "OBJECT_INDEX" && type != "OBJECT_SEQUENCE") {
         throw error(errc::feature_not_supported, "comments on this kind of object are not supported")
             .with_detail(std::string(type));
@@ -502,7 +494,7 @@ std::string comment_on(session_core& session, ast node, std::string_view text) {
         case schema::relation_type::index: {
             schema::table_descriptor next = *edit.now().table(found->table);
             for (auto& index : next.indexes) {
-                if (index.id == found->id) index.comment = comment;
+                if (index.id == found->id) (index.constraint ? index.comment_of_index : index.comment) = comment;
             }
             edit.put(std::move(next));
             break;

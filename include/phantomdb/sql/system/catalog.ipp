@@ -1,9 +1,10 @@
+#include <phantomdb/database/catalog/part_comments.hpp>
 #include <phantomdb/database/catalog/role_rights.hpp>
+#include <phantomdb/database/catalog/system_view.hpp>
 #include <phantomdb/database/catalog/value_functions.hpp>
 #include <phantomdb/query/function.hpp>
 #include <phantomdb/schema/access_methods.hpp>
 #include <phantomdb/schema/target_index.hpp>
-#include <phantomdb/sql/define/extensions.hpp>
 #include <phantomdb/sql/system/dependencies.hpp>
 #include <phantomdb/sql/system/planner_statistics.hpp>
 #include <phantomdb/sql/system/rows.hpp>
@@ -22,6 +23,19 @@ std::string attribute_numbers(type_id type, std::vector<std::int16_t> columns) {
     return make_array(type, columns);
 }
 
+std::optional<std::string> options_of_relation(schema::catalog const& catalog, schema::object_id id) {
+    auto const view = catalog.view(id);
+    if (!view || !view->security_invoker) return std::nullopt;
+    array_builder options(type_id::text);
+    options.add(datum{std::string_view("security_invoker=true")});
+    return options.take();
+}
+
+std::optional<std::string> key_of_check(schema::table_descriptor const& table, schema::check_descriptor const& check) {
+    auto const columns = columns_read_by(table, check.expression);
+    return columns.empty() ? std::nullopt : std::optional(attribute_numbers(array_of(type_id::int2), columns));
+}
+
 // ---- names ----
 
 void fill_namespace(system_rows& rows) {
@@ -36,9 +50,11 @@ void fill_class(system_rows& rows) {
     auto add = [&](schema::object_id id, std::string const& name, guarded_object const& object,
                    schema::object_id method, double tuples, bool has_index, std::string_view kind, std::size_t columns,
                    std::size_t checks, bool triggers) {
+        if (is_shown_as_view(id)) kind = "v";
         rows.add(id, name, object.schema, 0, 0, object.owner, method, id, 0, 0, tuples, 0, 0, has_index, false, "p",
                  kind, columns, checks, kind == "v", triggers, false, false, false, true, kind == "r" ? "d" : "n",
-                 false, 0, 0, 0, kind == "i" ? std::nullopt : rows.privileges_of(object), nullptr, nullptr);
+                 false, 0, 0, 0, kind == "i" ? std::nullopt : rows.privileges_of(object),
+                 options_of_relation(rows.catalog, id), nullptr);
     };
     rows.each_table([&](schema::table_descriptor const& table) {
         double tuples = -1;
@@ -216,7 +232,7 @@ void fill_constraint(system_rows& rows) {
         for (auto const& check : table.checks) {
             if (check.origin) continue;
             rows.add(derived_id(table.id, check.name), check.name, table.schema, "c", false, false, check.validated,
-                     table.id, 0, 0, 0, 0, " ", " ", " ", true, 0, false, nullptr, nullptr,
+                     table.id, 0, 0, 0, 0, " ", " ", " ", true, 0, false, key_of_check(table, check), nullptr,
                      rule_text(rows.catalog, check.expression, rows.visibility()));
         }
         for (auto const& key : table.foreign_keys) {
@@ -264,6 +280,8 @@ void fill_description(system_rows& rows) {
     auto add = [&](schema::object_id id, schema::object_id of, std::size_t part, std::string_view comment) {
         if (!comment.empty()) rows.add(id, of, part, comment);
     };
+    each_part_comment(rows.catalog, rows.session.database,
+                      [&](auto id, auto of, std::string const& comment) { add(id, of, 0, comment); });
     schema::each_head(rows.catalog, [&](schema::object_head const& head) {
         if (rows.is_here(head.kind == schema::record_kind::schema ? head.id : head.schema))
             add(head.id, head.terms.system_table, 0, head.comment);
@@ -283,6 +301,9 @@ void fill_description(system_rows& rows) {
 }
 
 void fill_shdescription(system_rows& rows) {
+    for (auto const& [id, role] : rows.catalog.roles()) {
+        if (!role->comment.empty()) rows.add(id, schema::pg_authid_id, role->comment);
+    }
     for (auto const& [id, database] : rows.catalog.databases()) {
         if (!database->comment.empty()) rows.add(id, pg_database_id, database->comment);
     }
@@ -483,6 +504,7 @@ void fill_progress_create_index(system_rows& rows) {
 
 void fill_pg_tables(system_rows& rows) {
     rows.each_table([&](schema::table_descriptor const& table) {
+        if (is_shown_as_view(table.id)) return;
         rows.add(table.schema_name, table.name, rows.owner_name(table), nullptr, !table.indexes.empty(), false,
                  !table.foreign_keys.empty() || !table.referenced_by.empty(), false);
     });
@@ -498,7 +520,8 @@ void fill_indexes(system_rows& rows) {
 
 void fill_pg_views(system_rows& rows) {
     rows.each_view([&](schema::view_descriptor const& view) {
-        rows.add(view.schema_name, view.name, rows.owner_name(view), view.query + ";");
+        rows.add(view.schema_name, view.name, rows.owner_name(view),
+                 rule_text(rows.catalog, view.query, rows.visibility()) + ";");
     });
 }
 
@@ -531,13 +554,6 @@ void fill_proc(system_rows& rows) {
 void fill_tablespace(system_rows& rows) {
     rows.add(1663, "pg_default", postgres_role, nullptr, nullptr);
     rows.add(1664, "pg_global", postgres_role, nullptr, nullptr);
-}
-
-void fill_extension(system_rows& rows) {
-    std::int64_t id = 12500;
-    for (auto const& one : built_in_extensions) {
-        rows.add(id++, one.name, postgres_role, schema::pg_catalog_id, false, one.version);
-    }
 }
 
 void fill_collation(system_rows& rows) {

@@ -1,11 +1,13 @@
-/// @file Defines `dependency_rows`, which fills pg_depend from what descriptors hold by id. Private to the library.
+/// @file Defines `dependency_rows`, which fills pg_depend. Private to the library.
 ///
-/// What only the text of an expression names is not shown: a view or CHECK depends on whole relations, not on their columns.
+/// Parses every stored expression and binds every view of the database (expression_uses.hpp).
 #pragma once
 
 #include <phantomdb/database/catalog/catalog_text.hpp>
+#include <phantomdb/database/catalog/extension_list.hpp>
 #include <phantomdb/schema/object_head.hpp>
 #include <phantomdb/schema/target_index.hpp>
+#include <phantomdb/sql/system/expression_uses.hpp>
 #include <phantomdb/sql/system/rows.hpp>
 
 #include <cstddef>
@@ -21,9 +23,11 @@ inline schema::object_id rule_id_of(schema::view_descriptor const& view) { retur
 
 class dependency_rows {
 public:
-    explicit dependency_rows(system_rows& rows) : rows_(rows) {}
+    explicit dependency_rows(system_rows& rows)
+        : rows_(rows), names_(rows.session.names()), extensions_(extensions_of(rows.catalog, names_.database)) {}
 
     void add_all() {
+        add_extensions();
         schema::each_head(rows_.catalog, [&](schema::object_head const& head) {
             if (head.id < schema::first_user_id || !rows_.is_here(head.schema)) return;
             add({head.terms.system_table, head.id}, {schema::pg_namespace_id, head.schema}, normal);
@@ -55,6 +59,32 @@ private:
         else if (is_enumerated(type.id)) add(user, {schema::pg_type_id, oid_of(type)}, normal);
     }
 
+    void add_uses(address user, expression_uses const& uses) {
+        for (auto const& [system_table, id] : uses.objects) add(user, {system_table, id}, normal);
+        for (auto const& extension : extensions_) {
+            if (uses.extensions.contains(extension.name)) add(user, {pg_extension_id, extension.id}, normal);
+        }
+    }
+
+    /// pg_dump writes every schema that PostgreSQL does not have, unless it is part of an extension that each database has. So the schema
+    /// phantom and all in it pass for parts of plpgsql.
+    void add_extensions() {
+        constexpr schema::object_id table_of_functions = 1255;
+        auto const add_member = [&](address member) { add(member, {pg_extension_id, plpgsql_extension_id}, "e"); };
+        add_member({schema::pg_namespace_id, schema::phantom_id});
+        rows_.each_table([&](schema::table_descriptor const& table) {
+            if (table.schema == schema::phantom_id) add_member(relation_at(table.id));
+        });
+        for (std::size_t i = 0; i < function_table.size(); ++i) {
+            if (function_table[i].name.starts_with("phantom."))
+                add_member({table_of_functions, object_id_of(static_cast<function_id>(i))});
+        }
+        for (auto const& extension : extensions_) {
+            if (extension.schema != schema::pg_catalog_id)
+                add({pg_extension_id, extension.id}, {schema::pg_namespace_id, extension.schema}, normal);
+        }
+    }
+
     void add_columns(schema::object_id id, std::vector<schema::column_descriptor> const& columns) {
         for (std::size_t i = 0; i < columns.size(); ++i) {
             schema::column_descriptor const& column = columns[i];
@@ -67,6 +97,10 @@ private:
             address const its_default{pg_attrdef_id, derived_id(id, column.name)};
             add(its_default, place, is_computed ? internal : automatic);
             if (column.sequence != 0) add(its_default, relation_at(column.sequence), normal);
+            else add_uses(its_default, uses_of_expression(names_, column.default_expression));
+            if (!is_computed) continue;
+            for (int const read : columns_read_by(*rows_.catalog.table(id), column.default_expression))
+                add(its_default, relation_at(id, read), normal);
         }
     }
 
@@ -78,7 +112,20 @@ private:
             for (auto const& key : index.keys) add(user, relation_at(table.id, key.column), automatic);
         }
         for (auto const& check : table.checks) {
-            if (!check.origin) add(constraint_at(table.id, check.name), relation_at(table.id), automatic);
+            if (check.origin) continue;
+            address const user = constraint_at(table.id, check.name);
+            auto const columns = columns_read_by(table, check.expression);
+            if (columns.empty()) add(user, relation_at(table.id), automatic);
+            for (int const column : columns) {
+                for (char const* const how : {automatic, normal}) add(user, relation_at(table.id, column), how);
+            }
+            add_uses(user, uses_of_expression(names_, check.expression));
+        }
+        for (auto const& object : table.statistics) {
+            constexpr schema::object_id table_of_statistics = 3381;
+            address const user{table_of_statistics, object.id};
+            add(user, {schema::pg_namespace_id, object.schema}, normal);
+            for (int const column : object.columns) add(user, relation_at(table.id, column), automatic);
         }
         for (auto const& key : table.foreign_keys) {
             address const user = constraint_at(table.id, key.name);
@@ -95,10 +142,11 @@ private:
         add_columns(view.id, view.columns);
         address const rule{pg_rewrite_id, rule_id_of(view)};
         add(rule, relation_at(view.id), internal);
-        for (schema::object_id const used : view.uses) {
-            if (used >= schema::first_user_id)
-                add(rule, {rows_.catalog.type(used) ? schema::pg_type_id : schema::pg_class_id, used}, normal);
-        }
+        add_uses(rule, uses_of_query(names_, view.query));
+        view_reads const reads = reads_of_view(rows_.session, view);
+        for (auto const& [id, column] : reads.columns) add(rule, relation_at(id, column), normal);
+        for (schema::object_id const id : reads.keyed_tables)
+            add(rule, constraint_at(id, rows_.catalog.table(id)->primary_key()->name), normal);
     }
 
     void add_sequence(schema::sequence_descriptor const& sequence) {
@@ -113,10 +161,16 @@ private:
         address const place{schema::pg_type_id, type.id};
         if (!type.domain) return add({schema::pg_type_id, type.id + 1}, place, internal);
         add_type_use(place, type.domain->value.type, type.domain->over);
-        for (auto const& check : type.domain->checks) add(constraint_at(type.id, check.name), place, automatic);
+        add_uses(place, uses_of_expression(names_, type.domain->value.default_expression));
+        for (auto const& check : type.domain->checks) {
+            add(constraint_at(type.id, check.name), place, automatic);
+            add_uses(constraint_at(type.id, check.name), uses_of_expression(names_, check.expression));
+        }
     }
 
     system_rows& rows_;
+    name_space names_;
+    std::vector<schema::extension_descriptor> extensions_;
 };
 
 }  // namespace phantomdb::sql

@@ -5,6 +5,8 @@
 #include <phantomdb/sql/maintenance.hpp>
 #include <phantomdb/sql/session/core.hpp>
 #include <phantomdb/sql/session/transaction_outcome.hpp>
+#include <phantomdb/sql/system/definition_text.hpp>
+#include <phantomdb/sql/system/password_hashes.hpp>
 
 namespace phantomdb::sql {
 
@@ -46,6 +48,25 @@ public:
                 return next;
             }
             case function_id::set_config: return set_config();
+
+            case function_id::format_type:
+            case function_id::pg_get_expr:
+            case function_id::pg_get_expr_pretty:
+            case function_id::pg_get_constraintdef:
+            case function_id::pg_get_constraintdef_pretty:
+            case function_id::pg_get_viewdef:
+            case function_id::pg_get_viewdef_pretty:
+            case function_id::pg_get_viewdef_name:
+            case function_id::pg_get_viewdef_name_pretty: {
+                nullable_datum const stored = common_answer(which);
+                return stored.null ? stored
+                                   : made(shown_definition(session_, which, arguments_, std::string(stored.value.t)));
+            }
+            case function_id::password_hash:
+                caller_.check_interrupts();
+                return made(hashed_password(std::string(text(0)), std::string(text(1))));
+            case function_id::password_salt: return made(new_password_salt(text(0), 0));
+            case function_id::password_salt_rounds: return made(new_password_salt(text(0), integer(1)));
 
             case function_id::pg_backend_pid: return number(session_.number);
             case function_id::pg_cancel_backend: return interrupt(mvcc::interrupt_reason::user_request);

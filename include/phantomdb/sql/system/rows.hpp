@@ -33,7 +33,8 @@ public:
     void add(Values const&... values) {
         row_.clear();
         (row_.push_back(cell(values)), ...);
-        PHANTOMDB_ASSERT(row_.size() == into_.types().size());
+        PHANTOMDB_ASSERT(row_.size() <= into_.types().size());
+        row_.resize(into_.types().size());  // for the columns of database/catalog/catalog_views.hpp
         into_.push(row_);
     }
 
@@ -125,6 +126,7 @@ struct system_table {
 /// pg_catalog (catalog.ipp, statistics.ipp) and information_schema (information_schema.ipp).
 std::vector<system_table> const& pg_catalog_tables();
 std::vector<system_table> const& statistics_tables();
+std::vector<system_table> const& built_in_tables();
 std::vector<system_table> const& information_schema_tables();
 /// phantom (cluster_tables.ipp).
 std::vector<system_table> const& cluster_tables();

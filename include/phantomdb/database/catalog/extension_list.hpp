@@ -1,0 +1,69 @@
+/// @file Defines which of PostgreSQL's extensions are built in, and which of them a database has created. Private to the library.
+///
+/// Their functions and types work without CREATE EXTENSION. It is kept for clients that ask, and for dumps, which PostgreSQL has to load.
+#pragma once
+
+#include <phantomdb/schema/catalog.hpp>
+
+#include <algorithm>
+#include <iterator>
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace phantomdb::sql {
+
+inline constexpr schema::object_id pg_extension_id = 3079, plpgsql_extension_id = 13559;
+
+struct built_in_extension {
+    std::string_view name, version, comment;
+    std::string_view members{};  ///< its functions and types, each between spaces
+    std::string_view missing{};  ///< its functions that are not there, as told to who creates it; empty: all are
+};
+
+inline constexpr built_in_extension built_in_extensions[] = {
+    {"plpgsql", "1.0", "PL/pgSQL procedural language"},
+    {"btree_gin", "1.3", "support for indexing common datatypes in GIN"},
+    {"btree_gist", "1.7", "support for indexing common datatypes in GiST"},
+    {"citext", "1.6", "data type for case-insensitive character strings", " citext "},
+    {"hstore", "1.8", "data type for storing sets of (key, value) pairs",
+     " hstore akeys avals skeys svals each exist defined delete slice hstore_to_array hstore_to_matrix hstore_to_json"
+     " hstore_to_jsonb hstore_to_json_loose hstore_to_jsonb_loose "},
+    {"pg_trgm", "1.6", "text similarity measurement and index searching based on trigrams",
+     " similarity word_similarity strict_word_similarity show_trgm show_limit set_limit "},
+    {"pgcrypto", "1.3", "cryptographic functions", " digest hmac gen_random_bytes crypt gen_salt ",
+     "encrypt, decrypt and the pgp functions"},
+    {"uuid-ossp", "1.1", "generate universally unique identifiers (UUIDs)",
+     " uuid_generate_v1 uuid_generate_v1mc uuid_generate_v3 uuid_generate_v4 uuid_generate_v5 uuid_nil uuid_ns_dns"
+     " uuid_ns_oid uuid_ns_url uuid_ns_x500 "},
+};
+
+/// Null where none has the name.
+inline built_in_extension const* find_built_in_extension(std::string_view name) {
+    auto const found = std::ranges::find(built_in_extensions, name, &built_in_extension::name);
+    return found == std::end(built_in_extensions) ? nullptr : found;
+}
+
+/// The name of the extension that has a function or type; empty where none has.
+inline std::string_view extension_with(std::string_view member) {
+    std::string const word = " " + std::string(member) + " ";
+    for (auto const& extension : built_in_extensions) {
+        if (extension.members.find(word) != std::string_view::npos) return extension.name;
+    }
+    return {};
+}
+
+/// Whether a function may be called by the schema that its extension was put into.
+inline bool is_of_extension(std::string_view function) {
+    return function == "gen_random_uuid" || !extension_with(function).empty();
+}
+
+/// Those that a database has created, and plpgsql, which each has.
+inline std::vector<schema::extension_descriptor> extensions_of(schema::catalog const& catalog,
+                                                               schema::object_id database) {
+    auto const stored = catalog.database(database);
+    if (stored && !stored->extensions.empty()) return stored->extensions;
+    return {{plpgsql_extension_id, schema::pg_catalog_id, "plpgsql", std::string(built_in_extensions[0].comment)}};
+}
+
+}  // namespace phantomdb::sql

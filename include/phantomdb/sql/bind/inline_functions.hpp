@@ -1,0 +1,95 @@
+/// @file Defines the functions about the catalog that are written in SQL. Private to the library.
+///
+/// The binder puts the body in the place of the call, with the arguments for `arg1`, `arg2` and `arg3`. So they cost typed programs no
+/// compile time; but an argument is computed wherever the body names it, and pg_proc does not list them.
+#pragma once
+
+#include <phantomdb/sql/bind/keyword_query.hpp>
+
+#include <string_view>
+
+namespace phantomdb::sql {
+
+struct inline_function {
+    std::string_view name;
+    std::string_view arguments[3];  ///< types
+    std::string_view result;        ///< a type; empty: it gives rows, and stands in FROM
+    std::string_view body;          ///< what follows SELECT
+};
+
+// clang-format off
+inline constexpr inline_function inline_functions[] = {
+    // ---- privileges and options ----
+    {"acldefault", {"char", "oid"}, "_text", R"(case when arg1 is not null and arg2 is not null then array_remove(array[
+        case arg1 when 'd' then '=Tc/' when 'f' then '=X/' when 'l' then '=U/' when 'T' then '=U/' end || _pg_acl_name(arg2),
+        _pg_acl_name(arg2) || case arg1 when 'c' then null when 'r' then '=arwdDxt/' when 's' then '=rwU/' when 'd' then '=CTc/' when 'f' then '=X/'
+            when 'n' then '=UC/' when 'L' then '=rw/' when 'p' then '=sA/' when 't' then '=C/' else '=U/' end || _pg_acl_name(arg2)], null) end)"},
+    {"_pg_acl_name", {"oid"}, "text", R"(case when pg_get_userbyid(arg1) ~ '^[A-Za-z0-9_]+$' then pg_get_userbyid(arg1)::text
+        else concat('"', replace(pg_get_userbyid(arg1), '"', '""'), '"') end)"},
+    {"_pg_acl_role", {"text"}, "oid", R"(case left(arg1, 1) when '' then 0::oid when '"' then to_regrole(arg1)::oid else to_regrole(quote_ident(arg1))::oid end)"},
+    {"aclexplode", {"_text"}, "", R"sql(_pg_acl_role(part[3]) as grantor, _pg_acl_role(part[1]) as grantee, privilege_type,
+        strpos(part[2], letter || '*') > 0 as is_grantable
+        from (select regexp_match(item, '^((?:"[^"]*")+|[^"=]*)=([A-Za-z*]*)/(.*)$') from unnest(arg1) item) i (part)
+        join (values ('a', 'INSERT'), ('r', 'SELECT'), ('w', 'UPDATE'), ('d', 'DELETE'), ('D', 'TRUNCATE'), ('x', 'REFERENCES'), ('t', 'TRIGGER'),
+            ('X', 'EXECUTE'), ('U', 'USAGE'), ('C', 'CREATE'), ('T', 'TEMPORARY'), ('c', 'CONNECT')) r (letter, privilege_type)
+        on strpos(part[2], letter) > 0)sql"},
+    {"pg_options_to_table", {"_text"}, "",
+        "split_part(item, '=', 1) as option_name, substr(item, nullif(strpos(item, '='), 0) + 1) as option_value from unnest(arg1) item"},
+
+    // ---- modifiers of types, for information_schema ----
+    {"_pg_char_max_length", {"oid", "int4"}, "int4", "case when arg2 < 0 then null when arg1 in (1042, 1043) then arg2 - 4 when arg1 in (1560, 1562) then arg2 end"},
+    {"_pg_char_octet_length", {"oid", "int4"}, "int4", "case when arg1 in (25, 1042, 1043) then case when arg2 < 0 then 1073741824 else 4 * (arg2 - 4) end end"},
+    {"_pg_numeric_precision", {"oid", "int4"}, "int4",
+        "case arg1 when 21 then 16 when 23 then 32 when 20 then 64 when 700 then 24 when 701 then 53 when 1700 then (nullif(arg2, -1) - 4) / 65536 end"},
+    {"_pg_numeric_precision_radix", {"oid", "int4"}, "int4", "case when arg1 = 1700 then 10 when arg1 in (20, 21, 23, 700, 701) then 2 end"},
+    {"_pg_numeric_scale", {"oid", "int4"}, "int4", "case when arg1 = 1700 then (nullif(arg2, -1) - 4) % 65536 when arg1 in (20, 21, 23) then 0 end"},
+    {"_pg_datetime_precision", {"oid", "int4"}, "int4", "case when arg1 = 1082 then 0 when arg1 in (1083, 1114, 1184, 1186, 1266) then least(arg2 & 65535, 6) end"},
+    {"_pg_interval_type", {"oid", "int4"}, "text", "case when arg1 = 1186 then upper(substring(format_type(arg1, arg2) from ' (.*)')) end"},
+
+    // ---- objects ----
+    {"pg_describe_object", {"oid", "oid", "int4"}, "text", R"(case arg1::regclass::text
+        when 'pg_class' then coalesce((select concat('column ', attname, ' of ') from pg_attribute where attrelid = arg2 and attnum = arg3), '') ||
+            (select case relkind when 'r' then 'table ' when 'v' then 'view ' when 'i' then 'index ' when 'S' then 'sequence '
+                else 'composite type ' end from pg_class where oid = arg2) || arg2::regclass::text
+        when 'pg_type' then 'type ' || nullif(format_type(arg2, null), '???')
+        when 'pg_proc' then 'function ' || arg2::regprocedure::text
+        when 'pg_namespace' then (select concat('schema ', nspname) from pg_namespace where oid = arg2)
+        when 'pg_authid' then (select concat('role ', rolname) from pg_roles where oid = arg2)
+        when 'pg_database' then (select concat('database ', datname) from pg_database where oid = arg2)
+        when 'pg_extension' then (select concat('extension ', extname) from pg_extension where oid = arg2)
+        when 'pg_collation' then (select 'collation ' || quote_ident(collname) from pg_collation where oid = arg2)
+        when 'pg_statistic_ext' then (select 'statistics object ' || quote_ident(stxname) from pg_statistic_ext where oid = arg2)
+        when 'pg_constraint' then (select concat('constraint ', conname, ' on table ' || nullif(conrelid, 0)::regclass::text) from pg_constraint where oid = arg2)
+        when 'pg_trigger' then (select concat('trigger ', tgname, ' on table ', tgrelid::regclass::text) from pg_trigger where oid = arg2)
+        when 'pg_rewrite' then (select concat('rule ', rulename, ' on view ', ev_class::regclass::text) from pg_rewrite where oid = arg2)
+        when 'pg_attrdef' then (select concat('default value for column ', attname, ' of table ', adrelid::regclass::text)
+            from pg_attrdef d join pg_attribute on attrelid = adrelid and attnum = adnum where d.oid = arg2) end)"},
+    {"pg_get_function_sqlbody", {"oid"}, "text", "(select prosqlbody from pg_proc where oid = arg1)"},
+    {"pg_get_keywords", {}, "", keyword_query},
+    {"pg_char_to_encoding", {"name"}, "int4", "case upper(arg1) in ('UTF8', 'UTF-8', 'UNICODE') when true then 6 when false then -1 end"},
+    {"pg_tablespace_size", {"oid"}, "int8", "case arg1 when 1663 then (select sum(pg_database_size(oid)) from pg_database) when 1664 then 0 end"},
+
+    // ---- kinds of objects that are not there: no id is that of one ----
+    {"pg_opfamily_is_visible", {"oid"}, "bool", "null"},
+    {"pg_conversion_is_visible", {"oid"}, "bool", "null"},
+    {"pg_ts_config_is_visible", {"oid"}, "bool", "null"},
+    {"pg_ts_dict_is_visible", {"oid"}, "bool", "null"},
+    {"pg_ts_parser_is_visible", {"oid"}, "bool", "null"},
+    {"pg_ts_template_is_visible", {"oid"}, "bool", "null"},
+    {"pg_get_partition_constraintdef", {"oid"}, "text", "null"},
+    {"pg_partition_root", {"regclass"}, "regclass", "null"},
+    {"pg_partition_tree", {"regclass"}, "", "null::regclass as relid, null::regclass as parentrelid, true as isleaf, 0 as level where false"},
+
+    // ---- what monitors ask; no node is a standby of PostgreSQL's kind ----
+    {"pg_last_wal_receive_lsn", {}, "pg_lsn", "null"},
+    {"pg_last_wal_replay_lsn", {}, "pg_lsn", "null"},
+    {"pg_last_xact_replay_timestamp", {}, "timestamptz", "null"},
+    {"pg_current_wal_lsn", {}, "pg_lsn", "(select upper(concat(to_hex(wal_bytes >> 32), '/', to_hex(wal_bytes & 4294967295))) from pg_stat_wal)"},
+    {"pg_ls_waldir", {}, "", "* from phantomdb_log_files"},
+    {"pg_stat_get_progress_info", {"text"}, "", R"(pid, datid, relid, case phase when 'vacuuming indexes' then 2 else 3 end::int8 as param1,
+        heap_blks_total as param2, heap_blks_scanned as param3, heap_blks_vacuumed as param4, index_vacuum_count as param5,
+        max_dead_tuples as param6, num_dead_tuples as param7 from pg_stat_progress_vacuum where upper(arg1) = 'VACUUM')"},
+};
+// clang-format on
+
+}  // namespace phantomdb::sql

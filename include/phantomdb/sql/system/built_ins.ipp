@@ -1,0 +1,89 @@
+/// @file Fills the system tables about what is built in: extensions, operators, casts; and two that views in SQL rest on.
+#pragma once
+
+#include <phantomdb/database/catalog/extension_list.hpp>
+#include <phantomdb/sql/system/rows.hpp>
+#include <phantomdb/value/castable.hpp>
+
+#include <chrono>
+#include <filesystem>
+
+namespace phantomdb::sql {
+
+namespace {
+
+void fill_installed_extensions(system_rows& rows) {
+    for (auto const& extension : extensions_of(rows.catalog, rows.session.database)) {
+        auto const* const known = find_built_in_extension(extension.name);
+        rows.add(extension.id, extension.name, owner_of_database(rows.catalog, rows.session.database), extension.schema,
+                 extension.id != plpgsql_extension_id, known ? known->version : "", nullptr, nullptr);
+    }
+}
+
+void fill_available_extensions(system_rows& rows) {
+    auto const created = extensions_of(rows.catalog, rows.session.database);
+    for (auto const& known : built_in_extensions) {
+        std::optional<std::string> installed;
+        if (std::ranges::count(created, known.name, &schema::extension_descriptor::name) > 0) installed = known.version;
+        rows.add(known.name, known.version, installed, known.comment);
+    }
+}
+
+void fill_built_in_operators(system_rows& rows) {
+    for (std::size_t i = 0; i < function_table.size(); ++i) {
+        function_signature const& f = function_table[i];
+        if (!f.is_operator()) continue;
+        bool const is_binary = f.argument_count == 2;
+        rows.add(object_id_of(static_cast<function_id>(i)), f.name, schema::pg_catalog_id, postgres_role,
+                 is_binary ? "b" : "l", false, f.name == "=", is_binary ? oid_of_declared(f.arguments[0]) : 0,
+                 oid_of_declared(f.arguments[is_binary ? 1 : 0]), oid_of_declared(f.result), 0, 0, 0, 0, 0);
+    }
+}
+
+/// As in PostgreSQL, without the casts to and from text that every type has.
+void fill_built_in_casts(system_rows& rows) {
+    schema::object_id id = 0;
+    for (int pair = 0; pair < type_count * type_count; ++pair) {
+        auto const from = static_cast<type_id>(pair / type_count), to = static_cast<type_id>(pair % type_count);
+        cast_context const how = castable(from, to);
+        if (from == to || from == type_id::unknown || how == cast_context::none) continue;
+        if (is_string(from) != is_string(to) && how != cast_context::implicit) continue;
+        char const* const letter = how == cast_context::implicit ? "i" : how == cast_context::assignment ? "a" : "e";
+        rows.add(++id, facts(from).oid, facts(to).oid, 0, letter, "f");
+    }
+}
+
+/// pg_depend has the same, but binds every view.
+void fill_identity_columns(system_rows& rows) {
+    rows.each_sequence([&](schema::sequence_descriptor const& sequence) {
+        auto const table = rows.catalog.table(sequence.owner_table);
+        if (!table) return;
+        auto const& column = table->columns[static_cast<std::size_t>(sequence.owner_column)];
+        if (column.generated != schema::generation::none && column.sequence == sequence.id)
+            rows.add(table->id, sequence.owner_column + 1, sequence.id);
+    });
+}
+
+void fill_log_files(system_rows& rows) {
+    using namespace std::chrono;
+    if (!rows.session.is_superuser()) refuse_access("function", "pg_ls_waldir");
+    std::filesystem::path const directory = shown_setting(rows.session, "data_directory");
+    if (directory.empty()) return;
+    std::error_code failed;
+    for (auto const& file : std::filesystem::directory_iterator(directory / "log", failed)) {
+        auto const size = file.file_size(failed);
+        auto const written = file.last_write_time(failed);
+        if (failed) continue;  // a checkpoint has removed it meanwhile
+        auto const since_2000 = file_clock::to_sys(written) - sys_days(year(2000) / 1 / 1);
+        rows.add(file.path().filename().string(), size, duration_cast<microseconds>(since_2000).count());
+    }
+}
+
+}  // namespace
+
+std::vector<system_table> const& built_in_tables() {
+    static std::vector<system_table> const tables = {PHANTOMDB_BUILT_IN_TABLES(PHANTOMDB_FILLED_TABLE)};
+    return tables;
+}
+
+}  // namespace phantomdb::sql

@@ -1,0 +1,121 @@
+/// @file Defines `shown_definition` of sql/system/definition_text.hpp.
+#pragma once
+
+#include <phantomdb/database/catalog/catalog_text.hpp>
+#include <phantomdb/database/catalog/extension_list.hpp>
+#include <phantomdb/sql/bind/settled_text.hpp>
+#include <phantomdb/sql/parse/ast_walk.hpp>
+#include <phantomdb/sql/session/core.hpp>
+#include <phantomdb/sql/system/definition_text.hpp>
+
+#include <algorithm>
+
+namespace phantomdb::sql {
+
+namespace {
+
+/// The text of a statement from `begin` to its last token, with the schemas that PostgreSQL needs to find what extensions have.
+std::string with_extension_schemas(name_space const& names, parsed_script const& script, std::size_t begin) {
+    text_edits edits;
+    walk(script.statements().front().node, [&](std::string_view kind, boost::json::value const& fields) {
+        if (kind != "FuncCall" && kind != "typeName") return;
+        ast const named(&fields);
+        auto const parts = named.names(kind == "FuncCall" ? "funcname" : "names");
+        if (parts.size() == 1 && named.location() >= 0)
+            edits.insert(static_cast<std::size_t>(named.location()), extension_prefix(names, parts[0]));
+    });
+    std::size_t end = begin;
+    token_reader reader(script.text(), begin);
+    for (token t = reader.next(); !t.text.empty() && !t.is(';'); t = reader.next()) end = t.end();
+    return edits.apply(script.text(), begin, end);
+}
+
+std::string expression_as_written(session_core const& session, std::string const& text) {
+    std::string const select = "SELECT ";
+    return with_extension_schemas(session.names(), parse(select + text), select.size());
+}
+
+expression_row row_of_check(schema::catalog const& catalog, schema::object_id constraint) {
+    auto const has_it = [&](schema::object_id owner, std::vector<schema::check_descriptor> const& checks) {
+        return std::ranges::any_of(checks, [&](auto const& one) { return derived_id(owner, one.name) == constraint; });
+    };
+    for (auto const& [id, table] : catalog.tables()) {
+        if (has_it(id, table->checks)) return {table.get(), nullptr};
+    }
+    for (auto const& [id, type] : catalog.types()) {
+        if (type->domain && has_it(id, type->domain->checks)) return {nullptr, type.get()};
+    }
+    return {};
+}
+
+std::string shown_constraint(session_core const& session, schema::object_id id, std::string const& stored,
+                             bool pretty) {
+    std::string const head = "CHECK (";
+    if (!stored.starts_with(head)) return stored;
+    std::size_t const end = stored.rfind(')');
+    std::string const condition = stored.substr(head.size(), end - head.size());
+    auto const spelled = spelled_expressions(session, condition, row_of_check(session.catalog(), id), pretty);
+    return head + (spelled ? *spelled : expression_as_written(session, condition)) + stored.substr(end);
+}
+
+/// pg_dump writes no list of columns, so the query has to give them their names.
+std::string shown_view_query(session_core const& session, schema::view_descriptor const& view,
+                             std::string const& stored) {
+    parsed_script const script = parse(stored);
+    std::string const query = with_extension_schemas(session.names(), script, 0);
+    bind_context context = session.binding();
+    context.names.role = 0;
+    context.names.warn = nullptr;
+    auto const columns = sql::bind(script.statements().front().node, script.text(), context).columns;
+    if (std::ranges::equal(columns, view.columns, {}, &result_column::name, &schema::column_descriptor::name))
+        return query + ";";
+    std::string outputs, aliases;
+    for (auto const& column : view.columns) {
+        outputs += (outputs.empty() ? "v." : ", v.") + quote_name(column.name);
+        aliases += (aliases.empty() ? "" : ", ") + quote_name(column.name);
+    }
+    return " SELECT " + outputs + " FROM (" + query + ") v (" + aliases + ");";
+}
+
+}  // namespace
+
+std::string extension_prefix(name_space const& names, std::string_view member) {
+    std::string_view const name = extension_with(member);
+    if (name.empty()) return {};
+    for (auto const& extension : extensions_of(*names.catalog, names.database)) {
+        auto const home = names.catalog->schema(extension.schema);
+        if (extension.name == name && home && std::ranges::count(names.search_path, home->id) == 0)
+            return quote_name(home->name) + ".";
+    }
+    return {};
+}
+
+std::string shown_definition(session_core const& session, function_id which, std::span<nullable_datum const> arguments,
+                             std::string const& stored) {
+    function_signature const& called = signature_of(which);
+    auto const id_at = [&](std::size_t i) { return static_cast<schema::object_id>(arguments[i].value.i); };
+    if (which == function_id::format_type) {
+        std::string const element = stored.substr(0, stored.find('['));
+        bool const is_of_one = id_at(0) < schema::first_user_id && find_built_in_extension(element);
+        return is_of_one ? extension_prefix(session.names(), element) + stored : stored;
+    }
+    std::size_t const last = called.argument_count - 1u;
+    bool const pretty = called.arguments[last] == type_id::boolean && arguments[last].value.i != 0;
+    try {
+        if (called.name == "pg_get_constraintdef") return shown_constraint(session, id_at(0), stored, pretty);
+        if (called.name == "pg_get_expr") {
+            auto const table = session.catalog().table(id_at(1));
+            auto const spelled = spelled_expressions(session, stored, {table.get(), nullptr}, pretty);
+            return spelled ? *spelled : expression_as_written(session, stored);
+        }
+        auto const view = session.catalog().view(called.arguments[0] == type_id::text
+                                                     ? session.objects.find(type_id::regclass, arguments[0].value.t)
+                                                     : id_at(0));
+        return view ? shown_view_query(session, *view, stored) : stored;
+    } catch (error const& wrong) {  // pg_get_expr takes any text, and a view may be of another database
+        if (wrong.code == errc::query_canceled) throw;
+        return stored;
+    }
+}
+
+}  // namespace phantomdb::sql

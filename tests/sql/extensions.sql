@@ -1,0 +1,45 @@
+-- Extensions are kept by database, with their schema and comment, and what uses them depends on them.
+select extname, extnamespace::regnamespace, extversion, extrelocatable from pg_extension;
+create extension plpgsql;
+create extension if not exists plpgsql with schema pg_catalog;
+create extension nothing;
+create schema tools;
+create extension "uuid-ossp" schema tools;
+create extension "uuid-ossp";
+begin;
+create extension citext;
+rollback;
+create extension btree_gist;
+create extension pgcrypto version '1.3' cascade;
+alter extension pgcrypto update;
+alter extension btree_gist set schema tools;
+comment on extension pgcrypto is 'for passwords';
+select extname, extnamespace::regnamespace, extversion, obj_description(oid, 'pg_extension') from pg_extension;
+select * from pg_available_extensions where name in ('plpgsql', 'uuid-ossp', 'pgcrypto', 'citext', 'hstore', 'pg_trgm', 'btree_gin', 'btree_gist');
+
+select crypt('secret', '$2a$04$abcdefghijklmnopqrstuu'), crypt('secret', '$1$abcdefgh'), crypt('secret', 'ab'), crypt('secret', '_J9..abcd');
+select length(gen_salt(m)) from unnest(array['bf', 'MD5', 'des', 'xdes']) m;
+create table users as select crypt('secret', gen_salt('bf', 5)) as hash;
+select left(hash, 7), hash = crypt('secret', hash), hash = crypt('guess', hash) from users;
+select gen_salt('bf', 3);
+select gen_salt('rot13');
+select crypt('a', '');
+select crypt('a', '$2a$');
+
+create table t (id uuid default tools.uuid_generate_v4(), word text check (digest(word, 'md5') <> ''));
+create view v as select hmac('a', 'b', 'md5');
+drop extension pgcrypto;
+drop schema tools;
+create role extension_guest;
+set role extension_guest;
+create extension hstore;
+drop extension btree_gist;
+comment on extension btree_gist is 'mine';
+reset role;
+drop role extension_guest;
+drop extension pgcrypto cascade;
+drop schema tools cascade;
+select to_regclass('v'), (select count(*) from pg_attrdef where adrelid = 't'::regclass), (select count(*) from pg_constraint where conrelid = 't'::regclass);
+select extname from pg_extension;
+drop extension pgcrypto;
+drop extension if exists pgcrypto;

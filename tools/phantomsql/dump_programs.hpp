@@ -1,0 +1,72 @@
+/// @file Defines the queries whose rows are the statements that make collations, compound types, routines and triggers again.
+#pragma once
+
+#include "queries.hpp"
+
+#include <string>
+
+namespace phantomsql {
+
+/// The condition that the object `x` in the schema `n` is a user's, and did not come with an extension or another object.
+inline std::string made_by_user(std::string const& system_table) {
+    return users_schema + ("AND x.oid NOT IN (SELECT objid FROM pg_depend WHERE deptype IN ('e', 'i') AND classid = '" +
+                           system_table + "'::regclass) ");
+}
+
+/// ` COLLATE name`, or the empty text where the collation is that of the type.
+inline std::string collate_clause(std::string const& collation, std::string const& type) {
+    return "coalesce((SELECT format(' COLLATE %I.%I', cn.nspname, co.collname) FROM pg_collation co JOIN pg_namespace "
+           "cn "
+           "ON cn.oid = co.collnamespace JOIN pg_type ct ON ct.typcollation <> co.oid WHERE co.oid <> 100 AND co.oid "
+           "= " +
+           collation + " AND ct.oid = " + type + "), '')";
+}
+
+inline std::string users_collations() {
+    return " FROM pg_collation x JOIN pg_namespace n ON n.oid = collnamespace WHERE" + made_by_user("pg_collation");
+}
+inline constexpr char const* collation_statement =
+    "format('CREATE COLLATION %I.%I (provider = %s, locale = %L, deterministic = %s);', nspname, collname, CASE "
+    "collprovider WHEN 'i' THEN 'icu' ELSE 'libc' END, coalesce(colliculocale, collcollate), "
+    "collisdeterministic::text)";
+
+/// Domains without their conditions, composite types and ranges, by age: each may be made of the others.
+inline std::string compound_types() {
+    return "SELECT CASE x.typtype WHEN 'd' THEN format('CREATE DOMAIN %I.%I AS %s%s%s%s;', nspname, x.typname, "
+           "format_type(x.typbasetype, x.typtypmod), " +
+           collate_clause("x.typcollation", "x.typbasetype") +
+           ", ' DEFAULT (' || x.typdefault || ')', CASE WHEN x.typnotnull THEN ' NOT NULL' END) "
+           "WHEN 'r' THEN format('CREATE TYPE %I.%I AS RANGE (subtype = %s, multirange_type_name = %s);', nspname, "
+           "x.typname, "
+           "format_type(rngsubtype, NULL), format_type(rngmultitypid, NULL)) "
+           "ELSE format('CREATE TYPE %I.%I AS (%s);', nspname, x.typname, (SELECT string_agg(format('%I %s', attname, "
+           "format_type(atttypid, atttypmod)), ', ' ORDER BY attnum) FROM pg_attribute WHERE attrelid = x.typrelid AND "
+           "attnum > 0 AND NOT attisdropped)) END FROM pg_type x JOIN pg_namespace n ON n.oid = x.typnamespace "
+           "LEFT JOIN pg_range ON rngtypid = x.oid LEFT JOIN pg_class c ON c.oid = x.typrelid "
+           "WHERE (x.typtype IN ('d', 'r') OR c.relkind = 'c') AND" +
+           made_by_user("pg_type") + "ORDER BY x.oid";
+}
+
+/// A routine is made as soon as the types of its arguments and its result are there: defaults and views may call it.
+enum class routines_after { enums, types, tables, views };
+inline std::string users_routines(routines_after stage) {
+    return " FROM pg_proc x JOIN pg_namespace n ON n.oid = pronamespace WHERE prokind IN ('f', 'p') AND" +
+           made_by_user("pg_proc") +
+           "AND (SELECT coalesce(max(CASE WHEN c.relkind = 'v' THEN 3 WHEN c.relkind = 'r' THEN 2 ELSE 1 END), 0) FROM "
+           "pg_type t "
+           "LEFT JOIN pg_class c ON c.oid = t.typrelid WHERE t.oid >= 16384 AND t.typtype IN ('c', 'd', 'r', 'm') AND "
+           "ARRAY[t.oid, t.typarray] && (prorettype || coalesce(proallargtypes, proargtypes::oid[]))) = " +
+           std::to_string(static_cast<int>(stage));
+}
+
+inline std::string users_triggers() {
+    return std::string(
+               "SELECT pg_get_triggerdef(g.oid) || ';' || CASE WHEN tgenabled = 'O' THEN '' ELSE format(' ALTER TABLE "
+               "%I.%I %s TRIGGER %I;', nspname, relname, CASE tgenabled WHEN 'D' THEN 'DISABLE' WHEN 'R' THEN 'ENABLE "
+               "REPLICA' ELSE 'ENABLE ALWAYS' END, tgname) END FROM pg_trigger g JOIN pg_class c ON c.oid = tgrelid "
+               "JOIN "
+               "pg_namespace n ON n.oid = relnamespace WHERE NOT tgisinternal AND relkind IN ('r', 'v') AND") +
+           users_schema + "ORDER BY c.oid, tgname";
+}
+
+}  // namespace phantomsql

@@ -1,0 +1,1 @@
+#include <phantomdb/sql/bind/system_relations.ipp>
