@@ -58,7 +58,7 @@ create table shop."Order" (
     code shop.code,
     cost price,
     pieces int check (pieces in (1, 2, 12)),
-    weight float8 generated always as (pieces * 2.5) stored,
+    weight numeric generated always as (pieces * 2.5) stored,
     picture bytea,
     wait interval day to minute,
     primary key (id, line)

@@ -61,3 +61,14 @@ select archived_count, failed_count, pg_last_wal_receive_lsn() is null, pg_curre
 select count(*) from pg_stat_replication, pg_replication_slots, pg_stat_get_progress_info('VACUUM');
 select sum(size) >= 0 is not false from pg_ls_waldir();
 select state, wait_event_type from pg_stat_activity where pid = pg_backend_pid();
+
+select typname, typreceive, typsend, proname from pg_type join pg_proc p on p.oid = typreceive where typname in ('int4', '_text', 'uuid', 'positive');
+select pg_size_pretty(sum(n)), pg_size_pretty(max(n)) from (values (123456789::int8)) t (n);
+select p, pg_index_column_has_property('a_pkey', 1, p) from unnest('{asc,desc,nulls_first,nulls_last,orderable,other}'::text[]) p;
+select pg_column_is_updatable('a', 1::int2, false), pg_relation_is_updatable('v', false), pg_relation_filenode('v'), pg_stat_get_live_tuples('a'::regclass);
+select viewname, definition is null, pg_get_viewdef('v'::regclass, 80) is null from pg_views where schemaname = 'public';
+select pg_advisory_lock(0, 1), pg_advisory_xact_lock(-1, -1);
+-- on b
+select pg_try_advisory_lock(0, 1), pg_try_advisory_xact_lock(1), pg_try_advisory_xact_lock(-1, -1);
+-- on a
+select pg_advisory_unlock(0, 1);

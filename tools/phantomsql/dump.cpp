@@ -130,6 +130,12 @@ public:
         constraints("Foreign keys", "= 'f'");
         constraints("Checks that older rows may break", "= 'c' AND NOT k.convalidated");
         domain_constraints("Conditions of domains that older rows may break", false);
+        section(
+            "Comments on schemas",
+            std::string("SELECT format('COMMENT ON SCHEMA %I IS %L;', nspname, description) FROM pg_namespace n JOIN "
+                        "pg_description ON objoid = n.oid AND classoid = 'pg_namespace'::regclass WHERE nspname <> "
+                        "'public' AND") +
+                users_schema + "ORDER BY 1");
         section("Triggers", users_triggers());
         section("Comments",
                 std::string("SELECT format('COMMENT ON %s %s IS %L;', CASE WHEN d.objsubid > 0 THEN 'COLUMN' WHEN "

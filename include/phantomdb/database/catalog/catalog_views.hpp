@@ -8,13 +8,16 @@ namespace phantomdb::sql {
 // clang-format off
 inline constexpr system_view catalog_views[] = {
     // ---- columns that are constant, or follow from the rest of their row ----
-    {1247, "pg_type", R"(typsubscript regproc = 0; typreceive regproc = 0; typsend regproc = 0; typmodin regproc = 0; typmodout regproc = 0;
+    {1247, "pg_type", R"(typsubscript regproc = 0; typmodin regproc = 0; typmodout regproc = 0;
+        typreceive regproc = coalesce(to_regproc(case typtype when 'd' then 'domain_' else left(typinput::text, -2) end || 'recv')::oid, 0);
+        typsend regproc = coalesce(to_regproc(left(typoutput::text, -3) || 'send')::oid, 0);
         typanalyze regproc = 0; typalign char = case typlen when 1 then 'c' when 2 then 's' when 8 then 'd' else 'i' end;
         typstorage char = case when typlen < 0 then 'x' else 'p' end; typdefaultbin text = typdefault)"},
     {1255, "pg_proc", R"(prolang oid = 12; procost float4 = 1; prorows float4 = case when proretset then 1000 else 0 end; provariadic oid = 0;
         prosupport regproc = 0; prosecdef bool = false; proleakproof bool = false; proparallel char = 'u'; pronargdefaults int2 = 0;
         proallargtypes _oid; proargmodes _char; proargnames _text; proargdefaults text; protrftypes _oid; probin text; prosqlbody text;
-        proconfig _text; proacl _text)"},
+        proconfig _text; proacl _text; prokind char = 'f'; proisstrict bool = true; proretset bool = false; provolatile char = 's';
+        pronargs int2 = 0; prorettype oid = 2283; proargtypes oidvector = ''; prosrc text = proname)"},
     {1262, "pg_database", "datfrozenxid xid = '0'; datminmxid xid = '0'"},
     {2606, "pg_constraint", "conpfeqop _oid; conppeqop _oid; conffeqop _oid; confdelsetcols _int2; conexclop _oid"},
     {2616, "pg_opclass", "opcowner oid = 10; opcfamily oid = 0; opcintype oid = 0; opckeytype oid = 0"},
@@ -44,6 +47,8 @@ inline constexpr system_view catalog_views[] = {
          union all select 1255, oid, proowner, proacl from pg_proc) o (class, id, holder, acl)
         cross join lateral (select holder union select grantee from aclexplode(acl)) r (who)
         join pg_database d on d.datname = current_database() where id >= 16384 and r.who >= 16384)"},
+    {12008, "pg_views", "schemaname = nspname; viewname = relname; viewowner = pg_get_userbyid(relowner); definition text = pg_get_viewdef(c.oid)",
+        "pg_class c join pg_namespace n on n.oid = relnamespace where relkind = 'v' and c.oid >= 16384"},
     {12210, "pg_shadow", R"(usename = u.usename; usesysid oid = u.usesysid; usecreatedb bool = u.usecreatedb; usesuper bool = u.usesuper;
         userepl bool = u.userepl; usebypassrls bool = u.usebypassrls; passwd text = a.rolpassword; valuntil timestamptz = u.valuntil;
         useconfig _text = u.useconfig)", "pg_user u join pg_authid a on a.oid = u.usesysid"},

@@ -54,7 +54,7 @@
 // What the objects of one system table use of another's, each once.
 #define PHANTOMDB_USES(user, used, column) " join (select distinct objid, refobjid, " column " as attnum from pg_depend where classid = '" user "'::regclass " \
     "and refclassid = '" used "'::regclass and deptype = 'n') u "
-#define PHANTOMDB_VIEW " join pg_rewrite w on w.oid = u.objid join pg_class v on v.oid = w.ev_class join pg_namespace vn on vn.oid = v.relnamespace "
+#define PHANTOMDB_VIEW " join pg_rewrite w on w.oid = u.objid join pg_class v on v.oid = w.ev_class and v.oid <> u.refobjid join pg_namespace vn on vn.oid = v.relnamespace "
 
 // Everything that has a type.
 #define PHANTOMDB_TYPED_PARTS "(select n.nspname, c.relname, case c.relkind when 'c' then 'USER-DEFINED TYPE' else 'TABLE' end, a.attnum::int, a.atttypid from" \
@@ -247,7 +247,7 @@ inline constexpr system_view information_views[] = {
         "join pg_namespace n on n.oid = typnamespace and typtype = 'c'" PHANTOMDB_GRANTS("typacl", "'T'", "typowner") ") g"},
     {13164, "usage_privileges", PHANTOMDB_GRANT("object_* = nspname | word; object_type varchar = kind;", "holder"), R"(
         (select typnamespace, typname, 'DOMAIN', typowner, typacl, 'T'::"char" from pg_type where typtype = 'd'
-         union all select relnamespace, relname, 'SEQUENCE', relowner, relacl, 's' from pg_class where relkind = 'S') o (home, word, kind, holder, acl, letter)
+         union all select relnamespace, relname, 'SEQUENCE', relowner, relacl, 's' from pg_class where relkind = 'S' and relacl is not null) o (home, word, kind, holder, acl, letter)
         join pg_namespace n on n.oid = home)" PHANTOMDB_GRANTS("acl", "letter", "holder") "and g.privilege_type = 'USAGE'"},
     {13165, "role_column_grants", PHANTOMDB_ROLE_GRANT("table_* = table_schema | table_name; column_name = column_name;"),
         "information_schema.column_privileges" PHANTOMDB_OF_OWN_ROLES},

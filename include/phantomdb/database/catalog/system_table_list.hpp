@@ -31,7 +31,6 @@
     X(12036, "pg_stat_progress_create_index", "pid int4, datid oid, datname name, relid oid, index_relid oid, command text, phase text, lockers_total int8, lockers_done int8, current_locker_pid int8, blocks_total int8, blocks_done int8, tuples_total int8, tuples_done int8, partitions_total int8, partitions_done int8", fill_progress_create_index) \
     X(12006, "pg_tables", "schemaname name, tablename name, tableowner name, tablespace name, hasindexes bool, hasrules bool, hastriggers bool, rowsecurity bool", fill_pg_tables) \
     X(12007, "pg_indexes", "schemaname name, tablename name, indexname name, tablespace name, indexdef text", fill_indexes) \
-    X(12008, "pg_views", "schemaname name, viewname name, viewowner name, definition text", fill_pg_views) \
     X(2601, "pg_am", "oid oid, amname name, amhandler text, amtype char", fill_am) \
     X(1255, "pg_proc", "oid oid, proname name, pronamespace oid, proowner oid, prokind char, proisstrict bool, proretset bool, provolatile char, pronargs int2, prorettype oid, proargtypes oidvector, prosrc text", fill_proc) \
     X(1213, "pg_tablespace", "oid oid, spcname name, spcowner oid, spcacl _text, spcoptions _text", fill_tablespace) \

@@ -1,4 +1,4 @@
-/// @file Defines `value_functions`: PostgreSQL's functions that read and write the text of values, by which drivers tell kinds of types
+/// @file Defines `value_functions`: PostgreSQL's functions that read and write values, by which drivers tell kinds of types
 /// (`typinput = 'array_in'::regproc`). They have names and object ids, and cannot be called.
 #pragma once
 
@@ -17,6 +17,28 @@ struct value_function {
 
 // clang-format off
 inline constexpr value_function value_functions[] = {
+    {"json_recv", 323}, {"json_send", 324}, {"array_recv", 2400}, {"array_send", 2401}, {"record_recv", 2402},
+    {"record_send", 2403}, {"int2recv", 2404}, {"int2send", 2405}, {"int4recv", 2406}, {"int4send", 2407},
+    {"int8recv", 2408}, {"int8send", 2409}, {"int2vectorrecv", 2410}, {"int2vectorsend", 2411}, {"bytearecv", 2412},
+    {"byteasend", 2413}, {"textrecv", 2414}, {"textsend", 2415}, {"unknownrecv", 2416}, {"unknownsend", 2417},
+    {"oidrecv", 2418}, {"oidsend", 2419}, {"oidvectorrecv", 2420}, {"oidvectorsend", 2421}, {"namerecv", 2422},
+    {"namesend", 2423}, {"float4recv", 2424}, {"float4send", 2425}, {"float8recv", 2426}, {"float8send", 2427},
+    {"bpcharrecv", 2430}, {"bpcharsend", 2431}, {"varcharrecv", 2432}, {"varcharsend", 2433}, {"charrecv", 2434},
+    {"charsend", 2435}, {"boolrecv", 2436}, {"boolsend", 2437}, {"tidrecv", 2438}, {"tidsend", 2439}, {"xidrecv", 2440},
+    {"xidsend", 2441}, {"cidrecv", 2442}, {"cidsend", 2443}, {"regprocrecv", 2444}, {"regprocsend", 2445},
+    {"regprocedurerecv", 2446}, {"regproceduresend", 2447}, {"regoperrecv", 2448}, {"regopersend", 2449},
+    {"regoperatorrecv", 2450}, {"regoperatorsend", 2451}, {"regclassrecv", 2452}, {"regclasssend", 2453},
+    {"regtyperecv", 2454}, {"regtypesend", 2455}, {"bit_recv", 2456}, {"bit_send", 2457}, {"varbit_recv", 2458},
+    {"varbit_send", 2459}, {"numeric_recv", 2460}, {"numeric_send", 2461}, {"date_recv", 2468}, {"date_send", 2469},
+    {"time_recv", 2470}, {"time_send", 2471}, {"timetz_recv", 2472}, {"timetz_send", 2473}, {"timestamp_recv", 2474},
+    {"timestamp_send", 2475}, {"timestamptz_recv", 2476}, {"timestamptz_send", 2477}, {"interval_recv", 2478},
+    {"interval_send", 2479}, {"macaddr_recv", 2494}, {"macaddr_send", 2495}, {"inet_recv", 2496}, {"inet_send", 2497},
+    {"cidr_recv", 2498}, {"cidr_send", 2499}, {"domain_recv", 2598}, {"uuid_recv", 2961}, {"uuid_send", 2962},
+    {"void_recv", 3120}, {"void_send", 3121}, {"pg_lsn_recv", 3238}, {"pg_lsn_send", 3239}, {"macaddr8_recv", 3446},
+    {"macaddr8_send", 3447}, {"enum_recv", 3532}, {"enum_send", 3533}, {"regconfigrecv", 3738}, {"regconfigsend", 3739},
+    {"jsonb_send", 3803}, {"jsonb_recv", 3805}, {"range_recv", 3836}, {"range_send", 3837}, {"regnamespacerecv", 4087},
+    {"regnamespacesend", 4088}, {"regrolerecv", 4094}, {"regrolesend", 4095}, {"multirange_recv", 4233},
+    {"multirange_send", 4234}, {"xid8recv", 5082}, {"xid8send", 5083},
     {"heap_tableam_handler", 3}, {"bthandler", 330}, {"hashhandler", 331}, {"lsm_tableam_handler", 9001},  // of pg_am
     {"hybrid_tableam_handler", 9002}, {"lsmhandler", 9003}, {"hybridhandler", 9004},
     {"byteaout", 31}, {"charout", 33}, {"namein", 34}, {"nameout", 35}, {"int2in", 38}, {"int2out", 39},

@@ -51,7 +51,7 @@ inline constexpr inline_function inline_functions[] = {
         when 'pg_class' then coalesce((select concat('column ', attname, ' of ') from pg_attribute where attrelid = arg2 and attnum = arg3), '') ||
             (select case relkind when 'r' then 'table ' when 'v' then 'view ' when 'i' then 'index ' when 'S' then 'sequence '
                 else 'composite type ' end from pg_class where oid = arg2) || arg2::regclass::text
-        when 'pg_type' then 'type ' || nullif(format_type(arg2, null), '???')
+        when 'pg_type' then 'type ' || nullif(format_type(arg2, null), repeat('?', 3))
         when 'pg_proc' then 'function ' || arg2::regprocedure::text
         when 'pg_namespace' then (select concat('schema ', nspname) from pg_namespace where oid = arg2)
         when 'pg_authid' then (select concat('role ', rolname) from pg_roles where oid = arg2)
@@ -65,9 +65,27 @@ inline constexpr inline_function inline_functions[] = {
         when 'pg_attrdef' then (select concat('default value for column ', attname, ' of table ', adrelid::regclass::text)
             from pg_attrdef d join pg_attribute on attrelid = adrelid and attnum = adnum where d.oid = arg2) end)"},
     {"pg_get_function_sqlbody", {"oid"}, "text", "(select prosqlbody from pg_proc where oid = arg1)"},
+    {"pg_get_viewdef", {"oid", "int4"}, "text", "pg_get_viewdef(arg1, arg2 is not null or null)"},
+    {"pg_relation_filenode", {"regclass"}, "oid", "(select relfilenode from pg_class where oid = arg1 and relkind in ('r', 'i', 'S'))"},
+    {"pg_relation_is_updatable", {"regclass", "bool"}, "int4", "(select case relkind when 'r' then 28 else 0 end from pg_class where oid = arg1)"},
+    {"pg_column_is_updatable", {"regclass", "int2", "bool"}, "bool", "arg2 > 0 and pg_relation_is_updatable(arg1, arg3) <> 0"},
+    {"pg_index_column_has_property", {"regclass", "int4", "text"}, "bool", R"((select relam <> 405 and case lower(arg3) when 'orderable' then true
+        when 'asc' then indoption[arg2 - 1] & 1 = 0 when 'desc' then indoption[arg2 - 1] & 1 = 1 when 'nulls_first' then indoption[arg2 - 1] & 2 = 2
+        when 'nulls_last' then indoption[arg2 - 1] & 2 = 0 when 'distance_orderable' then false when 'returnable' then false
+        when 'search_array' then true when 'search_nulls' then false end
+        from pg_index join pg_class on oid = indexrelid where oid = arg1 and arg2 between 1 and indnkeyatts))"},
+    {"pg_size_pretty", {"numeric"}, "text", "pg_size_pretty(arg1::int8)"},
     {"pg_get_keywords", {}, "", keyword_query},
     {"pg_char_to_encoding", {"name"}, "int4", "case upper(arg1) in ('UTF8', 'UTF-8', 'UNICODE') when true then 6 when false then -1 end"},
     {"pg_tablespace_size", {"oid"}, "int8", "case arg1 when 1663 then (select sum(pg_database_size(oid)) from pg_database) when 1664 then 0 end"},
+
+    // ---- advisory locks by two numbers; the constant keeps (0, 1) apart from the lock 1 ----
+    {"_pg_advisory_key", {"int4", "int4"}, "int8", "((arg1::int8 << 32) | (arg2::int8 & 4294967295)) # 7046029254386353131"},
+    {"pg_advisory_lock", {"int4", "int4"}, "void", "pg_advisory_lock(_pg_advisory_key(arg1, arg2))"},
+    {"pg_advisory_xact_lock", {"int4", "int4"}, "void", "pg_advisory_xact_lock(_pg_advisory_key(arg1, arg2))"},
+    {"pg_try_advisory_lock", {"int4", "int4"}, "bool", "pg_try_advisory_lock(_pg_advisory_key(arg1, arg2))"},
+    {"pg_try_advisory_xact_lock", {"int4", "int4"}, "bool", "pg_try_advisory_xact_lock(_pg_advisory_key(arg1, arg2))"},
+    {"pg_advisory_unlock", {"int4", "int4"}, "bool", "pg_advisory_unlock(_pg_advisory_key(arg1, arg2))"},
 
     // ---- kinds of objects that are not there: no id is that of one ----
     {"pg_opfamily_is_visible", {"oid"}, "bool", "null"},
@@ -85,6 +103,7 @@ inline constexpr inline_function inline_functions[] = {
     {"pg_last_wal_replay_lsn", {}, "pg_lsn", "null"},
     {"pg_last_xact_replay_timestamp", {}, "timestamptz", "null"},
     {"pg_current_wal_lsn", {}, "pg_lsn", "(select upper(concat(to_hex(wal_bytes >> 32), '/', to_hex(wal_bytes & 4294967295))) from pg_stat_wal)"},
+    {"pg_stat_get_live_tuples", {"oid"}, "int8", "(select n_live_tup from pg_stat_all_tables where relid = arg1)"},
     {"pg_ls_waldir", {}, "", "* from phantomdb_log_files"},
     {"pg_stat_get_progress_info", {"text"}, "", R"(pid, datid, relid, case phase when 'vacuuming indexes' then 2 else 3 end::int8 as param1,
         heap_blks_total as param2, heap_blks_scanned as param3, heap_blks_vacuumed as param4, index_vacuum_count as param5,

@@ -94,14 +94,16 @@ std::vector<node> binding::inline_arguments(inline_function const& function, std
 node binding::inline_call(ast e, std::span<std::string_view const> names, std::vector<node> const& operands) {
     auto const* const function = find_inline_function(names, operands.size());
     if (!function || e.has("over") || e.has("agg_filter") || e.has("agg_order") || e.has("agg_distinct")) return none;
+    std::vector<type_id> types;
+    for (node operand : operands) types.push_back(type(operand));
+    if (query::resolve<function_id>(function->name, types)) return none;  // one of the same name is built in
     if (function->result.empty()) {
         throw at(error(errc::feature_not_supported,
                        "function " + std::string(function->name) + " is supported in FROM only"),
                  e);
     }
-    return inline_expression(
-        "(" + std::string(function->body) + ")::" + format_type({system_column_type(function->result)}),
-        inline_arguments(*function, operands, e));
+    return must_coerce(inline_expression(function->body, inline_arguments(*function, operands, e)),
+                       {system_column_type(function->result)}, coercion::explicit_);
 }
 
 /// Nothing where the item is of another function.

@@ -518,13 +518,6 @@ void fill_indexes(system_rows& rows) {
     });
 }
 
-void fill_pg_views(system_rows& rows) {
-    rows.each_view([&](schema::view_descriptor const& view) {
-        rows.add(view.schema_name, view.name, rows.owner_name(view),
-                 rule_text(rows.catalog, view.query, rows.visibility()) + ";");
-    });
-}
-
 void fill_am(system_rows& rows) {
     for (access_method const& one : access_methods) {
         rows.add(one.id, one.name, one.handler, one.of_tables ? "t" : "i");
@@ -532,6 +525,9 @@ void fill_am(system_rows& rows) {
 }
 
 void fill_proc(system_rows& rows) {
+    for (value_function const& one : value_functions) {  // Npgsql tells arrays by the name of `typreceive`
+        if (one.name.ends_with("recv")) rows.add(one.id, one.name, schema::pg_catalog_id, postgres_role);
+    }
     auto add = [&](schema::object_id id, function_signature const& f, std::string_view kind) {
         std::vector<std::uint32_t> arguments;
         for (std::size_t a = 0; a < f.argument_count; ++a) arguments.push_back(oid_of_declared(f.arguments[a]));

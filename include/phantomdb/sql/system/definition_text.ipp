@@ -58,6 +58,42 @@ std::string shown_constraint(session_core const& session, schema::object_id id, 
     return head + (spelled ? *spelled : expression_as_written(session, condition)) + stored.substr(end);
 }
 
+/// Spells the expressions in what pg_get_indexdef gives: a whole CREATE INDEX, or one of its keys.
+std::string shown_index(session_core const& session, schema::object_id id, std::string const& stored, bool pretty) {
+    expression_row row;
+    for (auto const& entry : session.catalog().tables()) {
+        if (std::ranges::count(entry.second->indexes, id, &schema::index_descriptor::id) > 0)
+            row.table = entry.second.get();
+    }
+    text_edits edits;
+    auto const spell = [&](std::size_t begin, std::size_t end, bool is_key) {
+        auto const spelled = spelled_expressions(session, stored.substr(begin, end - begin), row, pretty);
+        if (!spelled) return;
+        parsed_expression const parsed = parse_expression(*spelled);
+        bool const is_call =
+            parsed.root.is("FuncCall") || parsed.root.is("CoalesceExpr") || parsed.root.is("MinMaxExpr");
+        edits.replace(begin, end - begin, is_key && !is_call ? "(" + *spelled + ")" : *spelled);
+    };
+    int depth = stored.starts_with("CREATE ") ? 0 : 1;  // 1: in the list of keys
+    std::size_t key = 0;
+    bool key_follows = true;
+    token previous;
+    token_reader reader(stored);
+    for (token t = reader.next(); !t.text.empty(); previous = std::exchange(t, reader.next())) {
+        if (depth == 0 && t.is_word("where")) {
+            spell(reader.next().begin, stored.size(), false);
+            break;
+        }
+        if (key_follows) key = t.begin;
+        else if (depth == 1 && t.text.ends_with("_trgm_ops") && !previous.is('.'))
+            edits.insert(t.begin, extension_prefix(session.names(), t.text));
+        depth += t.is('(') - t.is(')');
+        key_follows = depth == 1 && (t.is('(') || t.is(','));
+        if (depth == 1 && t.is(')')) spell(key, t.end(), true);
+    }
+    return edits.apply(stored, 0, stored.size());
+}
+
 /// pg_dump writes no list of columns, so the query has to give them their names.
 std::string shown_view_query(session_core const& session, schema::view_descriptor const& view,
                              std::string const& stored) {
@@ -103,6 +139,7 @@ std::string shown_definition(session_core const& session, function_id which, std
     bool const pretty = called.arguments[last] == type_id::boolean && arguments[last].value.i != 0;
     try {
         if (called.name == "pg_get_constraintdef") return shown_constraint(session, id_at(0), stored, pretty);
+        if (called.name == "pg_get_indexdef") return shown_index(session, id_at(0), stored, pretty);
         if (called.name == "pg_get_expr") {
             auto const table = session.catalog().table(id_at(1));
             auto const spelled = spelled_expressions(session, stored, {table.get(), nullptr}, pretty);

@@ -142,6 +142,7 @@ private:
         add_columns(view.id, view.columns);
         address const rule{pg_rewrite_id, rule_id_of(view)};
         add(rule, relation_at(view.id), internal);
+        add(rule, relation_at(view.id), normal);  // as in PostgreSQL 15, where the rule names OLD and NEW
         add_uses(rule, uses_of_query(names_, view.query));
         view_reads const reads = reads_of_view(rows_.session, view);
         for (auto const& [id, column] : reads.columns) add(rule, relation_at(id, column), normal);

@@ -12,6 +12,7 @@
 #include <phantomdb/sql/parse/types.hpp>
 #include <phantomdb/sql/session/core.hpp>
 #include <phantomdb/sql/system/definition_text.hpp>
+#include <phantomdb/sql/system/expression_uses.hpp>
 #include <phantomdb/value/text_io.hpp>
 
 #include <algorithm>
@@ -32,6 +33,7 @@ public:
 
     /// Throws `error` where it has no spelling.
     std::string run(ast_list targets) {
+        if (targets.empty()) give_up();
         std::vector<piece> pieces;
         for (ast one : targets) {
             if (one.has("name")) give_up();
@@ -146,12 +148,22 @@ private:
         return {enclosed(operand(one)) + "::" + type_name(type), type};
     }
 
+    /// Whether `function_table` has all functions over the type. For any other, such as citext, it might find one over text that the binder
+    /// does not choose.
+    static bool is_in_function_table(type_id type) {
+        if (is_array(type)) type = element_of(type);
+        if (type == type_id::bytea || type == type_id::uuid || type == type_id::json || type == type_id::jsonb)
+            return true;
+        return std::string_view("BDENSTXZ").find(facts(type).category) != std::string_view::npos &&
+               extension_with(facts(type).pg_name).empty();
+    }
+
     /// Shows the casts that a built-in function or operator makes of its arguments.
     void fit(std::string_view name, std::vector<piece>& pieces, bool is_operator) const {
         std::vector<type_id> types;
         for (piece const& one : pieces) types.push_back(one.type.id);
         auto const found = query::resolve<function_id>(name, types, is_operator);
-        if (!found) return;
+        if (!found || !std::ranges::all_of(types, is_in_function_table)) return;
         // PostgreSQL has operators for each pair of these.
         auto const are_kin = [](type_id a, type_id b) {
             return (is_integer(a) && is_integer(b)) || (a == type_id::float4 && b == type_id::float8);
@@ -322,7 +334,9 @@ private:
         std::string_view const name = parts.back(), home = parts.size() > 1 ? parts[parts.size() - 2] : "pg_catalog";
         auto pieces = spell_all(e.list("args"));
         std::string prefix = extension_prefix(context_.names, name);
-        if (home == "pg_catalog" || is_of_extension(name)) {
+        std::string const whole = quote_name(home) + "." + quote_name(name) + "()";
+        if (home == "pg_catalog" ||
+            (is_of_extension(name) && uses_of_expression(context_.names, whole).objects.empty())) {
             // These take text or oid here, where PostgreSQL takes regclass.
             bool const counts = name == "nextval" || name == "currval" || name == "setval";
             if (!counts) fit(name, pieces, false);
@@ -330,7 +344,7 @@ private:
             auto const* const place = context_.names.catalog->find_schema(context_.names.database, home);
             bool const is_visible = place && std::ranges::count(context_.names.search_path, place->id) > 0 &&
                                     std::ranges::count(function_table, name, &function_signature::name) == 0;
-            if (!is_visible) prefix = quote_name(home) + ".";
+            prefix = is_visible ? "" : quote_name(home) + ".";
         }
         if (e.text("funcformat") == "COERCE_SQL_SYNTAX") return keyword_call(name, pieces, e);
         return typed(prefix + quote_name(name) + "(" + listed(pieces) + ")");

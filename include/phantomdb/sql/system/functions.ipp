@@ -50,6 +50,8 @@ public:
             case function_id::set_config: return set_config();
 
             case function_id::format_type:
+            case function_id::pg_get_indexdef:
+            case function_id::pg_get_indexdef_column:
             case function_id::pg_get_expr:
             case function_id::pg_get_expr_pretty:
             case function_id::pg_get_constraintdef:
