@@ -117,7 +117,7 @@ void serialize(Archive& a, schema::index_descriptor& i, unsigned version) {
     else i.documents_by_bytes = true;
     if (version >= 2) {
         a & i.predicate & i.predicate_code & i.included & i.options & i.absent_method & i.nulls_not_distinct &
-            i.deferrable & i.initially_deferred & i.stands_for_primary;
+            i.deferrable & i.initially_deferred & i.stands_for_primary & i.comment_of_index;
     }
 }
 template <class Archive>
@@ -130,12 +130,14 @@ void serialize(Archive& a, schema::check_descriptor& c, unsigned version) {
     if (version >= 1) a & c.validated;
     if (version >= 2) a & c.code;
     if (version >= 3) a & c.origin;
+    if (version >= 4) a & c.comment;
 }
 template <class Archive>
 void serialize(Archive& a, schema::foreign_key_descriptor& f, unsigned version) {
     a & f.name & f.columns & f.referenced_table & f.referenced_columns & f.on_delete & f.on_update & f.deferrable &
         f.initially_deferred;
     if (version >= 1) a & f.validated;
+    if (version >= 2) a & f.comment;
 }
 template <class Archive>
 void serialize(Archive& a, schema::statistics_descriptor& s, unsigned) {
@@ -188,10 +190,14 @@ void serialize(Archive& a, schema::stored_setting& s, unsigned) {
 }
 
 template <class Archive>
+void serialize(Archive& a, schema::extension_descriptor& e, unsigned) {
+    a & e.id & e.schema & e.name & e.comment;
+}
+template <class Archive>
 void serialize(Archive& a, schema::database_descriptor& d, unsigned version) {
     a & d.id & d.name & d.owner & d.comment;
     serialize_access(a, d.access, version);
-    if (version >= 2) a & d.settings & d.collation;
+    if (version >= 2) a & d.settings & d.collation & d.extensions;
 }
 template <class Archive>
 void serialize(Archive& a, schema::default_privileges& d, unsigned) {
@@ -219,8 +225,8 @@ void serialize(Archive& a, schema::role_descriptor& r, unsigned version) {
 BOOST_CLASS_VERSION(phantomdb::schema::column_descriptor, 4)
 BOOST_CLASS_VERSION(phantomdb::schema::index_descriptor, 2)
 BOOST_CLASS_VERSION(phantomdb::schema::index_key, 1)
-BOOST_CLASS_VERSION(phantomdb::schema::check_descriptor, 3)
-BOOST_CLASS_VERSION(phantomdb::schema::foreign_key_descriptor, 1)
+BOOST_CLASS_VERSION(phantomdb::schema::check_descriptor, 4)
+BOOST_CLASS_VERSION(phantomdb::schema::foreign_key_descriptor, 2)
 BOOST_CLASS_VERSION(phantomdb::schema::table_descriptor, 2)
 BOOST_CLASS_VERSION(phantomdb::schema::type_descriptor, 4)
 BOOST_CLASS_VERSION(phantomdb::schema::view_descriptor, 1)

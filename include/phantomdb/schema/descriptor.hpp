@@ -73,6 +73,9 @@ struct object_access {
     std::vector<privilege_grant> grants;
 };
 
+/// pg_dump writes any other comment of that schema, and the lack of one.
+inline constexpr char const* comment_of_public_schema = "standard public schema";
+
 /// Of the schema `public` of a new database: everybody may use it, the database's owner may create in it.
 inline object_access access_of_public_schema() {
     return {database_owner_role,
@@ -131,6 +134,7 @@ struct index_descriptor {
     engine method = engine::btree;
     std::string comment;
     bool documents_by_bytes = false;  ///< jsonb in its keys is in the older form (`codec::key_order`)
+    std::string comment_of_index{};   ///< where `comment` is that of its constraint
     std::string predicate{};          ///< SQL text; only rows for which it holds have entries
     expression_code predicate_code{};
     std::vector<std::int16_t> included{};  ///< INCLUDE; only shown
@@ -166,6 +170,7 @@ struct check_descriptor {
     bool validated = true;   ///< false: rows from before it (NOT VALID) may break it
     expression_code code{};  ///< the same as `expression`
     domain_origin origin{};
+    std::string comment{};
 };
 
 /// A foreign key, kept with the referencing table.
@@ -179,6 +184,7 @@ struct foreign_key_descriptor {
     bool deferrable = false;
     bool initially_deferred = false;
     bool validated = true;  ///< as check_descriptor's
+    std::string comment{};
 };
 
 /// What CREATE STATISTICS says. Kept with its table, whose owner it belongs to.
@@ -315,6 +321,14 @@ struct stored_setting {
     std::string name, text;
 };
 
+/// What CREATE EXTENSION says. Kept with its database.
+struct extension_descriptor {
+    object_id id = 0;
+    object_id schema = 0;
+    std::string name;
+    std::string comment;
+};
+
 struct database_descriptor {
     static constexpr record_kind kind = record_kind::database;
     static constexpr kind_terms terms{"database", 'd', pg_database_id};
@@ -326,6 +340,7 @@ struct database_descriptor {
     object_access access;  ///< its owner is `owner`
     std::vector<stored_setting> settings{};
     collation_descriptor collation{};
+    std::vector<extension_descriptor> extensions{};  ///< empty: those of a new database
 };
 
 /// That a role belongs to another one. Kept with the member.

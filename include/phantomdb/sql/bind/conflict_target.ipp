@@ -38,7 +38,7 @@ node binding::conflict_index(ast infer, node change, shared_table const& table, 
             continue;
         }
         std::string const column(element.text("name"));
-        key.column = static_cast<std::int16_t>(table->find_column(column));
+        key.column = static_cast<std::int16_t>(changed_column(*table, column));
         if (key.column < 0) throw at(error(errc::undefined_column, "column \"" + column + "\" does not exist"), infer);
     }
     std::vector<schema::expression_code> conditions;

@@ -372,6 +372,11 @@ node binding::subscripted(node value, ast_list steps) {
     if (is_array(type(value))) return subscripts(value, steps, location_of(value));
     if (type(value) == type_id::hstore && steps.size() == 1 && !steps.front().flag("is_slice"))
             return call("fetchval", {value, subscript(steps.front()["uidx"])}, location_of(value));
+        if (type(value) == type_id::name && steps.size() == 1 && !steps.front().flag("is_slice")) {
+            return inline_expression(
+                "case when arg2 between 0 and 63 then substr(arg1::text, arg2 + 1, 1)::\"char\" end",
+                {value, expression(steps.front()["uidx"])});
+        }
         if (type(value) != type_id::jsonb) {
         throw at(error(errc::datatype_mismatch,
                        "cannot subscript type " + shown_type(value) + " because it does not support subscripting"),
