@@ -105,7 +105,7 @@ void table_builder::set_default(schema::column_descriptor& column, ast constrain
     refuse_subqueries(constraint["raw_expr"], text_, "DEFAULT expression", false);
     std::size_t begin = after_word(text_, place_of(constraint), "default");
     set_default_expression(session_, column, constraint["raw_expr"],
-                           std::string(clause(text_, begin, constraint_words())));
+                           std::string(clause_text(text_, begin, constraint_words())));
 }
 
 void table_builder::add_sequence(schema::column_descriptor& column, std::int16_t ordinal, type_id type,

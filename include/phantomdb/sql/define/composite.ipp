@@ -38,7 +38,9 @@ void set_attribute_type(session_core& session, schema::object_id owner, schema::
     auto const domain = domain_of(definition["typeName"], names);
     attribute.domain = domain ? domain->id : 0;
     require_type_usage(session, attribute.type, attribute.domain);
-    require_collation(definition["collClause"], attribute.type.id, text);
+    if (!column_collation(session, definition["collClause"], attribute.type.id, 0, text).is_bytewise())
+        throw error(errc::feature_not_supported,
+                    "attributes of composite types cannot have the collation of a language");
     if (attribute.type.id == type_id::unknown)
         throw error(errc::invalid_table_definition, "column \"" + attribute.name + "\" has pseudo-type unknown");
     require_storable(session, attribute, owner);

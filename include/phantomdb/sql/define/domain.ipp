@@ -260,7 +260,7 @@ std::string create_domain(session_core& session, ast node, std::string_view text
             refuse_subqueries(constraint["raw_expr"], text, "DEFAULT expression", false);
             std::size_t const begin = after_word(text, place_of(constraint), "default");
             set_default_expression(session, domain.value, constraint["raw_expr"],
-                                   std::string(clause(text, begin, constraint_words())));
+                                   std::string(clause_text(text, begin, constraint_words())));
             require_default(session, domain.value);
         } else if (std::string_view const words = words_for(type); !words.empty()) {
             throw wrong(errc::syntax_error, std::string(words));

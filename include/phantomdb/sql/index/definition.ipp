@@ -153,7 +153,7 @@ std::int16_t indexed_column(schema::table_descriptor const& table, std::string_v
 
 std::string settled_for_index(session_core& session, schema::table_descriptor const& table, std::string_view written) {
     // `clause` ends at the last token, so that no comment swallows what is put behind.
-    std::string_view const bare = clause(without_parentheses(written), 0);
+    std::string_view const bare = clause_text(without_parentheses(written), 0);
     return settled_expression(session, "SELECT (", std::string(bare), ")" + from_indexed(table));
 }
 
@@ -232,13 +232,13 @@ schema::index_descriptor read_index(session_core& session, schema::table_descrip
     std::size_t const begin = place_of(node["relation"]);
     if (node["whereClause"]) {
         refuse_subqueries(node["whereClause"], text, "index predicate");
-        index.predicate = settled_for_index(session, table, clause(text, after_word(text, begin, "where")));
+        index.predicate = settled_for_index(session, table, clause_text(text, after_word(text, begin, "where")));
     }
     std::string_view const list = parenthesized(text, begin);
     std::size_t at = 0;
     for (ast element : elements) {
         if (element["expr"]) refuse_subqueries(element["expr"], text, "index expression");
-        std::string_view const written = clause(list, at);
+        std::string_view const written = clause_text(list, at);
         at = token_reader(list, static_cast<std::size_t>(written.data() - list.data()) + written.size()).next().end();
         index.keys.push_back(read_index_key(session, table, element, written));
     }

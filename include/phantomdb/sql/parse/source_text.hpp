@@ -21,7 +21,7 @@ std::string_view parenthesized(std::string_view text, std::size_t from);
 
 /// From the first token at or after `from` up to a comma, a semicolon, the parenthesis that closes what was open before, or
 /// (after the first token) one of the words `stops`, outside of parentheses.
-std::string_view clause(std::string_view text, std::size_t from, std::vector<std::string_view> const& stops = {});
+std::string_view clause_text(std::string_view text, std::size_t from, std::vector<std::string_view> const& stops = {});
 
 /// Where the token after the first `word` at or after `from`, outside of parentheses, begins; npos if there is none.
 std::size_t after_word(std::string_view text, std::size_t from, std::string_view word);

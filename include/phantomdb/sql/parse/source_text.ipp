@@ -34,7 +34,7 @@ std::string_view parenthesized(std::string_view text, std::size_t from) {
     return inside;
 }
 
-std::string_view clause(std::string_view text, std::size_t from, std::vector<std::string_view> const& stops) {
+std::string_view clause_text(std::string_view text, std::size_t from, std::vector<std::string_view> const& stops) {
     token_reader reader(text, from);
     token first = reader.next();
     std::size_t end = first.begin;
@@ -70,7 +70,7 @@ std::string_view clause_behind(std::string_view text, std::string_view word, std
     for (token t = reader.next(); !t.text.empty() && t.begin < location; t = reader.next()) {
         if (t.is_word(word)) begin = t.end();
     }
-    return clause(text, begin);
+    return clause_text(text, begin);
 }
 
 std::string_view without_parentheses(std::string_view expression) {

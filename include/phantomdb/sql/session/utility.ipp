@@ -242,7 +242,7 @@ std::vector<value> execute_arguments(session_core& session, prepared_statement c
     std::size_t at = static_cast<std::size_t>(inside.data() - text.data());
     name_space const names = session.names();
     for (sql_type type : types) {
-        std::string_view one = clause(text, at);
+        std::string_view one = clause_text(text, at);
         at = static_cast<std::size_t>(one.data() - text.data()) + one.size() + 1;
         value made(type);
         session.query("SELECT CAST((" + std::string(one) + ") AS " + format_type(names, type) + ")",
