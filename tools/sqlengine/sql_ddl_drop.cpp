@@ -1,1 +1,2 @@
 #include <phantomdb/sql/define/drop.ipp>
+#include <phantomdb/sql/define/object_parts.ipp>

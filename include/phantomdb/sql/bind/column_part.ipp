@@ -15,6 +15,7 @@ sql_type binding::type_of_part(sql_type whole, ast item) const {
             if (whole.id == type_id::jsonb)
                 throw at(error(errc::feature_not_supported, "assignment to a part of a jsonb value is not supported"),
                          item);
+            if (whole.id == type_id::hstore && indices.size() == steps.size()) return {type_id::text};
             if (!is_array(whole.id)) {
                 throw at(error(errc::datatype_mismatch,
                                "cannot subscript type " + shown(whole) + " because it does not support subscripting"),

@@ -1,6 +1,7 @@
 /// @file Implements the system columns of tables: `tableoid` is a constant, `ctid` is made of the row's key.
 #pragma once
 
+#include <phantomdb/database/catalog/system_view.hpp>
 #include <phantomdb/sql/bind/binding.hpp>
 
 #include <algorithm>
@@ -20,7 +21,7 @@ node binding::system_column(scope& from, scope_item const* only, std::string_vie
         if (item) throw at(error(errc::ambiguous_column, "column reference " + quoted + " is ambiguous"), reference);
         item = &each;
     }
-    if (item == nullptr) return none;
+    if (item == nullptr || is_shown_as_view(item->table->id)) return none;
     schema::table_descriptor const& table = *item->table;
     query::source const source = q_.sources[static_cast<std::size_t>(item->source)];
     bool const has_key = table.id >= schema::first_user_id && source.relation != none &&

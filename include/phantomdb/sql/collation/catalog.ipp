@@ -117,85 +117,15 @@ collation_place owned_collation(session_core& session, ddl::written_name const& 
     return *place;
 }
 
-/// Whether stored SQL has a COLLATE with this name.
-bool says_collate(std::string_view text, std::string const& name) {
-    token_reader reader(text);
-    for (token t = reader.next(); !t.text.empty(); t = reader.next()) {
-        if (!t.is_word("collate")) continue;
-        t = reader.next();
-        for (token_reader ahead = reader; ahead.next().is('.');) t = ahead.next();
-        if (t.is_word(name) || t.text == quote_name(name) || t.text == "\"" + name + "\"") return true;
-    }
-    return false;
-}
-
-/// Drops what uses a collation, or refuses with 2BP01.
-void drop_collation_users(session_core& session, collation_descriptor const& collation, bool cascade) {
-    using ddl::object_kind;
-    schema::catalog const before = session.edit().now();
-    ddl::dropping plan(session);
-    auto const is_here = [&](schema::object_id home) { return before.schema(home)->database == session.database; };
-    auto const names_it = [&](std::string const& text) { return says_collate(text, collation.name); };
-    auto const announce = [&](std::string const& user) {
-        if (cascade) return session.note(severity::notice, sqlstate{"00000"}, "drop cascades to " + user);
-        std::string const what = "collation " + quote_name(collation.name);
-        throw error(errc::dependent_objects_still_exist, "cannot drop " + what + " because other objects depend on it")
-            .with_detail(user + " depends on " + what)
-            .with_hint("Use DROP ... CASCADE to drop the dependent objects too.");
-    };
-    auto const add = [&](ddl::dropped_object const& user) {
-        announce(plan.description(user));
-        plan.target(user);
-    };
-    auto const is_in_key = [&](schema::index_key const& key) {
-        return (key.says_collation && key.collation.id == collation.id) || names_it(key.expression);
-    };
-    for (auto const& [id, table] : before.tables()) {
-        if (!is_here(table->schema)) continue;
-        for (auto const& column : table->columns) {
-            if (column.dropped) continue;
-            bool const is_named = names_it(column.default_expression);
-            if (column.collation.id == collation.id || (is_named && column.generated != schema::generation::none))
-                add({object_kind::column, id, column.name});
-            else if (is_named) add({object_kind::column_default, id, column.name});
-        }
-        for (auto const& check : table->checks) {
-            if (!check.origin && names_it(check.expression)) add({object_kind::check, id, check.name});
-        }
-        for (auto const& index : table->indexes) {
-            if (!names_it(index.predicate) && std::ranges::none_of(index.keys, is_in_key)) continue;
-            announce("index " + index.name);
-            session.lock_for_definition(id);
-            schema::table_descriptor next = *session.edit().now().table(id);
-            ddl::require_no_reference(session, next, index, "index " + index.name);
-            ddl::erase_all(session, index.id);
-            std::erase_if(next.indexes, [&](auto const& one) { return one.id == index.id; });
-            session.edit().put(std::move(next));
-        }
-    }
-    for (auto const& [id, view] : before.views()) {
-        if (is_here(view->schema) && names_it(view->query)) add({object_kind::view, id, {}});
-    }
-    for (auto const& [id, type] : before.types()) {
-        if (!type->domain || !is_here(type->schema)) continue;
-        for (auto const& check : type->domain->checks) {
-            if (names_it(check.expression)) add({object_kind::domain_check, id, check.name});
-        }
-        if (type->domain->value.collation.id == collation.id) add({object_kind::type, id, {}});
-    }
-    plan.execute(true);
-}
-
 void drop_collation(session_core& session, ddl::written_name const& name, ast node) {
     session.edit();
     if (node.flag("missing_ok") && !find_collation(session.names(), name))
         return session.note(severity::notice, sqlstate{"00000"},
                             "collation \"" + name.text() + "\" does not exist, skipping");
     collation_place const place = owned_collation(session, name);
-    drop_collation_users(session, place.collation, node.text("behavior") == "DROP_CASCADE");
-    schema::schema_descriptor home = *session.edit().now().schema(place.home);
-    std::erase_if(home.collations, [&](auto const& one) { return one.id == place.collation.id; });
-    session.edit().put(std::move(home));
+    ddl::dropping plan(session);
+    plan.target({ddl::object_kind::collation, place.home, place.collation.name});
+    plan.execute(node.text("behavior") == "DROP_CASCADE");
 }
 
 void change_collation_owner(session_core& session, ast node) {
@@ -223,8 +153,10 @@ collation_descriptor collation_named(name_space const& names, ast_list name, int
 
 collation_descriptor column_collation(session_core& session, ast written, type_id type, schema::object_id domain,
                                       std::string_view text) {
-    if (!written)
-        return domain != 0 ? session.edit().now().type(domain)->domain->value.collation : collation_descriptor();
+    if (!written) {
+        auto const declared = session.edit().now().type(domain);  // null for an array of a domain, too
+        return declared ? declared->domain->value.collation : collation_descriptor();
+    }
     int const position = character_position(text, written.location());
     collation_descriptor collation = collation_named(session.names(), written.list("collname"), position);
     require_collatable(type, position);

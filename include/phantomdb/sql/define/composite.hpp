@@ -31,11 +31,6 @@ void check_uses_of_fields(session_core& session, schema::object_id type);
 /// Before a table or view gets another name or schema: writes it into the definitions that name the row type.
 void rename_row_type(session_core& session, schema::object_id relation, std::string const& qualified_name);
 
-/// Whether the column was declared with the type or its array.
-bool is_declared_with(schema::column_descriptor const& column, schema::object_id type);
-/// The attributes that depend on a type: their composite types and their names.
-std::vector<std::pair<schema::object_id, std::string>> attributes_of_type(schema::catalog const& catalog,
-                                                                          schema::object_id type);
 void remove_attribute(session_core& session, schema::object_id type, std::string const& name);
 
 }  // namespace phantomdb::sql::ddl

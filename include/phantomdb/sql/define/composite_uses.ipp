@@ -209,22 +209,4 @@ void rename_row_type(session_core& session, schema::object_id relation, std::str
     rename_type_in_texts(session, *before, after);
 }
 
-bool is_declared_with(schema::column_descriptor const& column, schema::object_id type) {
-    if (column.dropped) return false;
-    if (column.domain != 0) return column.domain == type || column.domain == type + 1;
-    return is_enumerated(column.type.id) && static_cast<schema::object_id>(column.type.modifier) == type;
-}
-
-std::vector<std::pair<schema::object_id, std::string>> attributes_of_type(schema::catalog const& catalog,
-                                                                          schema::object_id type) {
-    std::vector<std::pair<schema::object_id, std::string>> attributes;
-    for (auto const& [id, composite] : catalog.types()) {
-        if (!composite->attributes) continue;
-        for (auto const& attribute : *composite->attributes) {
-            if (is_declared_with(attribute, type)) attributes.emplace_back(id, attribute.name);
-        }
-    }
-    return attributes;
-}
-
 }  // namespace phantomdb::sql::ddl

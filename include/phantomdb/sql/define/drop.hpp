@@ -1,37 +1,15 @@
 /// @file Defines `dropping`: objects on their way out, with what depends on them. Private to the library.
 #pragma once
 
+#include <phantomdb/sql/define/object_parts.hpp>
 #include <phantomdb/sql/session/core.hpp>
 
-#include <functional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
 
 namespace phantomdb::sql::ddl {
-
-enum class object_kind : std::uint8_t {
-    table,
-    view,
-    sequence,
-    schema,
-    type,
-    extension,
-    column,
-    foreign_key,
-    check,
-    column_default,
-    domain_check,
-    attribute,
-    statistics
-};
-
-/// `id` is the table's or domain's for columns, constraints and defaults; `name` theirs.
-struct dropped_object {
-    object_kind kind = object_kind::table;
-    schema::object_id id = 0;
-    std::string name;
-};
 
 /// Collects targets, finds what depends on them, and removes all of it or refuses with 2BP01.
 class dropping {
@@ -39,26 +17,28 @@ public:
     explicit dropping(session_core& session) : session_(session) {}
 
     void target(dropped_object object);
-    /// Something that goes with a target although nothing of the kinds above leads to it.
-    void depend(dropped_object object, dropped_object const& on);
     /// Says nothing about what goes with the targets.
     void be_quiet() { quiet_ = true; }
     void execute(bool cascade);
     std::string description(dropped_object const& object) const;
 
 private:
-    bool contains(dropped_object const& object) const;
-    void follow(dropped_object const& object);
-    void follow_type(dropped_object const& object);
-    void follow_sequence(schema::object_id sequence, dropped_object const& object);
-    void follow_text(schema::object_id id_in_text, dropped_object const& object);
-    void follow_domains(dropped_object const& object, std::function<bool(std::string const&)> const& names_it);
+    struct dependent {
+        dropped_object object, on;
+    };
+
+    std::vector<dropped_object> users_of(object_parts const& parts, dropped_object const& object) const;
+    void follow(object_parts const& parts, dropped_object const& object);
+    bool goes_unasked(dropped_object const& object) const;
+    void refuse_identity(dependent const& one) const;
     void remove(dropped_object const& object);
     void remove_table(schema::object_id id);
 
     session_core& session_;
-    std::vector<dropped_object> targets_, dependents_;
-    std::vector<std::string> lines_;
+    std::vector<dropped_object> targets_;
+    std::vector<dependent> dependents_;
+    std::set<dropped_object> going_;  ///< both
+    std::set<schema::object_id> going_whole_;
     bool quiet_ = false;
 };
 

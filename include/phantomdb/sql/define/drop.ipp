@@ -1,5 +1,6 @@
 #include <phantomdb/database/catalog/catalog_text.hpp>
 #include <phantomdb/database/catalog/quoting.hpp>
+#include <phantomdb/schema/object_head.hpp>
 #include <phantomdb/schema/statistics_objects.hpp>
 #include <phantomdb/schema/target_index.hpp>
 #include <phantomdb/sql/define/composite.hpp>
@@ -13,6 +14,7 @@
 #include <phantomdb/sql/parse/ast_walk.hpp>
 #include <phantomdb/sql/parse/parser.hpp>
 #include <phantomdb/sql/parse/types.hpp>
+#include <phantomdb/sql/system/expression_uses.hpp>
 
 #include <algorithm>
 
@@ -28,27 +30,39 @@ std::vector<schema::object_id> views_over(schema::catalog const& catalog, schema
 
 // ---- what goes ----
 
+namespace {
+
+schema::object_head head_of_whole(schema::catalog const& catalog, dropped_object const& object) {
+    schema::object_head head;
+    schema::with_descriptor(static_cast<schema::record_kind>(object.kind),
+                            [&]<class Descriptor>(std::type_identity<Descriptor>) {
+                                head = schema::head_of(*catalog.get<Descriptor>(object.id));
+                            });
+    return head;
+}
+
+schema::object_id id_of_statistics(dropped_object const& object) {
+    return static_cast<schema::object_id>(std::stoul(object.name));
+}
+
+void drop_index(session_core& session, schema::relation_reference found);
+
+}  // namespace
+
 std::string dropping::description(dropped_object const& object) const {
     schema::catalog const& now = session_.edit().now();
     name_space names = session_.names();
-    auto shown = [&](schema::object_id schema, std::string const& schema_name, std::string const& name) {
+    auto shown = [&](schema::object_id schema, std::string_view name) {
         bool visible = std::find(names.search_path.begin(), names.search_path.end(), schema) != names.search_path.end();
-        return (visible ? std::string() : quote_name(schema_name) + ".") + quote_name(name);
+        return (visible ? std::string() : quote_name(now.schema(schema)->name) + ".") + quote_name(name);
     };
     auto table_name = [&](schema::object_id id) {
         auto table = now.table(id);
-        return shown(table->schema, table->schema_name, table->name);
+        return shown(table->schema, table->name);
     };
     switch (object.kind) {
-        case object_kind::table: return "table " + table_name(object.id);
-        case object_kind::view: {
-            auto view = now.view(object.id);
-            return "view " + shown(view->schema, view->schema_name, view->name);
-        }
-        case object_kind::sequence: {
-            auto sequence = now.sequence(object.id);
-            return "sequence " + shown(sequence->schema, sequence->schema_name, sequence->name);
-        }
+        case object_kind::index: return "index " + shown(now.table(object.id)->schema, object.name);
+        case object_kind::collation: return "collation " + shown(object.id, object.name);
         case object_kind::check:
         case object_kind::foreign_key: return "constraint " + object.name + " on table " + table_name(object.id);
         case object_kind::column_default:
@@ -62,229 +76,106 @@ std::string dropping::description(dropped_object const& object) const {
         case object_kind::extension: return "extension " + object.name;
         case object_kind::domain_check: return "constraint " + object.name;
         case object_kind::statistics: {
-            auto const statistics = schema::find_statistics(now, object.id);
-            return "statistics object " +
-                   shown(statistics->schema, now.schema(statistics->schema)->name, statistics->name);
+            auto const statistics = schema::find_statistics(now, id_of_statistics(object));
+            return "statistics object " + shown(statistics->schema, statistics->name);
+        }
+        default: {
+            schema::object_head const head = head_of_whole(now, object);
+            return std::string(head.terms.word) + " " + shown(head.schema, head.name);
         }
     }
-    return {};
-}
-
-bool dropping::contains(dropped_object const& object) const {
-    auto same = [&](dropped_object const& one) {
-        return one.kind == object.kind && one.id == object.id && one.name == object.name;
-    };
-    return std::any_of(targets_.begin(), targets_.end(), same) ||
-           std::any_of(dependents_.begin(), dependents_.end(), same);
 }
 
 void dropping::target(dropped_object object) {
-    if (!contains(object)) targets_.push_back(std::move(object));
+    if (going_.insert(object).second) targets_.push_back(std::move(object));
 }
 
-void dropping::depend(dropped_object object, dropped_object const& on) {
-    if (contains(object)) return;
-    lines_.push_back(description(object) + " depends on " + description(on));
-    dependents_.push_back(object);
-    follow(object);
-}
-
-// Finds the columns that count with a sequence, which goes with `object`.
-void dropping::follow_sequence(schema::object_id sequence, dropped_object const& object) {
-    for (auto const& [id, table] : session_.edit().now().tables()) {
-        if (contains({object_kind::table, id, {}})) continue;
-        for (auto const& column : table->columns) {
-            if (column.dropped || column.sequence != sequence || column.default_of_domain) continue;
-            if (column.generated != schema::generation::none) {
-                throw error(errc::dependent_objects_still_exist, "cannot drop " + description(object) +
-                                                                     " because column " + column.name + " of table " +
-                                                                     table->name + " requires it")
-                    .with_hint("You can drop column " + column.name + " of table " + table->name + " instead.");
-            }
-            depend({object_kind::column_default, id, column.name}, object);
-        }
-    }
-    for (auto const& [id, type] : session_.edit().now().types()) {
-        if (type->domain && type->domain->value.sequence == sequence) depend({object_kind::type, id, {}}, object);
-    }
-    follow_text(sequence, object);
-}
-
-/// Finds the domains whose defaults and conditions are among the texts that name something.
-void dropping::follow_domains(dropped_object const& object, std::function<bool(std::string const&)> const& names_it) {
-    schema::catalog const& now = session_.edit().now();
-    for (auto const& [id, type] : now.types()) {
-        if (!type->domain || contains({object_kind::type, id, {}})) continue;
-        if (now.schema(type->schema)->database != session_.database) continue;
-        if (names_it(type->domain->value.default_expression)) depend({object_kind::type, id, {}}, object);
-        for (auto const& check : type->domain->checks) {
-            if (names_it(check.expression)) depend({object_kind::domain_check, id, check.name}, object);
-        }
-    }
-}
-
-/// Finds the rules and views with constants that mean an object: see settled_text.hpp.
-void dropping::follow_text(schema::object_id id_in_text, dropped_object const& object) {
-    std::string const number = quote_text(std::to_string(id_in_text));
-    auto const names_it = [&](std::string const& text) {
-        return text.find(number + "::oid") != text.npos || text.find(number + "::reg") != text.npos;
-    };
-    for (auto const& [id, table] : session_.edit().now().tables()) {
-        if (contains({object_kind::table, id, {}})) continue;
-        for (auto const& column : table->columns) {
-            if (column.dropped || column.default_of_domain || !names_it(column.default_expression)) continue;
-            bool const is_computed = column.generated == schema::generation::always_stored;
-            depend({is_computed ? object_kind::column : object_kind::column_default, id, column.name}, object);
-        }
-        for (auto const& check : table->checks) {
-            if (!check.origin && names_it(check.expression)) depend({object_kind::check, id, check.name}, object);
-        }
-    }
-    for (auto const& [id, view] : session_.edit().now().views()) {
-        if (names_it(view->query)) depend({object_kind::view, id, {}}, object);
-    }
-    follow_domains(object, names_it);
-}
-
-// Finds the columns of a type, and the views that name it.
-void dropping::follow_type(dropped_object const& object) {
-    schema::catalog const& now = session_.edit().now();
-    schema::object_id const type_oid = object.kind == object_kind::type ? object.id : schema::row_type_id(object.id);
-    auto const is_of_type = [&](schema::column_descriptor const& column) { return is_declared_with(column, type_oid); };
-    for (auto const& [id, attribute] : attributes_of_type(now, type_oid)) {
-        if (!contains({object_kind::type, id, {}})) depend({object_kind::attribute, id, attribute}, object);
-    }
-    for (auto const& [id, other] : now.types()) {
-        if (!other->domain) continue;
-        bool const is_over = other->domain->over == type_oid || other->domain->over == type_oid + 1;
-        if (is_over || (other->domain->over == 0 && is_of_type(other->domain->value)))
-            depend({object_kind::type, id, {}}, object);
-    }
-    schema::type_descriptor const type = *schema::describe_type(now, type_oid);
-    std::string const full_name = quote_name(type.schema_name) + "." + quote_name(type.labels.name);
-    auto const names_type = [&](std::string const& text) {  // definitions name types with their schemas
-        auto const goes_on = [&](std::size_t place) {
-            char const c = place < text.size() ? text[place] : ' ';
-            return c == '_' || c == '$' || c == '.' || c == '"' || c == '\'' || (c & 0x80) != 0 ||
-                   (c >= '0' && c <= '9') || (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z');
-        };
-        for (std::size_t at = text.find(full_name); at != text.npos; at = text.find(full_name, at + 1)) {
-            if (!goes_on(at - 1) && !goes_on(at + full_name.size())) return true;
-        }
-        return false;
-    };
-    schema::object_id const database = now.schema(type.schema)->database;
-    auto const is_here = [&](schema::object_id place) {
-        auto const home = now.schema(place);
-        return home && home->database == database;
-    };
-    follow_domains(object, names_type);
-    for (auto const& [id, table] : now.tables()) {
-        if (!is_here(table->schema) || contains({object_kind::table, id, {}})) continue;
-        for (auto const& column : table->columns) {
-            bool const is_computed = column.generated == schema::generation::always_stored;
-            if (is_of_type(column)) depend({object_kind::column, id, column.name}, object);
-            else if (!column.dropped && !column.default_of_domain && names_type(column.default_expression))
-                depend({is_computed ? object_kind::column : object_kind::column_default, id, column.name}, object);
-        }
-        for (auto const& check : table->checks) {
-            if (!check.origin && names_type(check.expression)) depend({object_kind::check, id, check.name}, object);
-        }
-    }
-    std::string const& name = type.labels.name;
-    for (auto const& [id, view] : now.views()) {
-        if (!is_here(view->schema)) continue;
-        bool names_it = std::ranges::any_of(view->columns, is_of_type);
-        if (!names_it && view->query.find(name) != std::string::npos) {
-            parsed_script const query = parse(view->query);
-            walk(query.statements().front().node, [&](std::string_view kind, boost::json::value const& part) {
-                if (kind != "typeName") return;
-                auto const parts = ast(&part).names("names");
-                bool const is_elsewhere =
-                    parts.size() > 1 ? parts[parts.size() - 2] != type.schema_name : schema::is_row_type(type_oid);
-                names_it = names_it || (!parts.empty() && parts.back() == name && !is_elsewhere);
-            });
-        }
-        if (names_it) depend({object_kind::view, id, {}}, object);
-    }
-}
-
-// Finds what depends on an object.
-void dropping::follow(dropped_object const& object) {
+/// Most objects are used by their ids alone. Stored SQL knows some by name.
+std::vector<dropped_object> dropping::users_of(object_parts const& parts, dropped_object const& object) const {
     schema::catalog const& now = session_.edit().now();
     switch (object.kind) {
-        case object_kind::table: {
-            auto table = now.table(object.id);
-            for (schema::object_id id : table->referenced_by) {
-                auto child = now.table(id);
-                if (!child || id == object.id || contains({object_kind::table, id, {}})) continue;
-                for (auto const& key : child->foreign_keys) {
-                    if (key.referenced_table == object.id) depend({object_kind::foreign_key, id, key.name}, object);
-                }
-            }
-            for (schema::object_id id : views_over(now, object.id)) depend({object_kind::view, id, {}}, object);
-            follow_type(object);
-            for (auto const& [id, sequence] : now.sequences()) {
-                if (sequence->owner_table == object.id) follow_sequence(id, object);
-            }
-            follow_text(object.id, object);
-            break;
-        }
+        case object_kind::table:
         case object_kind::view:
-            for (schema::object_id id : views_over(now, object.id)) depend({object_kind::view, id, {}}, object);
-            follow_type(object);
-            follow_text(object.id, object);
-            break;
-        case object_kind::sequence: follow_sequence(object.id, object); break;
-        case object_kind::extension:
-            for (auto const& user : users_of_extension(now, object)) depend(user, object);
-            break;
-        case object_kind::schema:
-            for (auto const& [id, table] : now.tables()) {
-                if (table->schema == object.id) depend({object_kind::table, id, {}}, object);
-                for (auto const& statistics : table->statistics) {
-                    if (statistics.schema == object.id && !contains({object_kind::table, id, {}}))
-                        depend({object_kind::statistics, statistics.id, {}}, object);
-                }
+        case object_kind::type: {
+            schema::object_id const id = object.kind == object_kind::type ? object.id : schema::row_type_id(object.id);
+            auto const type = schema::describe_type(now, id);
+            return parts.users({object.id, id, id + 1}, [&](object_part const& part) {
+                return !going_whole_.contains(part.self.id) && names_type(part, *type);
+            });
+        }
+        case object_kind::collation: {
+            auto const collation =
+                std::ranges::find(now.schema(object.id)->collations, object.name, &schema::collation_descriptor::name);
+            return parts.users({collation->id},
+                               [&](object_part const& part) { return names_collation(part, object.name); });
+        }
+        case object_kind::extension: {
+            name_space const names{&now, object.id, {}};
+            std::vector<schema::object_id> types;
+            for (type_facts const& type : type_table) {
+                if (type.pg_name == object.name) types = {type.oid, type.array_oid};
             }
-            for (auto const& [id, view] : now.views()) {
-                if (view->schema == object.id) depend({object_kind::view, id, {}}, object);
-            }
-            for (auto const& [id, sequence] : now.sequences()) {
-                bool goes_with_table =
-                    sequence->owner_table != 0 && contains({object_kind::table, sequence->owner_table, {}});
-                if (sequence->schema == object.id && !goes_with_table) depend({object_kind::sequence, id, {}}, object);
-            }
-            for (auto const& [id, type] : now.types()) {
-                if (type->schema == object.id) depend({object_kind::type, id, {}}, object);
-            }
-            follow_text(object.id, object);
-            for (auto const& extension : extensions_in(now, object.id)) depend(extension, object);
-            break;
-        case object_kind::type:
-            follow_type(object);
-            follow_text(object.id, object);
-            follow_text(object.id + 1, object);  // its array
-            break;
-        case object_kind::column:
-        case object_kind::check:
-        case object_kind::foreign_key:
-        case object_kind::column_default:
-        case object_kind::statistics:
-        case object_kind::attribute:
-        case object_kind::domain_check: break;
+            return parts.users(types, [&](object_part const& part) {
+                return (part.is_query ? uses_of_query(names, part.text) : uses_of_expression(names, part.text))
+                    .extensions.contains(object.name);
+            });
+        }
+        default: return object.is_whole() ? parts.users({object.id}) : std::vector<dropped_object>();
     }
+}
+
+void dropping::follow(object_parts const& parts, dropped_object const& object) {
+    check_cancelled();
+    if (object.is_whole()) going_whole_.insert(object.id);
+    for (dropped_object const& user : users_of(parts, object)) {
+        if (!going_.insert(user).second) continue;
+        dependents_.push_back({user, object});
+        follow(parts, user);
+    }
+}
+
+/// What belongs to something that goes needs no CASCADE, and is removed with that.
+bool dropping::goes_unasked(dropped_object const& object) const {
+    switch (object.kind) {
+        case object_kind::sequence:
+            return going_whole_.contains(session_.edit().now().sequence(object.id)->owner_table);
+        case object_kind::collation: return false;  // kept with its schema, but in it as a table is
+        case object_kind::column_default:
+            if (going_.contains({object_kind::column, object.id, object.name})) return true;
+            [[fallthrough]];
+        default: return !object.is_whole() && going_whole_.contains(object.id);
+    }
+}
+
+/// An identity column cannot do without its sequence.
+void dropping::refuse_identity(dependent const& one) const {
+    if (one.object.kind != object_kind::column_default || one.on.kind != object_kind::sequence) return;
+    auto const table = session_.edit().now().table(one.object.id);
+    if (table->columns[static_cast<std::size_t>(table->find_column(one.object.name))].generated ==
+        schema::generation::none)
+        return;
+    std::string const column = "column " + one.object.name + " of table " + table->name;
+    throw error(errc::dependent_objects_still_exist,
+                "cannot drop " + description(one.on) + " because " + column + " requires it")
+        .with_hint("You can drop " + column + " instead.");
 }
 
 // ---- how it goes ----
 
 void dropping::execute(bool cascade) {
     adopt_older_defaults(session_);
-    auto const targets = targets_;
-    for (auto const& object : targets) follow(object);
+    if (targets_.empty()) return;
+    dropped_object const& first = targets_.front();  // DROP DATABASE drops the schemas of another one
+    schema::catalog const& now = session_.edit().now();
+    object_parts const parts(
+        now, first.is_whole() ? schema::database_of(now, head_of_whole(now, first)) : session_.database);
+    for (auto const& object : targets_) follow(parts, object);
+    std::erase_if(dependents_, [&](dependent const& one) { return goes_unasked(one.object); });
+    for (dependent const& one : dependents_) refuse_identity(one);
     if (!dependents_.empty() && !cascade) {
         std::string detail;
-        for (auto const& line : lines_) detail += (detail.empty() ? "" : "\n") + line;
+        for (auto const& [object, on] : dependents_)
+            detail += (detail.empty() ? "" : "\n") + description(object) + " depends on " + description(on);
         std::string what = targets_.size() == 1 ? description(targets_.front()) : "desired object(s)";
         throw error(errc::dependent_objects_still_exist, "cannot drop " + what + " because other objects depend on " +
                                                              (targets_.size() == 1 ? "it" : "them"))
@@ -292,50 +183,58 @@ void dropping::execute(bool cascade) {
             .with_hint("Use DROP ... CASCADE to drop the dependent objects too.");
     }
     if (!quiet_ && dependents_.size() == 1) {
-        session_.note(severity::notice, sqlstate{"00000"}, "drop cascades to " + description(dependents_.front()));
+        session_.note(severity::notice, sqlstate{"00000"},
+                      "drop cascades to " + description(dependents_.front().object));
     } else if (!quiet_ && !dependents_.empty()) {
         std::string detail;
-        for (auto const& object : dependents_)
+        for (auto const& [object, on] : dependents_)
             detail += (detail.empty() ? "" : "\n") + ("drop cascades to " + description(object));
         session_.note(severity::notice, sqlstate{"00000"},
                       "drop cascades to " + std::to_string(dependents_.size()) + " other objects", std::move(detail));
     }
-    for (auto const& object : dependents_) {  // types belong to nobody, tables do
+    for (auto const& [object, on] : dependents_) {  // types belong to nobody, tables do
         if (object.kind == object_kind::column)
             require_relation_owner(session_, {schema::relation_type::table, object.id, 0});
     }
-    for (auto object = dependents_.rbegin(); object != dependents_.rend(); ++object) remove(*object);
-    for (auto const& object : targets) remove(object);
+    for (bool const views : {true, false}) {  // a column does not go while a view reads it
+        for (auto one = dependents_.rbegin(); one != dependents_.rend(); ++one) {
+            if ((one->object.kind == object_kind::view) == views) remove(one->object);
+        }
+    }
+    for (auto const& object : targets_) remove(object);
 }
 
 void dropping::remove(dropped_object const& object) {
     schema::catalog_edit& edit = session_.edit();
     switch (object.kind) {
         case object_kind::table: return remove_table(object.id);
-        case object_kind::view: return edit.erase(schema::record_kind::view, object.id);
         case object_kind::sequence:
             if (!edit.now().sequence(object.id)) return;  // went with its table
             return edit.erase(schema::record_kind::sequence, object.id);
         case object_kind::schema:
             forget_default_privileges(session_, object.id);
             return edit.erase(schema::record_kind::schema, object.id);
-        case object_kind::type: return edit.erase(schema::record_kind::type, object.id);
-        case object_kind::extension: return remove_extension(session_, object);
-        case object_kind::statistics: return remove_statistics(session_, object.id);
-        case object_kind::attribute:
-            if (!contains({object_kind::type, object.id, {}})) remove_attribute(session_, object.id, object.name);
+        case object_kind::collation: {
+            schema::schema_descriptor home = *edit.now().schema(object.id);
+            std::erase_if(home.collations, [&](auto const& one) { return one.name == object.name; });
+            return edit.put(std::move(home));
+        }
+        case object_kind::index:  // unless it went with a column
+            if (auto const found = edit.now().find_relation(edit.now().table(object.id)->schema, object.name))
+                drop_index(session_, *found);
             return;
+        case object_kind::extension: return remove_extension(session_, object);
+        case object_kind::statistics: return remove_statistics(session_, id_of_statistics(object));
+        case object_kind::attribute: return remove_attribute(session_, object.id, object.name);
         case object_kind::column: return remove_column(session_, object.id, object.name);
         case object_kind::foreign_key: return remove_foreign_key(session_, object.id, object.name);
         case object_kind::check: {
-            if (!edit.now().table(object.id)) return;  // the table went, too
             session_.lock_for_definition(object.id);
             schema::table_descriptor table = *edit.now().table(object.id);
             std::erase_if(table.checks, [&](auto const& check) { return check.name == object.name; });
             return edit.put(std::move(table));
         }
         case object_kind::column_default: {
-            if (!edit.now().table(object.id)) return;  // the table went, too
             schema::table_descriptor table = *edit.now().table(object.id);
             int const found = table.find_column(object.name);
             if (found < 0) return;  // the column went, too
@@ -353,6 +252,7 @@ void dropping::remove(dropped_object const& object) {
             edit.put(std::move(next));
             return copy_domain_to_tables(session_, object.id);
         }
+        default: return edit.erase(static_cast<schema::record_kind>(object.kind), object.id);
     }
 }
 

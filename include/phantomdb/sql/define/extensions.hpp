@@ -20,10 +20,6 @@ struct dropped_object;
 /// of its database.
 std::optional<std::string> define_extension(session_core& session, ast node);
 
-/// For DROP: the extensions of a schema. `id` is the database's.
-std::vector<dropped_object> extensions_in(schema::catalog const& catalog, schema::object_id home);
-/// The columns, domains, defaults, conditions and views that name one of its types or functions.
-std::vector<dropped_object> users_of_extension(schema::catalog const& catalog, dropped_object const& extension);
 void remove_extension(session_core& session, dropped_object const& extension);
 
 }  // namespace ddl

@@ -142,53 +142,6 @@ std::optional<std::string> define_extension(session_core& session, ast node) {
     return std::nullopt;
 }
 
-std::vector<dropped_object> extensions_in(schema::catalog const& catalog, schema::object_id home) {
-    std::vector<dropped_object> found;
-    schema::object_id const database = catalog.schema(home)->database;
-    for (auto const& extension : extensions_of(catalog, database)) {
-        if (extension.schema == home) found.push_back({object_kind::extension, database, extension.name});
-    }
-    return found;
-}
-
-std::vector<dropped_object> users_of_extension(schema::catalog const& catalog, dropped_object const& extension) {
-    std::vector<dropped_object> users;
-    name_space const names{&catalog, extension.id, {}};
-    auto const is_here = [&](schema::object_id home) { return catalog.schema(home)->database == extension.id; };
-    auto const is_among = [&](expression_uses const& uses) { return uses.extensions.contains(extension.name); };
-    auto const names_it = [&](std::string const& text) { return is_among(uses_of_expression(names, text)); };
-    auto const has_its_type = [&](schema::column_descriptor const& column) {
-        return facts(is_array(column.type.id) ? element_of(column.type.id) : column.type.id).pg_name == extension.name;
-    };
-    for (auto const& [id, table] : catalog.tables()) {
-        if (!is_here(table->schema)) continue;
-        for (auto const& column : table->columns) {
-            if (column.dropped) continue;
-            bool const computes = !column.default_of_domain && names_it(column.default_expression);
-            if (has_its_type(column) || (computes && column.generated == schema::generation::always_stored))
-                users.push_back({object_kind::column, id, column.name});
-            else if (computes) users.push_back({object_kind::column_default, id, column.name});
-        }
-        for (auto const& check : table->checks) {
-            if (!check.origin && names_it(check.expression)) users.push_back({object_kind::check, id, check.name});
-        }
-    }
-    for (auto const& [id, view] : catalog.views()) {
-        if (!is_here(view->schema)) continue;
-        if (std::ranges::any_of(view->columns, has_its_type) || is_among(uses_of_query(names, view->query)))
-            users.push_back({object_kind::view, id, {}});
-    }
-    for (auto const& [id, type] : catalog.types()) {
-        if (!type->domain || !is_here(type->schema)) continue;
-        if (has_its_type(type->domain->value) || names_it(type->domain->value.default_expression))
-            users.push_back({object_kind::type, id, {}});
-        for (auto const& check : type->domain->checks) {
-            if (names_it(check.expression)) users.push_back({object_kind::domain_check, id, check.name});
-        }
-    }
-    return users;
-}
-
 void remove_extension(session_core& session, dropped_object const& extension) {
     schema::database_descriptor database = *session.edit().now().database(extension.id);
     std::erase_if(database.extensions, [&](auto const& one) { return one.name == extension.name; });

@@ -194,12 +194,7 @@ std::string drop_owned(session_core& session, ast node) {
             }
             if (object.kind == guarded_kind::database) continue;
             if (object.kind == guarded_kind::sequence && now.sequence(object.id)->owner_table != 0) continue;
-            object_kind const kind = object.kind == guarded_kind::table      ? object_kind::table
-                                     : object.kind == guarded_kind::view     ? object_kind::view
-                                     : object.kind == guarded_kind::sequence ? object_kind::sequence
-                                     : object.kind == guarded_kind::type     ? object_kind::type
-                                                                             : object_kind::schema;
-            plan.target({kind, object.id, {}});
+            plan.target(whole_object(object.kind, object.id));
         }
         auto const everybody = session.edit().now().roles();
         for (auto const& [id, unused] : everybody) {
