@@ -16,6 +16,7 @@
 #include <phantomdb/database/catalog/object_rights.ipp>
 #include <phantomdb/database/catalog/privilege_list.ipp>
 #include <phantomdb/database/catalog/quoting.ipp>
+#include <phantomdb/database/catalog/routine_text.ipp>
 #include <phantomdb/database/catalog/system_tables.ipp>
 #include <phantomdb/database/catalog/token_reader.ipp>
 #include <phantomdb/database/catalog/written_type.ipp>

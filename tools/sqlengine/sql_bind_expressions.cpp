@@ -4,4 +4,6 @@
 #include <phantomdb/sql/bind/coerce.ipp>
 #include <phantomdb/sql/bind/compare.ipp>
 #include <phantomdb/sql/bind/expression.ipp>
+#include <phantomdb/sql/bind/routine_call.ipp>
+#include <phantomdb/sql/bind/variables.ipp>
 #include <phantomdb/sql/bind/window.ipp>

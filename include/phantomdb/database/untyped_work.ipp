@@ -547,6 +547,7 @@ void untyped_work::change(table_shape const& table, function_ref<void(changes&)>
     if (auto const& refuse = work.from->parts().group.refuse_writes) refuse();
     work.refresh();
     bound_table const& bound = work.lock_for_writing(table);
+    exec::refuse_triggers(*bound.stored->table);
     // Rules that SQL computes may leave the transaction with another copy of the same definitions.
     std::shared_ptr<bound_schema const> const schema_kept = work.bound;
     exec::stored_catalog::shared const catalog_kept = work.catalog;

@@ -1,6 +1,7 @@
 /// @file Defines `system_services`: what functions like nextval and pg_get_indexdef ask of the session they run in.
 #pragma once
 
+#include <phantomdb/base/error.hpp>
 #include <phantomdb/query/function.hpp>
 #include <phantomdb/value/datum.hpp>
 
@@ -22,6 +23,11 @@ public:
     /// Calls `emit` with each row of phantomdb_check, until it answers that no more are wanted.
     virtual void check_database(call_context& context,
                                 std::function<bool(std::span<nullable_datum const>)> const& emit) = 0;
+    /// The same for the rows of a routine, with the arguments of `function_id::routine_rows`.
+    virtual void routine_rows(std::span<nullable_datum const>,
+                              std::function<bool(std::span<nullable_datum const>)> const&) {
+        raise(errc::feature_not_supported, "the function needs a SQL session to run in");
+    }
 };
 
 }  // namespace phantomdb::exec

@@ -576,6 +576,7 @@
     X(generate_subscripts, "generate_subscripts", (anyarray, int4), int4, returns_set)\
     X(expand_array, "_pg_expandarray", (array_of(int2)), array_of(int4), returns_set)\
     X(generate_subscripts_reverse, "generate_subscripts", (anyarray, int4, boolean), int4, returns_set)\
+    X(routine_rows, "phantom.routine_rows", (any), text, variadic | nonstrict | returns_set | volatile_) \
     X(phantomdb_check, "phantomdb_check", (), text, returns_set | volatile_)
 
 /// Every family in the order of `function_id`. `exec` keeps one table of kernels a family.

@@ -72,6 +72,12 @@
     X(pg_get_function_result, "pg_get_function_result", (oid), text, stable)                   \
     X(pg_get_function_arguments, "pg_get_function_arguments", (oid), text, stable)             \
     X(pg_get_function_identity_arguments, "pg_get_function_identity_arguments", (oid), text, stable) \
+    X(call_volatile_routine, "phantom.call_volatile_routine", (any), text, variadic | nonstrict | volatile_) \
+    X(call_stable_routine, "phantom.call_stable_routine", (any), text, variadic | nonstrict | stable) \
+    X(call_immutable_routine, "phantom.call_immutable_routine", (any), text, variadic | nonstrict) \
+    X(pg_trigger_depth, "pg_trigger_depth", (), int4, stable) \
+    X(pg_get_functiondef, "pg_get_functiondef", (oid), text, stable) \
+    X(pg_get_function_sqlbody, "pg_get_function_sqlbody", (oid), text, stable) \
     X(pg_get_triggerdef, "pg_get_triggerdef", (oid), text, stable)                             \
     X(pg_get_triggerdef_pretty, "pg_get_triggerdef", (oid, boolean), text, stable)             \
     X(pg_get_ruledef, "pg_get_ruledef", (oid), text, stable)                                   \

@@ -9,6 +9,7 @@
 #include <phantomdb/schema/expression_code.hpp>
 #include <phantomdb/schema/rights.hpp>
 #include <phantomdb/schema/table_options.hpp>
+#include <phantomdb/schema/trigger_descriptor.hpp>
 #include <phantomdb/value/object_names.hpp>
 #include <phantomdb/value/type.hpp>
 #include <phantomdb/value/value.hpp>
@@ -37,6 +38,7 @@ enum class record_kind : char {
     view = 'V',
     sequence = 'Q',
     type = 'Y',
+    routine = 'F',
     role = 'R'
 };
 
@@ -186,6 +188,7 @@ struct table_descriptor {
     std::string comment;
     object_access access;
     std::vector<statistics_descriptor> statistics{};
+    std::vector<trigger_descriptor> triggers{};  ///< by name, the order in which they fire
 
     index_descriptor const* primary_key() const {
         return !indexes.empty() && indexes.front().primary ? &indexes.front() : nullptr;

@@ -14,7 +14,15 @@ namespace phantomdb::schema {
 
 /// A name in its name space.
 struct taken_name {
-    enum class space : char { relation = 'r', type = 'y', schema = 's', database = 'd', role = 'o', statistics = 'x' };
+    enum class space : char {
+        relation = 'r',
+        type = 'y',
+        schema = 's',
+        database = 'd',
+        role = 'o',
+        statistics = 'x',
+        routine = 'f'
+    };
     space where = space::relation;
     object_id parent = 0;  ///< the schema, or a schema's database; else 0
     std::string text;
@@ -46,6 +54,10 @@ inline std::set<taken_name> names_of(database_descriptor const& database) {
 }
 inline std::set<taken_name> names_of(role_descriptor const& role) { return {{taken_name::space::role, 0, role.name}}; }
 
+inline std::set<taken_name> names_of(routine_descriptor const& routine) {
+    return {{taken_name::space::routine, routine.schema, routine.identity()}};
+}
+
 /// Who has the name; 0: nobody.
 inline object_id holder_of(catalog const& in, taken_name const& name) {
     auto const id_of = [](auto const& found) { return found ? found->id : object_id{0}; };
@@ -56,6 +68,12 @@ inline object_id holder_of(catalog const& in, taken_name const& name) {
         case taken_name::space::database: return id_of(in.find_database(name.text));
         case taken_name::space::role: return id_of(in.find_role(name.text));
         case taken_name::space::statistics: return id_of(find_statistics(in, name.parent, name.text));
+        case taken_name::space::routine:
+            for (auto const& [id, routine] : in.all<routine_descriptor>()) {
+                if (routine->schema == name.parent && name.text.starts_with(routine->name) &&
+                    routine->identity() == name.text)
+                    return id;
+            }
     }
     return 0;
 }
@@ -85,6 +103,11 @@ inline void add_own_uses(std::set<object_id>& uses, table_descriptor const& tabl
     }
     for (auto const& key : table.foreign_keys) uses.insert(key.referenced_table);
     for (auto const& object : table.statistics) uses.insert(object.schema);
+    for (auto const& trigger : table.triggers) uses.insert(trigger.routine);
+}
+inline void add_own_uses(std::set<object_id>& uses, routine_descriptor const& routine) {
+    uses.insert(routine.result.used_object());
+    for (auto const& parameter : routine.parameters) uses.insert(parameter.declared.used_object());
 }
 inline void add_own_uses(std::set<object_id>& uses, view_descriptor const& view) {
     uses.insert(view.uses.begin(), view.uses.end());

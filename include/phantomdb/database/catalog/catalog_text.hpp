@@ -103,6 +103,19 @@ inline std::string rule_text(schema::catalog const& catalog, std::string const& 
     for (std::size_t i = 0; i < tokens.size(); ++i) {
         // schema . type, where a type can stand: behind :: and AS, and in front of a constant
         bool const has_schema = i + 2 < tokens.size() && tokens[i + 1].is('.');
+        auto const is_called = [&](auto const& entry) {
+            return is_visible(entry.second->schema) && quote_name(entry.second->name) == tokens[i + 2].text &&
+                   quote_name(catalog.schema(entry.second->schema)->name) == tokens[i].text;
+        };
+        if (has_schema && i + 3 < tokens.size() && tokens[i + 3].is('(')) {
+            for (auto const& entry : catalog.all<schema::routine_descriptor>()) {
+                if (!is_called(entry)) continue;
+                made.append(text, from, tokens[i].begin - from);
+                from = tokens[i + 2].begin;
+                break;
+            }
+            if (from > tokens[i].begin) continue;
+        }
         bool const is_type = has_schema && ((i > 0 && (tokens[i - 1].is(':') || tokens[i - 1].is_word("as"))) ||
                                             (i + 3 < tokens.size() && tokens[i + 3].text.starts_with('\'')));
         if (is_type && is_shown_alone(tokens[i].text, tokens[i + 2].text)) {

@@ -4,6 +4,7 @@
 #include <phantomdb/database/catalog/function_ids.hpp>
 #include <phantomdb/database/catalog/object_lookup.hpp>
 #include <phantomdb/database/catalog/quoting.hpp>
+#include <phantomdb/database/catalog/routine_text.hpp>
 #include <phantomdb/database/catalog/value_functions.hpp>
 #include <phantomdb/query/function_resolution.hpp>
 #include <phantomdb/schema/name_parts.hpp>
@@ -33,6 +34,7 @@ constexpr named_type types_without_values[] = {{"tid", "tid", 27},
                                                {"cid", "cid", 29},
                                                {"pg_node_tree", "pg_node_tree", 194},
                                                {"aclitem", "aclitem", 1033},
+                                               {"refcursor", "refcursor", 1790},
                                                {"record", "record", 2249},
                                                {"cstring", "cstring", 2275},
                                                {"\"any\"", "any", 2276},
@@ -169,6 +171,10 @@ std::vector<std::string> split_operator(std::string_view written) {
     return {std::string(written.substr(0, dot)), std::string(written.substr(dot + 1))};
 }
 
+auto stored_routines(name_space const& names, std::vector<std::string> const& parts) {
+    return routines_named(names, parts.size() > 1 ? parts[parts.size() - 2] : "", parts.back());
+}
+
 /// The one with exactly these arguments.
 std::optional<std::uint32_t> find_call(std::string_view written, bool operators, object_lookup const& scope) {
     written_call const call = split_call(written);
@@ -186,6 +192,14 @@ std::optional<std::uint32_t> find_call(std::string_view written, bool operators,
         for (std::size_t i = 0; same && i < types.size(); ++i)
             same = oid_of_declared(one.signature->arguments[i]) == types[i];
         if (same) return one.id;
+    }
+    if (operators) return std::nullopt;
+    for (auto const& entry : stored_routines(scope.names, parts)) {
+        std::vector<std::uint32_t> inputs;
+        for (auto const& parameter : entry->parameters) {
+            if (parameter.is_input()) inputs.push_back(parameter.declared.oid());
+        }
+        if (inputs == types) return entry->id;
     }
     return std::nullopt;
 }
@@ -267,6 +281,7 @@ std::optional<std::uint32_t> object_lookup::look_up(type_id type, std::string_vi
         }
         case type_id::regproc: {
             auto const parts = schema::split_name(written);
+            if (auto const stored = stored_routines(names, parts); stored.size() == 1) return stored[0]->id;
             auto const found = only(routines_called(parts, false));
             std::uint32_t const of_values =
                 parts.size() == 1 || parts[parts.size() - 2] == "pg_catalog" ? find_value_function(parts.back()) : 0;
@@ -281,8 +296,11 @@ std::optional<std::uint32_t> object_lookup::look_up(type_id type, std::string_vi
 
 std::uint32_t object_lookup::find(type_id type, std::string_view written) const {
     if (auto const found = look_up(type, written)) return *found;
-    bool const several = (type == type_id::regproc && routines_called(schema::split_name(written), false).size() > 1) ||
-                         (type == type_id::regoper && routines_called(split_operator(written), true).size() > 1);
+    bool const several =
+        (type == type_id::regproc && routines_called(schema::split_name(written), false).size() +
+                                             stored_routines(names, schema::split_name(written)).size() >
+                                         1) ||
+        (type == type_id::regoper && routines_called(split_operator(written), true).size() > 1);
     if (type == type_id::regclass || type == type_id::regproc) {
         auto const parts = schema::split_name(written);
         if (parts.size() > 1 && !names.catalog->find_schema(names.database, parts[parts.size() - 2])) {
@@ -300,6 +318,9 @@ std::string object_lookup::relation_name(schema::object_id id, std::string_view 
 
 void object_lookup::append(std::string& out, type_id type, std::uint32_t id) const {
     auto const write_routine = [&] {
+        if (auto const entry = names.catalog->get<schema::routine_descriptor>(id))
+            return void(out +=
+                        type == type_id::regproc ? routine_name(names, *entry) : routine_signature(names, *entry));
         auto const* const of_values = std::ranges::find(value_functions, id, &value_function::id);
         if (of_values != std::end(value_functions)) return void(out += of_values->name);
         function_signature const* found = signature_with_id(id);

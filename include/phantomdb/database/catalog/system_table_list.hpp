@@ -33,7 +33,7 @@
     X(12007, "pg_indexes", "schemaname name, tablename name, indexname name, tablespace name, indexdef text", fill_indexes) \
     X(12008, "pg_views", "schemaname name, viewname name, viewowner name, definition text", fill_pg_views) \
     X(2601, "pg_am", "oid oid, amname name, amhandler text, amtype char", fill_am) \
-    X(1255, "pg_proc", "oid oid, proname name, pronamespace oid, proowner oid, prokind char, proisstrict bool, proretset bool, provolatile char, pronargs int2, prorettype oid, proargtypes oidvector, prosrc text", fill_proc) \
+    X(1255, "pg_proc", "oid oid, proname name, pronamespace oid, proowner oid, prolang oid, procost float4, prorows float4, provariadic oid, prosupport regproc, prokind char, prosecdef bool, proleakproof bool, proisstrict bool, proretset bool, provolatile char, proparallel char, pronargs int2, pronargdefaults int2, prorettype oid, proargtypes oidvector, proallargtypes _oid, proargmodes _char, proargnames _text, proargdefaults text, protrftypes _oid, prosrc text, probin text, prosqlbody text, proconfig _text, proacl _text", fill_proc) \
     X(1213, "pg_tablespace", "oid oid, spcname name, spcowner oid, spcacl _text, spcoptions _text", fill_tablespace) \
     X(3456, "pg_collation", "oid oid, collname name, collnamespace oid, collowner oid, collprovider char, collisdeterministic bool, collencoding int4, collcollate text, collctype text", fill_collation) \
     X(826, "pg_default_acl", "oid oid, defaclrole oid, defaclnamespace oid, defaclobjtype char, defaclacl _text", fill_default_acl) \
@@ -43,7 +43,7 @@
     X(6104, "pg_publication", "oid oid, pubname name, pubowner oid, puballtables bool", nullptr) \
     X(6106, "pg_publication_rel", "oid oid, prpubid oid, prrelid oid, prqual text, prattrs int2vector", nullptr) \
     X(6237, "pg_publication_namespace", "oid oid, pnpubid oid, pnnspid oid", nullptr) \
-    X(2620, "pg_trigger", "oid oid, tgrelid oid, tgparentid oid, tgname name, tgfoid oid, tgtype int2, tgenabled char, tgisinternal bool, tgconstrrelid oid, tgconstrindid oid, tgconstraint oid, tgdeferrable bool, tginitdeferred bool", nullptr) \
+    X(2620, "pg_trigger", "oid oid, tgrelid oid, tgparentid oid, tgname name, tgfoid oid, tgtype int2, tgenabled char, tgisinternal bool, tgconstrrelid oid, tgconstrindid oid, tgconstraint oid, tgdeferrable bool, tginitdeferred bool, tgnargs int2, tgattr int2vector, tgargs bytea, tgqual text, tgoldtable name, tgnewtable name", fill_trigger) \
     X(3501, "pg_enum", "oid oid, enumtypid oid, enumsortorder float4, enumlabel name", fill_enum) \
     X(3541, "pg_range", "rngtypid oid, rngsubtype oid, rngmultitypid oid, rngcollation oid, rngsubopc oid", nullptr) \
     X(3079, "pg_extension", "oid oid, extname name, extowner oid, extnamespace oid, extrelocatable bool, extversion text", fill_extension) \

@@ -4,6 +4,7 @@
 #include <phantomdb/database/system/call.hpp>
 #include <phantomdb/database/system/catalog_functions.hpp>
 #include <phantomdb/database/system/privilege_functions.hpp>
+#include <phantomdb/database/system/routine_functions.hpp>
 #include <phantomdb/database/system/sequence_functions.hpp>
 #include <phantomdb/database/system/storage_functions.hpp>
 
@@ -65,6 +66,7 @@ private:
 nullable_datum system_call::common_answer(function_id which) const {
     if (auto const result = sequence_functions(*this).answer(which)) return *result;
     if (auto const result = statement_functions(*this).answer(which)) return *result;
+    if (auto const result = routine_functions(*this).answer(which)) return *result;
     if (auto const result = catalog_functions(*this).answer(which)) return *result;
     if (auto const result = storage_functions(*this).answer(which)) return *result;
     if (auto const result = privilege_functions(*this).answer(which)) return *result;

@@ -78,10 +78,8 @@ public:
             case function_id::pg_get_function_result:
             case function_id::pg_get_function_arguments:
             case function_id::pg_get_function_identity_arguments: return function_text(which);
-            // There are no partitions, triggers or rules to describe.
+            // There are no partitions or rules to describe.
             case function_id::pg_partition_ancestors:
-            case function_id::pg_get_triggerdef:
-            case function_id::pg_get_triggerdef_pretty:
             case function_id::pg_get_ruledef:
             case function_id::pg_get_ruledef_pretty:
             case function_id::pg_get_partkeydef: return nullable_datum{};

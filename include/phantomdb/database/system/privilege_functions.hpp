@@ -114,6 +114,11 @@ private:
     }
     nullable_datum may_call(schema::object_id who, schema::object_id id, std::string_view asked) const {
         auto const wanted = rights_named(asked, 'f');
+        if (auto const entry = catalog_.get<schema::routine_descriptor>(id)) {
+            guarded_object const object = guarded_object_of(catalog_, *entry);
+            return boolean((rights_on(catalog_, who, object) & wanted.plain) != 0 ||
+                           grantable_on(catalog_, who, object) != 0);
+        }
         function_signature const* const found = signature_with_id(id);
         if (!found && std::ranges::count(value_functions, id, &value_function::id) == 0) return {};
         auto const is_it = [&](function_id one) { return found && signature_of(one).name == found->name; };

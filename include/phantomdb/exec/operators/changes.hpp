@@ -76,6 +76,19 @@ struct row_copy {
     }
 };
 
+/// Shows BEFORE ROW triggers the new row in `out`, and puts there what they make of it. Returns false if they want it left out.
+inline bool passes_triggers(dynamic_context& context, schema::table_layout const& layout, std::string_view key,
+                            row_copy const* before, row_copy& scratch, chunk_builder& out, std::size_t offset) {
+    trigger_events* const events = context.shared.writer.triggers_of(layout);
+    if (events == nullptr) return true;
+    scratch.take(out, offset, layout.table->columns.size());
+    schema::row_reference const old_row = before ? before->reference() : schema::row_reference{};
+    proposed_row const proposed{scratch.values, scratch.nulls, context.call.memory};
+    if (!events->before_row(layout, key, before ? &old_row : nullptr, &proposed)) return false;
+    for (std::size_t c = 0; c < scratch.values.size(); ++c) out.put(offset + c, scratch.reference().at(c));
+    return true;
+}
+
 /// ON CONFLICT: which index arbitrates, and what DO UPDATE does.
 struct conflict_rule {
     query::conflict_action action = query::conflict_action::fail;
@@ -104,6 +117,7 @@ struct insert_rows {
             for (std::size_t i = 0; i < unit.count; ++i) {
                 auto cells = values.get(unit.row(i));
                 for (std::size_t c = 0; c < width; ++c) out.put(c, cells[c]);
+                if (!passes_triggers(context, *layout, {}, nullptr, row, out, 0)) continue;
                 rules.apply(context, *layout, out, 0);
                 row.take(out, 0, width);
                 if (conflict.action != query::conflict_action::fail) {
@@ -177,8 +191,11 @@ private:
             out.put(c, kept);
         }
         for (std::size_t k = 0; k < conflict.assigned.size(); ++k) out.put(conflict.assigned[k], cells[k]);
-        rules.apply(context, *layout, out, 0);
         row_copy after;
+        if (!passes_triggers(context, *layout, rival.row_key, &before, after, out, 0)) return false;
+        rules.apply(context, *layout, out, 0);
+        if (writer.has_nested_statements() && writer.transaction().latest(rival.row_key) != stored)
+            throw changed_by_routine("updated");
         after.take(out, 0, width);
         touched.emplace(writer.update(*layout, rival.row_key, before.reference(), after.reference()));
         return true;
@@ -213,9 +230,15 @@ struct update_rows {
                 for (std::size_t c = 0; c < types.size(); ++c) out.put(c, unit.at(c, row));
                 auto cells = values.get(row);
                 for (std::size_t k = 0; k < assigned.size(); ++k) out.put(offset + assigned[k], cells[k]);
+                auto const passes = [&] {
+                    claim.require_as_read(key, "updated");
+                    return passes_triggers(context, *layout, key, &before, after, out, offset);
+                };
+                if (!layout->table->triggers.empty() && !claim.take(key, passes)) continue;
                 rules.apply(context, *layout, out, offset);
                 after.take(out, offset, width);
                 auto const change = [&] {
+                    claim.require_as_read(key, "updated");
                     context.shared.writer.update(*layout, key, before.reference(), after.reference());
                     return true;
                 };
@@ -250,7 +273,13 @@ struct erase_rows {
                 std::string_view key = row.at(offset + width).value.t;
                 if (!done.emplace(key).second) return false;
                 before.take(unit, row.number, offset, width);
-                auto const change = [&] { return context.shared.writer.erase(*layout, key, before.reference()), true; };
+                auto const change = [&] {
+                    claim.require_as_read(key, "deleted");
+                    schema::row_reference const old_row = before.reference();
+                    trigger_events* const events = context.shared.writer.triggers_of(*layout);
+                    if (events && !events->before_row(*layout, key, &old_row, nullptr)) return false;
+                    return context.shared.writer.erase(*layout, key, old_row), true;
+                };
                 if (!claim.take(key, change)) return false;
                 ++context.shared.changed_rows;
                 return true;
@@ -277,8 +306,10 @@ struct lock_rows {
         row_claim claim(context, number, runs_once, mode, wait);
         auto const held = [&](chunk_row const& row) {
             nullable_datum key = row.at(key_position);
-            return key.null || claim.take(key.value.t,
-                                          [&] { return context.shared.transaction.lock_row(key.value.t, mode, wait); });
+            return key.null || claim.take(key.value.t, [&] {
+                if (!context.shared.transaction.lock_row(key.value.t, mode, wait)) return false;
+                return claim.require_as_read(key.value.t, nullptr), true;
+            });
         };
         flow_signal const answer = child.run(context, [&](chunk& unit) {
             if (!one_by_one) return chunk_flow::keep_rows(unit, held, sink);

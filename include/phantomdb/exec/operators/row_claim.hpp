@@ -8,6 +8,7 @@
 ///   3. This time the operator takes locked rows alone.
 #pragma once
 
+#include <phantomdb/exec/table/writer.hpp>
 #include <phantomdb/exec/vector/dynamic_context.hpp>
 #include <phantomdb/mvcc/options.hpp>
 
@@ -42,6 +43,20 @@ public:
         }
         shared_.transaction.lock(key, mode_, wait_);
         return false;
+    }
+
+    /// For `change` to call. Statements of routines move the transaction's snapshot and write rows themselves, so a lock no longer shows
+    /// that the row is as this statement has read it. 27000 with `verb`, unless that is null, where a routine has changed the row.
+    void require_as_read(std::string_view key, char const* verb) const {
+        if (!shared_.writer.has_nested_statements()) return;
+        shared_.transaction.lock_row(key, mode_, wait_);
+        auto const bytes = [&](auto const& rows) {
+            auto const row = rows.get(key);
+            return row ? std::optional<std::string>(row->value) : std::nullopt;
+        };
+        if (auto const seen = shared_.view.get(key); seen && shared_.transaction.latest(key) == *seen) return;
+        if (bytes(shared_.view.base()) != bytes(shared_.transaction.view().base())) throw mvcc::statement_restart();
+        if (verb != nullptr) throw changed_by_routine(verb);
     }
 
     /// At the end of the input: begins the statement again if a row had changed.

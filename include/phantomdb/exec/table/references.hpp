@@ -15,7 +15,7 @@ inline bool table_writer::has_target(schema::table_layout const& layout, schema:
     auto parent = layout_of(key.referenced_table);
     target_key target = key_of_target(*parent, key, layout, row);
     if (!target.possible) return false;
-    if (seen_targets_.contains(target.bytes)) return true;
+    if (seen_targets_.contains(target.bytes) && !has_nested_statements()) return true;
     if (target.is_row) {
         if (!is_there(target.bytes)) return false;  // without a lock that keeps others waiting
         if (!with_.transaction.lock(target.bytes, mvcc::lock_mode::key_share, wait)) return false;
@@ -212,11 +212,23 @@ inline void table_writer::run_parent(pending_check const& check, schema::table_l
     std::vector<datum> new_values;
     std::vector<std::uint8_t> new_nulls;
     if (!check.removed) parent->decode(check.next, new_values, new_nulls);
-    for (auto const& [row_key, bytes] : referring(child, key, *parent, old_row, SIZE_MAX)) {
+    trigger_events* const events = triggers_of(child);
+    auto const event =
+        action == cascade && check.removed ? schema::trigger_event::erase : schema::trigger_event::update;
+    if (events) events->begin_rows(child, event, key.columns);
+    auto const children = referring(child, key, *parent, old_row, SIZE_MAX);
+    if (events) {  // now, because a trigger may move the snapshot that locks are judged by
+        for (auto const& entry : children) with_.transaction.lock_row(entry.first, mvcc::lock_mode::no_key_update);
+    }
+    for (auto const& [row_key, bytes] : children) {
+        if (has_nested_statements() && with_.transaction.latest(row_key) != bytes) {
+            with_.transaction.lock_row(row_key, mvcc::lock_mode::no_key_update);
+            throw changed_by_routine(event == schema::trigger_event::erase ? "deleted" : "updated");
+        }
         child.decode(bytes, values, nulls);
         schema::row_reference before{values.data(), nulls.data()};
         if (action == cascade && check.removed) {
-            erase(child, row_key, before);
+            if (!events || events->before_row(child, row_key, &before, nullptr)) erase(child, row_key, before);
             continue;
         }
         std::vector<datum> next_values = values;
@@ -249,9 +261,12 @@ inline void table_writer::run_parent(pending_check const& check, schema::table_l
             next_nulls[to] = next.null;
         }
         arena memory;
+        proposed_row const proposed{next_values, next_nulls, memory};
+        if (events && !events->before_row(child, row_key, &before, &proposed)) continue;
         if (with_.apply_rules) with_.apply_rules(child, next_values, next_nulls, memory);
         update(child, row_key, before, {next_values.data(), next_nulls.data()});
     }
+    if (events) events->end_rows(child, event, turn());
     // A default may be the very key that is gone: those rows refer to it as before.
     if (action == set_default) refuse_references();
 }

@@ -7,6 +7,7 @@
 
 #include <cstdint>
 #include <optional>
+#include <span>
 #include <vector>
 
 namespace phantomdb::exec {
@@ -39,7 +40,7 @@ private:
     nullable_datum run_in_list(part const& one, call_context& call, schema::row_reference row) const;
     nullable_datum run_array_test(part const& one, call_context& call, schema::row_reference row) const;
     /// Calls the function of `one` with these, which have the types of its operands.
-    nullable_datum ask(part const& one, call_context& call, std::vector<nullable_datum> const& values) const;
+    nullable_datum ask(part const& one, call_context& call, std::span<nullable_datum const> values) const;
     nullable_datum ask(part const& one, call_context& call, nullable_datum const& left, sql_type left_type,
                        nullable_datum const& right, sql_type right_type) const;
     sql_type type_of(part const& one, std::size_t operand) const {

@@ -10,6 +10,8 @@
 #include <algorithm>
 #include <utility>
 
+#include <boost/container/small_vector.hpp>
+
 namespace phantomdb::exec {
 
 namespace detail {
@@ -62,9 +64,9 @@ nullable_datum row_program::run(std::size_t at, call_context& call, schema::row_
         case step::column: return row.at(static_cast<std::size_t>(one.said.number));
         case step::literal: return one.said.constant ? one.said.constant->get() : nullable_datum{};
         case step::call: {
-            std::vector<nullable_datum> values;
+            boost::container::small_vector<nullable_datum, 4> values;
             for (std::size_t i = 0; i < one.said.operands.size(); ++i) values.push_back(operand(i));
-            return ask(one, call, values);
+            return ask(one, call, {values.data(), values.size()});
         }
         case step::cast: {
             nullable_datum const from = operand(0);
@@ -178,10 +180,10 @@ nullable_datum row_program::run_array_test(part const& one, call_context& call, 
     return unknown ? nullable_datum{} : detail::truth(all);
 }
 
-nullable_datum row_program::ask(part const& one, call_context& call, std::vector<nullable_datum> const& values) const {
+nullable_datum row_program::ask(part const& one, call_context& call, std::span<nullable_datum const> values) const {
     bool const has_null = std::ranges::any_of(values, [](nullable_datum const& value) { return value.null; });
     if (one.strict && has_null) return {};
-    std::vector<kernel_input> types(values.size());
+    boost::container::small_vector<kernel_input, 4> types(values.size());
     for (std::size_t i = 0; i < types.size(); ++i) types[i].type = type_of(one, i);
     return one.call(call, {values.data(), types.data(), values.size()});
 }

@@ -17,6 +17,7 @@
 #include <phantomdb/exec/table/request_meter.hpp>
 #include <phantomdb/exec/table/row_errors.hpp>
 #include <phantomdb/exec/table/row_numbers.hpp>
+#include <phantomdb/exec/table/trigger_events.hpp>
 #include <phantomdb/schema/catalog.hpp>
 #include <phantomdb/schema/table_layout.hpp>
 
@@ -67,6 +68,7 @@ struct writer_surroundings {
         apply_rules{};
     /// The statement changes tables in several places: a row that one refers to may be removed by another one.
     bool several_changes = false;
+    trigger_events* triggers = nullptr;  ///< null: tables with triggers are refused
 };
 
 /// Writes rows for one statement. Not thread-safe. Call `finish` at the end of the statement. When anything throws, the
@@ -94,6 +96,7 @@ public:
         for (auto const& key : layout.table->foreign_keys)
             check_reference(layout, key, row, row_key_, with_.several_changes);
         if (with_.usage) ++counted(layout, meter).inserted;
+        if (auto* const events = triggers_of(layout)) events->after_row(layout, nullptr, &row, turn());
         return row_key_;
     }
 
@@ -168,6 +171,7 @@ public:
             check_reference(layout, reference, after, row_key_, is_own || with_.several_changes);
         }
         if (with_.usage) ++counted(layout, meter).updated;
+        if (auto* const events = triggers_of(layout)) events->after_row(layout, &before, &after, turn());
         return row_key_;
     }
 
@@ -186,6 +190,7 @@ public:
         with_.transaction.erase(old_key);
         note_parent_change(layout, before, nullptr);
         if (with_.usage) ++counted(layout, meter).deleted;
+        if (auto* const events = triggers_of(layout)) events->after_row(layout, &before, nullptr, turn());
     }
 
     /// Adds the entry of a new index for a row that is there; gives its size. 23505.
@@ -210,7 +215,10 @@ public:
 
     /// The end of the statement: actions, and the checks that do not wait for the commit. 23503.
     void finish() {
-        while (!now_.empty()) {
+        for (;;) {
+            if (with_.triggers) with_.triggers->fire(checks_run_);
+            if (now_.empty()) return;
+            ++checks_run_;
             pending_check check = std::move(now_.front());
             now_.pop_front();
             run(check);
@@ -249,6 +257,16 @@ public:
                            schema::row_reference row) {
         if (!has_target(layout, key, row, mvcc::lock_wait::block)) throw_no_target(layout, key, row);
     }
+
+    /// Null where the table has no triggers to fire. 0A000 where it has some and this writer cannot fire them.
+    trigger_events* triggers_of(schema::table_layout const& layout) const {
+        if (layout.table->triggers.empty()) return nullptr;
+        if (!with_.triggers) refuse_triggers(*layout.table);
+        return with_.triggers;
+    }
+    bool has_nested_statements() const { return with_.triggers && with_.triggers->has_nested_statements(); }
+    /// The place of what is queued now among the checks of the statement.
+    std::size_t turn() const { return checks_run_ + now_.size(); }
 
     sql_transaction& transaction() const { return with_.transaction; }
     format_settings const& settings() const { return with_.settings; }
@@ -374,6 +392,7 @@ private:
     schema::object_id numbered_ = 0;
     usage_slot counted_;
     std::list<pending_check> now_;
+    std::size_t checks_run_ = 0;
     boost::unordered_flat_set<std::string> seen_targets_;  // keys found and locked by this statement
 };
 

@@ -9,6 +9,7 @@
 #include <phantomdb/database/catalog/object_rights.hpp>
 #include <phantomdb/query/ir.hpp>
 #include <phantomdb/schema/catalog.hpp>
+#include <phantomdb/sql/bind/variables.hpp>
 #include <phantomdb/sql/parse/ast.hpp>
 #include <phantomdb/sql/result_column.hpp>
 #include <phantomdb/value/format_settings.hpp>
@@ -40,6 +41,7 @@ struct bind_context {
     /// Types of $1, $2, …; `unknown` is inferred. With `infer_parameters` there may be more in the statement than here.
     std::vector<sql_type> parameters;
     bool infer_parameters = false;
+    variable_names* variables = nullptr;  ///< of the routine that the statement stands in
     /// Types of the columns that the result of a SELECT is assigned to: its values are converted as INSERT would. Empty: as they are.
     std::vector<sql_type> assigned_to;
     bool keep_unknown = false;  ///< a result column that is a constant in quotes stays of type unknown
@@ -96,6 +98,7 @@ struct bound_statement {
     std::vector<noted_name> names;                ///< as `bind_context::notes_names` asks, also in subqueries
     std::vector<relation_use> uses;               ///< of tables and views, in the order in which rights are asked for
     std::uint64_t catalog_version = 0;
+    std::vector<bound_call> calls;  ///< inner ones first
 };
 
 /// Binds a statement. `text` is the script the parse tree came from, for positions; may be empty.

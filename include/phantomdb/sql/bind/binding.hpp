@@ -17,6 +17,8 @@
 ///     compare.ipp           operators, IN, BETWEEN, rows, subqueries as operands
 ///     array.ipp             ARRAY, subscripts of arrays, ANY and ALL over them
 ///     call.ipp              function and aggregate calls
+///     routine_call.ipp      calls of functions and procedures of the catalog
+///     variables.ipp         variables of the routine that a statement stands in
 ///     window.ipp            window calls
 ///     coerce.ipp            literals, types, casts
 ///     insert.ipp            INSERT
@@ -291,6 +293,22 @@ private:
     std::vector<query::sort_key> call_order(ast_list items);
     [[noreturn]] void no_such_function(std::string_view name, std::vector<node> const& arguments, std::int64_t location,
                                        bool ambiguous);
+
+    // bind_routine_call
+    ast function_item_;  ///< the function of FROM that is being bound
+    node routine_call(ast e, std::vector<node> const& operands, bool is_call_statement = false);
+    node routine_scan(node called, std::vector<result_column> const& columns);
+    bound_rows call_statement(ast statement);
+
+    // bind_variables
+    std::optional<bound_variable> find_variable(ast reference) const;
+    node variable_reference(ast reference);
+    node variable_part(bound_variable::part const& part);
+    node whole_variable(bound_variable const& record, ast reference);
+    static bool is_star(ast e) { return e.is("ColumnRef") && e.list("fields").back().is("A_Star"); }
+    bool is_record_variable(ast e) const;
+    bool expand_variable(ast e, std::vector<target>& into);
+    node variable_assignment(ast e);
 
     // bind_window
     static bool is_window_function(std::string_view name);

@@ -23,18 +23,23 @@ bool is_aggregate_name(std::string_view name) { return !query::detail::aggregate
 node binding::call_node(ast e) {
     auto names = e.names("funcname");
     std::string_view name = names.back();
+    if (context_.variables && names.size() == 2 && names[0] == "phantom" && name == "assigned")
+        return variable_assignment(e);
     std::string own;  // of the schema phantom, in which names are kept whole
     std::int64_t location = e.location();
     std::vector<node> operands;
     std::size_t const set_calls = set_call_count();
     ast_list given = e.list("args");
     for (ast item : given) {
-        if (item.is("NamedArgExpr"))
-            throw at(error(errc::feature_not_supported, "named arguments are not supported"), item);
-        node const operand = expression(item);
+        node const operand = expression(item.is("NamedArgExpr") ? item["arg"] : item);
         // So JDBC passes what a function gives back.
         bool const is_result = type(operand) == type_id::void_ && expr(operand).kind == expression_kind::parameter;
         if (!is_result) operands.push_back(operand);
+    }
+    if (node const called = routine_call(e, operands); called != none) return called;
+    for (ast item : given) {
+        if (item.is("NamedArgExpr"))
+            throw at(error(errc::feature_not_supported, "named arguments are not supported"), item);
     }
     if (e.flag("func_variadic"))
         throw at(error(errc::feature_not_supported, "VARIADIC arguments are not supported"), e);
@@ -87,7 +92,7 @@ node binding::call(std::string_view name, std::vector<node> operands, std::int64
     std::vector<type_id> types;
     for (node operand : operands) types.push_back(type(operand));
     auto found = query::resolve<function_id>(name, types);
-    if (found && found.id == function_id::in_domain)
+    if (found && (found.id == function_id::in_domain || calls_routine(found.id)))
         no_such_function(name, operands, location, false);  // casts call it
     if (!found && operands.size() == 1 && explicit_call) {
         if (auto to = find_type(name); to && *to != type_id::void_) {

@@ -252,12 +252,17 @@ node binding::nullif_node(ast e) {
     return q_.add(made);
 }
 
-bool binding::is_row(ast e) const { return e.is("RowExpr"); }
+bool binding::is_row(ast e) const { return e.is("RowExpr") || is_record_variable(e); }
 
 std::vector<node> binding::row_of(ast e) {
-    if (!e.is("RowExpr")) throw at(error(errc::datatype_mismatch, "a row is expected here"), e);
+    if (!is_row(e)) throw at(error(errc::datatype_mismatch, "a row is expected here"), e);
     std::vector<node> fields;
-    for (ast field : e.list("args")) fields.push_back(expression(field));
+    std::vector<target> parts;
+    expand_variable(e, parts);
+    for (ast field : e.list("args")) {
+        if (!is_star(field) || !expand_variable(field, parts)) parts.push_back({{}, expression(field)});
+    }
+    for (target const& part : parts) fields.push_back(part.value);
     return fields;
 }
 

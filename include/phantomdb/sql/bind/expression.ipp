@@ -97,6 +97,7 @@ node binding::constant_node(ast e) {
 }
 
 node binding::parameter_reference(ast e) {
+    if (node const variable = variable_reference(e); variable != none) return variable;
     std::int64_t number = e.number("number");
     auto& known = made_.parameters;
     if (number < 1 || number > 65535 ||

@@ -201,7 +201,7 @@ bound_rows binding::functions_together(std::vector<ast> const& written) {
 /// A function in FROM may always refer to items on its left.
 binding::from_item binding::from_function(ast item) {
     ast_list functions = item.list("functions");
-    if (item.has("coldeflist")) throw error(errc::feature_not_supported, "a column definition list is not supported");
+
     ast e = functions.front().list("items").front();
     bool before = std::exchange(scope_->lateral_active, true);
     std::string name = figure_name(e);
@@ -217,7 +217,9 @@ binding::from_item binding::from_function(ast item) {
         // A set-returning call leaves its scan behind, just as in a select list.
         std::size_t known = scope_->set_calls.size();
         clause_entry entered(*this, clause::from_function);
+        ast const outer_item = std::exchange(function_item_, item);
         value = expression(e);
+        function_item_ = outer_item;
         set = scope_->set_calls.size() > known;
         if (set && (scope_->set_calls.size() > known + 1 || set_call_of(expr(value)) == none)) {
             node const inner = rel(scope_->set_calls[known].scan).expressions.first;
@@ -226,6 +228,8 @@ binding::from_item binding::from_function(ast item) {
         }
     }
     scope_->lateral_active = before;
+    if (item.has("coldeflist") && !(set && calls_routine(expr(set_call_of(expr(value))).function)))
+        throw error(errc::feature_not_supported, "a column definition list is not supported");
     if (several) {
         // Each function names its column.
     } else if (set) {

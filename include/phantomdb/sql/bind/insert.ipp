@@ -76,6 +76,20 @@ node binding::insert_rows(ast statement, shared_table const& table, std::vector<
     };
     if (lists.size() == 1) {  // one row needs no relation of its own
         ast_list items = lists.front().list("items");
+        if (context_.variables && std::ranges::any_of(items, is_star)) {  // VALUES (NEW.*)
+            std::vector<target> parts;
+            for (ast item : items) {
+                if (is_star(item) && expand_variable(item, parts)) continue;
+                parts.push_back({{}, item.is("SetToDefault") ? none : expression(item, where)});
+            }
+            if (parts.size() > columns.size())
+                throw error(errc::syntax_error, "INSERT has more expressions than target columns");
+            check_row_width(parts.size(), columns.size(), {}, column_items);
+            for (std::size_t i = 0; i < parts.size(); ++i)
+                values.push_back(parts[i].value == none ? default_of(*table, columns[i])
+                                                        : assigned(*table, columns[i], parts[i].value));
+            return unary(relation_kind::nothing, none);
+        }
         check_row_width(items.size(), columns.size(), items, column_items);
         where = clause::insert_list;
         for (std::size_t i = 0; i < items.size(); ++i) values.push_back(value_of(items[i], columns[i]));

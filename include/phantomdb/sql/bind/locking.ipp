@@ -35,6 +35,7 @@ bool is_plain_call(ast call) {
     std::string_view const name = call.names("funcname").back();
     if (call.has("over") || !query::detail::aggregates_named(name).empty()) return false;
     auto const functions = query::detail::functions_named(name);
+    if (functions.empty() && !find_type(name)) return false;  // a routine of the catalog
     return std::ranges::all_of(functions, [](function_id id) {
         return signature_of(id).changes() != volatility::volatile_ && !signature_of(id).is_set_returning();
     });

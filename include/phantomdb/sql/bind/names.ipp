@@ -56,6 +56,7 @@ std::size_t distance(std::string_view a, std::string_view b) {
 }  // namespace
 
 node binding::column_reference(ast reference) {
+    if (node const variable = variable_reference(reference); variable != none) return variable;
     ast_list fields = reference.list("fields");
     if (fields.back().is("A_Star")) {
         throw at(error(errc::feature_not_supported, "whole rows are not supported as values"), reference);

@@ -47,6 +47,10 @@ std::string text_edits::apply(std::string_view text, std::size_t begin, std::siz
 
 void settle_constants(bound_statement const& bound, std::string_view text, text_edits& edits) {
     query::query_view const q = bound.query.view();
+    for (bound_call const& call : bound.calls) {
+        if (call.location >= 0 && !call.missing_prefix.empty())
+            edits.insert(static_cast<std::size_t>(call.location), call.missing_prefix);
+    }
     for (std::size_t i = 0; i < bound.literal_sources.size(); ++i) {
         literal_source const& source = bound.literal_sources[i];
         query::literal const& read = q.literals[i];

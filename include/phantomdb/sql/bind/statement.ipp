@@ -70,6 +70,7 @@ bound_rows binding::query_of(ast statement, bool keep_unknown) {
         explicit deeper(int& of) : depth(of) { ++depth; }
         ~deeper() { --depth; }
     } const inside(query_depth_);
+    if (statement.is("CallStmt")) return call_statement(statement);
     if (statement.is("InsertStmt")) return insert(statement);
     if (statement.is("UpdateStmt")) return update(statement);
     if (statement.is("DeleteStmt")) return erase(statement);

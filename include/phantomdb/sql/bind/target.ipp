@@ -32,6 +32,7 @@ std::vector<target> binding::target_list(ast_list items, clause where) {
 }
 
 void binding::expand_star(ast reference, std::vector<target>& into) {
+    if (expand_variable(reference, into)) return;
     ast_list fields = reference.list("fields");
     noted_name noted{noted_name::kind::star, reference.location(), {}};
     if (noted.location < 0 && !scope_->items.empty())

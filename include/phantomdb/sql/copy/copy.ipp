@@ -4,6 +4,7 @@
 #include <phantomdb/sql/define/ddl.hpp>
 #include <phantomdb/sql/parse/source_text.hpp>
 #include <phantomdb/sql/parse/statement_option.hpp>
+#include <phantomdb/sql/routine/triggers.hpp>
 #include <phantomdb/sql/session/compiled_query.hpp>
 #include <phantomdb/sql/session/core.hpp>
 #include <phantomdb/value/text_decoder.hpp>
@@ -265,16 +266,18 @@ public:
           table_(std::move(table)),
           columns_(std::move(columns)),
           layout_(session.layouts.of(table_)),
-          writer_(session.writing()),
+          triggers_(session, {&table_->id, 1}),
+          writer_(triggers_.writing()),
           values_(table_->columns.size()),
           nulls_(table_->columns.size(), 1) {
-        bool plain = table_->checks.empty();
+        bool plain = table_->checks.empty() && table_->triggers.empty();
         for (std::size_t i = 0; i < table_->columns.size(); ++i) {
             auto const& column = table_->columns[i];
             bool given = std::find(columns_.begin(), columns_.end(), static_cast<std::int16_t>(i)) != columns_.end();
             if (!given && !column.dropped && !column.default_expression.empty()) plain = false;
         }
         if (!plain) prepare_insert();
+        triggers_.begin_rows(*layout_, schema::trigger_event::insert, {});
     }
 
     /// `current_column` says which one a failure is about.
@@ -304,6 +307,8 @@ public:
             parameters_[i].null = nulls_[column] != 0;
             parameters_[i].value = values_[column];
         }
+        if (!table_->triggers.empty())  // for them all rows are one statement
+            return void(pl::insert_values(session_, *compile(session_, *insert_), parameters_, writer_));
         struct ignoring_sink final : result_sink {
             void begin_rows(std::vector<result_column> const&) override {}
             bool rows(row_block const&) override { return true; }
@@ -311,7 +316,10 @@ public:
         run_query(session_, *insert_, parameters_, none);
     }
 
-    void finish() { writer_.finish(); }
+    void finish() {
+        triggers_.end_query(writer_.turn());
+        writer_.finish();
+    }
 
 private:
     void prepare_insert() {
@@ -334,6 +342,7 @@ private:
     std::shared_ptr<schema::table_descriptor const> table_;
     std::vector<std::int16_t> columns_;
     std::shared_ptr<schema::table_layout const> layout_;
+    pl::running_statement triggers_;
     exec::table_writer writer_;
     std::vector<datum> values_;
     std::vector<std::uint8_t> nulls_;

@@ -9,6 +9,7 @@
 #include <phantomdb/sql/parse/source_text.hpp>
 #include <phantomdb/sql/parse/statement_option.hpp>
 #include <phantomdb/sql/parse/types.hpp>
+#include <phantomdb/sql/routine/define.hpp>
 #include <phantomdb/sql/session/maintenance_work.hpp>
 #include <phantomdb/value/castable.hpp>
 
@@ -62,13 +63,12 @@ public:
             if (std::string const index(command["def"].text("name")); !index.empty()) require_index(index);
             note_no_effect(session_, "REPLICA IDENTITY");
         } else if (what == "AT_SetUnLogged") note_logged(session_, "table", now()->name);
-        else if (what == "AT_DisableTrigAll" && !(now()->foreign_keys.empty() && now()->referenced_by.empty())) {
-            session_.note(severity::warning, errc::warning,
-                          "foreign keys of table \"" + now()->name + "\" are checked all the same");
+        else if (switch_triggers(session_, id_, command)) {
+            if (what == "AT_DisableTrigAll" && !(now()->foreign_keys.empty() && now()->referenced_by.empty()))
+                session_.note(severity::warning, errc::warning,
+                              "foreign keys of table \"" + now()->name + "\" are checked all the same");
         } else if (what == "AT_ChangeOwner") change_owner(session_, id_, command["newowner"]);
-        else if (what == "AT_DropCluster" || what == "AT_ResetRelOptions" || what == "AT_SetLogged" ||
-                 what == "AT_EnableTrigAll" || what == "AT_DisableTrigAll" || what == "AT_EnableTrigUser" ||
-                 what == "AT_DisableTrigUser") {
+        else if (what == "AT_DropCluster" || what == "AT_ResetRelOptions" || what == "AT_SetLogged") {
             return;  // settings of what PhantomDB does not have
         } else {
             throw error(errc::feature_not_supported, "this form of ALTER TABLE is not supported")
@@ -341,6 +341,7 @@ private:
         };
         std::string const what = dropping(session_).description({object_kind::column, id_, name});
         drop_views_using(ordinal, what, cascade);
+        drop_triggers_on_column(session_, id_, name, cascade);
         forget_column_in_views(session_, *now(), ordinal);
         drop_columns_computed_from(name, what, cascade);
         // Everything of the table's own that has the column in it goes with it.
@@ -457,6 +458,7 @@ private:
         auto ordinal = static_cast<std::size_t>(column_named(before, name));
         name_space const names = session_.names();
         sql_type from = before.columns[ordinal].type, to = type_of(definition["typeName"], text_, &names);
+        refuse_triggers_on_column(before, name);
         bool has_using = static_cast<bool>(definition["raw_default"]);
         require_collation(definition["collClause"], to.id, text_);
         for (schema::object_id id : views_over(session_.edit().now(), id_)) {

@@ -3,6 +3,7 @@
 #include <phantomdb/sql/define/enumeration.hpp>
 #include <phantomdb/sql/define/extensions.hpp>
 #include <phantomdb/sql/define/statistics.hpp>
+#include <phantomdb/sql/routine/define.hpp>
 
 namespace phantomdb::sql::ddl {
 
@@ -41,6 +42,8 @@ std::optional<std::string> define(session_core& session, prepared_statement cons
     std::string_view text = prepared.text(), kind = node.kind();
     session.statement_ran = true;
     if (auto tag = define_statistics(session, node, text)) return tag;
+    if (auto tag = define_routine(session, prepared)) return tag;
+    if (auto tag = define_trigger(session, node, text)) return tag;
     if (kind == "CreateStmt") return create_table(session, node, text);
     if (kind == "CreateTableAsStmt" || kind == "SelectStmt") return create_table_as(session, prepared, parameters);
     if (kind == "IndexStmt") return create_index(session, node, text);

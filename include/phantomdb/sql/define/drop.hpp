@@ -21,6 +21,8 @@ enum class object_kind : std::uint8_t {
     check,
     column_default,
     domain_check,
+    routine,
+    trigger,
     statistics
 };
 

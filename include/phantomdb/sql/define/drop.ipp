@@ -12,6 +12,7 @@
 #include <phantomdb/sql/parse/ast_walk.hpp>
 #include <phantomdb/sql/parse/parser.hpp>
 #include <phantomdb/sql/parse/types.hpp>
+#include <phantomdb/sql/routine/define.hpp>
 
 #include <algorithm>
 
@@ -57,6 +58,8 @@ std::string dropping::description(dropped_object const& object) const {
             return "type " + format_type(names, {type_id::enumeration, static_cast<std::int32_t>(object.id)});
         case object_kind::column: return "column " + object.name + " of table " + table_name(object.id);
         case object_kind::domain_check: return "constraint " + object.name;
+        case object_kind::routine: return routine_description(session_, object.id);
+        case object_kind::trigger: return "trigger " + object.name + " on table " + table_name(object.id);
         case object_kind::statistics: {
             auto const statistics = schema::find_statistics(now, object.id);
             return "statistics object " +
@@ -260,7 +263,12 @@ void dropping::follow(dropped_object const& object) {
         case object_kind::foreign_key:
         case object_kind::column_default:
         case object_kind::statistics:
+        case object_kind::routine:
+        case object_kind::trigger:
         case object_kind::domain_check: break;
+    }
+    for (dropped_object const& dependent : routine_dependents(session_, object)) {
+        if (!contains({object_kind::table, dependent.id, {}})) depend(dependent, object);
     }
 }
 
@@ -309,6 +317,8 @@ void dropping::remove(dropped_object const& object) {
             return edit.erase(schema::record_kind::schema, object.id);
         case object_kind::type: return edit.erase(schema::record_kind::type, object.id);
         case object_kind::statistics: return remove_statistics(session_, object.id);
+        case object_kind::routine: return edit.erase(schema::record_kind::routine, object.id);
+        case object_kind::trigger: return remove_trigger(session_, object.id, object.name);
         case object_kind::column: return remove_column(session_, object.id, object.name);
         case object_kind::foreign_key: return remove_foreign_key(session_, object.id, object.name);
         case object_kind::check: {

@@ -1,6 +1,7 @@
 /// @file Defines how the rules of a table are written down for programs without a parser (schema/expression_code.hpp).
 #pragma once
 
+#include <phantomdb/query/ir.hpp>
 #include <phantomdb/schema/descriptor.hpp>
 
 #include <optional>
@@ -16,6 +17,9 @@ bool lacks_codes(schema::table_descriptor const& table);
 /// The table with its defaults, generated columns and CHECK conditions as code; nothing where there is nothing to write. The table is
 /// that of the session's edit.
 std::optional<schema::table_descriptor> with_codes(session_core& session, schema::table_descriptor const& table);
+
+/// The one column of a SELECT without FROM; the columns of the code are its parameters.
+schema::expression_code code_over_parameters(query::query_view const& bound);
 
 /// The condition of a domain; column 0 of the code is the value. Throws what is wrong with it.
 schema::expression_code code_over_value(session_core& session, std::string const& condition, sql_type type);

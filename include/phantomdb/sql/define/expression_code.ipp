@@ -113,6 +113,8 @@ bool lacks_codes(schema::table_descriptor const& table) {
            std::ranges::any_of(table.columns, [](auto const& one) { return needs_code(one) && one.code.empty(); });
 }
 
+schema::expression_code code_over_parameters(query::query_view const& bound) { return code_writer(bound).run(); }
+
 schema::expression_code code_over_value(session_core& session, std::string const& condition, sql_type type) {
     bind_context context = session.binding();
     context.names.catalog = &session.edit().now();
@@ -139,6 +141,7 @@ std::optional<schema::table_descriptor> with_codes(session_core& session, schema
             parsed_script const script = parse("SELECT (" + expression + ")" + behind);
             context.assigned_to = {wanted};
             bound_statement const bound = sql::bind(script.statements().front().node, script.text(), context);
+            if (!bound.calls.empty()) return code_writer::beyond();  // only a session runs routines
             return code_writer(bound.query.view()).run();
         } catch (error const&) {  // whoever binds it next says what is wrong
             return code_writer::beyond();

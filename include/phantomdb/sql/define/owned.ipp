@@ -198,6 +198,7 @@ std::string drop_owned(session_core& session, ast node) {
                                      : object.kind == guarded_kind::view     ? object_kind::view
                                      : object.kind == guarded_kind::sequence ? object_kind::sequence
                                      : object.kind == guarded_kind::type     ? object_kind::type
+                                     : object.kind == guarded_kind::routine  ? object_kind::routine
                                                                              : object_kind::schema;
             plan.target({kind, object.id, {}});
         }

@@ -3,6 +3,7 @@
 #include <phantomdb/sql/define/ddl.hpp>
 #include <phantomdb/sql/define/domain.hpp>
 #include <phantomdb/sql/define/enumeration.hpp>
+#include <phantomdb/sql/routine/define.hpp>
 
 #include <algorithm>
 #include <bit>
@@ -290,8 +291,10 @@ std::string grant_privileges(session_core& session, ast node, std::string_view) 
             change_privileges(session, change, granted_type(session, one, domains), schema::rights::of_types);
         return tag;
     }
-    if (whole_schemas) {  // functions, of which the server's users have none
-        for (ast one : node.list("objects")) schema_named(session, std::string(one.text("sval")));
+    if (is_routine_type(type)) {
+        require_known(schema::rights::of_functions, type == "OBJECT_PROCEDURE" ? "procedure" : "function");
+        for (guarded_object const& object : granted_routines(session, node))
+            change_privileges(session, change, object, schema::rights::of_functions);
         return tag;
     }
     throw error(errc::feature_not_supported, "privileges on this kind of object are not supported")

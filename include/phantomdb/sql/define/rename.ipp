@@ -2,6 +2,7 @@
 #include <phantomdb/sql/define/domain.hpp>
 #include <phantomdb/sql/define/enumeration.hpp>
 #include <phantomdb/sql/parse/source_text.hpp>
+#include <phantomdb/sql/routine/define.hpp>
 
 #include <algorithm>
 #include <optional>
@@ -45,6 +46,9 @@ void rename_column(session_core& session, schema::relation_reference found, std:
     auto const otherwise = rename_in_views(session, {{found.id, from, quote_name(to)}});
     // Stored expressions are text, which names the column.
     for (auto& check : table.checks) check.expression = with_column_renamed(check.expression, from, to);
+    for (auto& trigger : table.triggers) {
+        if (!trigger.condition.empty()) trigger.condition = with_column_renamed(trigger.condition, from, to);
+    }
     for (auto& column : table.columns) {
         if (column.dropped || column.generated != schema::generation::always_stored) continue;
         column.default_expression = with_column_renamed(column.default_expression, from, to);
@@ -139,6 +143,7 @@ std::string rename(session_core& session, ast node, std::string_view text) {
             if (view->schema == id) names.push_back({view_id, {}, quote_name(to) + "." + quote_name(view->name)});
         }
         auto const otherwise = rename_in_views(session, names);
+        rename_schema_in_callers(session, from, to);
         session.edit().put(std::move(next));
         schema::catalog const before = session.edit().now();
         for (auto const& [table_id, table] : before.tables()) {

@@ -216,6 +216,7 @@ void rewrite(session_core& session, schema::table_descriptor const& before, sche
     // Whether values still have what they refer to is looked at by who has changed them: old rows may break what is NOT VALID.
     auto described = std::make_shared<schema::table_descriptor>(*session.catalog().table(after.id));
     described->foreign_keys.clear();
+    described->triggers.clear();
     auto const layout = std::make_shared<schema::table_layout const>(std::move(described));
     exec::writer_surroundings around = session.writing();
     around.usage = nullptr;  // no rows of the user's

@@ -6,6 +6,7 @@
 #include <phantomdb/sql/parse/source_text.hpp>
 #include <phantomdb/sql/parse/statement_option.hpp>
 #include <phantomdb/sql/parse/types.hpp>
+#include <phantomdb/sql/routine/triggers.hpp>
 
 #include <algorithm>
 
@@ -151,6 +152,7 @@ std::string create_table_as(session_core& session, prepared_statement const& pre
     if (!is_query(source->node())) throw error(errc::feature_not_supported, "CREATE TABLE AS EXECUTE is not supported");
     bind_context context = session.binding();
     context.parameters = source->given_types;
+    context.variables = source->variables;
     bound_statement bound = sql::bind(source->node(), source->text(), context);
     for (relation_use const& use : bound.uses) require_use(session.catalog(), session.role, use);
     auto place = place_unless_there(session, name, node.flag("if_not_exists"), prepared.script.text());
@@ -419,6 +421,11 @@ std::string truncate(session_core& session, ast node, std::string_view text) {
         all = truncated_tables(session, node, text);
         for (auto const& table : all.tables) session.lock_for_definition(table->id);
     } while (session.catch_up_with_definitions(all.tables));
+    for (auto const& table : all.tables)
+        pl::refuse_table_in_use(session, "TRUNCATE", [&](schema::object_id id) { return id == table->id; });
+    pl::running_statement triggers(session, {});
+    for (auto const& table : all.tables)
+        triggers.begin_rows(*session.layouts.of(table), schema::trigger_event::truncate, {});
     for (std::size_t i = 0; i < all.tables.size(); ++i) {
         auto const& table = all.tables[i];
         if (i >= all.named)
@@ -433,6 +440,8 @@ std::string truncate(session_core& session, ast node, std::string_view text) {
             if (sequence->owner_table == table->id) session.restart_sequence(*sequence, sequence->start);
         }
     }
+    triggers.end_query(0);
+    triggers.fire(0);
     return "TRUNCATE TABLE";
 }
 

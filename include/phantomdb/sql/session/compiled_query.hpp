@@ -34,11 +34,15 @@ struct compiled_query {
     bool is_cursor = false;                ///< planned for its first rows
     mutable std::shared_ptr<compiled_query const> portal_plan;
     mutable std::uint64_t uses = 0;
+    mutable bool is_running = false;
     mutable schema::object_id allowed_to = 0;  ///< the role whose rights on the tables were found to be enough
     plan_assumptions assumptions;
     query::query_builder as_written;  ///< before the rewrites; empty unless the assumptions depend on the execution
     /// For other parameters. Only the plan that the prepared statement points to has any.
     mutable std::vector<std::shared_ptr<compiled_query const>> other_plans;
+
+    /// Runs the operators; new ones where they are running already, as a routine may call itself.
+    std::uint64_t run(exec::statement_state& state, exec::call_context const& call, exec::chunk_sink sink) const;
 
     bool returns_rows() const { return !bound.columns.empty() || bound.tag == "SELECT"; }
 };

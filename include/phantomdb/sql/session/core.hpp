@@ -18,6 +18,7 @@
 #include <phantomdb/sql/instance_state.hpp>
 #include <phantomdb/sql/parse/literal_scan.hpp>
 #include <phantomdb/sql/parse/parser.hpp>
+#include <phantomdb/sql/routine/session_state.hpp>
 #include <phantomdb/sql/session.hpp>
 #include <phantomdb/sql/session/catalog_names.hpp>
 #include <phantomdb/sql/session/statement_cache.hpp>
@@ -71,8 +72,9 @@ public:
     bool literals_apart = false;
     mutable std::shared_ptr<compiled_query const> compiled;  ///< null for utility statements
     bool infer_parameters = false;
-    bool is_cursor = false;             ///< the query of a DECLARE: its first rows matter most
-    std::vector<sql_type> assigned_to;  ///< bind_context::assigned_to
+    variable_names* variables = nullptr;  ///< bind_context::variables
+    bool is_cursor = false;               ///< the query of a DECLARE: its first rows matter most
+    std::vector<sql_type> assigned_to;    ///< bind_context::assigned_to
     /// What was prepared gives these columns for good: clients read rows by what they were told once.
     std::optional<std::vector<result_column>> promised;
     /// The query inside of a prepared DECLARE, EXPLAIN or CREATE TABLE AS, which the parameters belong to.
@@ -115,6 +117,7 @@ struct savepoint {
     std::set<schema::object_id> exclusive, written;
     bool read_only = false, deferrable = false;  ///< of the transaction, when it was made
     exec::constraint_checks::modes constraints{};
+    std::uint64_t trigger_clock = 0;
 };
 
 /// All of a session but its public face. Used by the session's thread; `interrupt` from any.
@@ -192,7 +195,10 @@ public:
     void restore_modes(savepoint const& of);
     void refuse_failed() const;
     /// Whether what a statement does to its transaction can matter to a later one.
-    bool in_block() const { return block == block_state::block || block == block_state::failed || in_script; }
+    bool in_block() const {
+        return block == block_state::block || block == block_state::failed || in_script ||
+               routines.innermost != nullptr;
+    }
 
     // ---- names ----
 
@@ -236,6 +242,7 @@ public:
     // ---- running ----
 
     exec::layout_cache layouts;
+    pl::session_state routines;
     row_block spare_block;       ///< for whoever hands rows over next: its vectors have their memory already
     exec::usage_counters usage;  ///< of the running statement
     std::map<schema::object_id, table_changes> changed;  ///< by the running transaction
@@ -303,6 +310,8 @@ public:
                        std::span<nullable_datum const> arguments) override;
     void check_database(exec::call_context& context,
                         std::function<bool(std::span<nullable_datum const>)> const& emit) override;
+    void routine_rows(std::span<nullable_datum const> arguments,
+                      std::function<bool(std::span<nullable_datum const>)> const& emit) override;
     /// The session's role as it is now; null once it was dropped.
     std::shared_ptr<schema::role_descriptor const> own_role() const;
     bool is_superuser() const;
@@ -383,6 +392,8 @@ std::string run_copy(session_core& session, prepared_statement const& prepared, 
 /// Changes a setting for SET and `set_config`, with a warning where that is in vain.
 void change_setting(session_core& session, std::string_view name, std::string_view value,
                     session_settings::scope where);
+/// The value that a SET names.
+std::string setting_value(ast set, std::string_view text);
 std::string run_alter_system(session_core& session, ast node, std::string_view text);
 std::string run_vacuum(session_core& session, ast node, std::string_view text);
 /// 42601 unless an EXECUTE brings so many arguments.

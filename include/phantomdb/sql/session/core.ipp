@@ -154,6 +154,9 @@ bool session_core::may_use(schema::catalog const& now, schema::schema_descriptor
 // ---- roles ----
 
 void session_core::set_role(std::string_view setting, std::string_view name, session_settings::scope where) {
+    if (routines.acts_as_definer)
+        throw error(errc::insufficient_privilege,
+                    "cannot set parameter \"" + std::string(setting) + "\" within security-definer function");
     bool const is_session = setting == "session_authorization";
     std::string const wanted(!name.empty() ? name : is_session ? std::string_view(options.user) : "none");
     if (is_session || wanted != "none") {

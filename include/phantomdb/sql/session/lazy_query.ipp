@@ -42,7 +42,7 @@ bool asks_session(query::query_view const& q, query::expression const& e) {
 
 bool lazy_query::is_possible(compiled_query const& query) {
     auto const q = query.bound.query.view();
-    return query.bound.read_only &&
+    return query.bound.read_only && query.bound.calls.empty() &&
            std::ranges::none_of(q.expressions, [&](auto const& e) { return asks_session(q, e); }) &&
            std::ranges::none_of(query.tables, [](exec::table_binding const& table) { return bool(table.produce); });
 }

@@ -1,12 +1,23 @@
 #include <phantomdb/exec/vector/executable.hpp>
 #include <phantomdb/sql/parse/source_text.hpp>
 #include <phantomdb/sql/parse/types.hpp>
+#include <phantomdb/sql/routine/triggers.hpp>
 #include <phantomdb/sql/session/compiled_query.hpp>
 #include <phantomdb/sql/session/core.hpp>
 
 #include <algorithm>
 
 namespace phantomdb::sql {
+
+std::uint64_t compiled_query::run(exec::statement_state& state, exec::call_context const& call,
+                                  exec::chunk_sink sink) const {
+    if (is_running) return exec::executable(bound.query.view(), plan.view(), tables).run(state, call, sink);
+    struct running {
+        bool& flag;
+        ~running() { flag = false; }
+    } const until_the_end{is_running = true};
+    return executable->run(state, call, sink);
+}
 
 void row_forwarder::begin() {
     if (!begun_) sink_.begin_rows(columns_);
@@ -86,10 +97,13 @@ std::uint64_t run_once(session_core& session, compiled_query const& query, std::
                        row_forwarder& rows, std::vector<exec::operator_counters>* counters,
                        std::set<query::node>* claimed = nullptr) {
     arena memory;
-    exec::writer_surroundings around = session.writing();
+    pl::running_statement triggers(session, query.changed_tables);
+    exec::writer_surroundings around = triggers.writing();
     around.several_changes = query.changed_tables.size() > 1;
     exec::table_writer writer(std::move(around));
-    exec::statement_state state{*session.transaction, session.transaction->view(), writer, parameters, {}, {}, {}};
+    exec::sql_view const* const fixed = session.routines.fixed_view;
+    exec::statement_state state{
+        *session.transaction, fixed ? *fixed : session.transaction->view(), writer, parameters, {}, {}, {}};
     state.counters = counters;
     state.usage = &session.usage;
     state.claimed = claimed;
@@ -97,7 +111,10 @@ std::uint64_t run_once(session_core& session, compiled_query const& query, std::
         session.cancel.check();
         return unit.count == 0 || rows.take(unit) ? exec::flow_signal::more : exec::flow_signal::stop;
     };
-    std::uint64_t changed = query.executable->run(state, session.call(memory), exec::chunk_sink(sink));
+    session.routines.caller_view = &state.view;
+    triggers.begin_query(query);
+    std::uint64_t changed = query.run(state, session.call(memory), exec::chunk_sink(sink));
+    triggers.end_query(writer.turn());
     writer.finish();
     return changed;
 }
@@ -113,6 +130,7 @@ enum class assurance {
 };
 
 bool reads_group(compiled_query const& query) {
+    if (!query.bound.calls.empty()) return true;
     auto const& tables = query.bound.tables;
     return std::any_of(tables.begin(), tables.end(),
                        [](auto const& table) { return table != nullptr && table->schema != schema::phantom_id; });
@@ -228,6 +246,8 @@ std::string run_compiled(session_core& session, prepared_statement const& prepar
             continue;
         }
         auto mark = session.transaction->savepoint();
+        std::uint64_t const trigger_clock = session.routines.trigger_clock;
+        std::uint64_t const definitions_before = session.routines.nested_definitions;
         // Rows are kept until nothing can make the statement run again.
         keeping_sink kept(query->bound.columns);
         row_forwarder rows(kept, query->bound.columns, session.spare_block);
@@ -247,6 +267,9 @@ std::string run_compiled(session_core& session, prepared_statement const& prepar
             again = true;
         }
         if (again) {
+            if (session.routines.nested_definitions != definitions_before)  // the mark takes back rows alone
+                throw error(errc::serialization_failure, "could not serialize access due to concurrent update");
+            session.routines.undo_triggers(trigger_clock);
             session.transaction->rollback_to(mark);
             session.transaction->release(mark);
             session.start_statement();

@@ -1,5 +1,6 @@
 #include <phantomdb/cluster/replica.hpp>
 #include <phantomdb/sql/define/index_build.hpp>
+#include <phantomdb/sql/routine/triggers.hpp>
 #include <phantomdb/sql/session/core.hpp>
 #include <phantomdb/sql/session/portal_rows.hpp>
 #include <phantomdb/sql/session/transaction_outcome.hpp>
@@ -111,8 +112,10 @@ void session_core::ensure_transaction() {
 }
 
 void session_core::start_statement(bool reads) {
-    statement_time = clock();
-    if (block == block_state::implicit && !statement_ran) transaction_time = statement_time;
+    if (routines.innermost == nullptr) {
+        statement_time = clock();
+        if (block == block_state::implicit && !statement_ran) transaction_time = statement_time;
+    }
     settings.active().formats.now = transaction_time;
     if (!transaction) return ensure_transaction();
     if (!is_lent) transaction->set_lock_timeout(std::chrono::milliseconds(settings.active().lock_timeout_ms));
@@ -147,6 +150,7 @@ bool session_core::commit() {
         return false;
     }
     try {
+        if (!routines.deferred.empty()) pl::fire_deferred(*this, true);
         complete_held_cursors();
         close_lazy_queries();
         merge_usage();
@@ -209,6 +213,7 @@ void session_core::end_transaction() {
     transaction.reset();
     if (checks && !checks->are_new()) checks.reset();
     transaction_mark.clear();
+    routines.end_transaction();
     took_number = false;
     changed.clear();
     savepoints.clear();
@@ -292,7 +297,8 @@ savepoint session_core::now(std::string name) {
             written,
             read_only,
             deferrable,
-            checks->said()};
+            checks->said(),
+            routines.trigger_clock};
 }
 
 void session_core::restore_modes(savepoint const& of) {
@@ -312,6 +318,7 @@ void session_core::undo_to(savepoint const& where) {
     drop_edit();
     transaction->rollback_to(where.mark);
     checks->roll_back_to(where.constraints);
+    routines.undo_triggers(where.trigger_clock);
     current_catalog = where.catalog;
     defined = where.defined;
     settings.rollback_to(where.settings_mark);

@@ -3,6 +3,8 @@
 #include <phantomdb/sql/define/enumeration.hpp>
 #include <phantomdb/sql/parse/source_text.hpp>
 #include <phantomdb/sql/parse/types.hpp>
+#include <phantomdb/sql/routine/invoke.hpp>
+#include <phantomdb/sql/routine/triggers.hpp>
 #include <phantomdb/sql/session/compiled_query.hpp>
 #include <phantomdb/sql/session/core.hpp>
 
@@ -140,6 +142,8 @@ void change_setting(session_core& session, std::string_view name, std::string_vi
     session.settings.set(name, value, where);
     warn_if_vain(session, name, session.settings.raw(name));
 }
+
+std::string setting_value(ast set, std::string_view text) { return setting_list(set, set.text("name"), text); }
 
 std::string run_alter_system(session_core& session, ast node, std::string_view text) {
     if (session.block == block_state::block) {
@@ -346,6 +350,13 @@ std::string run_constraints_set(session_core& session, ast node) {
         for (auto const& [id, table] : session.catalog().tables()) {
             auto home = session.catalog().schema(table->schema);
             if (!home || home->database != session.database || (!place.empty() && home->name != place)) continue;
+            for (auto const& trigger : table->triggers) {
+                if (!trigger.constraint || trigger.name != name) continue;
+                found = true;
+                if (!trigger.deferrable && deferred)
+                    throw error(errc::wrong_object_type, "constraint \"" + name + "\" is not deferrable");
+                session.checks->set(id, name, deferred);
+            }
             for (auto const& key : table->foreign_keys) {
                 if (key.name != name) continue;
                 found = true;
@@ -359,6 +370,7 @@ std::string run_constraints_set(session_core& session, ast node) {
     if (!deferred) {
         exec::table_writer writer(session.writing());
         writer.run_undeferred();
+        pl::fire_deferred(session, false);
     }
     return "SET CONSTRAINTS";
 }
@@ -385,6 +397,7 @@ void require_arguments(ast execute, std::size_t wanted) {
 }
 
 ast parametrized_part(ast utility) {
+    if (utility.is("CallStmt")) return utility;  // bound as the query of its arguments
     if (!utility.is("DeclareCursorStmt") && !utility.is("ExplainStmt") && !utility.is("CreateTableAsStmt")) return {};
     ast part = utility["query"];
     if (part.is("CreateTableAsStmt")) part = part["query"];  // of EXPLAIN
@@ -422,9 +435,8 @@ std::string run_utility(session_core& session, prepared_statement const& prepare
     if (kind == "ListenStmt" || kind == "NotifyStmt")
         throw error(errc::feature_not_supported, "LISTEN and NOTIFY are not supported");
     if (kind == "UnlistenStmt") return "UNLISTEN";
-    if (kind == "DoStmt" || kind == "CallStmt") {
-        throw error(errc::feature_not_supported, "procedural languages are not supported");
-    }
+    if (kind == "DoStmt") return pl::run_do(session, node);
+    if (kind == "CallStmt") return pl::run_call(session, prepared, parameters, sink);
     if (auto tag = ddl::run(session, prepared, parameters)) return *tag;
     throw error(errc::feature_not_supported, "this statement is not supported")
         .with_detail("Its kind is " + std::string(kind) + ".");
@@ -438,6 +450,7 @@ std::optional<std::vector<result_column>> utility_columns(session_core& session,
             return std::vector{text_column("name"), text_column("setting"), text_column("description")};
         return std::vector{text_column(std::string(node.text("name")))};
     }
+    if (node.is("CallStmt")) return pl::call_columns(session, prepared);
     if (node.is("ExplainStmt")) return std::vector{text_column("QUERY PLAN")};
     if (node.is("FetchStmt") && !node.flag("ismove")) {
         auto const found = session.portals.find(node.text("portalname"));

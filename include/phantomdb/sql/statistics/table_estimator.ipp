@@ -22,6 +22,7 @@ struct conjunct_form {
         query::expression const& e = q.expressions[number];
         if (e.relation != query::none || key.size() > longest_key) return false;
         if (e.kind == kind::call && signature_of(e.function).changes() == volatility::volatile_) return false;
+        if (e.kind == kind::call && calls_routine(e.function)) return false;
         append(e.kind, e.flag, e.type.id, e.type.modifier, e.function, e.column, e.arguments.count);
         if (e.kind == kind::literal) {
             query::literal const& constant = q.literals[e.detail];

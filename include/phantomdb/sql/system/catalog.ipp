@@ -4,6 +4,7 @@
 #include <phantomdb/schema/access_methods.hpp>
 #include <phantomdb/schema/target_index.hpp>
 #include <phantomdb/sql/define/extensions.hpp>
+#include <phantomdb/sql/routine/system_rows.hpp>
 #include <phantomdb/sql/system/dependencies.hpp>
 #include <phantomdb/sql/system/planner_statistics.hpp>
 #include <phantomdb/sql/system/rows.hpp>
@@ -48,7 +49,7 @@ void fill_class(system_rows& rows) {
             schema::append_id(to, table.id + 1);
             tuples = static_cast<double>(rows.session.transaction->view().estimate(from, to));
         }
-        bool triggers = !table.foreign_keys.empty() || !table.referenced_by.empty();
+        bool triggers = !table.triggers.empty() || !table.foreign_keys.empty() || !table.referenced_by.empty();
         guarded_object const object = guarded_object_of(rows.catalog, table);
         add(table.id, table.name, object, method_of_table(table.method).id, tuples, !table.indexes.empty(), "r",
             table.columns.size(),
@@ -516,10 +517,13 @@ void fill_proc(system_rows& rows) {
         std::string_view name = f.name;
         bool const own = name.starts_with("phantom.");
         if (own) name.remove_prefix(std::string_view("phantom.").size());
-        rows.add(id, name, own ? schema::phantom_id : schema::pg_catalog_id, postgres_role, kind, f.is_strict(),
-                 f.is_set_returning(), volatilities[static_cast<int>(f.changes())], f.argument_count,
-                 oid_of_declared(f.result), make_array(type_id::oidvector, arguments), name);
+        rows.add(id, name, own ? schema::phantom_id : schema::pg_catalog_id, postgres_role, internal_language_id, 1.0,
+                 f.is_set_returning() ? 1000.0 : 0.0, 0, 0, kind, false, false, f.is_strict(), f.is_set_returning(),
+                 volatilities[static_cast<int>(f.changes())], "s", f.argument_count, 0, oid_of_declared(f.result),
+                 make_array(type_id::oidvector, arguments), nullptr, nullptr, nullptr, nullptr, nullptr, name, nullptr,
+                 nullptr, nullptr, nullptr);
     };
+    add_routine_rows(rows);
     for (std::size_t i = 0; i < function_table.size(); ++i) {
         if (!function_table[i].is_operator()) add(object_id_of(static_cast<function_id>(i)), function_table[i], "f");
     }

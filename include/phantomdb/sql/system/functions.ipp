@@ -3,6 +3,7 @@
 #include <phantomdb/database/catalog/role_rights.hpp>
 #include <phantomdb/database/system/call.hpp>
 #include <phantomdb/sql/maintenance.hpp>
+#include <phantomdb/sql/routine/invoke.hpp>
 #include <phantomdb/sql/session/core.hpp>
 #include <phantomdb/sql/session/transaction_outcome.hpp>
 
@@ -183,6 +184,8 @@ private:
 
 nullable_datum session_core::ask(function_id which, exec::call_context& context,
                                  std::span<nullable_datum const> arguments) {
+    if (calls_routine(which)) return pl::call_function(*this, arguments, context.memory);
+    if (which == function_id::pg_trigger_depth) return datum{std::int64_t{routines.trigger_depth}};
     session_caller const caller(*this);
     return session_functions(*this, {caller, context, arguments}).answer(which);
 }

@@ -1,0 +1,262 @@
+/// @file Implements calls of the functions and procedures of the catalog.
+#pragma once
+
+#include <phantomdb/database/catalog/quoting.hpp>
+#include <phantomdb/database/catalog/routine_text.hpp>
+#include <phantomdb/sql/bind/binding.hpp>
+#include <phantomdb/sql/parse/types.hpp>
+#include <phantomdb/sql/routine/overloads.hpp>
+#include <phantomdb/sql/routine/whole_record.hpp>
+
+#include <algorithm>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+namespace phantomdb::sql {
+
+namespace {
+
+/// Adds the built-in function or aggregate that the call would mean if there were no routines.
+template <class Id>
+void add_built_in_overload(std::string_view name, pl::call_arguments const& given,
+                           std::vector<pl::overload>& overloads) {
+    std::vector<type_id> types;
+    for (sql_type const type : given.types) types.push_back(type.id);
+    auto const resolved = query::resolve<Id>(name, types);
+    if (!resolved) return;
+    pl::overload& match = overloads.emplace_back();
+    for (std::size_t i = 0; i < types.size(); ++i) {
+        type_id const wanted = signature_of(resolved.id).argument(i);
+        match.wanted.push_back(is_polymorphic(wanted) ? schema::declared_type{{}, schema::pseudo_type::anyelement}
+                                                      : schema::declared_type{{wanted}});
+    }
+}
+
+/// 42601 for names in the wrong order, or twice.
+std::vector<std::string_view> names_of_arguments(ast call, std::size_t count) {
+    std::vector<std::string_view> names;
+    for (ast item : call.list("args")) {
+        std::string_view const name = item.is("NamedArgExpr") ? item.text("name") : std::string_view();
+        if (name.empty() && !names.empty() && !names.back().empty())
+            throw error(errc::syntax_error, "positional argument cannot follow named argument");
+        if (!name.empty() && std::ranges::count(names, name) > 0)
+            throw error(errc::syntax_error, "argument name \"" + std::string(name) + "\" used more than once");
+        names.push_back(name);
+    }
+    names.resize(count);
+    return names;
+}
+
+/// The routine that a call means; nothing where it is for the built-in functions. 42883, 42725, 42809.
+std::optional<pl::overload> choose_overload(name_space const& space, ast call, pl::call_arguments given,
+                                            bool is_call_statement) {
+    auto const parts = call.names("funcname");
+    std::string const home(parts.size() > 1 ? parts[parts.size() - 2] : ""), name(parts.back());
+    auto const entries = routines_named(space, home, name);
+    if (entries.empty() && !is_call_statement) return std::nullopt;
+    given.names = names_of_arguments(call, given.types.size());
+    bool const is_plain = !given.is_variadic && (given.names.empty() || given.names.back().empty());
+    std::vector<pl::overload> overloads;
+    if (home.empty() && is_plain) {
+        add_built_in_overload<function_id>(name, given, overloads);
+        add_built_in_overload<aggregate_id>(name, given, overloads);
+    }
+    for (auto const& entry : entries) {
+        auto match = pl::place_arguments(entry, given, is_call_statement);
+        for (std::size_t i = 0; match && i < given.types.size(); ++i) {
+            match->wanted[i].type = pl::value_type_of(*space.catalog, match->wanted[i]);
+            if (!pl::fit_argument(given.types[i], match->wanted[i], match->site)) match.reset();
+        }
+        if (match) overloads.push_back(*std::move(match));
+    }
+    pl::keep_best_overloads(overloads, given.types);
+    bool const is_built_in = overloads.size() == 1 && !overloads[0].routine;
+    if (!is_call_statement && (is_built_in || (overloads.empty() && is_plain))) return std::nullopt;
+    if (overloads.size() == 1 && !is_built_in && overloads[0].routine->is_procedure == is_call_statement)
+        return overloads[0];
+
+    std::string const word = is_call_statement ? "procedure" : "function";
+    std::string text = (home.empty() ? "" : home + ".") + name + "(";
+    for (std::size_t i = 0; i < given.types.size(); ++i)
+        text.append(i > 0 ? ", " : "")
+            .append(given.names[i])
+            .append(given.names[i].empty() ? "" : " => ")
+            .append(declared_type_text(space, {given.types[i]}));
+    text += ")";
+    std::string const advice = ". You might need to add explicit type casts.";
+    if (overloads.empty())
+        throw error(errc::undefined_function, word + " " + text + " does not exist")
+            .with_hint("No " + word + " matches the given name and argument types" + advice);
+    if (overloads.size() > 1)
+        throw error(errc::ambiguous_function, word + " " + text + " is not unique")
+            .with_hint("Could not choose a best candidate " + word + advice);
+    if (is_call_statement)
+        throw error(errc::wrong_object_type, text + " is not a procedure").with_hint("To call a function, use SELECT.");
+    throw error(errc::wrong_object_type, text + " is a procedure").with_hint("To call a procedure, use CALL.");
+}
+
+void refuse_aggregate_clauses(ast call, std::string const& name) {
+    if (call.has("over"))
+        throw error(errc::wrong_object_type,
+                    "OVER specified, but " + name + " is not a window function nor an aggregate function");
+    std::string const said = call.has("agg_star")       ? name + "(*)"
+                             : call.has("agg_distinct") ? "DISTINCT"
+                             : call.has("agg_order")    ? "ORDER BY"
+                             : call.has("agg_filter")   ? "FILTER"
+                                                        : "";
+    if (!said.empty())
+        throw error(errc::wrong_object_type, said + " specified, but " + name + " is not an aggregate function");
+}
+
+schema::declared_type type_in_call(pl::call_site& site, schema::declared_type const& declared) {
+    if (!declared.is_generic()) return declared;
+    if (declared.is_compatible() && site.compatible.id == type_id::unknown) site.compatible = {type_id::text};
+    type_id const element = (declared.is_compatible() ? site.compatible : site.element).id;
+    if (element == type_id::unknown)
+        throw error(errc::datatype_mismatch, "could not determine polymorphic type because input has type unknown");
+    if (declared.is_generic_array() && (is_array(element) || !is_known_type(array_of(element))))
+        throw error(errc::undefined_object,
+                    "could not find array type for data type " + std::string(facts(element).name));
+    return site.resolved(declared);
+}
+
+/// Completes `columns`, which has the output parameters, for a function in FROM.
+void add_columns_in_from(name_space const& space, std::string_view text, ast_list definitions, pl::overload& match,
+                         std::vector<result_column>& columns) {
+    schema::declared_type const result = type_in_call(match.site, match.routine->result);
+    bool const is_open = result.pseudo == schema::pseudo_type::record && columns.size() < 2;
+    if (is_open == definitions.empty()) {
+        throw error(errc::syntax_error,
+                    std::string("a column definition list is ") +
+                        (is_open              ? "required for functions returning \"record\""
+                         : columns.size() > 1 ? "redundant for a function with OUT parameters"
+                         : result.is_row()    ? "redundant for a function returning a named composite type"
+                                              : "only allowed for functions returning \"record\""));
+    }
+    if (result.relation != 0 || is_open) columns = pl::fields_of_type(*space.catalog, result);
+    for (ast definition : definitions) {
+        columns.push_back(
+            {std::string(definition.text("colname")), type_of(definition["typeName"], text, &space), 0, 0});
+    }
+    if (result.relation != 0 || is_open) {
+        for (result_column const& column : columns) match.site.columns.push_back(column.type);
+    }
+    if (!columns.empty()) return;
+    if (result.is_row())
+        throw error(errc::feature_not_supported, "functions that return rows without columns are not supported");
+    columns.push_back({"", result.type, 0, 0});
+}
+
+}  // namespace
+
+/// None where the call means no routine of the catalog.
+node binding::routine_call(ast e, std::vector<node> const& operands, bool is_call_statement) {
+    schema::catalog const& catalog = *context_.names.catalog;
+    auto const& all = catalog.all<schema::routine_descriptor>();
+    if (all.begin() == all.end() && !is_call_statement) return none;
+    pl::call_arguments given;
+    given.is_variadic = e.flag("func_variadic");
+    for (node const operand : operands) given.types.push_back(unmodified(expr(operand).type));
+    name_space space = context_.names;
+    if (!positions_) space.role = 0;  // whoever defined the stored text could use the schema
+    std::optional<pl::overload> match;
+    try {
+        match = choose_overload(space, e, std::move(given), is_call_statement);
+        if (!match) return none;
+        refuse_aggregate_clauses(e, match->routine->name);
+    } catch (error& failed) {
+        throw at(std::move(failed), e);
+    }
+    schema::routine_descriptor const& entry = *match->routine;
+    if (entry.result.pseudo == schema::pseudo_type::trigger)
+        throw error(errc::feature_not_supported, "trigger functions can only be called as triggers");
+
+    std::vector<std::vector<node>> passed(entry.parameters.size());
+    for (std::size_t i = 0; i < operands.size(); ++i) passed[match->parameters[i]].push_back(operands[i]);
+    for (std::size_t p = 0; p < passed.size(); ++p) {
+        schema::routine_parameter const& parameter = entry.parameters[p];
+        if (!passed[p].empty() || !parameter.is_input()) continue;
+        passed[p].push_back(stored_expression(parameter.default_expression, clause::stored_default, nullptr));
+        if (parameter.declared.is_generic() &&
+            !pl::fit_argument(unmodified(expr(passed[p][0]).type), parameter.declared, match->site))
+            throw error(errc::datatype_mismatch, "polymorphic arguments are not all alike");
+    }
+
+    bound_call noted{entry.id, positions_ ? e.location() : -1};
+    if (e.list("funcname").size() == 1) noted.missing_prefix = quote_name(catalog.schema(entry.schema)->name) + ".";
+    std::vector<node> inputs{none};
+    for (std::size_t p = 0; p < passed.size(); ++p) {
+        schema::routine_parameter const& parameter = entry.parameters[p];
+        sql_type const wanted = pl::value_type_of(catalog, type_in_call(match->site, parameter.declared));
+        bool const is_spread = parameter.mode == 'v' && match->spreads;
+        for (node& given_value : passed[p])
+            given_value = must_coerce(given_value, is_spread ? element_of(wanted) : wanted, coercion::assignment);
+        if (is_spread) {
+            inputs.push_back(function_call(function_id::array_of_elements, passed[p], -1));
+            expr(inputs.back()).type = wanted;
+        } else if (parameter.is_input()) {
+            auto const domain = catalog.type(parameter.declared.domain);
+            inputs.push_back(domain ? in_domain(passed[p][0], *domain, -1) : passed[p][0]);
+        }
+        if (!parameter.is_output()) continue;
+        bool const is_numbered = parameter.name.empty() && entry.result.is_row();
+        noted.columns.push_back(
+            {is_numbered ? "column" + std::to_string(noted.columns.size() + 1) : parameter.name, wanted, 0, 0});
+        auto const place = std::ranges::find(match->parameters, p);
+        noted.outputs.push_back(place == match->parameters.end() ? -1
+                                                                 : static_cast<int>(place - match->parameters.begin()));
+    }
+
+    bool const is_in_from =
+        function_item_ && function_item_.list("functions").front().list("items").front().identity() == e.identity();
+    if (is_in_from) add_columns_in_from(space, text_, function_item_.list("coldeflist"), *match, noted.columns);
+    query::expression called;
+    called.kind = query::expression_kind::call;
+    called.position = static_cast<node>(e.location() + 1);
+    called.function = is_in_from || entry.returns_set ? function_id::routine_rows
+                      : entry.changes == 'v'          ? function_id::call_volatile_routine
+                      : entry.changes == 's'          ? function_id::call_stable_routine
+                                                      : function_id::call_immutable_routine;
+    called.type = is_call_statement ? sql_type{type_id::void_}
+                  : is_in_from      ? noted.columns[0].type
+                                    : pl::value_type_of(catalog, type_in_call(match->site, entry.result));
+    // The mark asks for one column of whole rows in place of their fields.
+    bool const wants_whole_rows = entry.returns_set && entry.result.is_row() && !is_in_from;
+    inputs[0] = add_text_literal({type_id::text}, match->site.text() + (wants_whole_rows ? "*" : ""), -1);
+    called.arguments = q_.add_list(inputs);
+    made_.calls.push_back(noted);
+    if (is_in_from) return routine_scan(q_.add(called), noted.columns);
+    return entry.returns_set ? set_function(q_.add(called)) : q_.add(called);
+}
+
+/// As `set_function`, for the function of a FROM item.
+node binding::routine_scan(node called, std::vector<result_column> const& columns) {
+    std::vector<output_column> outputs;
+    for (result_column const& column : columns) outputs.push_back({column.name, column.type, true, {}, 0});
+    node const scan = unary(query::relation_kind::function_scan, none), calls[] = {called};
+    rel(scan).expressions = q_.add_list(calls);
+    node const source = add_source("", outputs, scan);
+    rel(scan).source = source;
+    scope_->set_calls.push_back({scan});
+    return column_of(source, 0, expr(called).position);
+}
+
+/// One row: the call site and the inputs. The procedure runs after this query, as it may end the transaction.
+bound_rows binding::call_statement(ast statement) {
+    scope_entry entered(*this);
+    std::vector<node> operands;
+    for (ast item : statement["funccall"].list("args")) {
+        operands.push_back(expression(item.is("NamedArgExpr") ? item["arg"] : item));
+        if (contains(operands.back(), [&](node part) { return expr(part).relation != none; }))
+            throw at(error(errc::feature_not_supported, "cannot use subquery in CALL argument"), item);
+    }
+    std::vector<target> targets;
+    for (node const input : arguments(routine_call(statement["funccall"], operands, true)))
+        targets.push_back({"", input});
+    return projected(unary(query::relation_kind::nothing, none), targets, "");
+}
+
+}  // namespace phantomdb::sql

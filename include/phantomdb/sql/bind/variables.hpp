@@ -1,0 +1,52 @@
+/// @file Defines what the binder knows of routines: the variables that a statement may name, and the calls that it makes.
+#pragma once
+
+#include <phantomdb/schema/descriptor.hpp>
+#include <phantomdb/sql/result_column.hpp>
+
+#include <cstdint>
+#include <optional>
+#include <span>
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace phantomdb::sql {
+
+/// A variable, as parameters of the statement.
+struct bound_variable {
+    struct part {
+        std::string name;
+        sql_type type;
+        std::size_t parameter = 0;  ///< from 0
+    };
+    std::vector<part> parts;  ///< one, or the fields of a record
+    bool is_record = false;
+    schema::object_id relation = 0;  ///< whose row the record is; 0: nobody's
+    part is_present{};               ///< of a record: a boolean, false where the record itself is NULL
+};
+
+/// What a name means that both a column and a variable have.
+enum class name_conflict : std::uint8_t { refuse, use_variable, use_column };
+
+/// The variables around one statement of a routine.
+class variable_names {
+public:
+    /// `names`: [label.]variable[.field], or "$1". The same name gets the same parameters each time. 42703, 55000.
+    virtual std::optional<bound_variable> find(std::span<std::string_view const> names) = 0;
+    virtual name_conflict on_conflict() const = 0;
+
+protected:
+    ~variable_names() = default;
+};
+
+/// A call of a routine of the catalog.
+struct bound_call {
+    schema::object_id routine = 0;
+    std::int64_t location = -1;            ///< of its name; -1 in stored text
+    std::string missing_prefix{};          ///< `schema.` where that is not written
+    std::vector<result_column> columns{};  ///< that a procedure gives back
+    std::vector<int> outputs{};            ///< for each of these, which written argument stands for it; -1: none
+};
+
+}  // namespace phantomdb::sql

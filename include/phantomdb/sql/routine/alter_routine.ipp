@@ -1,0 +1,189 @@
+/// @file Implements ALTER, DROP and COMMENT of functions and procedures, and how statements name them.
+#pragma once
+
+#include <phantomdb/database/catalog/quoting.hpp>
+#include <phantomdb/database/catalog/routine_text.hpp>
+#include <phantomdb/schema/object_uses.hpp>
+#include <phantomdb/sql/routine/define.hpp>
+#include <phantomdb/sql/routine/program.hpp>
+
+#include <algorithm>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+namespace phantomdb::sql::ddl {
+
+namespace {
+
+std::string routine_word(std::string_view type) {
+    return type == "OBJECT_PROCEDURE" ? "procedure" : type == "OBJECT_ROUTINE" ? "routine" : "function";
+}
+
+bool is_of_routine_type(schema::routine_descriptor const& entry, std::string_view type) {
+    return type == "OBJECT_ROUTINE" || entry.word() == routine_word(type);
+}
+
+schema::object_id schema_of_routines(session_core& session, std::string_view name) {
+    return session.creation_schema(name).id;
+}
+
+/// The routine that an `ObjectWithArgs` names. 42883, 42725, 42809.
+shared_routine named_routine(session_core& session, ast object, std::string_view type) {
+    name_space const names = session.names();
+    written_name const name = name_of(object.list("objname"));
+    if (!name.schema.empty()) schema_of_routines(session, name.schema);
+    auto entries = routines_named(names, name.schema, name.name);
+    std::string const word = type == "OBJECT_PROCEDURE" ? "procedure" : "function";
+    if (object.flag("args_unspecified")) {
+        std::erase_if(entries, [&](shared_routine const& entry) { return !is_of_routine_type(*entry, type); });
+        if (entries.empty())
+            throw error(errc::undefined_function, "could not find a " + word + " named \"" + name.text() + "\"");
+        if (entries.size() == 1) return entries[0];
+        throw error(errc::ambiguous_function, routine_word(type) + " name \"" + name.text() + "\" is not unique")
+            .with_hint("Specify the argument list to select the " + routine_word(type) + " unambiguously.");
+    }
+    std::vector<schema::object_id> wanted;
+    std::string list;
+    for (ast argument : object.list("objargs")) {
+        schema::declared_type const declared = pl::declared_type_of(argument, {}, names);
+        wanted.push_back(declared.oid());
+        list += (list.empty() ? "" : ", ") + declared_type_text(names, declared);
+    }
+    std::string const shown = name.text() + "(" + list + ")";
+    for (bool const with_outputs : {false, true}) {
+        for (shared_routine const& entry : entries) {
+            std::vector<schema::object_id> types;
+            for (schema::routine_parameter const& parameter : entry->parameters) {
+                if (parameter.is_input() || (with_outputs && entry->is_procedure))
+                    types.push_back(parameter.declared.oid());
+            }
+            if (types != wanted) continue;
+            if (!is_of_routine_type(*entry, type)) throw error(errc::wrong_object_type, shown + " is not a " + word);
+            return entry;
+        }
+    }
+    throw error(errc::undefined_function, word + " " + shown + " does not exist");
+}
+
+/// As the notice of IF EXISTS repeats it.
+std::string routine_as_written(ast object) {
+    std::string list;
+    for (ast argument : object.list("objargs"))
+        list += (list.empty() ? "" : ",") + name_of(argument.list("names")).text() +
+                (argument.has("arrayBounds") ? "[]" : "");
+    return name_of(object.list("objname")).text() + "(" + list + ")";
+}
+
+void drop_routines(session_core& session, ast node, std::string_view type) {
+    dropping plan(session);
+    schema::catalog const& now = session.edit().now();
+    for (ast object : node.list("objects")) {
+        try {
+            auto const entry = named_routine(session, object, type);
+            if (!owns(now, session.role, guarded_object_of(now, *now.schema(entry->schema))))
+                require_routine_owner(session, *entry);
+            plan.target({object_kind::routine, entry->id, {}});
+        } catch (error const& wrong) {
+            bool const is_missing = wrong.code == errc::undefined_function;
+            if (!node.flag("missing_ok") ||
+                (!is_missing && wrong.code != errc::undefined_object && wrong.code != errc::invalid_schema_name))
+                throw;
+            session.note(severity::notice, {},
+                         (is_missing ? routine_word(type) + " " + routine_as_written(object) + " does not exist"
+                                     : wrong.message) +
+                             ", skipping");
+        }
+    }
+    plan.execute(node.text("behavior") == "DROP_CASCADE");
+}
+
+void move_routine(session_core& session, schema::routine_descriptor& entry, std::string const& home,
+                  std::string const& name) {
+    entry.schema = schema_for(session, {home, name, -1, {}}, {}).id;
+    refuse_system_objects(entry.schema, home);
+    entry.name = name;
+    if (schema::holder_of(session.edit().now(), *schema::names_of(entry).begin()) != 0) {
+        std::string const signature = routine_signature(session.names(), entry);
+        throw error(pl::duplicate_function, "function " + name + signature.substr(signature.rfind('(')) +
+                                                " already exists in schema \"" + home + "\"");
+    }
+    rename_in_callers(session, entry.id, quote_name(home) + "." + quote_name(name));
+}
+
+void give_routine(session_core& session, schema::routine_descriptor const& entry, schema::object_id owner) {
+    schema::catalog const& now = session.edit().now();
+    guarded_object const object = guarded_object_of(now, entry);
+    if (object.owner == owner) return;
+    if (!session.is_superuser()) {
+        require_membership(session, owner);
+        require_any_right(now, owner, guarded_object_of(now, *now.schema(entry.schema)), schema::rights::create);
+    }
+    give_to(session, object, owner);
+}
+
+void alter_routine(session_core& session, ast node, std::string_view type, std::string_view text) {
+    schema::routine_descriptor entry =
+        *named_routine(session, node[node.is("AlterFunctionStmt") ? "func" : "object"], type);
+    require_routine_owner(session, entry);
+    std::string const home = session.edit().now().schema(entry.schema)->name;
+    if (node.is("AlterOwnerStmt")) return give_routine(session, entry, role_of(session, node["newowner"])->id);
+    if (node.is("AlterFunctionStmt")) apply_routine_options(session, entry, node.list("actions"), text);
+    else if (node.is("CommentStmt")) entry.comment = node.text("comment");
+    else if (node.is("RenameStmt")) move_routine(session, entry, home, std::string(node.text("newname")));
+    else if (node.text("newschema") != home)
+        move_routine(session, entry, std::string(node.text("newschema")), std::string(entry.name));
+    session.edit().put(std::move(entry));
+}
+
+}  // namespace
+
+bool is_routine_type(std::string_view type) {
+    return type == "OBJECT_FUNCTION" || type == "OBJECT_PROCEDURE" || type == "OBJECT_ROUTINE";
+}
+
+void require_routine_owner(session_core& session, schema::routine_descriptor const& entry) {
+    schema::catalog const& now = session.edit().now();
+    if (!owns(now, session.role, guarded_object_of(now, entry)))
+        throw error(errc::insufficient_privilege, "must be owner of " + entry.word() + " " + entry.name);
+}
+
+std::vector<guarded_object> granted_routines(session_core& session, ast grant) {
+    schema::catalog const& now = session.edit().now();
+    std::string_view const type = grant.text("objtype");
+    std::vector<guarded_object> objects;
+    auto const add = [&](schema::routine_descriptor const& entry) {
+        if (std::ranges::count(objects, entry.id, &guarded_object::id) == 0)
+            objects.push_back(guarded_object_of(now, entry));
+    };
+    for (ast object : grant.list("objects")) {
+        if (object.is("ObjectWithArgs")) {
+            add(*named_routine(session, object, type));
+            continue;
+        }
+        schema::object_id const home = schema_of_routines(session, object.text("sval"));
+        for (auto const& [id, entry] : now.all<schema::routine_descriptor>()) {
+            if (entry->schema == home && is_of_routine_type(*entry, type)) add(*entry);
+        }
+    }
+    return objects;
+}
+
+std::optional<std::string> define_routine(session_core& session, prepared_statement const& prepared) {
+    ast const node = prepared.node();
+    if (node.is("CreateFunctionStmt")) return create_routine(session, prepared);
+    std::string_view const type = node.is("AlterFunctionStmt") || node.is("CommentStmt") ? node.text("objtype")
+                                  : node.is("AlterOwnerStmt") || node.is("AlterObjectSchemaStmt")
+                                      ? node.text("objectType")
+                                      : node.text(node.is("DropStmt") ? "removeType" : "renameType");
+    if (!is_routine_type(type)) return std::nullopt;
+    session.edit();
+    std::string const word = pl::in_capitals(routine_word(type));
+    if (node.is("DropStmt")) return drop_routines(session, node, type), "DROP " + word;
+    alter_routine(session, node, type, prepared.text());
+    return node.is("CommentStmt") ? "COMMENT" : "ALTER " + word;
+}
+
+}  // namespace phantomdb::sql::ddl

@@ -1,0 +1,94 @@
+/// @file Defines `bound_text`: a `sql_text` with its plan, and the variables that are its parameters.
+#pragma once
+
+#include <phantomdb/exec/table/row_program.hpp>
+#include <phantomdb/sql/routine/program.hpp>
+
+#include <algorithm>
+#include <cstdint>
+#include <memory>
+#include <optional>
+#include <span>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+namespace phantomdb::sql::pl {
+
+/// Holds as long as the records that it names keep their shapes. Stays where it was made: its statements point to it.
+class bound_text final : public variable_names {
+public:
+    static constexpr int scalar = -1, presence = -2;
+    struct parameter_source {
+        std::size_t variable = 0;
+        int field = scalar;
+        friend bool operator==(parameter_source const&, parameter_source const&) = default;
+    };
+
+    bound_text(program const& code, sql_text const& text, std::vector<row_shape> record_shapes)
+        : shapes(std::move(record_shapes)), code_(code), names_(text.names) {
+        prepared.script = text.script;
+        prepared.parsed = text.parsed;
+        prepared.variables = this;
+        if (ast const part = parametrized_part(text.parsed.node)) {
+            auto inner = std::make_shared<prepared_statement>(*inner_statement(prepared, part));
+            inner->variables = this;
+            prepared.inner = std::move(inner);
+        }
+    }
+    bound_text(bound_text const&) = delete;
+    bound_text& operator=(bound_text const&) = delete;
+
+    std::optional<bound_variable> find(std::span<std::string_view const> parts) override {
+        auto const named = code_.find(names_, parts);
+        if (!named) return std::nullopt;
+        variable const& meant = code_.variables[named->variable];
+        bound_variable answer;
+        auto const part = [&](std::string const& name, sql_type type, int field) {
+            parameter_source const source{named->variable, field};
+            if (std::ranges::count(sources, source) == 0) sources.push_back(source);
+            return bound_variable::part{name, type,
+                                        static_cast<std::size_t>(std::ranges::find(sources, source) - sources.begin())};
+        };
+        if (!meant.declared.is_row())
+            return answer.parts.push_back(part(meant.name, meant.declared.type, scalar)), answer;
+        row_shape const& shape = shapes[named->variable];
+        auto const add_field = [&](std::size_t i) {
+            answer.parts.push_back(part((*shape)[i].name, (*shape)[i].type, static_cast<int>(i)));
+        };
+        if (!named->field.empty()) return add_field(field_number(meant, shape, named->field)), answer;
+        for (std::size_t i = 0; shape && i < shape->size(); ++i) add_field(i);
+        answer.is_record = true;
+        answer.relation = meant.declared.relation;
+        answer.is_present = part({}, {type_id::boolean}, presence);
+        return answer;
+    }
+    name_conflict on_conflict() const override { return code_.on_conflict; }
+
+    /// 55000, 42703.
+    static std::size_t field_number(variable const& record, row_shape const& shape, std::string const& field) {
+        if (!shape)
+            throw error(errc::object_not_in_prerequisite_state, "record \"" + record.name + "\" is not assigned yet")
+                .with_detail("The tuple structure of a not-yet-assigned record is indeterminate.");
+        auto const place = std::ranges::find(*shape, field, &result_column::name);
+        if (place == shape->end())
+            throw error(errc::undefined_column, "record \"" + record.name + "\" has no field \"" + field + "\"");
+        return static_cast<std::size_t>(place - shape->begin());
+    }
+
+    prepared_statement prepared;
+    std::vector<row_shape> shapes;          ///< by variable
+    std::vector<parameter_source> sources;  ///< by parameter
+    row_shape columns;                      ///< of its last result
+    std::uint64_t catalog_version = 0, settings_version = 0;
+    std::optional<exec::row_program> simple;  ///< of one value that needs no tables: computed without a plan
+    sql_type simple_type{};
+    bool is_plain_insert = false;  ///< `insert_values` takes it
+
+private:
+    program const& code_;
+    visible_name const* names_;
+};
+
+}  // namespace phantomdb::sql::pl

@@ -1,0 +1,50 @@
+/// @file Defines `call_site`: which routine a call means, and with which types. It is the first argument of the call in the IR, as text.
+#pragma once
+
+#include <phantomdb/schema/routine_descriptor.hpp>
+
+#include <sstream>
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace phantomdb::sql::pl {
+
+struct call_site {
+    schema::object_id routine = 0;
+    sql_type element{}, compatible{};  ///< what anyelement and anycompatible stand for
+    std::vector<sql_type> columns{};   ///< that FROM expects, unless output parameters say them
+
+    /// `declared` with its polymorphic type resolved; `unknown` where the call does not say.
+    schema::declared_type resolved(schema::declared_type const& declared) const {
+        if (!declared.is_generic()) return declared;
+        sql_type type = declared.is_compatible() ? compatible : element;
+        if (declared.is_generic_array() && type.id != type_id::unknown) type.id = array_of(type.id);
+        return {type};
+    }
+
+    /// The id, then number and modifier of each type unless there are none.
+    std::string text() const {
+        std::string out = std::to_string(routine);
+        if (element == sql_type{} && compatible == sql_type{} && columns.empty()) return out;
+        auto const add = [&](sql_type type) {
+            out += ' ' + std::to_string(static_cast<int>(type.id)) + ' ' + std::to_string(type.modifier);
+        };
+        add(element), add(compatible);
+        for (sql_type const type : columns) add(type);
+        return out;
+    }
+
+    static call_site read(std::string_view written) {
+        std::istringstream in{std::string(written)};
+        call_site site;
+        in >> site.routine;
+        for (int place = 0, id = 0, modifier = 0; in >> id >> modifier; ++place) {
+            sql_type& type = place == 0 ? site.element : place == 1 ? site.compatible : site.columns.emplace_back();
+            type = {static_cast<type_id>(id), modifier};
+        }
+        return site;
+    }
+};
+
+}  // namespace phantomdb::sql::pl

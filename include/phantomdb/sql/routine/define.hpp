@@ -1,0 +1,57 @@
+/// @file Defines the statements that make, change and drop routines and triggers, and what other definitions owe them.
+#pragma once
+
+#include <phantomdb/sql/define/ddl.hpp>
+#include <phantomdb/sql/define/drop.hpp>
+
+#include <map>
+#include <memory>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace phantomdb::sql::ddl {
+
+using shared_routine = std::shared_ptr<schema::routine_descriptor const>;
+
+// --- routines (create_routine.ipp, alter_routine.ipp)
+
+/// Runs a statement about a function or procedure and gives its tag; nothing for any other statement.
+std::optional<std::string> define_routine(session_core& session, prepared_statement const& prepared);
+std::string create_routine(session_core& session, prepared_statement const& prepared);
+/// What CREATE and ALTER say of a routine behind its signature.
+void apply_routine_options(session_core& session, schema::routine_descriptor& routine, ast_list options,
+                           std::string_view text);
+/// 42501.
+void require_routine_owner(session_core& session, schema::routine_descriptor const& routine);
+/// OBJECT_FUNCTION, OBJECT_PROCEDURE or OBJECT_ROUTINE.
+bool is_routine_type(std::string_view object_type);
+/// The routines that a GRANT or REVOKE names, each once.
+std::vector<guarded_object> granted_routines(session_core& session, ast grant);
+
+// --- triggers (define_trigger.ipp)
+
+std::optional<std::string> define_trigger(session_core& session, ast node, std::string_view text);
+/// ALTER TABLE … ENABLE or DISABLE TRIGGER; returns false for any other command.
+bool switch_triggers(session_core& session, schema::object_id table, ast command);
+/// Binds a query that may name the rows NEW and OLD of a table.
+bound_statement bind_over_trigger_rows(session_core& session, parsed_script const& query, schema::object_id table);
+void remove_trigger(session_core& session, schema::object_id table, std::string const& name);
+/// Before a column goes: drops the triggers that name it, or raises 2BP01.
+void drop_triggers_on_column(session_core& session, schema::object_id table, std::string const& column, bool cascade);
+/// Before a column gets another type: 0A000 if a trigger names it.
+void refuse_triggers_on_column(schema::table_descriptor const& table, std::string const& column);
+
+// --- what depends on routines, and they on (dependents.ipp)
+
+/// "function f(integer)".
+std::string routine_description(session_core& session, schema::object_id routine);
+/// For a routine: what calls it. For a schema, type, table or view: the routines that are in it, or declare it.
+std::vector<dropped_object> routine_dependents(session_core& session, dropped_object const& object);
+/// Before a routine gets another name: writes `to`, which has its schema, into the definitions that call it.
+void rename_in_callers(session_core& session, schema::object_id id, std::string const& to);
+/// When a schema of this database gets another name: writes that into the definitions that call its routines.
+void rename_schema_in_callers(session_core& session, std::string const& from, std::string const& to);
+
+}  // namespace phantomdb::sql::ddl

@@ -1,0 +1,246 @@
+/// @file Implements CREATE, ALTER, DROP and COMMENT of triggers, and ENABLE and DISABLE TRIGGER.
+#pragma once
+
+#include <phantomdb/database/catalog/routine_text.hpp>
+#include <phantomdb/sql/bind/settled_text.hpp>
+#include <phantomdb/sql/parse/ast_walk.hpp>
+#include <phantomdb/sql/parse/source_text.hpp>
+#include <phantomdb/sql/routine/bound_text.hpp>
+#include <phantomdb/sql/routine/define.hpp>
+
+#include <algorithm>
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+namespace phantomdb::sql::ddl {
+
+namespace {
+
+schema::trigger_descriptor* find_trigger(schema::table_descriptor& table, std::string_view name) {
+    auto const place = std::ranges::find(table.triggers, name, &schema::trigger_descriptor::name);
+    return place == table.triggers.end() ? nullptr : &*place;
+}
+
+schema::trigger_descriptor& named_trigger(schema::table_descriptor& table, std::string const& name) {
+    if (auto* const trigger = find_trigger(table, name)) return *trigger;
+    throw error(errc::undefined_object, "trigger \"" + name + "\" for table \"" + table.name + "\" does not exist");
+}
+
+error trigger_exists(schema::table_descriptor const& table, std::string const& name) {
+    return {errc::duplicate_object, "trigger \"" + name + "\" for relation \"" + table.name + "\" already exists"};
+}
+
+void put_triggers(session_core& session, schema::table_descriptor table) {
+    session.lock_for_definition(table.id);
+    std::ranges::sort(table.triggers, {}, &schema::trigger_descriptor::name);
+    session.edit().put(std::move(table));
+}
+
+/// The text of WHEN, as the catalog keeps it.
+std::string trigger_condition(session_core& session, schema::table_descriptor const& table,
+                              schema::trigger_descriptor const& trigger, ast node, std::string_view text) {
+    refuse_subqueries(node["whenClause"], text, "trigger WHEN condition");
+    walk(node["whenClause"], [&](std::string_view kind, boost::json::value const& fields) {
+        if (kind != "ColumnRef") return;
+        auto const refuse = [&](char const* message) {
+            throw error(errc::invalid_object_definition, message).at(character_position(text, ast(&fields).location()));
+        };
+        auto const parts = ast(&fields).names("fields");
+        if (!trigger.each_row) refuse("statement trigger's WHEN condition cannot reference column values");
+        if (parts[0] == "old" && trigger.is_for(schema::trigger_event::insert))
+            refuse("INSERT trigger's WHEN condition cannot reference OLD values");
+        if (parts[0] == "new" && trigger.is_for(schema::trigger_event::erase))
+            refuse("DELETE trigger's WHEN condition cannot reference NEW values");
+        for (schema::column_descriptor const& column : table.columns) {
+            bool const is_meant = parts.size() == 1 || parts[1].empty() || parts[1] == column.name;
+            if (parts[0] == "new" && trigger.before && is_meant && !column.dropped &&
+                column.generated == schema::generation::always_stored)
+                refuse("BEFORE trigger's WHEN condition cannot reference NEW generated columns");
+        }
+    });
+    std::string const condition(
+        without_parentheses(parenthesized(text, after_word(text, place_of(node["relation"]), "when"))));
+    std::string const before = "SELECT WHERE (", query = before + condition + "\n)";
+    parsed_script const script = parse(query);
+    text_edits edits;
+    settle_constants(bind_over_trigger_rows(session, script, table.id), query, edits);
+    settle_types(session, script.statements().front().node, query, edits);
+    return edits.apply(query, before.size(), before.size() + condition.size());
+}
+
+schema::object_id trigger_function(session_core& session, written_name const& name) {
+    schema::catalog const& now = session.edit().now();
+    for (shared_routine const& entry : routines_named(session.names(), name.schema, name.name)) {
+        if (std::ranges::any_of(entry->parameters, &schema::routine_parameter::is_input)) continue;
+        require_any_right(now, session.role, guarded_object_of(now, *entry), schema::rights::execute);
+        if (entry->result.pseudo != schema::pseudo_type::trigger)
+            throw error(errc::invalid_object_definition, "function " + name.text() + " must return type trigger");
+        return entry->id;
+    }
+    throw error(errc::undefined_function, "function " + name.text() + "() does not exist");
+}
+
+void create_trigger(session_core& session, ast node, std::string_view text) {
+    constexpr std::int64_t before = 2, instead = 64;
+    schema::catalog const& now = session.edit().now();
+    written_name const name = name_of(node["relation"]);
+    if (auto const relation = find(session, name); relation && relation->type == schema::relation_type::view)
+        throw error(errc::feature_not_supported, "triggers on views are not supported");
+    schema::table_descriptor table = *table_named(session, name, {});
+    refuse_system_objects(table.schema, table.name);
+    require_any_right(now, session.role, guarded_object_of(now, table), schema::rights::trigger);
+    if (node.number("timing") == instead)
+        throw error(errc::wrong_object_type, "\"" + table.name + "\" is a table")
+            .with_detail("Tables cannot have INSTEAD OF triggers.");
+    if (node.has("transitionRels")) throw error(errc::feature_not_supported, "transition tables are not supported");
+    if (node.has("constrrel"))
+        throw error(errc::feature_not_supported, "FROM of a constraint trigger is not supported");
+
+    schema::trigger_descriptor trigger;
+    trigger.name = node.text("trigname");
+    trigger.events = static_cast<std::uint8_t>(node.number("events"));
+    trigger.before = node.number("timing") == before;
+    trigger.each_row = node.flag("row");
+    trigger.constraint = node.flag("isconstraint");
+    trigger.deferrable = node.flag("deferrable");
+    trigger.initially_deferred = node.flag("initdeferred");
+    if (trigger.each_row && trigger.is_for(schema::trigger_event::truncate))
+        throw error(errc::feature_not_supported, "TRUNCATE FOR EACH ROW triggers are not supported");
+    if (node.has("whenClause")) trigger.condition = trigger_condition(session, table, trigger, node, text);
+    trigger.routine = trigger_function(session, name_of(node.list("funcname")));
+    for (std::string_view const argument : node.names("args")) trigger.arguments.emplace_back(argument);
+    for (std::string_view const column : node.names("columns")) {
+        trigger.columns.push_back(column_named(table, column));
+        if (std::ranges::count(trigger.columns, trigger.columns.back()) > 1)
+            throw error(errc::duplicate_column, "column \"" + std::string(column) + "\" specified more than once");
+    }
+    if (auto* const known = find_trigger(table, trigger.name)) {
+        if (!node.flag("replace") || known->constraint) throw trigger_exists(table, trigger.name);
+        trigger.id = known->id, trigger.comment = known->comment;
+        *known = std::move(trigger);
+    } else {
+        trigger.id = session.new_id();
+        table.triggers.push_back(std::move(trigger));
+    }
+    put_triggers(session, std::move(table));
+}
+
+/// DROP, COMMENT and RENAME.
+void change_trigger(session_core& session, ast node) {
+    session.edit();
+    written_name relation;
+    std::string name(node.text("subname"));
+    if (node.is("RenameStmt")) {
+        relation = name_of(node["relation"]);
+    } else {
+        auto const parts = (node.is("DropStmt") ? node.list("objects").front() : node["object"]).names("items");
+        name = parts.back();
+        relation.name = parts[parts.size() - 2];
+        if (parts.size() > 2) relation.schema = parts[parts.size() - 3];
+    }
+    if (node.flag("missing_ok")) {
+        auto const there = find(session, relation);
+        auto const home = there ? session.edit().now().table(there->id) : nullptr;
+        if (!home || std::ranges::count(home->triggers, name, &schema::trigger_descriptor::name) == 0)
+            return session.note(severity::notice, {},
+                                (there ? "trigger \"" + name + "\" for " : "") + "relation \"" + relation.text() +
+                                    "\" does not exist, skipping");
+    }
+    schema::table_descriptor table = *table_named(session, relation, {});
+    schema::trigger_descriptor& trigger = named_trigger(table, name);
+    require_relation_owner(session, {schema::relation_type::table, table.id, 0},
+                           node.is("RenameStmt") ? "table" : "relation");
+    if (node.is("DropStmt")) return remove_trigger(session, table.id, name);
+    std::string const new_name(node.text("newname"));
+    if (node.is("CommentStmt")) trigger.comment = node.text("comment");
+    else if (new_name != name && find_trigger(table, new_name)) throw trigger_exists(table, new_name);
+    else trigger.name = new_name;
+    put_triggers(session, std::move(table));
+}
+
+bool trigger_names_column(schema::table_descriptor const& table, schema::trigger_descriptor const& trigger,
+                          std::string const& column) {
+    if (std::ranges::count(trigger.columns, table.find_column(column)) > 0) return true;
+    return !trigger.condition.empty() &&
+           std::ranges::count(referenced_columns(parse_expression(trigger.condition).root), column) > 0;
+}
+
+}  // namespace
+
+bound_statement bind_over_trigger_rows(session_core& session, parsed_script const& query, schema::object_id table) {
+    auto const code = pl::compile_condition(session, "true", table);
+    pl::bound_text rows(*code, code->texts.front(),
+                        std::vector(code->variables.size(), code->variables[pl::program::new_row].shape));
+    bind_context context = session.binding();
+    context.variables = &rows;
+    try {
+        return sql::bind(query.statements().front().node, query.text(), context);
+    } catch (error& wrong) {
+        wrong.position = 0;
+        throw;
+    }
+}
+
+std::optional<std::string> define_trigger(session_core& session, ast node, std::string_view text) {
+    if (node.is("CreateTrigStmt")) return create_trigger(session, node, text), "CREATE TRIGGER";
+    if (node.text(node.is("DropStmt")      ? "removeType"
+                  : node.is("CommentStmt") ? "objtype"
+                                           : "renameType") != "OBJECT_TRIGGER")
+        return std::nullopt;
+    change_trigger(session, node);
+    return node.is("DropStmt") ? "DROP TRIGGER" : node.is("CommentStmt") ? "COMMENT" : "ALTER TRIGGER";
+}
+
+bool switch_triggers(session_core& session, schema::object_id id, ast command) {
+    std::string_view const what = command.text("subtype");
+    if (what.find("Trig") == what.npos) return false;
+    char const state = what.starts_with("AT_Disable")   ? 'D'
+                       : what == "AT_EnableAlwaysTrig"  ? 'A'
+                       : what == "AT_EnableReplicaTrig" ? 'R'
+                                                        : 'O';
+    schema::table_descriptor table = *session.edit().now().table(id);
+    if (command.has("name")) named_trigger(table, std::string(command.text("name"))).enabled = state;
+    else
+        for (schema::trigger_descriptor& trigger : table.triggers) trigger.enabled = state;
+    if (!table.triggers.empty()) put_triggers(session, std::move(table));
+    return true;
+}
+
+void remove_trigger(session_core& session, schema::object_id id, std::string const& name) {
+    if (!session.edit().now().table(id)) return;  // the table went, too
+    schema::table_descriptor table = *session.edit().now().table(id);
+    std::erase_if(table.triggers, [&](auto const& trigger) { return trigger.name == name; });
+    put_triggers(session, std::move(table));
+}
+
+void drop_triggers_on_column(session_core& session, schema::object_id id, std::string const& column, bool cascade) {
+    auto const table = session.edit().now().table(id);
+    dropping const plan(session);
+    for (schema::trigger_descriptor const& trigger : table->triggers) {
+        if (!trigger_names_column(*table, trigger, column)) continue;
+        std::string const what = plan.description({object_kind::column, id, column}),
+                          dependent = plan.description({object_kind::trigger, id, trigger.name});
+        if (!cascade)
+            throw error(errc::dependent_objects_still_exist,
+                        "cannot drop " + what + " because other objects depend on it")
+                .with_detail(dependent + " depends on " + what)
+                .with_hint("Use DROP ... CASCADE to drop the dependent objects too.");
+        session.note(severity::notice, {}, "drop cascades to " + dependent);
+        remove_trigger(session, id, trigger.name);
+    }
+}
+
+void refuse_triggers_on_column(schema::table_descriptor const& table, std::string const& column) {
+    for (schema::trigger_descriptor const& trigger : table.triggers) {
+        if (trigger_names_column(table, trigger, column))
+            throw error(errc::feature_not_supported, "cannot alter type of a column used in a trigger definition")
+                .with_detail("trigger " + trigger.name + " on table " + table.name + " depends on column \"" + column +
+                             "\"");
+    }
+}
+
+}  // namespace phantomdb::sql::ddl

@@ -1,0 +1,180 @@
+/// @file Implements what depends on routines. Stored SQL names them with their schemas; which overload it means is found by binding it.
+#pragma once
+
+#include <phantomdb/database/catalog/quoting.hpp>
+#include <phantomdb/database/catalog/routine_text.hpp>
+#include <phantomdb/database/catalog/token_reader.hpp>
+#include <phantomdb/schema/object_uses.hpp>
+#include <phantomdb/sql/bind/settled_text.hpp>
+#include <phantomdb/sql/define/domain.hpp>
+#include <phantomdb/sql/parse/ast_walk.hpp>
+#include <phantomdb/sql/routine/define.hpp>
+
+#include <functional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace phantomdb::sql::ddl {
+
+namespace {
+
+/// A piece of stored SQL. `before` and `behind` make a query of it.
+struct calling_text {
+    dropped_object owner;
+    std::string& text;
+    std::string before{}, behind{};
+    bool is_copy = false;  ///< of a domain's rule
+
+    std::string query() const { return before + text + behind; }
+};
+using calling_text_visitor = std::function<void(calling_text const&)>;
+
+void visit_calling_texts(name_space const&, schema::view_descriptor& view, calling_text_visitor const& visit) {
+    visit({{object_kind::view, view.id, {}}, view.query});
+}
+
+void visit_calling_texts(name_space const&, schema::table_descriptor& table, calling_text_visitor const& visit) {
+    std::string const from = ") FROM " + quote_name(table.schema_name) + "." + quote_name(table.name);
+    for (schema::column_descriptor& column : table.columns) {
+        auto const kind =
+            column.generated == schema::generation::always_stored ? object_kind::column : object_kind::column_default;
+        if (!column.dropped)
+            visit(
+                {{kind, table.id, column.name}, column.default_expression, "SELECT (", from, column.default_of_domain});
+    }
+    for (schema::check_descriptor& check : table.checks)
+        visit({{object_kind::check, table.id, check.name}, check.expression, "SELECT (", from, bool(check.origin)});
+    for (schema::trigger_descriptor& trigger : table.triggers)
+        visit({{object_kind::trigger, table.id, trigger.name}, trigger.condition, "SELECT "});
+}
+
+void visit_calling_texts(name_space const& names, schema::type_descriptor& type, calling_text_visitor const& visit) {
+    if (!type.domain) return;
+    visit({{object_kind::type, type.id, {}}, type.domain->value.default_expression, "SELECT "});
+    for (schema::check_descriptor& check : type.domain->checks)
+        visit({{object_kind::domain_check, type.id, check.name},
+               check.expression,
+               "SELECT (",
+               over_value(format_type(names, type.domain->value.type))});
+}
+
+void visit_calling_texts(name_space const&, schema::routine_descriptor& entry, calling_text_visitor const& visit) {
+    for (schema::routine_parameter& parameter : entry.parameters)
+        visit({{object_kind::routine, entry.id, {}}, parameter.default_expression, "SELECT "});
+}
+
+/// Visits the stored SQL of the session's database. What `visit` changes is stored when all is visited: texts are bound through each other.
+void each_calling_text(session_core& session, calling_text_visitor const& visit) {
+    name_space const names = session.names();
+    std::vector<std::function<void()>> changes;
+    auto const visit_all = [&](auto const& objects) {
+        for (auto const& entry : objects) {
+            auto const home = names.catalog->schema(entry.second->schema);
+            if (!home || home->database != session.database) continue;
+            auto next = *entry.second;
+            bool is_changed = false;
+            visit_calling_texts(names, next, [&](calling_text const& piece) {
+                if (piece.text.find('(') == std::string::npos || piece.text.find('.') == std::string::npos) return;
+                std::string const before = piece.text;
+                visit(piece);
+                is_changed |= piece.text != before;
+            });
+            if (is_changed) changes.push_back([&session, next] { session.edit().put(next); });
+        }
+    };
+    visit_all(names.catalog->tables());
+    visit_all(names.catalog->views());
+    visit_all(names.catalog->types());
+    visit_all(names.catalog->all<schema::routine_descriptor>());
+    for (auto const& change : changes) change();
+}
+
+/// Where a query calls something of this schema and, unless that is empty, of this name.
+std::vector<std::size_t> places_of_calls(parsed_script const& query, std::string_view home, std::string_view name) {
+    std::vector<std::size_t> places;
+    walk(query.statements().front().node, [&](std::string_view kind, boost::json::value const& fields) {
+        if (kind != "FuncCall") return;
+        auto const parts = ast(&fields).names("funcname");
+        if (parts.size() > 1 && parts[parts.size() - 2] == home && (name.empty() || parts.back() == name))
+            places.push_back(place_of(ast(&fields)));
+    });
+    return places;
+}
+
+std::vector<std::size_t> places_of_calls(session_core& session, calling_text const& piece,
+                                         schema::routine_descriptor const& entry) {
+    parsed_script const query = parse(piece.query());
+    auto places = places_of_calls(query, session.edit().now().schema(entry.schema)->name, entry.name);
+    if (places.empty()) return places;
+    bind_context context = session.binding();
+    context.names.role = 0;
+    try {
+        bound_statement const bound = piece.owner.kind == object_kind::trigger
+                                          ? bind_over_trigger_rows(session, query, piece.owner.id)
+                                          : sql::bind(query.statements().front().node, query.text(), context);
+        for (bound_call const& call : bound.calls) {
+            if (call.routine != entry.id) std::erase(places, static_cast<std::size_t>(call.location));
+        }
+    } catch (
+        error const&
+            wrong) {  // then the name decides; but a later overload that has made the call ambiguous must be able to go
+        if (wrong.code == errc::ambiguous_function) places.clear();
+    }
+    return places;
+}
+
+/// Replaces the names of calls; with `schema_only` all but their last parts.
+void rewrite_calls(calling_text const& piece, std::vector<std::size_t> const& places, std::string const& to,
+                   bool schema_only) {
+    std::string const query = piece.query();
+    text_edits edits;
+    for (std::size_t const place : places) {
+        token_reader reader(query, place);
+        token last = reader.next();
+        while (reader.next().is('.')) last = reader.next();
+        edits.replace(place, (schema_only ? last.begin : last.end()) - place, to);
+    }
+    piece.text = edits.apply(query, piece.before.size(), piece.before.size() + piece.text.size());
+}
+
+}  // namespace
+
+std::string routine_description(session_core& session, schema::object_id id) {
+    return "function " + routine_signature(session.names(), *session.edit().now().get<schema::routine_descriptor>(id));
+}
+
+std::vector<dropped_object> routine_dependents(session_core& session, dropped_object const& object) {
+    schema::catalog const& now = session.edit().now();
+    std::vector<dropped_object> dependents;
+    if (!object.name.empty()) return dependents;  // a part of a table or domain
+    for (auto const& [id, entry] : now.all<schema::routine_descriptor>()) {
+        if (schema::uses_of(*entry).contains(object.id)) dependents.push_back({object_kind::routine, id, {}});
+    }
+    auto const called = now.get<schema::routine_descriptor>(object.id);
+    if (!called || now.schema(called->schema)->database != session.database) return dependents;
+    for (auto const& [id, table] : now.tables()) {
+        for (schema::trigger_descriptor const& trigger : table->triggers) {
+            if (trigger.routine == object.id) dependents.push_back({object_kind::trigger, id, trigger.name});
+        }
+    }
+    each_calling_text(session, [&](calling_text const& piece) {
+        if (!piece.is_copy && !places_of_calls(session, piece, *called).empty()) dependents.push_back(piece.owner);
+    });
+    return dependents;
+}
+
+void rename_in_callers(session_core& session, schema::object_id id, std::string const& to) {
+    auto const called = session.edit().now().get<schema::routine_descriptor>(id);
+    each_calling_text(session, [&](calling_text const& piece) {
+        rewrite_calls(piece, places_of_calls(session, piece, *called), to, false);
+    });
+}
+
+void rename_schema_in_callers(session_core& session, std::string const& from, std::string const& to) {
+    each_calling_text(session, [&](calling_text const& piece) {
+        rewrite_calls(piece, places_of_calls(parse(piece.query()), from, {}), quote_name(to) + ".", true);
+    });
+}
+
+}  // namespace phantomdb::sql::ddl

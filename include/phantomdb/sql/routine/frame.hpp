@@ -1,0 +1,213 @@
+/// @file Defines `frame`, one running call of a routine, and `invocation`, which sets the session up for it.
+///
+///     frame_values.ipp     variables, and the conversions of assignment
+///     frame_queries.ipp    expressions and statements of SQL
+///     frame_cursors.ipp    OPEN, FETCH, MOVE
+///     frame_steps.ipp      branches, loops, RETURN, COMMIT
+///     frame_errors.ipp     RAISE, handlers, diagnostics, CONTEXT
+#pragma once
+
+#include <phantomdb/base/function_ref.hpp>
+#include <phantomdb/exec/vector/chunk.hpp>
+#include <phantomdb/sql/routine/bound_text.hpp>
+
+#include <cstdint>
+#include <functional>
+#include <memory>
+#include <optional>
+#include <span>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+namespace phantomdb::sql::pl {
+
+/// Borrows its text: from a variable, or from the frame until its next step.
+struct typed_datum {
+    sql_type type{};
+    nullable_datum cell{};
+};
+
+/// What a statement gave.
+struct query_result {
+    row_shape columns;  ///< null: it returns no rows
+    exec::tuple_store rows;
+    std::int64_t count = 0;  ///< of its tag
+};
+
+/// Used by the session's thread. Serves one call after another.
+class frame {
+public:
+    frame(session_core& session, program& code) : session_(session), code_(code), slots_(code.variables.size()) {}
+
+    /// Makes the variables NULL.
+    void reset();
+    /// Converts as an assignment does.
+    void assign(destination const& to, typed_datum const& given);
+    /// Runs the body. Errors get the routine's line of CONTEXT.
+    void run();
+    /// Binds the statements of a body in SQL without running them.
+    void check_sql_body();
+
+    value const& scalar(std::size_t number) const { return slots_[number].scalar; }
+    record_variable& record(std::size_t number) { return slots_[number].record; }
+    /// The result of a routine that returns a row. That of others is the scalar `program::result`.
+    record_variable const& returned_record() const { return slots_[returned_].record; }
+    /// The result as one value.
+    nullable_datum returned_value();
+
+    frame* caller = nullptr;
+    bool may_commit = false;
+    std::function<void()> on_row;  ///< of a routine that returns a set: its result is the next row
+
+private:
+    struct slot {
+        value scalar;
+        record_variable record;
+    };
+    /// How a step ends. `leave` and `repeat` are meant for the loop or block of `aimed_depth_`.
+    enum class outcome : std::uint8_t { next, leave, repeat, finish };
+
+    // frame_values
+    void clear(std::size_t number);
+    nullable_datum converted(typed_datum const& given, sql_type to);
+    bool is_record(destination const& to) const {
+        return to.field.empty() && code_.variables[to.variable].declared.is_row();
+    }
+    using field_reader = function_ref<nullable_datum(std::size_t)>;
+    void assign_fields(std::size_t number, row_shape const& shape, field_reader field);
+    void assign_record(std::size_t number, record_variable const& from);
+    /// Row `row` of a result; NULLs where it has none.
+    void assign_row(std::vector<destination> const& into, query_result const& from, std::size_t row);
+    void assign_expression(destination const& to, sql_text& text);
+    /// The variable that a text with `records` means now.
+    std::size_t chosen_record(sql_text const& text) const;
+    void require_result_shape(std::vector<result_column> const& given);
+    void set_found(bool is_found) {
+        slots_[program::found].scalar = value({type_id::boolean}, datum{std::int64_t{is_found}});
+    }
+    std::optional<std::string> text_of(sql_text& text);
+
+    // frame_queries
+    std::shared_ptr<bound_text> bound(sql_text& text);
+    std::shared_ptr<bound_text> bind_anew(sql_text& text);
+    nullable_datum parameter(bound_text::parameter_source source) const;
+    typed_datum evaluate(sql_text& text);
+    nullable_datum evaluate_as(sql_text& text, type_id type) { return converted(evaluate(text), {type}); }
+    bool holds(sql_text& condition);
+    void begin_statement();
+    /// Keeps `most` rows. A query that only reads stops there, unless `most` is 0.
+    query_result run_prepared(prepared_statement const& prepared, std::span<nullable_datum const> parameters,
+                              std::size_t most, bound_text* known);
+    query_result run_text(sql_text& text, std::size_t most);
+    query_result run_dynamic(step const& now, std::size_t most);
+    query_result run_subject(step const& now, std::size_t most) {
+        return now.is_dynamic ? run_dynamic(now, most) : run_text(*now.subject, most);
+    }
+    /// 42P11 for a statement without rows.
+    query_result all_rows(step const& now);
+    void execute(step const& now);
+    std::vector<destination> outputs_of_call(sql_text& text);
+    void require_sql_result(std::vector<result_column> const* columns) const;
+
+    // frame_cursors
+    std::string cursor_name(step const& now) const;
+    void open(step const& now);
+    void fetch(step const& now);
+    query_result fetch_from(std::string const& name, std::string const& command);
+    outcome for_cursor(step const& now);
+
+    // frame_steps
+    outcome run_steps(std::vector<step> const& steps);
+    outcome run_step(step const& now);
+    outcome block(step const& now);
+    outcome choose(step const& now);
+    /// Runs the body of a loop as long as `advance` says.
+    outcome iterate(step const& now, function_ref<bool()> advance);
+    outcome for_range(step const& now);
+    outcome for_query(step const& now);
+    outcome for_array(step const& now);
+    void set_result(sql_text* text);
+    void return_query(step const& now);
+    void return_rows(step const& now);
+    void end_transaction(step const& now);
+
+    // frame_errors
+    outcome guarded_block(step const& now);
+    void raise(step const& now);
+    void assertion(step const& now);
+    void diagnostics(step const& now);
+    std::string context_line() const;
+    void add_own_context(error& wrong);
+
+    session_core& session_;
+    program& code_;
+    std::vector<slot> slots_;
+    arena memory_;  ///< of one step
+    std::size_t returned_ = program::result;
+    int aimed_depth_ = 0, guarded_blocks_ = 0;
+    std::int64_t row_count_ = 0;
+    error const* handled_ = nullptr;
+    bool has_context_ = false;  ///< the error on its way has this frame's line already
+    int line_ = 0;
+    std::string_view doing_;
+    prepared_statement last_fetch_;
+};
+
+/// Adds a line to the CONTEXT of an error. Its position is not one in the client's text.
+inline void add_context(error& wrong, std::string const& line) {
+    constexpr std::size_t longest = 1 << 16;  // for endless recursion
+    wrong.position = 0;
+    if (!line.empty() && wrong.context.size() < longest) wrong.context += (wrong.context.empty() ? "" : "\n") + line;
+}
+
+/// Gives the session the role and the settings of a routine, as long as it lives.
+class routine_surroundings {
+public:
+    routine_surroundings(session_core& session, schema::routine_descriptor const& entry);
+    routine_surroundings(routine_surroundings const&) = delete;
+    routine_surroundings& operator=(routine_surroundings const&) = delete;
+    ~routine_surroundings() { restore(); }
+
+private:
+    void set(std::string const& name, std::string const& text);
+    void restore() noexcept;
+
+    session_core& session_;
+    schema::object_id role_before_ = 0;  ///< 0: it has not changed
+    std::string user_before_;
+    bool was_definer_ = false;
+    std::vector<std::pair<std::string, std::string>> settings_before_;
+    std::size_t mark_before_ = 0, mark_after_ = 0;
+};
+
+/// A frame on the session's stack of calls.
+class invocation {
+public:
+    invocation(session_core& session, std::shared_ptr<program> code);
+    invocation(invocation const&) = delete;
+    invocation& operator=(invocation const&) = delete;
+    ~invocation();
+
+    frame* operator->() const { return frame_.get(); }
+    void pass(std::span<nullable_datum const> inputs);
+
+private:
+    session_state& state_;
+    std::shared_ptr<program> code_;
+    routine_surroundings surroundings_;
+    std::shared_ptr<frame> frame_;
+    exec::sql_view const* caller_view_;
+    exec::sql_view const* fixed_view_;
+};
+
+/// The program that the session keeps under `key`, made by `make` if it has none.
+std::shared_ptr<program> cached_program(session_core& session, std::string_view key,
+                                        function_ref<std::shared_ptr<program>()> make);
+/// 42883 once it is dropped.
+std::shared_ptr<schema::routine_descriptor const> routine_with_id(session_core& session, schema::object_id id);
+/// The type as messages name it.
+inline std::string type_in_message(session_core& session, sql_type type) { return format_type(session.names(), type); }
+
+}  // namespace phantomdb::sql::pl

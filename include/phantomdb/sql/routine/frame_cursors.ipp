@@ -1,0 +1,100 @@
+/// @file Implements the cursors of PL/pgSQL. They are portals of the session, whose rows are computed when they are opened.
+#pragma once
+
+#include <phantomdb/database/catalog/quoting.hpp>
+#include <phantomdb/sql/routine/frame.hpp>
+#include <phantomdb/sql/session/portal_rows.hpp>
+
+#include <cstdint>
+#include <memory>
+#include <string>
+#include <utility>
+#include <vector>
+
+namespace phantomdb::sql::pl {
+
+/// Of a cursor that is open. 22004, 34000.
+std::string frame::cursor_name(step const& now) const {
+    value const& held = slots_[now.variables[0]].scalar;
+    if (held.is_null())
+        throw error(errc::null_value_not_allowed,
+                    "cursor variable \"" + code_.variables[now.variables[0]].name + "\" is null");
+    std::string name(held.raw().t);
+    if (!session_.portals.contains(name))
+        throw error(errc::invalid_cursor_name, "cursor \"" + name + "\" does not exist");
+    return name;
+}
+
+void frame::open(step const& now) {
+    value& held = slots_[now.variables[0]].scalar;
+    std::string const name = held.is_null()
+                                 ? "<unnamed portal " + std::to_string(++session_.routines.unnamed_cursors) + ">"
+                                 : std::string(held.raw().t);
+    if (session_.portals.contains(name)) throw error(errc::duplicate_cursor, "cursor \"" + name + "\" already in use");
+    auto const& parameters = code_.variables[now.variables[0]].cursor_parameters;
+    for (std::size_t i = 0; i < parameters.size(); ++i) assign_expression({parameters[i]}, *now.arguments[i]);
+    query_result const answer = all_rows(now);
+
+    auto shown = std::make_shared<prepared_statement>();
+    shown->script = now.subject->script;
+    shown->parsed = now.subject->parsed;
+    auto cursor = std::make_shared<portal>();
+    cursor->statement = std::move(shown);
+    cursor->columns = answer.columns;
+    cursor->rows = std::make_shared<portal_rows>(answer.columns);
+    cursor->returns_rows = cursor->has_begun = true;
+    cursor->tag = "SELECT 0";
+    cursor->scrollable = !now.flag;
+    cursor->depth = session_.savepoints.size();
+    std::vector<datum> values(answer.columns->size());
+    std::vector<std::uint8_t> nulls(values.size());
+    row_block row;
+    row.rows = 1;
+    for (std::size_t c = 0; c < values.size(); ++c) row.columns.push_back(&values[c]), row.nulls.push_back(&nulls[c]);
+    for (std::size_t r = 0; r < answer.rows.size(); ++r) {
+        for (std::size_t c = 0; c < values.size(); ++c)
+            values[c] = answer.rows.at(r, c).value, nulls[c] = answer.rows.at(r, c).null;
+        cursor->rows->append(row);
+    }
+    session_.portals.emplace(name, std::move(cursor));
+    held = value({type_id::text}, name);
+}
+
+query_result frame::fetch_from(std::string const& name, std::string const& command) {
+    if (std::string const text = command + " FROM " + quote_name(name); last_fetch_.text() != text) {
+        last_fetch_.script = parse(text);
+        last_fetch_.parsed = last_fetch_.script.statements().front();
+    }
+    return run_prepared(last_fetch_, {}, SIZE_MAX, nullptr);
+}
+
+void frame::fetch(step const& now) {
+    std::string const name = cursor_name(now);
+    std::string command = std::string(now.title) + " " + now.words[0];
+    if (now.subject) {
+        nullable_datum const count = evaluate_as(*now.subject, type_id::int4);
+        if (count.null) throw error(errc::null_value_not_allowed, "relative or absolute cursor position is null");
+        command += " " + std::to_string(count.value.i);
+    }
+    query_result const answer = fetch_from(name, command);
+    if (!now.into.empty()) assign_row(now.into, answer, 0);
+    set_found((row_count_ = answer.count) > 0);
+}
+
+frame::outcome frame::for_cursor(step const& now) {
+    open(now);
+    struct closing {
+        session_core& session;
+        std::string name;
+        ~closing() { session.portals.erase(name); }
+    } const cursor{session_, cursor_name(now)};
+    portal& opened = *session_.portals.at(cursor.name);
+    opened.hold = opened.committed = true;  // the loop goes on after COMMIT and ROLLBACK
+    return iterate(now, [&] {
+        query_result const answer = fetch_from(cursor.name, "FETCH");
+        if (answer.count > 0) assign_row(now.into, answer, 0);
+        return answer.count > 0;
+    });
+}
+
+}  // namespace phantomdb::sql::pl

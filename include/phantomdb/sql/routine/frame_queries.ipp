@@ -1,0 +1,399 @@
+/// @file Implements how a `frame` computes expressions and runs statements of SQL.
+#pragma once
+
+#include <phantomdb/database/catalog/routine_text.hpp>
+#include <phantomdb/sql/define/expression_code.hpp>
+#include <phantomdb/sql/instance_state.hpp>
+#include <phantomdb/sql/routine/frame.hpp>
+#include <phantomdb/sql/routine/triggers.hpp>
+#include <phantomdb/sql/session/compiled_query.hpp>
+#include <phantomdb/value/castable.hpp>
+
+#include <boost/container/small_vector.hpp>
+
+#include <algorithm>
+#include <charconv>
+#include <cstdint>
+#include <memory>
+#include <optional>
+#include <span>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+namespace phantomdb::sql::pl {
+
+namespace {
+
+bool have_same_fields(std::vector<result_column> const& left, std::vector<result_column> const& right) {
+    return std::ranges::equal(left, right, [](result_column const& a, result_column const& b) {
+        return a.name == b.name && a.type == b.type;
+    });
+}
+
+class query_result_sink final : public result_sink {
+public:
+    query_result_sink(query_result& into, std::size_t most, bound_text* known)
+        : into_(into), most_(most), known_(known) {}
+
+    void begin_rows(std::vector<result_column> const& columns) override {
+        bool const is_known = known_ && known_->columns && have_same_fields(*known_->columns, columns);
+        into_.columns = is_known ? known_->columns : std::make_shared<std::vector<result_column> const>(columns);
+        if (known_) known_->columns = into_.columns;
+        std::vector<sql_type> types;
+        for (result_column const& column : columns) types.push_back(column.type);
+        into_.rows = exec::tuple_store(std::move(types));
+    }
+    bool rows(row_block const& given) override {
+        for (std::size_t i = 0; i < given.rows && into_.rows.size() < most_; ++i)
+            into_.rows.push_cells([&](std::size_t c) {
+                return given.nulls[c][i] != 0 ? nullable_datum{} : nullable_datum{given.columns[c][i]};
+            });
+        return most_ == 0 || into_.rows.size() < most_;
+    }
+
+private:
+    query_result& into_;
+    std::size_t most_;
+    bound_text* known_;
+};
+
+bool consists_of(bound_statement const& bound, query::relation_kind kind) {
+    return std::ranges::all_of(bound.query.view().relations, [&](query::relation const& part) {
+        return (part.kind == kind || part.kind == query::relation_kind::nothing) &&
+               part.conflict == query::conflict_action::fail;
+    });
+}
+
+/// Refuses what ends the transaction, or needs one of its own.
+void require_nestable(session_core& session, ast node) {
+    if (node.is("TransactionStmt"))
+        throw error(errc::feature_not_supported, "unsupported transaction command in PL/pgSQL");
+    std::string const alone = node.flag("is_vacuumcmd")              ? "VACUUM"
+                              : node.is("CreatedbStmt")              ? "CREATE DATABASE"
+                              : node.is("DropdbStmt")                ? "DROP DATABASE"
+                              : node.is("AlterSystemStmt")           ? "ALTER SYSTEM"
+                              : node.text("target") == "DISCARD_ALL" ? "DISCARD ALL"
+                              : !node.flag("concurrent")             ? ""
+                              : node.is("IndexStmt")                 ? "CREATE INDEX CONCURRENTLY"
+                                                                     : "DROP INDEX CONCURRENTLY";
+    if (!alone.empty()) throw error(errc::active_sql_transaction, alone + " cannot be executed from a function");
+    bool const defines_nothing = node.is("CallStmt") || node.is("DoStmt") || node.is("VariableSetStmt") ||
+                                 node.is("NotifyStmt") || node.is("FetchStmt");
+    if (session.kept_notices != nullptr && !defines_nothing)
+        throw error(errc::feature_not_supported, "a routine that a definition calls can only run queries");
+}
+
+std::string run_nested_utility(session_core& session, prepared_statement const& prepared,
+                               std::span<nullable_datum const> parameters, result_sink& sink) {
+    require_nestable(session, prepared.node());
+    auto const before = session.current_catalog;
+    std::string tag = run_utility(session, prepared, parameters, sink);
+    if (session.kept_notices == nullptr) session.finish_edit();
+    if (session.current_catalog == before) return tag;
+    ++session.routines.nested_definitions;
+    if (running_statement const* const around =
+            session.routines.running) {  // which write by the definitions that they began with
+        around->refuse_use(tag, [&](schema::object_id id) {
+            return session.defined.objects.contains({schema::record_kind::table, id}) &&
+                   session.catalog().table(id) != before->table(id);
+        });
+    }
+    return tag;
+}
+
+/// Such an INSERT never runs twice and reads nothing. So it needs neither a savepoint nor a view of the transaction's writes, after which
+/// the next write would copy pages. Nothing where it has to take the usual way.
+std::optional<std::uint64_t> run_plain_insert(session_core& session, prepared_statement const& prepared,
+                                              std::span<nullable_datum const> parameters) {
+    if (session.read_only || session.shared.replica) return std::nullopt;
+    auto const query = compile(session, prepared);
+    require_rights(session, *query);
+    session.lock_for_writing(query->changed_tables.front());
+    if (session.catch_up_with_definitions(query->bound.tables)) return std::nullopt;
+    session.statement_ran = true;
+    running_statement triggers(session, query->changed_tables);
+    exec::table_writer writer(triggers.writing());
+    triggers.begin_query(*query);
+    std::uint64_t const count = insert_values(session, *query, parameters, writer);
+    triggers.end_query(writer.turn());
+    writer.finish();
+    return count;
+}
+
+/// An error with a position is about the text itself, and PostgreSQL does not repeat that in the CONTEXT.
+void add_statement_context(error& wrong, std::string const& line) {
+    add_context(wrong, wrong.position == 0 ? line : "");
+}
+
+}  // namespace
+
+std::shared_ptr<bound_text> frame::bound(sql_text& text) {
+    bound_text* const known = text.bound.get();
+    if (!known || known->catalog_version != session_.catalog().version() ||
+        known->settings_version != session_.settings.binding_version())
+        return bind_anew(text);
+    for (auto const source : known->sources) {
+        row_shape& before = known->shapes[source.variable];
+        row_shape const& shape = slots_[source.variable].record.shape;
+        if (before == shape) continue;
+        if (!before || !shape || !have_same_fields(*before, *shape)) return bind_anew(text);
+        before = shape;
+    }
+    return text.bound;
+}
+
+std::shared_ptr<bound_text> frame::bind_anew(sql_text& text) {
+    std::vector<row_shape> shapes;
+    for (slot const& held : slots_) shapes.push_back(held.record.shape);
+    auto next = std::make_shared<bound_text>(code_, text, std::move(shapes));
+    next->catalog_version = session_.catalog().version();
+    next->settings_version = session_.settings.binding_version();
+    ast const node = next->prepared.inner ? next->prepared.inner->node() : text.parsed.node;
+    if (!next->prepared.inner && !is_query(node)) return text.bound = next;
+    try {
+        bind_context context = session_.binding();
+        context.variables = next.get();
+        bound_statement const query = sql::bind(node, text.script.text(), context);
+        if (!query.cacheable) next->catalog_version = 0;
+        if (next->prepared.inner) return text.bound = next;
+        next->columns = std::make_shared<std::vector<result_column> const>(query.columns);
+        next->is_plain_insert =
+            consists_of(query, query::relation_kind::insert) && query.columns.empty() && !node.has("withClause");
+        if (query.columns.size() == 1 && !node.has("fromClause") && consists_of(query, query::relation_kind::project)) {
+            next->simple = exec::row_program::of(code_over_parameters(query.query.view()));
+            next->simple_type = query.columns[0].type;
+        }
+    } catch (error& wrong) {
+        add_statement_context(wrong, text.context);
+        throw;
+    }
+    return text.bound = next;
+}
+
+nullable_datum frame::parameter(bound_text::parameter_source source) const {
+    slot const& held = slots_[source.variable];
+    if (source.field == bound_text::scalar) return held.scalar.get();
+    if (source.field == bound_text::presence) return datum{std::int64_t{held.record.is_present}};
+    return held.record.fields[static_cast<std::size_t>(source.field)].get();
+}
+
+typed_datum frame::evaluate(sql_text& text) {
+    auto const known = bound(text);
+    auto const kept = [&](sql_type type, nullable_datum cell) {
+        if (!cell.null && physical_of(type.id) == physical::text) cell.value = datum{memory_.copy(cell.value.t)};
+        return typed_datum{type, cell};
+    };
+    if (known->simple) {
+        boost::container::small_vector<datum, 8> values;
+        boost::container::small_vector<std::uint8_t, 8> nulls;
+        for (auto const source : known->sources) {
+            nullable_datum const cell = parameter(source);
+            values.push_back(cell.value);
+            nulls.push_back(cell.null);
+        }
+        exec::call_context call = session_.call(memory_);
+        nullable_datum const cell = known->simple->run(call, {values.data(), nulls.data()});
+        // A constant lies in `known`, which a recursive call may have replaced.
+        return known == text.bound ? typed_datum{known->simple_type, cell} : kept(known->simple_type, cell);
+    }
+    query_result const answer = run_text(text, 2);
+    if (answer.columns->size() != 1)
+        throw error(errc::syntax_error, "query returned " + std::to_string(answer.columns->size()) + " columns");
+    if (answer.rows.size() > 1) throw error(errc::cardinality_violation, "query returned more than one row");
+    return kept(answer.columns->front().type, answer.rows.size() == 0 ? nullable_datum{} : answer.rows.at(0, 0));
+}
+
+bool frame::holds(sql_text& condition) {
+    nullable_datum const truth = evaluate_as(condition, type_id::boolean);
+    return !truth.null && truth.value.i != 0;
+}
+
+/// A new snapshot where the routine is volatile. Not within a definition, whose edit rests on the catalog as it is.
+void frame::begin_statement() {
+    ++session_.routines.nested_statements;
+    if (session_.routines.fixed_view == nullptr && session_.kept_notices == nullptr) session_.start_statement();
+}
+
+query_result frame::run_prepared(prepared_statement const& prepared, std::span<nullable_datum const> parameters,
+                                 std::size_t most, bound_text* known) {
+    ast const node = prepared.node();
+    if (code_.routine->changes != 'v' && !node.is("FetchStmt")) {
+        auto const query = is_query(node) ? compile(session_, prepared) : nullptr;
+        if (!query || !query->bound.read_only) {
+            std::string const tag = !query ? node.is("VariableSetStmt") ? "SET" : "this statement"
+                                    : query->changed_tables.empty() ? "SELECT FOR UPDATE"
+                                                                    : query->bound.tag;
+            throw error(errc::feature_not_supported, tag + " is not allowed in a non-volatile function");
+        }
+    }
+    query_result answer;
+    if (auto const count =
+            known && known->is_plain_insert ? run_plain_insert(session_, prepared, parameters) : std::nullopt) {
+        answer.count = static_cast<std::int64_t>(*count);
+        return answer;
+    }
+    struct restoring {
+        bool& flag;
+        bool before;
+        ~restoring() { flag = before; }
+    } const commits{may_commit, may_commit};
+    may_commit = may_commit && known != nullptr && guarded_blocks_ == 0;  // what a CALL or DO inherits
+    query_result_sink sink(answer, most, known);
+    std::string const tag = is_query(node) ? run_query(session_, prepared, parameters, sink)
+                                           : run_nested_utility(session_, prepared, parameters, sink);
+    std::from_chars(tag.data() + (tag.rfind(' ') + 1), tag.data() + tag.size(), answer.count);
+    return answer;
+}
+
+query_result frame::run_text(sql_text& text, std::size_t most) {
+    begin_statement();
+    auto const known = bound(text);
+    boost::container::small_vector<nullable_datum, 8> parameters;
+    for (auto const source : known->sources) parameters.push_back(parameter(source));
+    try {
+        return run_prepared(known->prepared, {parameters.data(), parameters.size()}, most, known.get());
+    } catch (error& wrong) {
+        add_statement_context(wrong, text.context);
+        throw;
+    }
+}
+
+query_result frame::run_dynamic(step const& now, std::size_t most) {
+    auto const text = text_of(*now.subject);
+    if (!text) throw error(errc::null_value_not_allowed, "query string argument of EXECUTE is null");
+    std::vector<value> values;
+    std::vector<sql_type> types;
+    for (sql_text* const argument : now.arguments) {
+        typed_datum const given = evaluate(*argument);
+        values.push_back(given.cell.null ? value(given.type) : value(given.type, given.cell.value));
+        types.push_back(given.type);
+    }
+    std::vector<nullable_datum> parameters;
+    for (value const& held : values) parameters.push_back(held.get());
+    query_result answer;
+    try {
+        parsed_script const script = parse(*text);
+        for (statement const& part : script.statements()) {
+            if (part.node.is("TransactionStmt"))
+                throw error(errc::feature_not_supported, "EXECUTE of transaction commands is not implemented");
+            if (part.node.has("intoClause"))
+                throw error(errc::feature_not_supported, "EXECUTE of SELECT ... INTO is not implemented");
+            prepared_statement prepared;
+            prepared.script = script;
+            prepared.parsed = part;
+            prepared.given_types = types;
+            if (ast const query = parametrized_part(part.node)) {
+                auto inner = std::make_shared<prepared_statement>(*inner_statement(prepared, query));
+                inner->given_types = types;
+                prepared.inner = std::move(inner);
+            }
+            begin_statement();
+            answer = run_prepared(prepared, parameters, most, nullptr);
+        }
+    } catch (error& wrong) {
+        add_statement_context(wrong, "SQL statement \"" + *text + "\"");
+        throw;
+    }
+    return answer;
+}
+
+query_result frame::all_rows(step const& now) {
+    query_result answer = run_subject(now, SIZE_MAX);
+    if (!answer.columns) throw error(sqlstate{"42P11"}, "cannot open a query that returns no rows as cursor");
+    return answer;
+}
+
+/// The variables that stand for the output parameters.
+std::vector<destination> frame::outputs_of_call(sql_text& text) {
+    bound_call const call = compile(session_, *bound(text)->prepared.inner)->bound.calls.back();
+    std::vector<destination> outputs;
+    for (int const place : call.outputs) {
+        ast argument = place < 0 ? ast() : text.parsed.node["funccall"].list("args")[static_cast<std::size_t>(place)];
+        if (argument.is("NamedArgExpr")) argument = argument["arg"];
+        std::string const number = "$" + std::to_string(argument.number("number"));
+        auto const named = code_.find(
+            text.names, argument.is("ParamRef") ? std::vector<std::string_view>{number} : argument.names("fields"));
+        if (!named)
+            throw error(errc::syntax_error, "procedure parameter \"" + call.columns[outputs.size()].name +
+                                                "\" is an output parameter but corresponding argument is not writable");
+        if (variable const& meant = code_.variables[named->variable]; meant.is_constant)
+            throw error(error_in_assignment, "variable \"" + meant.name + "\" is declared CONSTANT");
+        outputs.push_back(*named);
+    }
+    return outputs;
+}
+
+void frame::execute(step const& now) {
+    ast const node = now.is_dynamic ? ast() : now.subject->parsed.node;
+    if (node.is("CallStmt")) {
+        auto const outputs = outputs_of_call(*now.subject);
+        query_result const answer = run_text(*now.subject, 1);
+        for (std::size_t i = 0; i < outputs.size() && i < answer.rows.types().size(); ++i)
+            assign(outputs[i], {answer.rows.types()[i], answer.rows.at(0, i)});
+        return;
+    }
+    bool const wants_one = now.flag || (is_query(node) && !node.is("SelectStmt"));
+    query_result const answer = run_subject(now, now.into.empty() ? 0 : now.is_dynamic ? SIZE_MAX : wants_one ? 2 : 1);
+    row_count_ = now.into.empty() ? answer.count : static_cast<std::int64_t>(answer.rows.size());
+    if (is_query(node)) set_found(row_count_ > 0);
+    if (now.into.empty()) {
+        if (!answer.columns || now.is_dynamic) return;
+        throw error(errc::syntax_error, "query has no destination for result data")
+            .with_hint(node.is("SelectStmt") ? "If you want to discard the results of a SELECT, use PERFORM instead."
+                                             : "");
+    }
+    if (!answer.columns) throw error(errc::syntax_error, "INTO used with a command that cannot return data");
+    if (now.flag && row_count_ == 0) throw error(no_data_found, "query returned no rows");
+    if (wants_one && row_count_ > 1)
+        throw error(too_many_rows, "query returned more than one row")
+            .with_hint(now.is_dynamic ? "" : "Make sure the query returns a single row, or use LIMIT 1.");
+    assign_row(now.into, answer, 0);
+}
+
+/// 42P13 unless the last statement of a body in SQL gives what can be assigned to the result.
+void frame::require_sql_result(std::vector<result_column> const* columns) const {
+    variable const& result = code_.variables[program::result];
+    auto const refuse = [&](std::string detail) {
+        throw error(invalid_function_definition, "return type mismatch in function declared to return " +
+                                                     declared_type_text(session_.names(), result.declared))
+            .with_detail(std::move(detail));
+    };
+    auto const fits = [](sql_type from, sql_type to) {
+        cast_context const how = castable(from.id, to.id);
+        return from.id == to.id ? oid_of(from) == oid_of(to)
+                                : how == cast_context::implicit || how == cast_context::assignment;
+    };
+    if (!columns || columns->empty())
+        return refuse("Function's final statement must be SELECT or INSERT/UPDATE/DELETE RETURNING.");
+    if (!result.declared.is_row()) {
+        if (columns->size() != 1) refuse("Final statement must return exactly one column.");
+        if (!fits(columns->front().type, result.declared.type))
+            refuse("Actual return type is " + type_in_message(session_, columns->front().type) + ".");
+    }
+    if (!result.shape || is_whole_row(*columns)) return;
+    for (std::size_t i = 0; i < columns->size(); ++i) {
+        if (i == result.shape->size()) refuse("Final statement returns too many columns.");
+        sql_type const from = (*columns)[i].type, to = (*result.shape)[i].type;
+        if (!fits(from, to))
+            refuse("Final statement returns " + type_in_message(session_, from) + " instead of " +
+                   type_in_message(session_, to) + " at column " + std::to_string(i + 1) + ".");
+    }
+    if (columns->size() < result.shape->size()) refuse("Final statement returns too few columns.");
+}
+
+void frame::check_sql_body() {
+    reset();
+    try {
+        for (step const& now : code_.body) {
+            row_shape const columns = now.subject ? bound(*now.subject)->columns : nullptr;
+            if (now.what == step::kind::return_rows) require_sql_result(columns.get());
+        }
+    } catch (error& wrong) {
+        add_context(wrong, code_.title);
+        throw;
+    }
+}
+
+}  // namespace phantomdb::sql::pl

@@ -1,0 +1,81 @@
+/// @file Defines the rows of pg_proc and pg_trigger that show routines and triggers.
+#pragma once
+
+#include <phantomdb/sql/system/rows.hpp>
+#include <phantomdb/value/array.hpp>
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+namespace phantomdb::sql {
+
+/// Object ids in pg_language.
+inline constexpr schema::object_id internal_language_id = 12, sql_language_id = 14, plpgsql_language_id = 13563;
+
+inline void add_routine_row(system_rows& rows, schema::routine_descriptor const& entry) {
+    auto const when = [](bool holds, std::string text) {
+        return holds ? std::optional(std::move(text)) : std::nullopt;
+    };
+    std::vector<std::uint32_t> inputs, all;
+    array_builder modes(type_id::char_), names(type_id::text), settings(type_id::text);
+    std::string defaults;
+    std::uint32_t variadic = 0, default_count = 0;
+    bool has_modes = false, has_names = false;
+    for (schema::routine_parameter const& parameter : entry.parameters) {
+        schema::declared_type const& declared = parameter.declared;
+        all.push_back(declared.oid());
+        if (parameter.is_input()) inputs.push_back(declared.oid());
+        modes.add(datum{std::string_view(&parameter.mode, 1)});
+        names.add(datum{std::string_view(parameter.name)});
+        has_modes |= parameter.mode != 'i';
+        has_names |= !parameter.name.empty();
+        if (!parameter.default_expression.empty())
+            defaults += (default_count++ > 0 ? ", " : "") + parameter.default_expression;
+        if (parameter.mode != 'v') continue;
+        auto const generic =
+            declared.is_compatible() ? schema::pseudo_type::anycompatible : schema::pseudo_type::anyelement;
+        variadic = declared.is_generic() ? static_cast<std::uint32_t>(generic) : oid_of(element_of(declared.type));
+    }
+    for (std::string const& setting : entry.settings) settings.add(datum{std::string_view(setting)});
+    guarded_object const object = guarded_object_of(rows.catalog, entry);
+    bool const is_quoted = entry.body_path.empty();
+    rows.add(entry.id, entry.name, entry.schema, object.owner,
+             entry.language == "sql" ? sql_language_id : plpgsql_language_id, std::stod(entry.cost),
+             entry.returns_set ? std::stod(entry.rows) : 0.0, variadic, 0, entry.is_procedure ? "p" : "f",
+             entry.security_definer, entry.leakproof, entry.strict, entry.returns_set,
+             std::string_view(&entry.changes, 1), std::string_view(&entry.parallel, 1), inputs.size(), default_count,
+             entry.result.oid(), make_array(type_id::oidvector, inputs),
+             when(has_modes, make_array(array_of(type_id::oid), all)), when(has_modes, modes.take()),
+             when(has_names, names.take()), when(default_count > 0, defaults), nullptr,
+             is_quoted ? entry.body : std::string(), nullptr, when(!is_quoted, entry.body),
+             when(settings.size() > 0, settings.take()), rows.privileges_of(object));
+}
+
+inline void add_routine_rows(system_rows& rows) {
+    for (auto const& [id, entry] : rows.catalog.all<schema::routine_descriptor>()) {
+        if (rows.is_here(entry->schema)) add_routine_row(rows, *entry);
+    }
+}
+
+inline void fill_trigger(system_rows& rows) {
+    rows.each_table([&](schema::table_descriptor const& table) {
+        for (schema::trigger_descriptor const& trigger : table.triggers) {
+            std::vector<int> columns;
+            for (std::int16_t const column : trigger.columns) columns.push_back(column + 1);
+            std::string arguments;
+            for (std::string const& argument : trigger.arguments) arguments += argument + '\0';
+            rows.add(trigger.id, table.id, 0, trigger.name, trigger.routine,
+                     trigger.events + (trigger.before ? 2 : 0) + (trigger.each_row ? 1 : 0),
+                     std::string_view(&trigger.enabled, 1), false, 0, 0, trigger.constraint ? trigger.id : 0,
+                     trigger.deferrable, trigger.initially_deferred, trigger.arguments.size(),
+                     make_array(type_id::int2vector, columns), arguments,
+                     trigger.condition.empty() ? std::nullopt : std::optional(trigger.condition), nullptr, nullptr);
+        }
+    });
+}
+
+}  // namespace phantomdb::sql

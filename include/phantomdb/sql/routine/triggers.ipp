@@ -1,0 +1,379 @@
+/// @file Defines what sql/routine/triggers.hpp declares.
+#pragma once
+
+#include <phantomdb/sql/define/ddl.hpp>
+#include <phantomdb/sql/instance_state.hpp>
+#include <phantomdb/sql/routine/frame.hpp>
+#include <phantomdb/sql/routine/triggers.hpp>
+#include <phantomdb/sql/session/compiled_query.hpp>
+#include <phantomdb/value/array.hpp>
+
+#include <algorithm>
+#include <cstdint>
+#include <cstring>
+#include <deque>
+#include <map>
+#include <memory>
+#include <optional>
+#include <span>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+namespace phantomdb::sql::pl {
+
+namespace {
+
+using schema::trigger_event;
+
+/// One trigger for one change. Borrows everything.
+struct trigger_firing {
+    session_core& session;
+    schema::table_descriptor const& table;
+    schema::trigger_descriptor const& trigger;
+    trigger_event event;
+    schema::row_reference const* before = nullptr;
+    schema::row_reference const* after = nullptr;
+
+    bool is_wanted() const {
+        if (trigger.condition.empty()) return true;
+        invocation call(session, cached('w', [&] { return compile_condition(session, trigger.condition, table.id); }));
+        pass_rows(call);
+        call->run();
+        nullable_datum const truth = call->returned_value();
+        return !truth.null && truth.value.i != 0;
+    }
+
+    /// Returns false if the function returns NULL; else writes the row that it returns to `changed`, if there is one.
+    bool run(exec::proposed_row const* changed = nullptr) const {
+        auto const code = cached('t', [&] {
+            auto const entry = routine_with_id(session, trigger.routine);
+            routine_surroundings const inside(session, *entry);
+            return compile_routine(session, entry, {}, table.id);
+        });
+        struct deeper {
+            int& depth;
+            ~deeper() { --depth; }
+        } const inside{++session.routines.trigger_depth};
+        invocation call(session, code);
+        pass_rows(call);
+        for (std::size_t const number : code->trigger_facts) {
+            variable const& wanted = code->variables[number];
+            std::string bytes;
+            call->assign({number}, {wanted.declared.type, fact(wanted.name, bytes)});
+        }
+        call->run();
+        record_variable const& row = call->returned_record();
+        if (!row.is_present || !changed) return row.is_present;
+        for (std::size_t c = 0, field = 0; c < table.columns.size(); ++c) {
+            if (table.columns[c].dropped) continue;
+            nullable_datum const cell = row.fields[field++].get();
+            bool const is_text = !cell.null && physical_of(table.columns[c].type.id) == physical::text;
+            changed->values[c] = is_text ? datum{changed->memory.copy(cell.value.t)} : cell.value;
+            changed->nulls[c] = cell.null;
+        }
+        return true;
+    }
+
+    std::shared_ptr<program> cached(char letter, function_ref<std::shared_ptr<program>()> make) const {
+        char key[1 + sizeof trigger.id] = {letter};
+        std::memcpy(key + 1, &trigger.id, sizeof trigger.id);
+        return cached_program(session, {key, sizeof key}, make);
+    }
+
+    void pass_rows(invocation const& call) const {
+        if (after) pass_row(*after, call->record(program::new_row), trigger.before);
+        if (before) pass_row(*before, call->record(program::old_row), false);
+    }
+
+    void pass_row(schema::row_reference row, record_variable& into, bool lacks_generated) const {
+        into.is_present = true;
+        for (std::size_t c = 0, field = 0; c < table.columns.size(); ++c) {
+            schema::column_descriptor const& column = table.columns[c];
+            if (column.dropped) continue;
+            if (field == into.fields.size() || (*into.shape)[field].type != column.type)
+                throw error(errc::object_in_use,
+                            "table \"" + table.name + "\" was changed while it had pending trigger events");
+            if (row.nulls[c] == 0 && !(lacks_generated && column.generated == schema::generation::always_stored))
+                into.fields[field] = value(column.type, row.values[c]);
+            ++field;
+        }
+    }
+
+    nullable_datum fact(std::string_view name, std::string& bytes) const {
+        auto const text = [](std::string_view shown) { return datum{shown}; };
+        if (name == "tg_op")
+            return text(event == trigger_event::insert   ? "INSERT"
+                        : event == trigger_event::update ? "UPDATE"
+                        : event == trigger_event::erase  ? "DELETE"
+                                                         : "TRUNCATE");
+        if (name == "tg_name") return text(trigger.name);
+        if (name == "tg_when") return text(trigger.before ? "BEFORE" : "AFTER");
+        if (name == "tg_level") return text(trigger.each_row ? "ROW" : "STATEMENT");
+        if (name == "tg_relid") return datum{std::int64_t{table.id}};
+        if (name == "tg_table_schema") return text(table.schema_name);
+        if (name == "tg_nargs") return datum{static_cast<std::int64_t>(trigger.arguments.size())};
+        if (name != "tg_argv") return text(table.name);
+        if (trigger.arguments.empty()) return {};
+        array_builder arguments(type_id::text);
+        for (std::string const& argument : trigger.arguments) arguments.add(text(argument));
+        return text(bytes = arguments.take(0));
+    }
+};
+
+/// Fires AFTER triggers for stored rows. Keeps its buffers.
+class stored_firing {
+public:
+    void run(session_core& session, schema::table_layout const& layout, schema::trigger_descriptor const& trigger,
+             trigger_event event, std::string_view before, std::string_view after) {
+        bool const has_old = trigger.each_row && event != trigger_event::insert,
+                   has_new = trigger.each_row && event != trigger_event::erase;
+        if (has_old) layout.decode(before, values_[0], nulls_[0]);
+        if (has_new) layout.decode(after, values_[1], nulls_[1]);
+        schema::row_reference const old_row{values_[0].data(), nulls_[0].data()},
+            new_row{values_[1].data(), nulls_[1].data()};
+        trigger_firing{
+            session, *layout.table, trigger, event, has_old ? &old_row : nullptr, has_new ? &new_row : nullptr}
+            .run();
+    }
+
+private:
+    std::vector<datum> values_[2];
+    std::vector<std::uint8_t> nulls_[2];
+};
+
+bool waits_for_commit(session_core const& session, schema::object_id table, schema::trigger_descriptor const& trigger) {
+    if (!trigger.deferrable) return false;
+    auto const& said = session.checks->said();
+    if (auto const named = said.named.find({table, trigger.name}); named != said.named.end()) return named->second;
+    return said.all >= 0 ? said.all == 1 : trigger.initially_deferred;
+}
+
+/// Whether an update that sets `assigned` sets the column, or one that it is generated from.
+bool is_updated_column(schema::table_descriptor const& table, std::int16_t ordinal,
+                       std::vector<std::int16_t> const& assigned) {
+    schema::column_descriptor const& column = table.columns[static_cast<std::size_t>(ordinal)];
+    if (column.generated != schema::generation::always_stored) return std::ranges::count(assigned, ordinal) > 0;
+    return std::ranges::any_of(
+        ddl::referenced_columns(parse_expression(column.default_expression).root),
+        [&](std::string const& name) { return std::ranges::count(assigned, table.find_column(name)) > 0; });
+}
+
+trigger_event event_of_rows(bool has_before, bool has_after) {
+    return !has_before ? trigger_event::insert : has_after ? trigger_event::update : trigger_event::erase;
+}
+
+}  // namespace
+
+struct running_statement::queue {
+    /// One kind of change of one table.
+    struct change {
+        std::shared_ptr<schema::table_layout const> layout;
+        trigger_event event{};
+        std::vector<schema::trigger_descriptor const*> triggers{};  ///< that it fires
+        std::size_t ends = 0;                                       ///< calls of `end_rows`: the last one counts
+    };
+    struct waiting {
+        change const* cause;
+        schema::trigger_descriptor const* trigger;
+        std::size_t turn, end;
+        std::string_view before, after;  ///< stored rows, in `memory`
+    };
+
+    change* find(schema::table_layout const& layout, trigger_event event) {
+        auto const known = std::ranges::find_if(changes, [&](change const& other) {
+            return other.layout->table->id == layout.table->id && other.event == event;
+        });
+        return known == changes.end() ? nullptr : &*known;
+    }
+
+    std::deque<change> changes;
+    std::deque<waiting> events;
+    arena memory;
+    std::string before, after;
+    stored_firing firing;
+};
+
+running_statement::running_statement(session_core& session, std::span<schema::object_id const> changed_tables)
+    : session_(session),
+      changed_tables_(changed_tables),
+      outer_(std::exchange(session.routines.running, this)),
+      outer_view_(session.routines.caller_view),
+      nested_before_(session.routines.nested_statements) {}
+
+running_statement::~running_statement() {
+    session_.routines.running = outer_;
+    session_.routines.caller_view = outer_view_;
+}
+
+exec::writer_surroundings running_statement::writing() {
+    exec::writer_surroundings around = session_.writing();
+    around.triggers = this;
+    return around;
+}
+
+void running_statement::begin_query(compiled_query const& query) {
+    if (query.changed_tables.empty()) return;
+    using kind = query::relation_kind;
+    query::query_view const q = query.bound.query.view();
+    std::map<schema::object_id, std::vector<std::int16_t>> assigned;
+    for (std::size_t i = q.relations.size(); i-- > 0;) {  // the statement itself before its WITH
+        query::relation const& part = q.relations[i];
+        if (part.kind != kind::insert && part.kind != kind::update && part.kind != kind::erase) continue;
+        schema::table_layout const& layout = *query.tables[static_cast<std::size_t>(part.table)].layout;
+        if (layout.table->triggers.empty()) continue;
+        if (part.kind != kind::update)
+            begin_rows(layout, part.kind == kind::insert ? trigger_event::insert : trigger_event::erase, {});
+        if (part.kind != kind::update && part.conflict != query::conflict_action::update) continue;
+        auto& columns = assigned[layout.table->id];
+        for (query::node const column : q.list(part.kind == kind::update ? part.assigned : part.conflict_assigned))
+            columns.push_back(static_cast<std::int16_t>(column));
+        begin_rows(layout, trigger_event::update, columns);
+    }
+}
+
+void running_statement::end_query(std::size_t turn) {
+    session_.routines.caller_view = nullptr;  // AFTER triggers see what the statement has done
+    if (!queue_) return;
+    auto const& changes = queue_->changes;
+    for (std::size_t i = 0; i < changes.size(); ++i) {
+        queue::change const& next = changes[changes[i].event == trigger_event::truncate ? i : changes.size() - 1 - i];
+        end_rows(*next.layout, next.event, turn);
+    }
+}
+
+void running_statement::begin_rows(schema::table_layout const& layout, trigger_event event,
+                                   std::vector<std::int16_t> const& assigned) {
+    if (layout.table->triggers.empty()) return;
+    if (!queue_) queue_ = std::make_unique<queue>();
+    queue::change* known = queue_->find(layout, event);
+    bool const is_first = known == nullptr;
+    if (is_first) known = &queue_->changes.emplace_back(queue::change{session_.layouts.of(layout.table), event});
+    schema::table_descriptor const& table = *known->layout->table;
+    bool const as_replica = session_.settings.raw("session_replication_role") == "replica";
+    auto const is_assigned = [&](std::int16_t column) { return is_updated_column(table, column, assigned); };
+    auto const earlier = std::exchange(known->triggers, {});
+    for (schema::trigger_descriptor const& trigger : table.triggers) {
+        if (!trigger.is_for(event) || !trigger.fires(as_replica)) continue;
+        bool const stays = !trigger.each_row && std::ranges::count(earlier, &trigger) > 0;
+        if (event == trigger_event::update && !stays && !trigger.columns.empty() &&
+            std::ranges::none_of(trigger.columns, is_assigned))
+            continue;
+        known->triggers.push_back(&trigger);
+        trigger_firing const firing{session_, table, trigger, event};
+        if (is_first && trigger.before && !trigger.each_row && firing.is_wanted()) firing.run();
+    }
+}
+
+void running_statement::end_rows(schema::table_layout const& layout, trigger_event event, std::size_t turn) {
+    queue::change& known = *queue_->find(layout, event);
+    ++known.ends;
+    for (auto const* const trigger : known.triggers) {
+        if (!trigger->before && !trigger->each_row &&
+            trigger_firing{session_, *layout.table, *trigger, event}.is_wanted())
+            queue_->events.push_back({&known, trigger, turn, known.ends, {}, {}});
+    }
+}
+
+bool running_statement::before_row(schema::table_layout const& layout, std::string_view key,
+                                   schema::row_reference const* before, exec::proposed_row const* after) {
+    trigger_event const event = event_of_rows(before != nullptr, after != nullptr);
+    schema::row_reference const new_row =
+        after ? schema::row_reference{after->values.data(), after->nulls.data()} : schema::row_reference{};
+    std::uint64_t const nested = session_.routines.nested_statements;
+    std::optional<std::string> stored;
+    for (auto const* const trigger : queue_->find(layout, event)->triggers) {
+        if (!trigger->before || !trigger->each_row) continue;
+        if (before && !stored) {
+            if (!session_.exclusive.contains(layout.table->id))
+                session_.transaction->lock_row(key, mvcc::lock_mode::no_key_update);
+            stored = session_.transaction->latest(key);
+        }
+        trigger_firing const firing{session_, *layout.table, *trigger, event, before, after ? &new_row : nullptr};
+        if (firing.is_wanted() && !firing.run(after)) return false;
+    }
+    if (stored && nested != session_.routines.nested_statements && session_.transaction->latest(key) != stored)
+        throw exec::changed_by_routine(after ? "updated" : "deleted");
+    return true;
+}
+
+void running_statement::after_row(schema::table_layout const& layout, schema::row_reference const* before,
+                                  schema::row_reference const* after, std::size_t turn) {
+    queue::change const& known = *queue_->find(layout, event_of_rows(before != nullptr, after != nullptr));
+    for (auto const* const trigger : known.triggers) {
+        if (trigger->before || !trigger->each_row ||
+            !trigger_firing{session_, *layout.table, *trigger, known.event, before, after}.is_wanted())
+            continue;
+        queue_->before.clear(), queue_->after.clear();
+        if (before) layout.rows.encode(queue_->before, before->values, before->nulls);
+        if (after) layout.rows.encode(queue_->after, after->values, after->nulls);
+        if (waits_for_commit(session_, layout.table->id, *trigger))
+            session_.routines.deferred.push_back({known.layout, trigger, known.event, queue_->before, queue_->after,
+                                                  ++session_.routines.trigger_clock, 0});
+        else
+            queue_->events.push_back(
+                {&known, trigger, turn, 0, queue_->memory.copy(queue_->before), queue_->memory.copy(queue_->after)});
+    }
+}
+
+void running_statement::fire(std::size_t turn) {
+    while (queue_ && !queue_->events.empty() && queue_->events.front().turn <= turn) {
+        queue::waiting const next = queue_->events.front();
+        queue_->events.pop_front();
+        if (next.trigger->each_row || next.end == next.cause->ends)
+            queue_->firing.run(session_, *next.cause->layout, *next.trigger, next.cause->event, next.before,
+                               next.after);
+    }
+}
+
+void running_statement::refuse_use(std::string const& command, function_ref<bool(schema::object_id)> is_meant) const {
+    std::vector<schema::object_id> tables;
+    for (running_statement const* at = this; at != nullptr; at = at->outer_)
+        tables.insert(tables.end(), at->changed_tables_.begin(), at->changed_tables_.end());
+    for (std::size_t i = 0; i < tables.size(); ++i) {
+        auto const table = session_.catalog().table(tables[i]);
+        if (is_meant(tables[i]))
+            throw error(errc::object_in_use, "cannot " + command + (table ? " \"" + table->name + "\"" : "") +
+                                                 " because it is being used by active queries in this session");
+        if (!table) continue;
+        for (schema::object_id const child : table->referenced_by) {  // actions of foreign keys may reach them
+            if (std::ranges::count(tables, child) == 0) tables.push_back(child);
+        }
+    }
+}
+
+void refuse_table_in_use(session_core& session, std::string const& command,
+                         function_ref<bool(schema::object_id)> is_meant) {
+    if (session.routines.running) session.routines.running->refuse_use(command, is_meant);
+    for (deferred_trigger const& waiting : session.routines.deferred) {
+        if (waiting.fired_at == 0 && is_meant(waiting.layout->table->id))
+            throw error(errc::object_in_use, "cannot " + command + " \"" + waiting.layout->table->name +
+                                                 "\" because it has pending trigger events");
+    }
+}
+
+void fire_deferred(session_core& session, bool all) {
+    auto& deferred = session.routines.deferred;
+    stored_firing firing;
+    for (std::size_t i = 0; i < deferred.size(); ++i) {
+        schema::object_id const id = deferred[i].layout->table->id;
+        if (deferred[i].fired_at != 0 || (!all && waits_for_commit(session, id, *deferred[i].trigger))) continue;
+        deferred[i].fired_at = ++session.routines.trigger_clock;
+        deferred_trigger const next = deferred[i];  // the list may grow
+        auto const table = session.catalog().table(id);
+        if (table && std::ranges::count(table->triggers, next.trigger->id, &schema::trigger_descriptor::id) > 0)
+            firing.run(session, *next.layout, *next.trigger, next.event, next.before, next.after);
+    }
+}
+
+std::uint64_t insert_values(session_core& session, compiled_query const& query,
+                            std::span<nullable_datum const> parameters, exec::table_writer& writer) {
+    arena memory;
+    exec::statement_state state{*session.transaction, session.shared.shard->view(), writer, parameters, {}, {}, {}};
+    state.usage = &session.usage;
+    auto ignore = [](exec::chunk&) { return exec::flow_signal::more; };
+    return query.run(state, session.call(memory), exec::chunk_sink(ignore));
+}
+
+}  // namespace phantomdb::sql::pl
