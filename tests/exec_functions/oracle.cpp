@@ -313,7 +313,7 @@ std::size_t compare_function(function_id id, caller& session, sql_client& postgr
 
 bool is_comparable(function_id id) {
     auto const& row = signature_of(id);
-    if (id == function_id::phantomdb_check) return false;   // PostgreSQL has none
+    if (id == function_id::phantomdb_check || calls_routine(id)) return false;  // PostgreSQL has none
     for (std::size_t i = 0; i < row.argument_count; ++i) {  // tests/sql/arrays_functions.sql and enums.sql have these
         type_id const type = row.arguments[i];
         if ((is_polymorphic(type) && type != any_type && type != any_non_array) || is_enumerated(type)) return false;

@@ -56,7 +56,8 @@ bool is_beyond(sql_result const& answer) {
 /// Names whose other meanings there are ranges, networks, transaction ids and bit strings. Names with brackets are syntax, and
 /// PostgreSQL takes no bare NULL for an enum.
 bool has_other_meanings(std::string_view name) {
-    if (name.find('[') != std::string_view::npos || name.starts_with("enum_")) return true;
+    if (name.find('[') != std::string_view::npos || name.starts_with("enum_") || name.ends_with("_routine"))
+        return true;
     static std::set<std::string_view> const names{"#-",
                                                   "#>",
                                                   "#>>",

@@ -66,7 +66,6 @@ call twice(1);
 
 -- A stable function sees what its statement sees; a volatile one what that has written, too.
 create function stable_count() returns bigint language sql stable as 'select count(*) from later';
-create table counts (stable bigint, fresh bigint);
 with more as (insert into later values (2) returning stable_count(), early()) select * from more;
 create function sneaky() returns void language sql stable as 'delete from later';
 select sneaky();
@@ -81,6 +80,7 @@ select 4::small;
 select 5::small;
 select column_default from information_schema.columns where table_name = 'ruled' and column_name = 'a';
 alter table item add column extra int default twice(3);
+select classid::regclass::text from pg_depend where refobjid = 'twice'::regproc order by 1;
 create schema tools;
 alter function twice rename to double_of;
 alter function double_of(int) set schema tools;

@@ -265,12 +265,29 @@ TEST_CASE("rules can call every function that gives one value") {
     }
 }
 
+TEST_CASE("a typed write does not pass a trigger by") {
+    temporary_folder const folder;
+    auto const directory = pdb::data_directory::open((folder.path() / "data").string());
+    pdb::database<odd_club> typed(directory, {.synchronous_commit = false});
+    auto store = pdb::sql::instance::join(directory);
+    pdb::sql::session session(store, {});
+    REQUIRE(stage::run(session,
+                       "create function f() returns trigger language plpgsql as 'begin return new; end'; create "
+                       "trigger t after insert on odds execute function f()")
+                .ok());
+    CHECK_THROWS_AS(typed.insert(odd{1}), pdb::error);
+    REQUIRE(stage::run(session, "alter table odds disable trigger t").ok());
+    CHECK_NOTHROW(typed.insert(odd{1}));
+}
+
 TEST_CASE("every function about the system answers a rule as it does in a session") {
 #define X(enumerator, ...) pdb::function_id::enumerator,
     constexpr pdb::function_id functions[] = {PHANTOMDB_SYSTEM_FUNCTIONS(X)};
 #undef X
     std::vector<std::string> calls;
-    for (pdb::function_id const id : functions) calls.push_back(sample_call(id));
+    for (pdb::function_id const id : functions) {
+        if (!pdb::calls_routine(id)) calls.push_back(sample_call(id));  // only the binder writes those
+    }
     CHECK(refused_alike(calls) ==
           "phantom.remove_node(1::int8) is null refused 55000\nphantom.transfer_leadership(1::int8) is null refused "
           "55000\n");

@@ -308,13 +308,17 @@ public:
             parameters_[i].value = values_[column];
         }
         if (!table_->triggers.empty())  // for them all rows are one statement
-            return void(pl::insert_values(session_, *compile(session_, *insert_), parameters_, writer_));
+            return void(left_out_ +=
+                        1 - pl::insert_values(session_, *compile(session_, *insert_), parameters_, writer_));
         struct ignoring_sink final : result_sink {
             void begin_rows(std::vector<result_column> const&) override {}
             bool rows(row_block const&) override { return true; }
         } none;
         run_query(session_, *insert_, parameters_, none);
     }
+
+    /// Rows that triggers did not want.
+    std::uint64_t left_out() const { return left_out_; }
 
     void finish() {
         triggers_.end_query(writer_.turn());
@@ -342,6 +346,7 @@ private:
     std::shared_ptr<schema::table_descriptor const> table_;
     std::vector<std::int16_t> columns_;
     std::shared_ptr<schema::table_layout const> layout_;
+    std::uint64_t left_out_ = 0;
     pl::running_statement triggers_;
     exec::table_writer writer_;
     std::vector<datum> values_;
@@ -499,7 +504,7 @@ std::string run_copy_in(session_core& session, prepared_statement const& prepare
     copy_target target(session, table, ordinals);
     std::uint64_t const count = copy_import(session, *table, request, std::move(decoder), target).run(sink);
     target.finish();
-    return "COPY " + std::to_string(count);
+    return "COPY " + std::to_string(count - target.left_out());
 }
 
 }  // namespace

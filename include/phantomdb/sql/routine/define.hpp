@@ -4,11 +4,11 @@
 #include <phantomdb/sql/define/ddl.hpp>
 #include <phantomdb/sql/define/drop.hpp>
 
-#include <map>
 #include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 namespace phantomdb::sql::ddl {
@@ -49,6 +49,8 @@ void refuse_triggers_on_column(schema::table_descriptor const& table, std::strin
 std::string routine_description(session_core& session, schema::object_id routine);
 /// For a routine: what calls it. For a schema, type, table or view: the routines that are in it, or declare it.
 std::vector<dropped_object> routine_dependents(session_core& session, dropped_object const& object);
+/// Each definition of the database that calls a routine, with that routine; for pg_depend.
+std::vector<std::pair<dropped_object, schema::object_id>> stored_calls(session_core& session);
 /// Before a routine gets another name: writes `to`, which has its schema, into the definitions that call it.
 void rename_in_callers(session_core& session, schema::object_id id, std::string const& to);
 /// When a schema of this database gets another name: writes that into the definitions that call its routines.

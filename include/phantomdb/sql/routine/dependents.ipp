@@ -9,6 +9,7 @@
 #include <phantomdb/sql/define/domain.hpp>
 #include <phantomdb/sql/parse/ast_walk.hpp>
 #include <phantomdb/sql/routine/define.hpp>
+#include <phantomdb/sql/routine/program.hpp>
 
 #include <functional>
 #include <string>
@@ -105,7 +106,7 @@ std::vector<std::size_t> places_of_calls(parsed_script const& query, std::string
 std::vector<std::size_t> places_of_calls(session_core& session, calling_text const& piece,
                                          schema::routine_descriptor const& entry) {
     parsed_script const query = parse(piece.query());
-    auto places = places_of_calls(query, session.edit().now().schema(entry.schema)->name, entry.name);
+    auto places = places_of_calls(query, session.names().catalog->schema(entry.schema)->name, entry.name);
     if (places.empty()) return places;
     bind_context context = session.binding();
     context.names.role = 0;
@@ -162,6 +163,22 @@ std::vector<dropped_object> routine_dependents(session_core& session, dropped_ob
         if (!piece.is_copy && !places_of_calls(session, piece, *called).empty()) dependents.push_back(piece.owner);
     });
     return dependents;
+}
+
+std::vector<std::pair<dropped_object, schema::object_id>> stored_calls(session_core& session) {
+    std::vector<std::pair<dropped_object, schema::object_id>> calls;
+    auto const& all = session.catalog().all<schema::routine_descriptor>();
+    if (all.begin() == all.end()) return calls;
+    each_calling_text(session, [&](calling_text const& piece) {
+        std::string const text = pl::in_capitals(piece.text);
+        for (auto const& [id, entry] : all) {
+            if (piece.is_copy || text.find(pl::in_capitals(entry->name)) == text.npos) continue;
+            if (session.catalog().schema(entry->schema)->database == session.database &&
+                !places_of_calls(session, piece, *entry).empty())
+                calls.emplace_back(piece.owner, id);
+        }
+    });
+    return calls;
 }
 
 void rename_in_callers(session_core& session, schema::object_id id, std::string const& to) {

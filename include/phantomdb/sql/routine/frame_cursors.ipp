@@ -31,6 +31,8 @@ void frame::open(step const& now) {
                                  ? "<unnamed portal " + std::to_string(++session_.routines.unnamed_cursors) + ">"
                                  : std::string(held.raw().t);
     if (session_.portals.contains(name)) throw error(errc::duplicate_cursor, "cursor \"" + name + "\" already in use");
+    if (variable const& meant = code_.variables[now.variables[0]]; meant.is_constant && held.is_null())
+        throw error(error_in_assignment, "variable \"" + meant.name + "\" is declared CONSTANT");
     auto const& parameters = code_.variables[now.variables[0]].cursor_parameters;
     for (std::size_t i = 0; i < parameters.size(); ++i) assign_expression({parameters[i]}, *now.arguments[i]);
     query_result const answer = all_rows(now);

@@ -79,6 +79,8 @@ void require_nestable(session_core& session, ast node) {
                               : node.is("IndexStmt")                 ? "CREATE INDEX CONCURRENTLY"
                                                                      : "DROP INDEX CONCURRENTLY";
     if (!alone.empty()) throw error(errc::active_sql_transaction, alone + " cannot be executed from a function");
+    if (session.routines.acts_as_definer && node.text("kind") == "VAR_RESET_ALL")  // it would reach the role
+        throw error(errc::feature_not_supported, "RESET ALL is not supported within a security-definer function");
     bool const defines_nothing = node.is("CallStmt") || node.is("DoStmt") || node.is("VariableSetStmt") ||
                                  node.is("NotifyStmt") || node.is("FetchStmt");
     if (session.kept_notices != nullptr && !defines_nothing)

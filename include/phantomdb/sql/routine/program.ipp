@@ -172,6 +172,8 @@ void parse_sql_body(program& into) {
     into.on_conflict = name_conflict::use_column;
     parsed_script const script = parse(statements_of_body(*into.routine));
     for (statement const& part : script.statements()) {
+        if (!into.routine->body_path.empty() && !is_query(part.node))
+            throw error(errc::feature_not_supported, "only queries are supported in unquoted SQL function body");
         step& added = into.body.emplace_back();
         added.what = step::kind::perform;
         added.line = static_cast<int>(into.body.size());

@@ -1,6 +1,8 @@
-/// @file Defines the rows of pg_proc and pg_trigger that show routines and triggers.
+/// @file Defines the rows of pg_proc, pg_trigger and pg_depend that show routines and triggers.
 #pragma once
 
+#include <phantomdb/sql/routine/define.hpp>
+#include <phantomdb/sql/system/dependencies.hpp>
 #include <phantomdb/sql/system/rows.hpp>
 #include <phantomdb/value/array.hpp>
 
@@ -58,6 +60,48 @@ inline void add_routine_row(system_rows& rows, schema::routine_descriptor const&
 inline void add_routine_rows(system_rows& rows) {
     for (auto const& [id, entry] : rows.catalog.all<schema::routine_descriptor>()) {
         if (rows.is_here(entry->schema)) add_routine_row(rows, *entry);
+    }
+}
+
+inline constexpr schema::object_id pg_trigger_id = 2620;
+
+inline void add_routine_dependencies(system_rows& rows) {
+    using schema::pg_proc_id;
+    for (auto const& entry : rows.catalog.all<schema::routine_descriptor>()) {
+        if (!rows.is_here(entry.second->schema)) continue;
+        auto const add = [&](schema::declared_type const& declared) {
+            if (declared.used_object() != 0)
+                rows.add(pg_proc_id, entry.first, 0, declared.relation != 0 ? schema::pg_class_id : schema::pg_type_id,
+                         declared.oid(), 0, "n");
+        };
+        add(entry.second->result);
+        for (schema::routine_parameter const& parameter : entry.second->parameters) add(parameter.declared);
+    }
+    rows.each_table([&](schema::table_descriptor const& table) {
+        for (schema::trigger_descriptor const& trigger : table.triggers) {
+            rows.add(pg_trigger_id, trigger.id, 0, schema::pg_class_id, table.id, 0, "a");
+            rows.add(pg_trigger_id, trigger.id, 0, pg_proc_id, trigger.routine, 0, "n");
+        }
+    });
+    for (auto const& call : ddl::stored_calls(rows.session)) {
+        using kind = ddl::object_kind;
+        ddl::dropped_object const& user = call.first;
+        auto const add = [&](schema::object_id system_table, schema::object_id id) {
+            rows.add(system_table, id, 0, pg_proc_id, call.second, 0, "n");
+        };
+        switch (user.kind) {
+            case kind::view: add(pg_rewrite_id, rule_id_of(*rows.catalog.view(user.id))); break;
+            case kind::type: add(schema::pg_type_id, user.id); break;
+            case kind::routine: add(pg_proc_id, user.id); break;
+            case kind::trigger:
+                add(pg_trigger_id, std::ranges::find(rows.catalog.table(user.id)->triggers, user.name,
+                                                     &schema::trigger_descriptor::name)
+                                       ->id);
+                break;
+            case kind::check:
+            case kind::domain_check: add(pg_constraint_id, derived_id(user.id, user.name)); break;
+            default: add(pg_attrdef_id, derived_id(user.id, user.name));
+        }
     }
 }
 

@@ -55,6 +55,8 @@ private:
     running_statement* outer_;
     exec::sql_view const* outer_view_;
     std::uint64_t nested_before_;
+    int before_levels_ =
+        1;  ///< of pg_trigger_depth; 2 in the actions of foreign keys, which are triggers in PostgreSQL
     std::unique_ptr<queue> queue_;
 };
 

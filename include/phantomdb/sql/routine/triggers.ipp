@@ -35,6 +35,7 @@ struct trigger_firing {
     trigger_event event;
     schema::row_reference const* before = nullptr;
     schema::row_reference const* after = nullptr;
+    int levels = 1;  ///< that it adds to pg_trigger_depth
 
     bool is_wanted() const {
         if (trigger.condition.empty()) return true;
@@ -54,8 +55,9 @@ struct trigger_firing {
         });
         struct deeper {
             int& depth;
-            ~deeper() { --depth; }
-        } const inside{++session.routines.trigger_depth};
+            int added;
+            ~deeper() { depth -= added; }
+        } const nested{session.routines.trigger_depth += levels, levels};
         invocation call(session, code);
         pass_rows(call);
         for (std::size_t const number : code->trigger_facts) {
@@ -235,6 +237,7 @@ void running_statement::begin_query(compiled_query const& query) {
 
 void running_statement::end_query(std::size_t turn) {
     session_.routines.caller_view = nullptr;  // AFTER triggers see what the statement has done
+    before_levels_ = 2;
     if (!queue_) return;
     auto const& changes = queue_->changes;
     for (std::size_t i = 0; i < changes.size(); ++i) {
@@ -261,7 +264,7 @@ void running_statement::begin_rows(schema::table_layout const& layout, trigger_e
             std::ranges::none_of(trigger.columns, is_assigned))
             continue;
         known->triggers.push_back(&trigger);
-        trigger_firing const firing{session_, table, trigger, event};
+        trigger_firing const firing{session_, table, trigger, event, nullptr, nullptr, before_levels_};
         if (is_first && trigger.before && !trigger.each_row && firing.is_wanted()) firing.run();
     }
 }
@@ -290,7 +293,8 @@ bool running_statement::before_row(schema::table_layout const& layout, std::stri
                 session_.transaction->lock_row(key, mvcc::lock_mode::no_key_update);
             stored = session_.transaction->latest(key);
         }
-        trigger_firing const firing{session_, *layout.table, *trigger, event, before, after ? &new_row : nullptr};
+        trigger_firing const firing{session_,      *layout.table, *trigger, event, before, after ? &new_row : nullptr,
+                                    before_levels_};
         if (firing.is_wanted() && !firing.run(after)) return false;
     }
     if (stored && nested != session_.routines.nested_statements && session_.transaction->latest(key) != stored)

@@ -253,7 +253,10 @@ void fill_attrdef(system_rows& rows) {
     });
 }
 
-void fill_depend(system_rows& rows) { dependency_rows(rows).add_all(); }
+void fill_depend(system_rows& rows) {
+    dependency_rows(rows).add_all();
+    add_routine_dependencies(rows);
+}
 
 void fill_rewrite(system_rows& rows) {
     rows.each_view(
@@ -271,6 +274,7 @@ void fill_description(system_rows& rows) {
     });
     rows.each_table([&](schema::table_descriptor const& table) {
         for (auto const& object : table.statistics) add(object.id, pg_statistic_ext_id, 0, object.comment);
+        for (auto const& trigger : table.triggers) add(trigger.id, pg_trigger_id, 0, trigger.comment);
         for (std::size_t i = 0; i < table.columns.size(); ++i)
             add(table.id, pg_class_id, i + 1, table.columns[i].comment);
         for (auto const& index : table.indexes) {
