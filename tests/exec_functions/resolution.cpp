@@ -57,7 +57,8 @@ bool is_beyond(sql_result const& answer) {
 /// PostgreSQL takes no bare NULL for an enum.
 bool has_other_meanings(std::string_view name) {
     if (name.starts_with("phantom.")) return true;
-    if (name.find('[') != std::string_view::npos || name.starts_with("enum_")) return true;
+    if (name.find('[') != std::string_view::npos || name.starts_with("enum_") || name.ends_with("_routine"))
+        return true;
     static std::set<std::string_view> const names{"#-",
                                                   "#>",
                                                   "#>>",

@@ -584,6 +584,7 @@
     PHANTOMDB_RECORD_ROW_FUNCTIONS(X)                                         \
     X(generate_subscripts_reverse, "generate_subscripts", (anyarray, int4, boolean), int4, returns_set)\
     X(pg_listening_channels, "pg_listening_channels", (), text, returns_set | stable)\
+    X(routine_rows, "phantom.routine_rows", (any), text, variadic | nonstrict | returns_set | volatile_) \
     X(phantomdb_check, "phantomdb_check", (), text, returns_set | volatile_)
 
 /// Every family in the order of `function_id`. `exec` keeps one table of kernels a family.

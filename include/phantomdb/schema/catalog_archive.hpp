@@ -149,6 +149,7 @@ void serialize(Archive& a, schema::table_descriptor& t, unsigned version) {
         t.method & t.comment;
     serialize_access(a, t.access, version);
     if (version >= 2) a & t.statistics;
+    if (version >= 3) a & t.triggers;
 }
 template <class Archive>
 void serialize(Archive& a, schema::view_descriptor& v, unsigned version) {
@@ -227,7 +228,7 @@ BOOST_CLASS_VERSION(phantomdb::schema::index_descriptor, 2)
 BOOST_CLASS_VERSION(phantomdb::schema::index_key, 1)
 BOOST_CLASS_VERSION(phantomdb::schema::check_descriptor, 4)
 BOOST_CLASS_VERSION(phantomdb::schema::foreign_key_descriptor, 2)
-BOOST_CLASS_VERSION(phantomdb::schema::table_descriptor, 2)
+BOOST_CLASS_VERSION(phantomdb::schema::table_descriptor, 3)
 BOOST_CLASS_VERSION(phantomdb::schema::type_descriptor, 4)
 BOOST_CLASS_VERSION(phantomdb::schema::view_descriptor, 1)
 BOOST_CLASS_VERSION(phantomdb::schema::sequence_descriptor, 1)

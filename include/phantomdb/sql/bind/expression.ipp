@@ -98,6 +98,7 @@ node binding::constant_node(ast e) {
 }
 
 node binding::parameter_reference(ast e) {
+    if (node const variable = variable_reference(e); variable != none) return variable;
     std::int64_t number = e.number("number");
     auto& known = made_.parameters;
     if (number < 1 || number > 65535 ||
@@ -371,13 +372,12 @@ node binding::indirection_node(ast e) { return part_of(expression(e["arg"]), e.l
 node binding::subscripted(node value, ast_list steps) {
     if (is_array(type(value))) return subscripts(value, steps, location_of(value));
     if (type(value) == type_id::hstore && steps.size() == 1 && !steps.front().flag("is_slice"))
-            return call("fetchval", {value, subscript(steps.front()["uidx"])}, location_of(value));
-        if (type(value) == type_id::name && steps.size() == 1 && !steps.front().flag("is_slice")) {
-            return inline_expression(
-                "case when arg2 between 0 and 63 then substr(arg1::text, arg2 + 1, 1)::\"char\" end",
-                {value, expression(steps.front()["uidx"])});
-        }
-        if (type(value) != type_id::jsonb) {
+        return call("fetchval", {value, subscript(steps.front()["uidx"])}, location_of(value));
+    if (type(value) == type_id::name && steps.size() == 1 && !steps.front().flag("is_slice")) {
+        return inline_expression("case when arg2 between 0 and 63 then substr(arg1::text, arg2 + 1, 1)::\"char\" end",
+                                 {value, expression(steps.front()["uidx"])});
+    }
+    if (type(value) != type_id::jsonb) {
         throw at(error(errc::datatype_mismatch,
                        "cannot subscript type " + shown_type(value) + " because it does not support subscripting"),
                  location_of(value));

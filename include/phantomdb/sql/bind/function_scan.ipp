@@ -229,7 +229,9 @@ binding::from_item binding::from_function(ast item) {
         // A set-returning call leaves its scan behind, just as in a select list.
         std::size_t known = scope_->set_calls.size();
         clause_entry entered(*this, clause::from_function);
+        ast const outer_item = std::exchange(function_item_, item);
         value = defined_call(e, definitions);
+        function_item_ = outer_item;
         set = scope_->set_calls.size() > known;
         if (set && (scope_->set_calls.size() > known + 1 || set_call_of(expr(value)) == none)) {
             node const inner = rel(scope_->set_calls[known].scan).expressions.first;
@@ -238,6 +240,8 @@ binding::from_item binding::from_function(ast item) {
         }
     }
     scope_->lateral_active = before;
+    if (item.has("coldeflist") && !(set && calls_routine(expr(set_call_of(expr(value))).function)))
+        throw error(errc::feature_not_supported, "a column definition list is not supported");
     if (several) {
         // Each function names its column.
     } else if (set) {

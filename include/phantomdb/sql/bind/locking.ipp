@@ -36,6 +36,8 @@ bool is_plain_call(ast call) {
     if (call.has("over") || !query::detail::aggregates_named(name).empty()) return false;
     if (!packed_aggregates_named(name).empty()) return false;
     auto const listed = query::detail::functions_named(name);
+    if (listed.empty() && packed_functions_named(name).empty() && !find_type(name))
+        return false;  // a routine of the catalog
     return std::ranges::all_of(listed.empty() ? packed_functions_named(name) : listed, [](function_id id) {
         return signature_of(id).changes() != volatility::volatile_ && !signature_of(id).is_set_returning();
     });

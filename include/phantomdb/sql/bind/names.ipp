@@ -56,6 +56,7 @@ std::size_t distance(std::string_view a, std::string_view b) {
 }  // namespace
 
 node binding::column_reference(ast reference) {
+    if (node const variable = variable_reference(reference); variable != none) return variable;
     ast_list fields = reference.list("fields");
     if (fields.back().is("A_Star")) return whole_row(reference);
     auto names = reference.names("fields");

@@ -48,6 +48,8 @@ node binding::defined_call(ast e, ast_list definitions) {
                                            {record_of_nulls(shape), expression(written.front())}, e.location())
                                     : expression(e);
     node const called = set_call_of(expr(value)) != none ? set_call_of(expr(value)) : value;
+    if (expr(called).kind == query::expression_kind::call && calls_routine(expr(called).function))
+        return value;  // it has read the list
     auto const refusal = [&](std::string const& reason) {
         return at(error(errc::syntax_error, "a column definition list is " + reason), definitions.front());
     };

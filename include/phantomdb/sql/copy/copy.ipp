@@ -6,6 +6,7 @@
 #include <phantomdb/sql/define/ddl.hpp>
 #include <phantomdb/sql/parse/source_text.hpp>
 #include <phantomdb/sql/parse/statement_option.hpp>
+#include <phantomdb/sql/routine/triggers.hpp>
 #include <phantomdb/sql/session/compiled_query.hpp>
 #include <phantomdb/sql/session/core.hpp>
 #include <phantomdb/value/binary_io.hpp>
@@ -293,16 +294,18 @@ public:
           is_binary_(is_binary),
           condition_(condition),
           layout_(session.layouts.of(table_)),
-          writer_(session.writing()),
+          triggers_(session, {&table_->id, 1}),
+          writer_(triggers_.writing()),
           values_(table_->columns.size()),
           nulls_(table_->columns.size(), 1) {
-        bool plain = table_->checks.empty();
+        bool plain = table_->checks.empty() && table_->triggers.empty();
         for (std::size_t i = 0; i < table_->columns.size(); ++i) {
             auto const& column = table_->columns[i];
             bool given = std::find(columns_.begin(), columns_.end(), static_cast<std::int16_t>(i)) != columns_.end();
             if (!given && !column.dropped && !column.default_expression.empty()) plain = false;
         }
         if (!plain) prepare_insert();
+        triggers_.begin_rows(*layout_, schema::trigger_event::insert, {});
     }
 
     /// `current_column` says which one a failure is about. False: WHERE leaves the row out.
@@ -331,6 +334,10 @@ public:
             parameters_[i].null = nulls_[column] != 0;
             parameters_[i].value = values_[column];
         }
+        if (!table_->triggers.empty()) {  // for them all rows are one statement
+            left_out_ += 1 - pl::insert_values(session_, *compile(session_, *insert_), parameters_, writer_);
+            return true;
+        }
         struct ignoring_sink final : result_sink {
             void begin_rows(std::vector<result_column> const&) override {}
             bool rows(row_block const&) override { return true; }
@@ -339,7 +346,13 @@ public:
         return true;
     }
 
-    void finish() { writer_.finish(); }
+    /// Rows that triggers did not want.
+    std::uint64_t left_out() const { return left_out_; }
+
+    void finish() {
+        triggers_.end_query(writer_.turn());
+        writer_.finish();
+    }
 
 private:
     datum read(sql_type type, std::string_view field) {
@@ -385,6 +398,8 @@ private:
     bool is_binary_;
     copy_condition* condition_;  ///< null: there is no WHERE
     std::shared_ptr<schema::table_layout const> layout_;
+    std::uint64_t left_out_ = 0;
+    pl::running_statement triggers_;
     exec::table_writer writer_;
     std::vector<datum> values_;
     std::vector<std::uint8_t> nulls_;
@@ -569,7 +584,7 @@ std::string run_copy_in(session_core& session, prepared_statement const& prepare
     std::uint64_t const count = is_binary ? import_binary_copy(session, table->name, ordinals.size(), target, sink)
                                           : copy_import(session, *table, request, std::move(decoder), target).run(sink);
     target.finish();
-    return "COPY " + std::to_string(count);
+    return "COPY " + std::to_string(count - target.left_out());
 }
 
 }  // namespace

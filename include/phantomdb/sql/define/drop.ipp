@@ -14,6 +14,7 @@
 #include <phantomdb/sql/parse/ast_walk.hpp>
 #include <phantomdb/sql/parse/parser.hpp>
 #include <phantomdb/sql/parse/types.hpp>
+#include <phantomdb/sql/routine/define.hpp>
 #include <phantomdb/sql/system/expression_uses.hpp>
 
 #include <algorithm>
@@ -63,6 +64,8 @@ std::string dropping::description(dropped_object const& object) const {
     switch (object.kind) {
         case object_kind::index: return "index " + shown(now.table(object.id)->schema, object.name);
         case object_kind::collation: return "collation " + shown(object.id, object.name);
+        case object_kind::routine: return routine_description(session_, object.id);
+        case object_kind::trigger: return "trigger " + object.name + " on table " + table_name(object.id);
         case object_kind::check:
         case object_kind::foreign_key: return "constraint " + object.name + " on table " + table_name(object.id);
         case object_kind::column_default:
@@ -119,6 +122,10 @@ std::vector<dropped_object> dropping::users_of(object_parts const& parts, droppe
                 return (part.is_query ? uses_of_query(names, part.text) : uses_of_expression(names, part.text))
                     .extensions.contains(object.name);
             });
+        }
+        case object_kind::routine: {
+            auto const callers = callers_of(session_, object.id);
+            return parts.users({object.id}, [&](object_part const& part) { return callers.contains(part.self); });
         }
         default: return object.is_whole() ? parts.users({object.id}) : std::vector<dropped_object>();
     }
@@ -223,6 +230,7 @@ void dropping::remove(dropped_object const& object) {
             if (auto const found = edit.now().find_relation(edit.now().table(object.id)->schema, object.name))
                 drop_index(session_, *found);
             return;
+        case object_kind::trigger: return remove_trigger(session_, object.id, object.name);
         case object_kind::extension: return remove_extension(session_, object);
         case object_kind::statistics: return remove_statistics(session_, id_of_statistics(object));
         case object_kind::attribute: return remove_attribute(session_, object.id, object.name);

@@ -134,6 +134,8 @@ schema::expression_code code_over_source(query::query_view const& q, query::node
     return code_writer(q).over(expression, source);
 }
 
+schema::expression_code code_over_parameters(query::query_view const& bound) { return code_writer(bound).run(); }
+
 schema::expression_code code_over_value(session_core& session, std::string const& condition, sql_type type) {
     bind_context context = session.binding();
     context.names.catalog = &session.edit().now();
@@ -160,6 +162,7 @@ std::optional<schema::table_descriptor> with_codes(session_core& session, schema
             parsed_script const script = parse("SELECT (" + expression + ")" + behind);
             context.assigned_to = {wanted};
             bound_statement const bound = sql::bind(script.statements().front().node, script.text(), context);
+            if (!bound.calls.empty()) return code_writer::beyond();  // only a session runs routines
             return code_writer(bound.query.view()).run();
         } catch (error const&) {  // whoever binds it next says what is wrong
             return code_writer::beyond();

@@ -22,6 +22,7 @@ enum class object_kind : char {
     check,
     column_default,
     index,
+    trigger,
     statistics,
     domain_check,
     attribute,
@@ -32,6 +33,7 @@ enum class object_kind : char {
     sequence = static_cast<char>(schema::record_kind::sequence),
     schema = static_cast<char>(schema::record_kind::schema),
     type = static_cast<char>(schema::record_kind::type),
+    routine = static_cast<char>(schema::record_kind::routine),
 };
 
 /// An object or a part of one. A part has the `id` of the object that keeps it, and its own `name`; a statistics object its own id as name.
@@ -73,6 +75,7 @@ private:
     void add_parts(schema::type_descriptor const& type);
     void add_parts(schema::schema_descriptor const& home);
     void add_parts(schema::database_descriptor const& database);
+    void add_parts(schema::routine_descriptor const& routine);
     void add(object_part part);
 
     std::vector<object_part> parts_;

@@ -84,6 +84,8 @@ void object_parts::add_parts(schema::table_descriptor const& table) {
             if (key.column < 0) add({self, {}, key.expression});
         }
     }
+    for (auto const& trigger : table.triggers)
+        add({{object_kind::trigger, table.id, trigger.name}, {trigger.routine}, trigger.condition});
     for (auto const& one : table.statistics)
         add({{object_kind::statistics, table.id, std::to_string(one.id)}, {one.schema}});
 }
@@ -124,6 +126,14 @@ void object_parts::add_parts(schema::schema_descriptor const& home) {
 void object_parts::add_parts(schema::database_descriptor const& database) {
     for (auto const& extension : database.extensions)
         add({{object_kind::extension, database.id, extension.name}, {extension.schema}});
+}
+
+void object_parts::add_parts(schema::routine_descriptor const& routine) {
+    dropped_object const self{object_kind::routine, routine.id, {}};
+    add({self, schema::uses_of(routine)});
+    add({self, {routine.result.oid()}});  // that of an extension is no object of the catalog
+    for (auto const& parameter : routine.parameters)
+        add({self, {parameter.declared.oid()}, parameter.default_expression});
 }
 
 std::vector<dropped_object> object_parts::users(std::vector<schema::object_id> const& ids,

@@ -199,6 +199,7 @@ std::shared_ptr<compiled_query const> compile(session_core& session, prepared_st
     context.assigned_to = prepared.assigned_to;
     if (prepared.has_row_keys) context.keyed_select = prepared.node();
     context.cursor_key = [&](auto name, auto const& table) { return key_under_cursor(session, name, table); };
+    context.variables = prepared.variables;
     made->settings_version = session.settings.binding_version();
     made->statistics_version = session.shared.statistics.version();
     made->bound = sql::bind(prepared.node(), prepared.text(), context);

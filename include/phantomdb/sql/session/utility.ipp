@@ -4,6 +4,8 @@
 #include <phantomdb/sql/define/stored_settings.hpp>
 #include <phantomdb/sql/parse/source_text.hpp>
 #include <phantomdb/sql/parse/types.hpp>
+#include <phantomdb/sql/routine/invoke.hpp>
+#include <phantomdb/sql/routine/triggers.hpp>
 #include <phantomdb/sql/session/compiled_query.hpp>
 #include <phantomdb/sql/session/core.hpp>
 
@@ -142,6 +144,8 @@ void change_setting(session_core& session, std::string_view name, std::string_vi
     session.settings.set(name, value, where);
     warn_if_vain(session, name, session.settings.raw(name));
 }
+
+std::string setting_value(ast set, std::string_view text) { return setting_list(set, set.text("name"), text); }
 
 std::string run_alter_system(session_core& session, ast node, std::string_view text) {
     if (session.block == block_state::block) {
@@ -369,11 +373,14 @@ std::string run_constraints_set(session_core& session, ast node) {
             auto const set = [&, owner = id](auto const& key) {
                 if (key.name != name) return;
                 found = true;
-                if (!key.deferrable)
+                if (!key.deferrable && deferred)
                     throw error(errc::wrong_object_type, "constraint \"" + name + "\" is not deferrable");
                 session.checks->set(owner, name, deferred);
             };
             for (auto const& key : table->foreign_keys) set(key);
+            for (auto const& trigger : table->triggers) {
+                if (trigger.constraint) set(trigger);
+            }
             for (auto const& index : table->indexes) {
                 if (index.constraint) set(index);
             }
@@ -383,6 +390,7 @@ std::string run_constraints_set(session_core& session, ast node) {
     if (!deferred) {
         exec::table_writer writer(session.writing());
         writer.run_undeferred();
+        pl::fire_deferred(session, false);
     }
     return "SET CONSTRAINTS";
 }
@@ -409,6 +417,7 @@ void require_arguments(ast execute, std::size_t wanted) {
 }
 
 ast parametrized_part(ast utility) {
+    if (utility.is("CallStmt")) return utility;  // bound as the query of its arguments
     if (!utility.is("DeclareCursorStmt") && !utility.is("ExplainStmt") && !utility.is("CreateTableAsStmt")) return {};
     ast part = utility["query"];
     if (part.is("CreateTableAsStmt")) part = part["query"];  // of EXPLAIN
@@ -453,9 +462,8 @@ std::string run_utility(session_core& session, prepared_statement const& prepare
     if (kind == "DeclareCursorStmt") return run_declare(session, prepared, parameters, sink);
     if (kind == "LockStmt") return run_lock(session, node, text);
     if (kind == "VacuumStmt") return run_vacuum(session, node, text);
-    if (kind == "DoStmt" || kind == "CallStmt") {
-        throw error(errc::feature_not_supported, "procedural languages are not supported");
-    }
+    if (kind == "DoStmt") return pl::run_do(session, node);
+    if (kind == "CallStmt") return pl::run_call(session, prepared, parameters, sink);
     if (auto tag = ddl::run(session, prepared, parameters)) return *tag;
     throw error(errc::feature_not_supported, "this statement is not supported")
         .with_detail("Its kind is " + std::string(kind) + ".");
@@ -469,6 +477,7 @@ std::optional<std::vector<result_column>> utility_columns(session_core& session,
             return std::vector{text_column("name"), text_column("setting"), text_column("description")};
         return std::vector{text_column(std::string(node.text("name")))};
     }
+    if (node.is("CallStmt")) return pl::call_columns(session, prepared);
     if (node.is("ExplainStmt")) return std::vector{text_column("QUERY PLAN")};
     if (node.is("FetchStmt") && !node.flag("ismove")) {
         auto const found = session.portals.find(node.text("portalname"));

@@ -5,10 +5,11 @@
 #include <phantomdb/query/function.hpp>
 #include <phantomdb/schema/access_methods.hpp>
 #include <phantomdb/schema/target_index.hpp>
+#include <phantomdb/sql/routine/system_rows.hpp>
 #include <phantomdb/sql/system/composite_types.hpp>
 #include <phantomdb/sql/system/dependencies.hpp>
-#include <phantomdb/sql/system/packed_types.hpp>
 #include <phantomdb/sql/system/indexes.hpp>
+#include <phantomdb/sql/system/packed_types.hpp>
 #include <phantomdb/sql/system/planner_statistics.hpp>
 #include <phantomdb/sql/system/rows.hpp>
 #include <phantomdb/sql/system/session_tables.hpp>
@@ -61,7 +62,8 @@ void fill_class(system_rows& rows) {
         rows.add(id, name, object.schema, row_type, 0, object.owner, method, id, 0, 0, tuples, 0, 0, has_index, false,
                  persistence_in(rows.catalog, object.schema), kind, columns, checks, kind == "v", triggers, false,
                  false, false, true, kind == "r" ? "d" : "n", false, 0, 0, 0,
-                 kind == "i" || kind == "c" ? std::nullopt : rows.privileges_of(object), options ? options : options_of_relation(rows.catalog, id), nullptr);
+                 kind == "i" || kind == "c" ? std::nullopt : rows.privileges_of(object),
+                 options ? options : options_of_relation(rows.catalog, id), nullptr);
     };
     rows.each_table([&](schema::table_descriptor const& table) {
         double tuples = -1;
@@ -71,7 +73,7 @@ void fill_class(system_rows& rows) {
             schema::append_id(to, table.id + 1);
             tuples = static_cast<double>(rows.session.transaction->view().estimate(from, to));
         }
-        bool triggers = !table.foreign_keys.empty() || !table.referenced_by.empty();
+        bool triggers = !table.triggers.empty() || !table.foreign_keys.empty() || !table.referenced_by.empty();
         guarded_object const object = guarded_object_of(rows.catalog, table);
         add(table.id, table.name, object, method_of_table(table.method).id, tuples, !table.indexes.empty(), "r",
             table.columns.size(),
@@ -267,7 +269,10 @@ void fill_attrdef(system_rows& rows) {
     });
 }
 
-void fill_depend(system_rows& rows) { dependency_rows(rows).add_all(); }
+void fill_depend(system_rows& rows) {
+    dependency_rows(rows).add_all();
+    add_routine_dependencies(rows);
+}
 
 void fill_rewrite(system_rows& rows) {
     rows.each_view(
@@ -287,6 +292,7 @@ void fill_description(system_rows& rows) {
     });
     rows.each_table([&](schema::table_descriptor const& table) {
         for (auto const& object : table.statistics) add(object.id, pg_statistic_ext_id, 0, object.comment);
+        for (auto const& trigger : table.triggers) add(trigger.id, pg_trigger_id, 0, trigger.comment);
         for (std::size_t i = 0; i < table.columns.size(); ++i)
             add(table.id, pg_class_id, i + 1, table.columns[i].comment);
         for (auto const& index : table.indexes) {
@@ -540,10 +546,13 @@ void fill_proc(system_rows& rows) {
         std::string_view name = f.name;
         bool const own = name.starts_with("phantom.");
         if (own) name.remove_prefix(std::string_view("phantom.").size());
-        rows.add(id, name, own ? schema::phantom_id : schema::pg_catalog_id, postgres_role, kind, f.is_strict(),
-                 f.is_set_returning(), volatilities[static_cast<int>(f.changes())], f.argument_count,
-                 oid_of_declared(f.result), make_array(type_id::oidvector, arguments), name);
+        rows.add(id, name, own ? schema::phantom_id : schema::pg_catalog_id, postgres_role, internal_language_id, 1.0,
+                 f.is_set_returning() ? 1000.0 : 0.0, 0, 0, kind, false, false, f.is_strict(), f.is_set_returning(),
+                 volatilities[static_cast<int>(f.changes())], "s", f.argument_count, 0, oid_of_declared(f.result),
+                 make_array(type_id::oidvector, arguments), nullptr, nullptr, nullptr, nullptr, nullptr, name, nullptr,
+                 nullptr, nullptr, nullptr);
     };
+    add_routine_rows(rows);
     for (std::size_t i = 0; i < function_table.size(); ++i) {
         if (!function_table[i].is_operator()) add(object_id_of(static_cast<function_id>(i)), function_table[i], "f");
     }
