@@ -153,9 +153,23 @@ void create_index(round& r) {
         made.unique = distinct ? r.random.one_in(2) : r.random.one_in(20);
     }
     made.hash = method == " using hash";
+    std::string tail;
+    if (!made.hash && r.random.one_in(3)) {
+        column const& other = r.random.pick(on.columns);
+        if (made.unique) {
+            tail = " nulls not distinct";
+        } else {  // upserts take unique indexes for whole ones over columns
+            made.columns.push_back(other.name);
+            switch (r.random.below(3)) {
+                case 0: columns = "(" + other.name + " is null), " + columns; break;
+                case 1: tail = " where " + other.name + r.random.pick({" is null", " is not null"}); break;
+                default: tail = " include (" + other.name + ") where " + first.name + " is not null";
+            }
+        }
+    }
     bool const known = method == " using hash" || method == " using btree";
     std::string const text = std::string("create ") + (made.unique ? "unique " : "") + "index " + made.name + " on " +
-                             on.name + (known ? method : only_phantomd(method)) + " (" + columns + ")";
+                             on.name + (known ? method : only_phantomd(method)) + " (" + columns + ")" + tail;
     if (r.run(text, {.only_speed = !made.unique}).ok()) on.indexes.push_back(std::move(made));
 }
 

@@ -47,6 +47,12 @@ std::vector<function_signature const*> const& functions_for(type_id type) {
         for (auto const& one : function_table) {
             if (!is_left_out(one.name)) made[one.result].push_back(&one);
         }
+        auto id = static_cast<int>(first_packed_function);
+        while (auto const* const one = packed_signature(static_cast<function_id>(id++))) {
+            made[one->result].push_back(one);
+            // No column has a packed type: this is where expressions come by them.
+            if (is_packed(one->result)) made[type_id::text].push_back(one);
+        }
         return made;
     }();
     static std::vector<function_signature const*> const none;
@@ -141,6 +147,27 @@ std::string statement_writer::constant(type_id type) {
                                  "'hex'",    "'year'",  "'Europe/Berlin'",
                                  "'t'",      "'g'",     "repeat('ab', 300)",
                                  "'\\1'",    "'1'",     "'2024-01-01'"});
+        case type_id::int4range: return quoted({"empty", "(,)", "[1,5)", "(-2147483648,2147483647)", "[5,)"});
+        case type_id::int8range: return quoted({"empty", "[1,5]", "(,9223372036854775807)"});
+        case type_id::numrange: return quoted({"empty", "(1.5,NaN]", "[1,1]", "(,2)"});
+        case type_id::daterange:
+        case type_id::tsrange:
+        case type_id::tstzrange: return quoted({"empty", "[2024-01-01,infinity]", "(-infinity,)"});
+        case type_id::int4multirange:
+        case type_id::int8multirange:
+        case type_id::nummultirange: return quoted({"{}", "{(,)}", "{[1,2),[4,9]}"});
+        case type_id::inet:
+        case type_id::cidr: return quoted({"0.0.0.0/0", "255.255.255.255", "10.0.0.0/8", "::/0", "ffff::ffff"});
+        case type_id::macaddr:
+        case type_id::macaddr8: return quoted({"00:00:00:00:00:00", "ff:ff:ff:ff:ff:ff"});
+        case type_id::timetz: return quoted({"00:00+15:59", "24:00-15:59", "12:30"});
+        case type_id::bit:
+        case type_id::varbit: return random_.pick({"B''", "B'1'", "B'10110011'", "X'ffffffffffffffff1'"});
+        case type_id::money: return quoted({"0", "-0.01", "92233720368547758.07", "-92233720368547758.08"});
+        case type_id::pg_lsn: return quoted({"0/0", "FFFFFFFF/FFFFFFFF"});
+        case type_id::hstore: return quoted({"", "a=>1, b=>NULL", "é=>\"\""});
+        case type_id::jsonpath:
+            return quoted({"$", "strict $.**", "$[last - 1 to 2147483647]", "$.* ? (@ > $a).keyvalue()", "$[*].a / 0"});
         default: return "'0'::" + std::string(facts(type).name);
     }
 }
