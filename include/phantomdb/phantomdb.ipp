@@ -41,6 +41,9 @@
 #include <phantomdb/exec/packed/hstore.ipp>
 #include <phantomdb/exec/packed/json_path.ipp>
 #include <phantomdb/exec/packed/network.ipp>
+#include <phantomdb/exec/packed/operator_names.ipp>
+#include <phantomdb/exec/packed/ordinary.ipp>
+#include <phantomdb/exec/packed/points.ipp>
 #include <phantomdb/exec/packed/quantities.ipp>
 #include <phantomdb/exec/packed/ranges.ipp>
 #include <phantomdb/exec/packed/trigrams.ipp>

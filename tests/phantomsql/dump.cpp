@@ -32,12 +32,12 @@ TEST_CASE("phantomsql: a dump tells what PhantomDB will not load, and what it le
     auto const refused = dump(
         "create type size as (width int); create table people (id int primary key, s size); create index on "
         "people (s); "
-        "create table hosts (address point[])");
+        "create table hosts (address polygon[])");
     CHECK(refused.status == 3);
     CHECK(refused.errors.find("phantomsql: not in the dump: types (1): public.size\n") != std::string::npos);
     CHECK(refused.errors.find(
               "phantomsql: PhantomDB will not load: CREATE TABLE public.people: type \"public.size\" does not "
-              "exist\nphantomsql: PhantomDB will not load: CREATE TABLE public.hosts: type \"point[]\" does not "
+              "exist\nphantomsql: PhantomDB will not load: CREATE TABLE public.hosts: type \"polygon[]\" does not "
               "exist\nphantomsql: statements that need these: 1\n") != std::string::npos);
     // The rest of it loads.
     REQUIRE(shell(folder / "to", {"-q", "-f", "-"}, refused.output).status == 3);

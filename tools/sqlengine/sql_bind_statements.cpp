@@ -1,4 +1,6 @@
 // Instantiates the part of the SQL binder that binds whole statements and changes of rows.
 #include <phantomdb/sql/bind/change.ipp>
 #include <phantomdb/sql/bind/insert.ipp>
+#include <phantomdb/sql/bind/merge.ipp>
+#include <phantomdb/sql/bind/sample.ipp>
 #include <phantomdb/sql/bind/statement.ipp>

@@ -3,6 +3,7 @@
 
 #include <phantomdb/base/error.hpp>
 #include <phantomdb/schema/catalog.hpp>
+#include <phantomdb/schema/materialized.hpp>
 #include <phantomdb/schema/table.hpp>
 #include <phantomdb/schema/table_layout.hpp>
 
@@ -128,6 +129,7 @@ inline std::shared_ptr<bound_schema const> bind_schema(schema::catalog const& ca
             throw error(errc::wrong_object_type, "\"" + std::string(shape->name) + "\" is not a table")
                 .with_hint("It is " + std::string(detail::words_for(named->type)) + ".");
         }
+        schema::require_populated(*table);
         detail::require_same_columns(*table, *shape);
         bound_table bound;
         bound.shape = shape;

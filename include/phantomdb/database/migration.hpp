@@ -98,7 +98,8 @@ private:
     schema::catalog::shared<schema::table_descriptor> find_stored(table_shape const& shape) const {
         auto const taken = edit_.now().find_relation(home_, shape.name);
         if (!taken) return nullptr;
-        if (taken->type == schema::relation_type::table) return edit_.now().table(taken->id);
+        if (taken->type == schema::relation_type::table && edit_.now().table(taken->id)->filled_by == 0)
+            return edit_.now().table(taken->id);
         throw error(errc::duplicate_table, "relation \"" + std::string(shape.name) + "\" already exists")
             .with_hint("It is " + std::string(words_for(taken->type)) + ". Give the table another name.");
     }

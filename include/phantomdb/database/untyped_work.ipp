@@ -14,6 +14,7 @@
 #include <phantomdb/exec/table/table_locks.hpp>
 #include <phantomdb/exec/table/writer.hpp>
 #include <phantomdb/schema/catalog_enums.hpp>
+#include <phantomdb/schema/materialized.hpp>
 #include <phantomdb/value/modifier.hpp>
 
 #include <boost/unordered/unordered_flat_set.hpp>
@@ -553,6 +554,7 @@ void untyped_work::change(table_shape const& table, function_ref<void(changes&)>
     for (;;) {
         auto savepoint = transaction.savepoint();
         try {
+            schema::refuse_materialized(*bound.stored->table, "change");
             changes::statement running{work, bound, transaction, exec::table_writer(work.writing()), {}};
             changes made(running);
             make(made);

@@ -175,7 +175,7 @@ struct relation {
     lock_strength lock = lock_strength::update;
     lock_wait wait = lock_wait::wait;
     conflict_action conflict = conflict_action::fail;
-    bool all = false;        ///< set operations, recursive
+    bool all = false;        ///< set operations, recursive; update, erase: part of a MERGE
     bool lateral = false;    ///< join: the right side may use the left side's sources
     bool with_ties = false;  ///< limit: FETCH FIRST … WITH TIES
     node source = none;

@@ -157,7 +157,10 @@ public:
     /// Adds a descriptor or replaces the one with the same id.
     template <class Descriptor>
     void put(Descriptor next) {
-        if constexpr (std::is_same_v<Descriptor, table_descriptor>) next.version = ++change_;
+        if constexpr (std::is_same_v<Descriptor, table_descriptor>) {
+            next.version = ++change_;
+            rename_definition(next);
+        }
         adopt(std::make_shared<Descriptor const>(std::move(next)));
     }
     /// The same for one that another catalog has.
@@ -224,9 +227,21 @@ private:
         for (auto const& index : table.indexes)
             name(table.schema, index.name, {relation_type::index, index.id, table.id});
     }
-    void take_names(view_descriptor const& view) { name(view.schema, view.name, {relation_type::view, view.id, 0}); }
+    void take_names(view_descriptor const& view) {
+        if (view.fills == 0) name(view.schema, view.name, {relation_type::view, view.id, 0});
+    }
     void take_names(sequence_descriptor const& sequence) {
         name(sequence.schema, sequence.name, {relation_type::sequence, sequence.id, 0});
+    }
+    /// The query of a materialized view follows its table's name and schema.
+    void rename_definition(table_descriptor const& table) {
+        auto const view = made_->view(table.filled_by);
+        if (!view || (view->name == table.name && view->schema == table.schema)) return;
+        view_descriptor next = *view;
+        next.name = table.name;
+        next.schema = table.schema;
+        next.schema_name = table.schema_name;
+        put(std::move(next));
     }
     /// Another relation may have taken the name meanwhile, and keeps it.
     void forget_name(object_id schema, std::string const& text, object_id id) {

@@ -137,12 +137,14 @@ void serialize(Archive& a, schema::table_descriptor& t, unsigned version) {
         t.method & t.comment;
     serialize_access(a, t.access, version);
     if (version >= 2) a & t.statistics;
+    if (version >= 3) a & t.filled_by & t.populated;
 }
 template <class Archive>
 void serialize(Archive& a, schema::view_descriptor& v, unsigned version) {
     a & v.id & v.schema & v.schema_name & v.name & v.query & v.columns & v.uses & v.comment;
     serialize_access(a, v.access, version);
     if (version >= 1) a & v.security_invoker;
+    if (version >= 2) a & v.fills;
 }
 template <class Archive>
 void serialize(Archive& a, schema::sequence_descriptor& s, unsigned version) {
@@ -201,9 +203,9 @@ BOOST_CLASS_VERSION(phantomdb::schema::column_descriptor, 3)
 BOOST_CLASS_VERSION(phantomdb::schema::index_descriptor, 1)
 BOOST_CLASS_VERSION(phantomdb::schema::check_descriptor, 3)
 BOOST_CLASS_VERSION(phantomdb::schema::foreign_key_descriptor, 1)
-BOOST_CLASS_VERSION(phantomdb::schema::table_descriptor, 2)
+BOOST_CLASS_VERSION(phantomdb::schema::table_descriptor, 3)
 BOOST_CLASS_VERSION(phantomdb::schema::type_descriptor, 3)
-BOOST_CLASS_VERSION(phantomdb::schema::view_descriptor, 1)
+BOOST_CLASS_VERSION(phantomdb::schema::view_descriptor, 2)
 BOOST_CLASS_VERSION(phantomdb::schema::sequence_descriptor, 1)
 BOOST_CLASS_VERSION(phantomdb::schema::schema_descriptor, 1)
 BOOST_CLASS_VERSION(phantomdb::schema::database_descriptor, 1)

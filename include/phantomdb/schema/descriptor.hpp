@@ -186,6 +186,8 @@ struct table_descriptor {
     std::string comment;
     object_access access;
     std::vector<statistics_descriptor> statistics{};
+    object_id filled_by = 0;  ///< of a materialized view: the view that has its query
+    bool populated = true;    ///< false: a materialized view WITH NO DATA
 
     index_descriptor const* primary_key() const {
         return !indexes.empty() && indexes.front().primary ? &indexes.front() : nullptr;
@@ -220,7 +222,8 @@ struct view_descriptor {
     std::string comment;
     object_access access;
     bool security_invoker =
-        false;  ///< its tables are read with the rights of who reads it, not with those of its owner
+        false;            ///< its tables are read with the rights of who reads it, not with those of its owner
+    object_id fills = 0;  ///< the table of the materialized view whose query this is; then no name finds this view
 };
 
 struct sequence_descriptor {

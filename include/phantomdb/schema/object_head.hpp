@@ -53,7 +53,12 @@ inline object_id database_of(catalog const& in, object_head const& head) {
 template <class Visit>
 void each_head(catalog const& in, Visit const& visit) {
     each_kind([&]<class Descriptor>(std::type_identity<Descriptor>) {
-        for (auto const& entry : in.all<Descriptor>()) visit(head_of(*entry.second));
+        for (auto const& entry : in.all<Descriptor>()) {
+            if constexpr (std::is_same_v<Descriptor, view_descriptor>) {
+                if (entry.second->fills != 0) continue;  // a part of its table
+            }
+            visit(head_of(*entry.second));
+        }
     });
 }
 

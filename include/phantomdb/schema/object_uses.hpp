@@ -30,6 +30,7 @@ inline std::set<taken_name> names_of(table_descriptor const& table) {
     return names;
 }
 inline std::set<taken_name> names_of(view_descriptor const& view) {
+    if (view.fills != 0) return {};
     return {{taken_name::space::relation, view.schema, view.name}};
 }
 inline std::set<taken_name> names_of(sequence_descriptor const& sequence) {

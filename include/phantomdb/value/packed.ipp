@@ -8,6 +8,7 @@
 #include <phantomdb/value/packed/hstore.hpp>
 #include <phantomdb/value/packed/json_path_forms.hpp>
 #include <phantomdb/value/packed/network.hpp>
+#include <phantomdb/value/packed/point.hpp>
 #include <phantomdb/value/packed/range_forms.hpp>
 #include <phantomdb/value/packed/zoned_time.hpp>
 
@@ -43,6 +44,7 @@ forms const& forms_of(type_id type) {
         case type_id::jsonpath: return json_path_forms;
         case type_id::hstore: return hstore_forms;
         case type_id::citext: return citext_forms;
+        case type_id::point: return point_forms;
         default: PHANTOMDB_ASSERT(is_range(type) || is_multirange(type)); return range_forms;
     }
 }

@@ -54,7 +54,7 @@
     X(1417, "pg_foreign_server", "oid oid, srvname name, srvowner oid, srvfdw oid", nullptr) \
     X(3350, "pg_partitioned_table", "partrelid oid, partstrat char, partnatts int2, partdefid oid", nullptr) \
     X(2616, "pg_opclass", "oid oid, opcmethod oid, opcname name, opcnamespace oid, opcdefault bool", nullptr) \
-    X(12009, "pg_matviews", "schemaname name, matviewname name, matviewowner name, tablespace name, hasindexes bool, ispopulated bool, definition text", nullptr) \
+    X(12009, "pg_matviews", "schemaname name, matviewname name, matviewowner name, tablespace name, hasindexes bool, ispopulated bool, definition text", fill_matviews) \
     X(12010, "pg_locks", "locktype text, database oid, relation oid, pid int4, mode text, granted bool", nullptr)
 
 #define PHANTOMDB_COLUMNS_OF_TABLES "relid oid, schemaname name, relname name, seq_scan int8, seq_tup_read int8, idx_scan int8, idx_tup_fetch int8, n_tup_ins int8, n_tup_upd int8, n_tup_del int8, n_tup_hot_upd int8, n_live_tup int8, n_dead_tup int8, n_mod_since_analyze int8, n_ins_since_vacuum int8, last_vacuum timestamptz, last_autovacuum timestamptz, last_analyze timestamptz, last_autoanalyze timestamptz, vacuum_count int8, autovacuum_count int8, analyze_count int8, autoanalyze_count int8"

@@ -4,6 +4,7 @@
 #include <phantomdb/database/catalog/catalog_text.hpp>
 #include <phantomdb/database/catalog/function_ids.hpp>
 #include <phantomdb/database/system/call.hpp>
+#include <phantomdb/schema/materialized.hpp>
 #include <phantomdb/schema/statistics_objects.hpp>
 #include <phantomdb/value/array.hpp>
 #include <phantomdb/value/text_io.hpp>
@@ -53,7 +54,7 @@ public:
                 auto const named = by_name ? find(text(0)) : std::nullopt;
                 if (by_name && !named)
                     throw error(errc::undefined_table, "relation \"" + std::string(text(0)) + "\" does not exist");
-                auto view = catalog_.view(by_name ? named->id : oid(0));
+                auto view = schema::defining_view(catalog_, by_name ? named->id : oid(0));
                 return view ? made(" " + rule_text(catalog_, view->query, visibility()) + ";") : nullable_datum{};
             }
             case function_id::pg_get_userbyid: {

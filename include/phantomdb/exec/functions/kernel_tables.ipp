@@ -27,7 +27,10 @@ Kernel const& kernel_at(family<Kernel> const (&families)[N], std::size_t index) 
 #define X(...) +1
 
 kernel kernel_of(function_id id) {
-    if (id >= first_packed_function) return packed_function_of(id).loop;
+    if (id >= first_packed_function) {
+        auto const& entry = packed_function_of(id);
+        return entry.call && !entry.loop ? kernel_of(entry.listed) : entry.loop;
+    }
     PHANTOMDB_HOT_ASSERT(static_cast<std::size_t>(id) < function_table.size());
     if (signature_of(id).is_set_returning()) return nullptr;
     static constexpr detail::family<kernel> families[] = {

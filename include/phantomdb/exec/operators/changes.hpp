@@ -185,6 +185,15 @@ private:
     }
 };
 
+/// UPDATE and DELETE pass over a row that the statement has changed already; MERGE fails with 21000.
+template <class Keys>
+bool is_first_change(Keys& done, std::string_view key, bool merges) {
+    if (done.emplace(key).second) return true;
+    if (!merges) return false;
+    throw error(errc::cardinality_violation, "MERGE command cannot affect row a second time")
+        .with_hint("Ensure that not more than one source row matches any one target row.");
+}
+
 /// `offset` is where the target's columns begin in the child's chunks, its row key right after them.
 struct update_rows {
     any_operator child;
@@ -195,6 +204,7 @@ struct update_rows {
     row_rules rules;
     std::vector<sql_type> types;  ///< of the child's columns
     query::node number;           ///< in the plan
+    bool merges = false;
 
     template <class Sink>
     flow_signal run(dynamic_context& context, Sink&& sink) {
@@ -202,13 +212,13 @@ struct update_rows {
         std::size_t width = rules.types.size();
         row_copy before, after;
         auto& done = context.shared.changed;
-        row_claim claim(context, number, true, mvcc::lock_mode::no_key_update);
+        row_claim claim(context, number, !merges, mvcc::lock_mode::no_key_update);
         flow_signal const answer = child.run(context, [&](chunk& unit) {
             values.prepare(context, unit);
             for (std::size_t i = 0; i < unit.count; ++i) {
                 std::size_t row = unit.row(i);
                 std::string_view key = unit.at(offset + width, row).value.t;
-                if (!done.emplace(key).second) continue;
+                if (!is_first_change(done, key, merges)) continue;
                 before.take(unit, row, offset, width);
                 for (std::size_t c = 0; c < types.size(); ++c) out.put(c, unit.at(c, row));
                 auto cells = values.get(row);
@@ -238,17 +248,18 @@ struct erase_rows {
     std::shared_ptr<schema::table_layout const> layout;
     std::size_t offset;
     query::node number;  ///< in the plan
+    bool merges = false;
 
     template <class Sink>
     flow_signal run(dynamic_context& context, Sink&& sink) {
         std::size_t width = layout->rows.size();
         row_copy before;
         auto& done = context.shared.changed;
-        row_claim claim(context, number, true, mvcc::lock_mode::no_key_update);
+        row_claim claim(context, number, !merges, mvcc::lock_mode::no_key_update);
         flow_signal const answer = child.run(context, [&](chunk& unit) {
             auto fresh = [&](chunk_row const& row) {
                 std::string_view key = row.at(offset + width).value.t;
-                if (!done.emplace(key).second) return false;
+                if (!is_first_change(done, key, merges)) return false;
                 before.take(unit, row.number, offset, width);
                 auto const change = [&] { return context.shared.writer.erase(*layout, key, before.reference()), true; };
                 if (!claim.take(key, change)) return false;

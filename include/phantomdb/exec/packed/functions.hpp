@@ -13,6 +13,7 @@ struct packed_function {
     scalar_call call = nullptr;
     kernel loop = nullptr;
     row_function rows = nullptr;
+    function_id listed{};  ///< of an alias, in place of `loop`: the function whose kernel it shares
 };
 struct packed_aggregate {
     function_signature signature;

@@ -11,6 +11,7 @@
 #include <phantomdb/value/compare.hpp>
 #include <phantomdb/value/packed/forms.hpp>
 
+#include <deque>
 #include <initializer_list>
 #include <memory>
 #include <unordered_map>
@@ -102,6 +103,8 @@ public:
         add<Flags>(names, {left, right}, result, body);
         add<Flags>(mirrored, {right, left}, result, swapped<Body>{});
     }
+    /// Gives a listed operator the name of a function.
+    void add_alias(std::string name, function_id listed);
     void add_set(std::string_view names, types arguments, type_id result, exec::row_function rows, unsigned flags = 0) {
         enter(names, arguments, result, flags | function_signature::returns_set, {{}, nullptr, nullptr, rows});
     }
@@ -137,6 +140,8 @@ public:
 private:
     void enter(std::string_view names, types arguments, type_id result, unsigned flags, exec::packed_function entry);
     void enter(exec::packed_aggregate const& entry);
+
+    std::deque<std::string> alias_names_;
 };
 
 // The families, each in the .ipp file of its name.
@@ -145,6 +150,9 @@ void add_network(registry& all);
 void add_bits(registry& all);
 void add_quantities(registry& all);
 void add_json_path(registry& all);
+void add_points(registry& all);
+void add_ordinary(registry& all);
+void add_operator_names(registry& all);
 void add_hstore(registry& all);
 void add_citext(registry& all);
 void add_trigrams(registry& all);

@@ -71,12 +71,13 @@ compiled plan_compiler::changing(node number) {
             made.rules = rules_over(r.source != none ? r.source : r.target);
             made.types = child.layout.types;
             made.number = number;
+            made.merges = r.all;
             made.child = std::move(child.run);
             return {erase_type(std::move(made), number), changed_layout()};
         }
         case operator_kind::erase: {
             std::size_t offset = target_offset();
-            return {erase_type(erase_rows{std::move(child.run), layout_of_table(), offset, number}, number),
+            return {erase_type(erase_rows{std::move(child.run), layout_of_table(), offset, number, r.all}, number),
                     changed_layout()};
         }
         default: {

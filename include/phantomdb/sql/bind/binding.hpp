@@ -21,6 +21,8 @@
 ///     coerce.ipp            literals, types, casts
 ///     insert.ipp            INSERT
 ///     change.ipp            UPDATE, DELETE
+///     merge.ipp             MERGE
+///     sample.ipp            TABLESAMPLE
 ///
 /// Expressions are bound in the order PostgreSQL binds them, so that of several errors the same one is reported.
 #pragma once
@@ -197,6 +199,8 @@ private:
     node from(ast_list items);
     from_item from_element(ast item);
     from_item from_table(ast item);
+    from_item from_sample(ast item);
+    node row_key_of(node source);
     from_item from_view(std::shared_ptr<schema::view_descriptor const> const& view, ast item);
     from_item from_subquery(ast item);
     from_item flattened(ast select, std::vector<lock_clause> locks);
@@ -328,6 +332,10 @@ private:
     bound_rows insert(ast statement);
     bound_rows update(ast statement);
     bound_rows erase(ast statement);
+    bound_rows merge(ast statement);
+    node merge_action(ast statement, ast when);
+    bound_rows merge_changes(node joined, std::vector<target> carried, std::vector<node> const& actions,
+                             std::string const& name);
     bound_rows changed(node change, shared_table const& table, std::string name, std::vector<scope_item> others,
                        ast_list returning);
     shared_table changed_table(ast range, std::string_view verb) const;

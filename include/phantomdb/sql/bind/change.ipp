@@ -4,6 +4,7 @@
 /// UPDATE and DELETE find are the source of a scan below (`target`).
 #pragma once
 
+#include <phantomdb/schema/materialized.hpp>
 #include <phantomdb/sql/bind/binding.hpp>
 #include <phantomdb/sql/parse/types.hpp>
 
@@ -42,6 +43,7 @@ binding::shared_table binding::changed_table(ast range, std::string_view verb) c
     if (found.id < schema::first_user_id) {
         throw error(errc::insufficient_privilege, "permission denied: \"" + name + "\" is a system catalog");
     }
+    schema::refuse_materialized(*context_.names.catalog->table(found.id), "change");
     return context_.names.catalog->table(found.id);
 }
 

@@ -237,8 +237,10 @@ node binding::extreme_node(ast e) {
         value = must_coerce(value, made.type, coercion::implicit);
         made.nullable = made.nullable && expr(value).nullable;
     }
-    if (made.type.id == type_id::json) {
-        throw at(error(errc::undefined_function, "could not identify a comparison function for type json"), e);
+    if (type_id const held = made.type.id; held == type_id::json || held == type_id::point) {
+        throw at(error(errc::undefined_function,
+                       "could not identify a comparison function for type " + std::string(facts(held).name)),
+                 e);
     }
     made.arguments = q_.add_list(values);
     made.position = static_cast<node>(e.location() + 1);
@@ -357,6 +359,8 @@ node binding::indirection_node(ast e) {
         if (is_array(type(value))) return subscripts(value, steps, location_of(value));
         if (type(value) == type_id::hstore && steps.size() == 1 && !steps.front().flag("is_slice"))
             return call("fetchval", {value, subscript(steps.front()["uidx"])}, location_of(value));
+        if (type(value) == type_id::point && steps.size() == 1 && !steps.front().flag("is_slice"))
+            return call("phantom_coordinate", {value, expression(steps.front()["uidx"])}, location_of(value));
         if (type(value) != type_id::jsonb) {
             throw at(error(errc::datatype_mismatch, "cannot subscript type " + std::string(facts(type(value)).name) +
                                                         " because it does not support subscripting"),

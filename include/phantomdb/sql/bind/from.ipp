@@ -41,10 +41,8 @@ binding::from_item binding::from_element(ast item) {
     if (item.is("RangeSubselect")) return from_subquery(item);
     if (item.is("RangeFunction")) return from_function(item);
     if (item.is("JoinExpr")) return from_join(item);
-    throw at(
-        error(errc::feature_not_supported,
-              item.is("RangeTableSample") ? "TABLESAMPLE is not supported" : "this kind of FROM item is not supported"),
-        item);
+    if (item.is("RangeTableSample")) return from_sample(item);
+    throw at(error(errc::feature_not_supported, "this kind of FROM item is not supported"), item);
 }
 
 /// Puts items in scope; from now on their sources belong to it.

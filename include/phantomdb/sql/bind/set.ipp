@@ -44,8 +44,9 @@ bound_rows binding::set_operation(ast statement, bool outermost) {
     made.right = right.relation;
     if (!made.all) {
         for (auto const& column : left.columns) {
-            if (column.type.id == type_id::json) {
-                throw at(error(errc::undefined_function, "could not identify an equality operator for type json"),
+            if (type_id const held = column.type.id; held == type_id::json || held == type_id::point) {
+                throw at(error(errc::undefined_function,
+                               "could not identify an equality operator for type " + std::string(facts(held).name)),
                          column.position - 1);
             }
         }

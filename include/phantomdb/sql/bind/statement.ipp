@@ -23,7 +23,7 @@ constexpr std::size_t most_relations = 100'000;
 
 bool is_query(ast statement) {
     return (statement.is("SelectStmt") && !statement.has("intoClause")) || statement.is("InsertStmt") ||
-           statement.is("UpdateStmt") || statement.is("DeleteStmt");
+           statement.is("UpdateStmt") || statement.is("DeleteStmt") || statement.is("MergeStmt");
 }
 
 bound_statement bind(ast statement, std::string_view text, bind_context const& context) {
@@ -49,6 +49,7 @@ bound_statement binding::take(ast statement) {
     made_.tag = statement.is("InsertStmt")   ? "INSERT"
                 : statement.is("UpdateStmt") ? "UPDATE"
                 : statement.is("DeleteStmt") ? "DELETE"
+                : statement.is("MergeStmt")  ? "MERGE"
                                              : "SELECT";
     run_changing_tables(rows);
     finish_parameters();
@@ -73,6 +74,7 @@ bound_rows binding::query_of(ast statement, bool keep_unknown) {
     if (statement.is("InsertStmt")) return insert(statement);
     if (statement.is("UpdateStmt")) return update(statement);
     if (statement.is("DeleteStmt")) return erase(statement);
+    if (statement.is("MergeStmt")) return merge(statement);
     if (statement.is("SelectStmt") || statement.has("op")) return select(statement, keep_unknown);
     throw error(errc::feature_not_supported, "this statement cannot be used as a query");
 }

@@ -1,4 +1,5 @@
 #include <phantomdb/database/settings.hpp>
+#include <phantomdb/schema/materialized.hpp>
 #include <phantomdb/sql/copy/advice.hpp>
 #include <phantomdb/sql/copy/format.hpp>
 #include <phantomdb/sql/define/ddl.hpp>
@@ -471,6 +472,7 @@ std::string run_copy_in(session_core& session, prepared_statement const& prepare
     if (node["whereClause"]) throw error(errc::feature_not_supported, "COPY FROM with WHERE is not supported");
     auto table =
         ddl::lock_table(session, ddl::name_of(node["relation"]), prepared.text(), &session_core::lock_for_writing);
+    schema::refuse_materialized(*table, "copy to");
     std::vector<std::int16_t> const ordinals = copied_columns(*table, node.list("attlist"));
     relation_use use;
     use.relation = table->id;

@@ -1,3 +1,4 @@
+#include <phantomdb/schema/materialized.hpp>
 #include <phantomdb/sql/bind/collations.hpp>
 #include <phantomdb/sql/bind/immutability.hpp>
 #include <phantomdb/sql/define/ddl.hpp>
@@ -326,9 +327,9 @@ void table_builder::add_key(ast constraint, std::string_view column, bool primar
         }
         index.keys.push_back({ordinal, false, false});
         auto& described = table.columns[static_cast<std::size_t>(ordinal)];
-        if (described.type.id == type_id::json) {
-            throw error(errc::undefined_object,
-                        "data type json has no default operator class for access method \"btree\"");
+        if (type_id const held = described.type.id; held == type_id::json || held == type_id::point) {
+            throw error(errc::undefined_object, "data type " + std::string(facts(held).name) +
+                                                    " has no default operator class for access method \"btree\"");
         }
         if (primary) described.not_null = true;
     }
@@ -463,6 +464,8 @@ void table_builder::add_foreign_key(waiting_key const& waiting) {
     bool itself = target_name.name == table.name &&
                   (target_name.schema.empty() || target_name.schema == table.schema_name) &&
                   (!found || found->id == table.id || is_new_);
+    if (found && schema::is_materialized(session_.catalog(), found->id))
+        throw error(errc::wrong_object_type, "referenced relation \"" + target_name.name + "\" is not a table");
     if (itself) {
         target = table;
     } else {

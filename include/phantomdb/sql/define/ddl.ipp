@@ -2,6 +2,7 @@
 #include <phantomdb/sql/define/domain.hpp>
 #include <phantomdb/sql/define/enumeration.hpp>
 #include <phantomdb/sql/define/extensions.hpp>
+#include <phantomdb/sql/define/materialized_view.hpp>
 #include <phantomdb/sql/define/statistics.hpp>
 
 namespace phantomdb::sql::ddl {
@@ -40,6 +41,10 @@ std::optional<std::string> define(session_core& session, prepared_statement cons
     ast node = prepared.node();
     std::string_view text = prepared.text(), kind = node.kind();
     session.statement_ran = true;
+    check_materialized_targets(session, node);
+    if (kind == "RefreshMatViewStmt") return refresh_materialized_view(session, node, text);
+    if (kind == "CreateTableAsStmt" && node.text("objtype") == "OBJECT_MATVIEW")
+        return create_materialized_view(session, prepared);
     if (auto tag = define_statistics(session, node, text)) return tag;
     if (kind == "CreateStmt") return create_table(session, node, text);
     if (kind == "CreateTableAsStmt" || kind == "SelectStmt") return create_table_as(session, prepared, parameters);
@@ -125,6 +130,7 @@ std::string_view object_word(std::string_view type) {
     if (type == "OBJECT_TABLE") return "TABLE";
     if (type == "OBJECT_INDEX") return "INDEX";
     if (type == "OBJECT_VIEW") return "VIEW";
+    if (type == "OBJECT_MATVIEW") return "MATERIALIZED VIEW";
     if (type == "OBJECT_SEQUENCE") return "SEQUENCE";
     if (type == "OBJECT_SCHEMA") return "SCHEMA";
     if (type == "OBJECT_DATABASE") return "DATABASE";

@@ -1,5 +1,6 @@
 #include <phantomdb/database/catalog/catalog_text.hpp>
 #include <phantomdb/database/catalog/quoting.hpp>
+#include <phantomdb/schema/materialized.hpp>
 #include <phantomdb/schema/statistics_objects.hpp>
 #include <phantomdb/schema/target_index.hpp>
 #include <phantomdb/sql/define/ddl.hpp>
@@ -39,7 +40,8 @@ std::string dropping::description(dropped_object const& object) const {
         return shown(table->schema, table->schema_name, table->name);
     };
     switch (object.kind) {
-        case object_kind::table: return "table " + table_name(object.id);
+        case object_kind::table:
+            return (schema::is_materialized(now, object.id) ? "materialized view " : "table ") + table_name(object.id);
         case object_kind::view: {
             auto view = now.view(object.id);
             return "view " + shown(view->schema, view->schema_name, view->name);
@@ -74,11 +76,23 @@ bool dropping::contains(dropped_object const& object) const {
            std::any_of(dependents_.begin(), dependents_.end(), same);
 }
 
+namespace {
+
+/// The query of a materialized view only goes with its table.
+void widen_to_materialized(schema::catalog const& now, dropped_object& object) {
+    auto const view = object.kind == object_kind::view ? now.view(object.id) : nullptr;
+    if (view && view->fills != 0) object = {object_kind::table, view->fills, {}};
+}
+
+}  // namespace
+
 void dropping::target(dropped_object object) {
+    widen_to_materialized(session_.edit().now(), object);
     if (!contains(object)) targets_.push_back(std::move(object));
 }
 
 void dropping::depend(dropped_object object, dropped_object const& on) {
+    widen_to_materialized(session_.edit().now(), object);
     if (contains(object)) return;
     lines_.push_back(description(object) + " depends on " + description(on));
     dependents_.push_back(object);
@@ -357,6 +371,7 @@ void dropping::remove_table(schema::object_id id) {
         if (sequence->owner_table == id) owned.push_back(sequence_id);
     }
     for (schema::object_id sequence : owned) edit.erase(schema::record_kind::sequence, sequence);
+    if (table->filled_by != 0) edit.erase(schema::record_kind::view, table->filled_by);
     edit.erase(schema::record_kind::table, id);
 }
 
@@ -397,11 +412,13 @@ struct kind_words {
 };
 constexpr kind_words kinds[] = {{"OBJECT_TABLE", "table", "a table", errc::undefined_table},
                                 {"OBJECT_VIEW", "view", "a view", errc::undefined_table},
+                                {"OBJECT_MATVIEW", "materialized view", "a materialized view", errc::undefined_table},
                                 {"OBJECT_SEQUENCE", "sequence", "a sequence", errc::undefined_table},
                                 {"OBJECT_INDEX", "index", "an index", errc::undefined_object}};
 
-std::string_view word_of(schema::relation_type type) {
-    switch (type) {
+std::string_view word_of(schema::catalog const& now, schema::relation_reference found) {
+    if (schema::is_materialized(now, found.id)) return "materialized view";
+    switch (found.type) {
         case schema::relation_type::table: return "table";
         case schema::relation_type::view: return "view";
         case schema::relation_type::sequence: return "sequence";
@@ -536,11 +553,11 @@ std::string drop(session_core& session, ast node, std::string_view) {
     for (ast object : node.list("objects")) {
         written_name name = name_of(object.list("items"));
         auto found = find(session, name);
-        if (!found || word_of(found->type) != kind->word) {
+        if (!found || word_of(session.catalog(), *found) != kind->word) {
             if (found) {
-                std::string actual(word_of(found->type));
+                std::string actual(word_of(session.catalog(), *found));
                 std::string upper = actual;
-                for (char& c : upper) c = static_cast<char>(c - 32);
+                for (char& c : upper) c = c == ' ' ? c : static_cast<char>(c - 32);
                 throw error(errc::wrong_object_type, "\"" + name.name + "\" is not " + std::string(kind->article))
                     .with_hint("Use DROP " + upper + " to remove " + (actual == "index" ? "an " : "a ") + actual + ".");
             }
@@ -570,7 +587,7 @@ std::string drop(session_core& session, ast node, std::string_view) {
     }
     plan.execute(cascade);
     std::string upper = word;
-    for (char& c : upper) c = static_cast<char>(c - 32);
+    for (char& c : upper) c = c == ' ' ? c : static_cast<char>(c - 32);
     return "DROP " + upper;
 }
 

@@ -471,7 +471,8 @@ std::string comment_on(session_core& session, ast node, std::string_view text) {
         session.note(severity::warning, errc::warning, "comments on extensions are not kept");
         return "COMMENT";
     }
-    if (type != "OBJECT_TABLE" && type != "OBJECT_VIEW" && type != "OBJECT_INDEX" && type != "OBJECT_SEQUENCE") {
+    if (type != "OBJECT_TABLE" && type != "OBJECT_VIEW" && type != "OBJECT_MATVIEW" && type != "OBJECT_INDEX" &&
+        type != "OBJECT_SEQUENCE") {
         throw error(errc::feature_not_supported, "comments on this kind of object are not supported")
             .with_detail(std::string(type));
     }

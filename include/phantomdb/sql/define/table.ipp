@@ -130,9 +130,6 @@ std::string create_table_as(session_core& session, prepared_statement const& pre
     ast node = prepared.node();
     bool select_into = node.is("SelectStmt");
     ast into = node[select_into ? "intoClause" : "into"];
-    if (node.text("objtype") == "OBJECT_MATVIEW") {
-        throw error(errc::feature_not_supported, "materialized views are not supported");
-    }
     if (into["rel"].text("relpersistence") == "t") {
         throw error(errc::feature_not_supported, "temporary tables are not supported");
     }
@@ -230,8 +227,10 @@ std::string create_index(session_core& session, ast node, std::string_view text)
         int ordinal = table.find_column(column);
         if (ordinal < 0) throw error(errc::undefined_column, "column \"" + column + "\" does not exist");
         key.column = static_cast<std::int16_t>(ordinal);
-        if (table.columns[static_cast<std::size_t>(ordinal)].type.id == type_id::json) {
-            throw error(errc::undefined_object, "data type json has no default operator class for access method \"" +
+        if (type_id const held = table.columns[static_cast<std::size_t>(ordinal)].type.id;
+            held == type_id::json || held == type_id::point) {
+            throw error(errc::undefined_object, "data type " + std::string(facts(held).name) +
+                                                    " has no default operator class for access method \"" +
                                                     std::string(codec::engine_name(index.method)) + "\"")
                 .with_hint(
                     "You must specify an operator class for the index or define a default operator class for the data "

@@ -1,5 +1,6 @@
 /// @file Defines `compile` and `fit_plan`: how a statement gets its plan, and how long it keeps it.
 #include <phantomdb/plan/optimizer.hpp>
+#include <phantomdb/schema/materialized.hpp>
 #include <phantomdb/sql/session/compiled_query.hpp>
 #include <phantomdb/sql/session/core.hpp>
 #include <phantomdb/sql/statistics/join_sampler.hpp>
@@ -247,6 +248,9 @@ std::shared_ptr<compiled_query const> plan_for_portal(session_core& session,
 void require_rights(session_core const& session, compiled_query const& query) {
     if (query.allowed_to == session.role) return;
     for (relation_use const& use : query.bound.uses) require_use(session.catalog(), session.role, use);
+    for (auto const& table : query.bound.tables) {
+        if (table) schema::require_populated(*table);
+    }
     query.allowed_to = session.role;
 }
 

@@ -38,8 +38,9 @@ void fill_class(system_rows& rows) {
                    schema::object_id method, double tuples, bool has_index, std::string_view kind, std::size_t columns,
                    std::size_t checks, bool triggers) {
         rows.add(id, name, object.schema, 0, 0, object.owner, method, id, 0, 0, tuples, 0, 0, has_index, false, "p",
-                 kind, columns, checks, kind == "v", triggers, false, false, false, true, kind == "r" ? "d" : "n",
-                 false, 0, 0, 0, kind == "i" ? std::nullopt : rows.privileges_of(object), nullptr, nullptr);
+                 kind, columns, checks, kind == "v" || kind == "m", triggers, false, false, false,
+                 kind != "m" || rows.catalog.table(id)->populated, kind == "r" || kind == "m" ? "d" : "n", false, 0, 0,
+                 0, kind == "i" ? std::nullopt : rows.privileges_of(object), nullptr, nullptr);
     };
     rows.each_table([&](schema::table_descriptor const& table) {
         double tuples = -1;
@@ -51,8 +52,8 @@ void fill_class(system_rows& rows) {
         }
         bool triggers = !table.foreign_keys.empty() || !table.referenced_by.empty();
         guarded_object const object = guarded_object_of(rows.catalog, table);
-        add(table.id, table.name, object, method_of_table(table.method).id, tuples, !table.indexes.empty(), "r",
-            table.columns.size(),
+        add(table.id, table.name, object, method_of_table(table.method).id, tuples, !table.indexes.empty(),
+            table.filled_by != 0 ? "m" : "r", table.columns.size(),
             static_cast<std::size_t>(std::ranges::count_if(table.checks, [](auto const& one) { return !one.origin; })),
             triggers);
         for (auto const& index : table.indexes) {
@@ -256,6 +257,10 @@ void fill_attrdef(system_rows& rows) {
 void fill_depend(system_rows& rows) { dependency_rows(rows).add_all(); }
 
 void fill_rewrite(system_rows& rows) {
+    rows.each_table([&](schema::table_descriptor const& table) {
+        if (auto const view = rows.catalog.view(table.filled_by))
+            rows.add(rule_id_of(*view), "_RETURN", table.id, "1", "O", true);
+    });
     rows.each_view(
         [&](schema::view_descriptor const& view) { rows.add(rule_id_of(view), "_RETURN", view.id, "1", "O", true); });
 }
@@ -484,6 +489,7 @@ void fill_progress_create_index(system_rows& rows) {
 
 void fill_pg_tables(system_rows& rows) {
     rows.each_table([&](schema::table_descriptor const& table) {
+        if (table.filled_by != 0) return;
         rows.add(table.schema_name, table.name, rows.owner_name(table), nullptr, !table.indexes.empty(), false,
                  !table.foreign_keys.empty() || !table.referenced_by.empty(), false);
     });
@@ -500,6 +506,15 @@ void fill_indexes(system_rows& rows) {
 void fill_pg_views(system_rows& rows) {
     rows.each_view([&](schema::view_descriptor const& view) {
         rows.add(view.schema_name, view.name, rows.owner_name(view), view.query + ";");
+    });
+}
+
+void fill_matviews(system_rows& rows) {
+    rows.each_table([&](schema::table_descriptor const& table) {
+        if (auto const view = rows.catalog.view(table.filled_by)) {
+            rows.add(table.schema_name, table.name, rows.owner_name(table), nullptr, !table.indexes.empty(),
+                     table.populated, view->query + ";");
+        }
     });
 }
 

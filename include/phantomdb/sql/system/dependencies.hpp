@@ -72,6 +72,7 @@ private:
 
     void add_table(schema::table_descriptor const& table) {
         add_columns(table.id, table.columns);
+        if (auto const view = rows_.catalog.view(table.filled_by)) add_view(*view);
         for (auto const& index : table.indexes) {
             address const user = index.constraint ? constraint_at(table.id, index.name) : relation_at(index.id);
             if (index.constraint) add(relation_at(index.id), user, internal);
@@ -92,9 +93,9 @@ private:
     }
 
     void add_view(schema::view_descriptor const& view) {
-        add_columns(view.id, view.columns);
+        if (view.fills == 0) add_columns(view.id, view.columns);
         address const rule{pg_rewrite_id, rule_id_of(view)};
-        add(rule, relation_at(view.id), internal);
+        add(rule, relation_at(view.fills != 0 ? view.fills : view.id), internal);
         for (schema::object_id const used : view.uses) {
             if (used >= schema::first_user_id)
                 add(rule, {rows_.catalog.type(used) ? schema::pg_type_id : schema::pg_class_id, used}, normal);

@@ -20,7 +20,7 @@ void fill_schemata(system_rows& rows) {
 void fill_tables(system_rows& rows) {
     std::string const& database = rows.session.options.database;
     rows.each_table([&](schema::table_descriptor const& table) {
-        if (!rows.concerns_session(table)) return;
+        if (!rows.concerns_session(table) || table.filled_by != 0) return;
         bool system = table.id < schema::first_user_id;
         rows.add(database, table.schema_name, table.name, "BASE TABLE", system ? "NO" : "YES", "NO", nullptr);
     });
@@ -109,7 +109,7 @@ void add_column(system_rows& rows, std::string const& schema, std::string const&
 
 void fill_columns(system_rows& rows) {
     rows.each_table([&](schema::table_descriptor const& table) {
-        if (!rows.concerns_session(table)) return;
+        if (!rows.concerns_session(table) || table.filled_by != 0) return;
         for (std::size_t i = 0; i < table.columns.size(); ++i) {
             if (!table.columns[i].dropped) {
                 add_column(rows, table.schema_name, table.name, i, table.columns[i], table.id >= schema::first_user_id);

@@ -83,7 +83,7 @@ public:
     template <class Visit>
     void each_view(Visit const& visit) const {
         for (auto const& [id, view] : catalog.views()) {
-            if (is_here(view->schema)) visit(*view);
+            if (is_here(view->schema) && view->fills == 0) visit(*view);
         }
     }
     template <class Visit>

@@ -1,0 +1,16 @@
+select width_bucket(5, array[1, 5, 9]), width_bucket(0.5, array[1, 2]), width_bucket('m'::text, array['a', 'z']), width_bucket(1, '{}'::int[]);
+select width_bucket(1, array[1, null]);
+select convert_to('é', 'LATIN1'), convert_from('\xc3a9', 'utf-8'), convert('\xe9', 'LATIN1', 'UTF8');
+select convert_from('\xff', 'UTF8');
+select convert_from('\x00', 'UTF8');
+select convert_to('a', 'none');
+select json_object('{a,1,b,null}'), jsonb_object('{{a,1},{a,2}}'), json_object('{a}', '{b}'), json_object('{}');
+select json_object('{a}');
+select jsonb_object('{a}', '{b,c}');
+select jsonb_set_lax('{"a":1}', '{a}', null), jsonb_set_lax('{"a":1}', '{b}', '2'), jsonb_set_lax('{"a":1}', '{a}', null, true, 'delete_key');
+select parse_ident(' Ab . "C""d" '), parse_ident('f(int)', false);
+select parse_ident('a b');
+select timeofday()::timestamptz >= now();
+select int4pl(g, 2), texteq('a', g::text), textcat('a', 'b'), numeric_add(g, 0.5), float8mul(2, g), date_lt('2020-01-01', '2021-01-01') from generate_series(1, 2) g;
+create table t (a int check (int4gt(a, 0)));
+insert into t values (0);

@@ -1,0 +1,12 @@
+create table t as select generate_series(1, 4000) as a;
+select count(*) from t tablesample system (100);
+select count(*) from t x tablesample bernoulli (0);
+select count(*) between 700 and 1300 from t tablesample bernoulli (25);
+select count(*) between 700 and 1300 from t tablesample bernoulli (25) repeatable (1);
+create view v as select * from t tablesample bernoulli (10) repeatable (3);
+alter table t rename to u;
+select a from u tablesample bernoulli (10) repeatable (3) except table v;
+select * from v tablesample system (1);
+select * from u tablesample system (101);
+select * from u tablesample system (null);
+select * from u tablesample other (1);
