@@ -20,6 +20,7 @@ select * from m order by 1;
 rollback;
 select * from m order by 1;
 insert into t values (4, 'z');
+-- any message
 refresh materialized view m;
 delete from t where a = 4;
 -- It is no table.
@@ -27,6 +28,7 @@ insert into m values (5);
 update m set id = 1;
 delete from m;
 truncate m;
+select * from m for share;
 drop table m;
 drop view m;
 drop materialized view t;

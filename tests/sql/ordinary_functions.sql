@@ -14,3 +14,4 @@ select timeofday()::timestamptz >= now();
 select int4pl(g, 2), texteq('a', g::text), textcat('a', 'b'), numeric_add(g, 0.5), float8mul(2, g), date_lt('2020-01-01', '2021-01-01') from generate_series(1, 2) g;
 create table t (a int check (int4gt(a, 0)));
 insert into t values (0);
+select text_lt('a', 'b'), textne('a', 'b');

@@ -20,6 +20,8 @@ std::string function_behind_operator(function_signature const& listed) {
         if (type == type_id::numeric && symbol == "+") ending = "add";
         if (type == type_id::numeric && symbol == "-") ending = "sub";
         if (type == type_id::time && symbol == "-") ending = "mi_time";
+        bool const is_order = symbol != "<>" && (symbol[0] == '<' || symbol[0] == '>');
+        if (type == type_id::text && is_order) return "text_" + std::string(ending);
         return std::string(facts(type).pg_name) + (type == type_id::numeric || type >= type_id::date ? "_" : "") +
                std::string(ending);
     }

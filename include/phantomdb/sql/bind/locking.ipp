@@ -5,6 +5,7 @@
 /// rows inside.
 #pragma once
 
+#include <phantomdb/schema/materialized.hpp>
 #include <phantomdb/sql/bind/binding.hpp>
 #include <phantomdb/sql/parse/ast_walk.hpp>
 
@@ -150,7 +151,8 @@ node binding::locked(node relation) {
             made.target = source;
             relation = q_.add(made);
         };
-        auto refuse_completed = [&](scope_item const& item) {
+        auto require_lockable = [&](scope_item const& item) {
+            if (item.table) schema::refuse_materialized(*item.table, "lock rows in");
             if (!item.completed) return;
             throw error(errc::feature_not_supported,
                         words + " cannot be applied to the nullable side of an outer join");
@@ -158,7 +160,7 @@ node binding::locked(node relation) {
         if (clause.all) {
             for (auto const& each : scope_->items) {
                 if (!each.table) continue;
-                refuse_completed(each);
+                require_lockable(each);
                 lock(each.source);
             }
             continue;
@@ -172,7 +174,7 @@ node binding::locked(node relation) {
                                                           " clause not found in FROM clause"),
                          wanted);
             }
-            refuse_completed(*found);
+            require_lockable(*found);
             std::string_view const other = found->source == none && found->parts.empty()               ? "a join"
                                            : found->relation == none                                   ? ""
                                            : rel(found->relation).kind == relation_kind::common        ? "a WITH query"
@@ -184,7 +186,7 @@ node binding::locked(node relation) {
             }
             if (found->table) lock(found->source);
             for (node part : found->parts) {
-                refuse_completed(*std::ranges::find(scope_->items, part, &scope_item::source));
+                require_lockable(*std::ranges::find(scope_->items, part, &scope_item::source));
                 lock(part);
             }
         }

@@ -58,6 +58,24 @@ void check_concurrent_refresh(schema::table_descriptor const& table, bool emptie
         .with_hint("Create a unique index with no WHERE clause on one or more columns of the materialized view.");
 }
 
+/// Runs the query with the owner's rights, into the empty table.
+void fill_materialized(session_core& session, schema::table_descriptor const& table) {
+    struct as_owner {
+        schema::object_id& role;
+        schema::object_id caller;
+        ~as_owner() { role = caller; }
+    } const guard{session.role, std::exchange(session.role, owner_of(session.catalog(), table.access, table.schema))};
+    prepared_statement source;
+    source.script = parse(session.catalog().view(table.filled_by)->query);
+    source.parsed = source.script.statements().front();
+    source.is_definition = true;
+    for (auto const& column : table.columns) source.assigned_to.push_back(column.type);
+    auto const layout = session.layouts.of(session.catalog().table(table.id));
+    exec::table_writer writer(session.writing());
+    each_row_of(session, source, {}, [&](schema::row_reference row) { writer.insert(*layout, row); });
+    writer.finish();
+}
+
 }  // namespace
 
 std::string create_materialized_view(session_core& session, prepared_statement const& prepared) {
@@ -94,25 +112,12 @@ std::string refresh_materialized_view(session_core& session, ast node, std::stri
     schema::table_descriptor table = *session.edit().now().table(before->id);
     if (node.flag("concurrent")) check_concurrent_refresh(table, node.flag("skipData"));
     table.populated = !node.flag("skipData");
-    if (table.populated) {
-        struct as_owner {
-            schema::object_id& role;
-            schema::object_id caller;
-            ~as_owner() { role = caller; }
-        } const guard{session.role,
-                      std::exchange(session.role, owner_of(session.catalog(), table.access, table.schema))};
-        std::string const definition = session.catalog().view(table.filled_by)->query;
-        parsed_script const script = parse(definition);
-        bound_statement const bound = sql::bind(script.statements().front().node, {}, session.binding());
-        for (relation_use const& use : bound.uses) require_use(session.catalog(), session.role, use);
-        for (auto const& read : bound.tables) schema::require_populated(*read);
-        rewrite(session, table, table, definition);
-    } else {
-        erase_all(session, table.id);
-        for (auto const& index : table.indexes) erase_all(session, index.id);
-        session.edit().put(table);
-    }
+    erase_all(session, table.id);
+    for (auto const& index : table.indexes) erase_all(session, index.id);
     session.changed[table.id] = {.truncated = true};
+    session.edit().put(table);
+    session.finish_edit();
+    if (table.populated) fill_materialized(session, table);
     return "REFRESH MATERIALIZED VIEW";
 }
 

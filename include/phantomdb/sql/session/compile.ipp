@@ -193,6 +193,7 @@ std::shared_ptr<compiled_query const> compile(session_core& session, prepared_st
     context.parameters = prepared.given_types;
     context.infer_parameters = prepared.infer_parameters;
     context.assigned_to = prepared.assigned_to;
+    if (prepared.is_definition) context.names.role = 0;
     made->settings_version = session.settings.binding_version();
     made->statistics_version = session.shared.statistics.version();
     made->bound = sql::bind(prepared.node(), prepared.text(), context);

@@ -72,6 +72,7 @@ public:
     mutable std::shared_ptr<compiled_query const> compiled;  ///< null for utility statements
     bool infer_parameters = false;
     bool is_cursor = false;             ///< the query of a DECLARE: its first rows matter most
+    bool is_definition = false;         ///< stored text: its names were found once, and need no USAGE on their schemas
     std::vector<sql_type> assigned_to;  ///< bind_context::assigned_to
     /// What was prepared gives these columns for good: clients read rows by what they were told once.
     std::optional<std::vector<result_column>> promised;
