@@ -42,10 +42,8 @@ binding::from_item binding::from_element(ast item) {
     if (auto inlined = item.is("RangeFunction") ? from_inline_function(item) : std::nullopt) return std::move(*inlined);
     if (item.is("RangeFunction")) return from_function(item);
     if (item.is("JoinExpr")) return from_join(item);
-    throw at(
-        error(errc::feature_not_supported,
-              item.is("RangeTableSample") ? "TABLESAMPLE is not supported" : "this kind of FROM item is not supported"),
-        item);
+    if (item.is("RangeTableSample")) return from_sample(item);
+    throw at(error(errc::feature_not_supported, "this kind of FROM item is not supported"), item);
 }
 
 /// Puts items in scope; from now on their sources belong to it.

@@ -1,4 +1,5 @@
 #include <phantomdb/database/settings.hpp>
+#include <phantomdb/schema/materialized.hpp>
 #include <phantomdb/sql/copy/advice.hpp>
 #include <phantomdb/sql/copy/binary.hpp>
 #include <phantomdb/sql/copy/condition.hpp>
@@ -561,6 +562,7 @@ std::string run_copy_in(session_core& session, prepared_statement const& prepare
     if (session.read_only) throw session.refuse_writing("cannot execute COPY FROM in a read-only transaction");
     auto table =
         ddl::lock_table(session, ddl::name_of(node["relation"]), prepared.text(), &session_core::lock_for_writing);
+    schema::refuse_materialized(*table, "copy to");
     std::vector<std::int16_t> const ordinals = copied_columns(*table, node.list("attlist"));
     relation_use use;
     use.relation = table->id;

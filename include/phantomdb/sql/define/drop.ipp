@@ -1,5 +1,6 @@
 #include <phantomdb/database/catalog/catalog_text.hpp>
 #include <phantomdb/database/catalog/quoting.hpp>
+#include <phantomdb/schema/materialized.hpp>
 #include <phantomdb/schema/object_head.hpp>
 #include <phantomdb/schema/statistics_objects.hpp>
 #include <phantomdb/schema/target_index.hpp>
@@ -83,13 +84,25 @@ std::string dropping::description(dropped_object const& object) const {
             return "statistics object " + shown(statistics->schema, statistics->name);
         }
         default: {
+            if (schema::is_materialized(now, object.id)) return "materialized view " + table_name(object.id);
             schema::object_head const head = head_of_whole(now, object);
             return std::string(head.terms.word) + " " + shown(head.schema, head.name);
         }
     }
 }
 
+namespace {
+
+/// The query of a materialized view only goes with its table.
+void widen_to_materialized(schema::catalog const& now, dropped_object& object) {
+    auto const view = object.kind == object_kind::view ? now.view(object.id) : nullptr;
+    if (view && view->fills != 0) object = {object_kind::table, view->fills, {}};
+}
+
+}  // namespace
+
 void dropping::target(dropped_object object) {
+    widen_to_materialized(session_.edit().now(), object);
     if (going_.insert(object).second) targets_.push_back(std::move(object));
 }
 
@@ -134,7 +147,8 @@ std::vector<dropped_object> dropping::users_of(object_parts const& parts, droppe
 void dropping::follow(object_parts const& parts, dropped_object const& object) {
     check_cancelled();
     if (object.is_whole()) going_whole_.insert(object.id);
-    for (dropped_object const& user : users_of(parts, object)) {
+    for (dropped_object& user : users_of(parts, object)) {
+        widen_to_materialized(session_.edit().now(), user);
         if (!going_.insert(user).second) continue;
         dependents_.push_back({user, object});
         follow(parts, user);
@@ -203,9 +217,10 @@ void dropping::execute(bool cascade) {
         if (object.kind == object_kind::column)
             require_relation_owner(session_, {schema::relation_type::table, object.id, 0});
     }
-    for (bool const views : {true, false}) {  // a column does not go while a view reads it
+    for (bool const relations : {true, false}) {  // a column does not go while a view reads it
         for (auto one = dependents_.rbegin(); one != dependents_.rend(); ++one) {
-            if ((one->object.kind == object_kind::view) == views) remove(one->object);
+            if ((one->object.kind == object_kind::view || one->object.kind == object_kind::table) == relations)
+                remove(one->object);
         }
     }
     for (auto const& object : targets_) remove(object);
@@ -281,6 +296,7 @@ void dropping::remove_table(schema::object_id id) {
         if (sequence->owner_table == id) owned.push_back(sequence_id);
     }
     for (schema::object_id sequence : owned) edit.erase(schema::record_kind::sequence, sequence);
+    if (table->filled_by != 0) edit.erase(schema::record_kind::view, table->filled_by);
     edit.erase(schema::record_kind::table, id);
 }
 
@@ -321,11 +337,13 @@ struct kind_words {
 };
 constexpr kind_words kinds[] = {{"OBJECT_TABLE", "table", "a table", errc::undefined_table},
                                 {"OBJECT_VIEW", "view", "a view", errc::undefined_table},
+                                {"OBJECT_MATVIEW", "materialized view", "a materialized view", errc::undefined_table},
                                 {"OBJECT_SEQUENCE", "sequence", "a sequence", errc::undefined_table},
                                 {"OBJECT_INDEX", "index", "an index", errc::undefined_object}};
 
-std::string_view word_of(schema::relation_type type) {
-    switch (type) {
+std::string_view word_of(schema::catalog const& now, schema::relation_reference found) {
+    if (schema::is_materialized(now, found.id)) return "materialized view";
+    switch (found.type) {
         case schema::relation_type::table: return "table";
         case schema::relation_type::view: return "view";
         case schema::relation_type::sequence: return "sequence";
@@ -448,11 +466,11 @@ std::string drop(session_core& session, ast node, std::string_view) {
     for (ast object : node.list("objects")) {
         written_name name = name_of(object.list("items"));
         auto found = find(session, name);
-        if (!found || word_of(found->type) != kind->word) {
+        if (!found || word_of(session.catalog(), *found) != kind->word) {
             if (found) {
-                std::string actual(word_of(found->type));
+                std::string actual(word_of(session.catalog(), *found));
                 std::string upper = actual;
-                for (char& c : upper) c = static_cast<char>(c - 32);
+                for (char& c : upper) c = c == ' ' ? c : static_cast<char>(c - 32);
                 throw error(errc::wrong_object_type, "\"" + name.name + "\" is not " + std::string(kind->article))
                     .with_hint("Use DROP " + upper + " to remove " + (actual == "index" ? "an " : "a ") + actual + ".");
             }
@@ -482,7 +500,7 @@ std::string drop(session_core& session, ast node, std::string_view) {
     }
     plan.execute(cascade);
     std::string upper = word;
-    for (char& c : upper) c = static_cast<char>(c - 32);
+    for (char& c : upper) c = c == ' ' ? c : static_cast<char>(c - 32);
     return "DROP " + upper;
 }
 

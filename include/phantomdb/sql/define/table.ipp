@@ -108,9 +108,6 @@ std::string create_table_as(session_core& session, prepared_statement const& pre
     ast node = prepared.node();
     bool select_into = node.is("SelectStmt");
     ast into = node[select_into ? "intoClause" : "into"];
-    if (node.text("objtype") == "OBJECT_MATVIEW") {
-        throw error(errc::feature_not_supported, "materialized views are not supported");
-    }
     if (into["rel"].text("relpersistence") == "u")
         note_logged(session, "table", std::string(into["rel"].text("relname")));
     refuse_tablespace(into.text("tableSpaceName"));

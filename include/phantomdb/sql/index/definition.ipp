@@ -109,8 +109,9 @@ private:
     /// Bytes serve equality, foreign keys and programs without ICU, so sort keys are kept only where asked for or needed.
     void choose_form(schema::index_key& key) const {
         type_id const type = schema::type_of_key(table_, key).id;
-        if (type == type_id::json) {
-            throw error(errc::undefined_object, "data type json has no default operator class for access method \"" +
+        if (type == type_id::json || (type == type_id::point && !index_.is_definition_only())) {
+            throw error(errc::undefined_object, "data type " + std::string(facts(type).name) +
+                                                    " has no default operator class for access method \"" +
                                                     index_method_name(index_) + "\"")
                 .with_hint(
                     "You must specify an operator class for the index or define a default operator class for the data "

@@ -1,5 +1,6 @@
 /// @file Defines `compile` and `fit_plan`: how a statement gets its plan, and how long it keeps it.
 #include <phantomdb/plan/optimizer.hpp>
+#include <phantomdb/schema/materialized.hpp>
 #include <phantomdb/sql/define/temporary.hpp>
 #include <phantomdb/sql/index/planning.hpp>
 #include <phantomdb/sql/session/compiled_query.hpp>
@@ -200,6 +201,7 @@ std::shared_ptr<compiled_query const> compile(session_core& session, prepared_st
     if (prepared.has_row_keys) context.keyed_select = prepared.node();
     context.cursor_key = [&](auto name, auto const& table) { return key_under_cursor(session, name, table); };
     context.variables = prepared.variables;
+    if (prepared.is_definition) context.names.role = 0;
     made->settings_version = session.settings.binding_version();
     made->statistics_version = session.shared.statistics.version();
     made->bound = sql::bind(prepared.node(), prepared.text(), context);
@@ -258,6 +260,9 @@ void require_rights(session_core const& session, compiled_query const& query) {
     for (relation_use const& use : query.bound.uses) require_use(session.catalog(), session.role, use);
     for (auto const& table : query.bound.tables) ddl::refuse_other_sessions_table(session, *table);
     if (query.bound.refusal) throw error(*query.bound.refusal);
+    for (auto const& table : query.bound.tables) {
+        if (table) schema::require_populated(*table);
+    }
     query.allowed_to = session.role;
 }
 

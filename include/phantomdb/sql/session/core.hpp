@@ -76,7 +76,8 @@ public:
     bool infer_parameters = false;
     variable_names* variables = nullptr;  ///< bind_context::variables
     bool is_cursor = false;               ///< the query of a DECLARE: its first rows matter most
-    std::vector<sql_type> assigned_to;    ///< bind_context::assigned_to
+    bool is_definition = false;         ///< stored text: its names were found once, and need no USAGE on their schemas
+    std::vector<sql_type> assigned_to;  ///< bind_context::assigned_to
     /// What was prepared gives these columns for good: clients read rows by what they were told once.
     std::optional<std::vector<result_column>> promised;
     /// The query inside of a prepared DECLARE, EXPLAIN or CREATE TABLE AS, which the parameters belong to.

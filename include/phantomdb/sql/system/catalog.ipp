@@ -56,12 +56,13 @@ void fill_class(system_rows& rows) {
                    schema::object_id method, double tuples, bool has_index, std::string_view kind, std::size_t columns,
                    std::size_t checks, bool triggers, std::optional<std::string> const& options = {}) {
         if (is_shown_as_view(id)) kind = "v";
-        schema::object_id const row_type = kind == "c"                  ? id - 2
-                                           : kind == "r" || kind == "v" ? schema::row_type_id(id)
-                                                                        : 0;
+        schema::object_id const row_type = kind == "c"                                 ? id - 2
+                                           : kind == "r" || kind == "v" || kind == "m" ? schema::row_type_id(id)
+                                                                                       : 0;
         rows.add(id, name, object.schema, row_type, 0, object.owner, method, id, 0, 0, tuples, 0, 0, has_index, false,
-                 persistence_in(rows.catalog, object.schema), kind, columns, checks, kind == "v", triggers, false,
-                 false, false, true, kind == "r" ? "d" : "n", false, 0, 0, 0,
+                 persistence_in(rows.catalog, object.schema), kind, columns, checks, kind == "v" || kind == "m",
+                 triggers, false, false, false, kind != "m" || rows.catalog.table(id)->populated,
+                 kind == "r" || kind == "m" ? "d" : "n", false, 0, 0, 0,
                  kind == "i" || kind == "c" ? std::nullopt : rows.privileges_of(object),
                  options ? options : options_of_relation(rows.catalog, id), nullptr);
     };
@@ -75,8 +76,8 @@ void fill_class(system_rows& rows) {
         }
         bool triggers = !table.triggers.empty() || !table.foreign_keys.empty() || !table.referenced_by.empty();
         guarded_object const object = guarded_object_of(rows.catalog, table);
-        add(table.id, table.name, object, method_of_table(table.method).id, tuples, !table.indexes.empty(), "r",
-            table.columns.size(),
+        add(table.id, table.name, object, method_of_table(table.method).id, tuples, !table.indexes.empty(),
+            table.filled_by != 0 ? "m" : "r", table.columns.size(),
             static_cast<std::size_t>(std::ranges::count_if(table.checks, [](auto const& one) { return !one.origin; })),
             triggers);
         for (auto const& index : table.indexes) {
@@ -275,6 +276,10 @@ void fill_depend(system_rows& rows) {
 }
 
 void fill_rewrite(system_rows& rows) {
+    rows.each_table([&](schema::table_descriptor const& table) {
+        if (auto const view = rows.catalog.view(table.filled_by))
+            rows.add(rule_id_of(*view), "_RETURN", table.id, "1", "O", true);
+    });
     rows.each_view(
         [&](schema::view_descriptor const& view) { rows.add(rule_id_of(view), "_RETURN", view.id, "1", "O", true); });
 }
@@ -513,7 +518,7 @@ void fill_progress_create_index(system_rows& rows) {
 
 void fill_pg_tables(system_rows& rows) {
     rows.each_table([&](schema::table_descriptor const& table) {
-        if (is_shown_as_view(table.id)) return;
+        if (is_shown_as_view(table.id) || table.filled_by != 0) return;
         rows.add(table.schema_name, table.name, rows.owner_name(table), nullptr, !table.indexes.empty(), false,
                  !table.foreign_keys.empty() || !table.referenced_by.empty(), false);
     });
@@ -524,6 +529,15 @@ void fill_indexes(system_rows& rows) {
         for (auto const& index : table.indexes) {
             rows.add(table.schema_name, table.name, index.name, nullptr,
                      index_writer(rows.catalog, table, index, rows.visibility()).definition());
+        }
+    });
+}
+
+void fill_matviews(system_rows& rows) {
+    rows.each_table([&](schema::table_descriptor const& table) {
+        if (auto const view = rows.catalog.view(table.filled_by)) {
+            rows.add(table.schema_name, table.name, rows.owner_name(table), nullptr, !table.indexes.empty(),
+                     table.populated, view->query + ";");
         }
     });
 }

@@ -107,6 +107,7 @@ private:
 
     void add_table(schema::table_descriptor const& table) {
         add_columns(table.id, table.columns);
+        if (auto const view = rows_.catalog.view(table.filled_by)) add_view(*view);
         for (auto const& index : table.indexes) {
             address const user = index.constraint ? constraint_at(table.id, index.name) : relation_at(index.id);
             if (index.constraint) add(relation_at(index.id), user, internal);
@@ -141,10 +142,11 @@ private:
     }
 
     void add_view(schema::view_descriptor const& view) {
-        add_columns(view.id, view.columns);
+        if (view.fills == 0) add_columns(view.id, view.columns);
         address const rule{pg_rewrite_id, rule_id_of(view)};
-        add(rule, relation_at(view.id), internal);
-        add(rule, relation_at(view.id), normal);  // as in PostgreSQL 15, where the rule names OLD and NEW
+        auto const shown = relation_at(view.fills != 0 ? view.fills : view.id);
+        add(rule, shown, internal);
+        add(rule, shown, normal);  // as in PostgreSQL 15, where the rule names OLD and NEW
         add_uses(rule, uses_of_query(names_, view.query));
         view_reads const reads = reads_of_view(rows_.session, view);
         for (auto const& [id, column] : reads.columns) add(rule, relation_at(id, column), normal);
