@@ -56,6 +56,29 @@ void update_from_one(round& r) {
           (r.random.one_in(4) ? " and " + r.make.condition(both, 1) : std::string()) + returning(r, both));
 }
 
+void merge_rows(round& r) {
+    table const& changed = r.make.any_table();
+    source const target = r.make.use(changed);
+    auto const [other, condition] = one_to_meet(r, target.fields);
+    scope const both = target.fields + other.fields;
+    std::string const set = assignments(r, changed, both);
+    std::string text = "merge into " + target.text + " using " + other.text + " on " + condition;
+    if (r.random.one_in(3)) text += " when matched and " + r.make.condition(both, 0) + " then do nothing";
+    r.say(text + " when matched then " + (set.empty() || r.random.one_in(4) ? "delete" : "update set " + set));
+    if (!r.random.one_in(3)) return;
+
+    // All three actions at once. Under constraints their order would show, so this table has none.
+    std::vector<sql_type> const types{sql_type::int4, sql_type::int4};
+    r.say_aside("create table merged (c1 int, c2 int)");
+    r.say_aside("insert into merged select i % 7, i from generate_series(1, 12) i");
+    r.say("merge into merged m using (select c1, max(c2) c2 from (" + r.make.query_of(types, {}, 1) +
+          ") q group by 1) s on m.c1 = s.c1 when matched and m.c2 < s.c2 then delete when matched then update set c1 = "
+          "s.c2 "
+          "when not matched and s.c2 is not null then insert values (s.c2, s.c1)");
+    r.say("select * from merged");
+    r.say_aside("drop table merged");
+}
+
 void delete_using(round& r) {
     source const target = r.make.use(r.make.any_table());
     source const other = r.make.joined(r.random.pick({1, 1, 2}));

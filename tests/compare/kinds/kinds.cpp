@@ -11,6 +11,7 @@ std::vector<kind> const& kinds() {
         {"update keys", update_keys},
         {"update from", update_from},
         {"update from one", update_from_one},
+        {"merge", merge_rows, place::alone},
         {"delete", delete_rows},
         {"delete using", delete_using},
         {"delete using one", delete_using_one},

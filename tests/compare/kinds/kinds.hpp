@@ -51,6 +51,7 @@ void move_rows(round&);
 /// @{
 void update_from(round&);
 void update_from_one(round&);
+void merge_rows(round&);
 void delete_using(round&);
 void delete_using_one(round&);
 /// @}
