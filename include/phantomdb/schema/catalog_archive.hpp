@@ -115,6 +115,7 @@ void serialize(Archive& a, schema::index_descriptor& i, unsigned version) {
     a & i.id & i.name & i.keys & i.unique & i.primary & i.constraint & i.method & i.comment;
     if (version >= 1) a & i.documents_by_bytes;
     else i.documents_by_bytes = true;
+    if (version < 2 && i.constraint) i.comment_of_index = i.comment;  // there was one for both
     if (version >= 2) {
         a & i.predicate & i.predicate_code & i.included & i.options & i.absent_method & i.nulls_not_distinct &
             i.deferrable & i.initially_deferred & i.stands_for_primary & i.comment_of_index;
@@ -156,7 +157,7 @@ void serialize(Archive& a, schema::view_descriptor& v, unsigned version) {
     a & v.id & v.schema & v.schema_name & v.name & v.query & v.columns & v.uses & v.comment;
     serialize_access(a, v.access, version);
     if (version >= 1) a & v.security_invoker;
-    if (version >= 2) a & v.fills;
+    if (version >= 2) a & v.fills & v.security_barrier;
 }
 template <class Archive>
 void serialize(Archive& a, schema::sequence_descriptor& s, unsigned version) {

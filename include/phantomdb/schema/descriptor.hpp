@@ -268,6 +268,7 @@ struct view_descriptor {
     bool security_invoker =
         false;            ///< its tables are read with the rights of who reads it, not with those of its owner
     object_id fills = 0;  ///< the table of the materialized view whose query this is; then no name finds this view
+    bool security_barrier = false;  ///< conditions of its readers see no row that it leaves out
 };
 
 struct sequence_descriptor {

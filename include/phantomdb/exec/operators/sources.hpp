@@ -22,6 +22,7 @@ struct one_row {
 struct value_rows {
     std::vector<std::vector<any_expression>> rows;
     std::vector<sql_type> types;
+    bool one_by_one = false;  ///< see single_rows.hpp
 
     template <class Sink>
     flow_signal run(dynamic_context& context, Sink&& sink) {
@@ -31,7 +32,7 @@ struct value_rows {
         for (auto& row : rows) {
             for (std::size_t i = 0; i < row.size(); ++i) out.put(i, cell_at(row[i]->evaluate(context, nothing), 0));
             out.next_row();
-            if (!out.full()) continue;
+            if (!out.full() && !one_by_one) continue;
             if (sink(out.take()) == flow_signal::stop) return flow_signal::stop;
             out.clear();
             context.call.memory.reset();

@@ -82,6 +82,7 @@ inline void table_writer::run(pending_check const& check) {
     for (auto const& key : child->table->foreign_keys) {
         if (key.name != check.foreign_key) continue;
         if (check.what == pending_check::kind::child_row) run_child(check, *child, key);
+        else if (with_.triggers) with_.triggers->as_owner(*child->table, [&] { run_parent(check, *child, key); });
         else run_parent(check, *child, key);
     }
 }

@@ -3,6 +3,7 @@
 
 #include <phantomdb/base/arena.hpp>
 #include <phantomdb/base/error.hpp>
+#include <phantomdb/base/function_ref.hpp>
 #include <phantomdb/schema/table_layout.hpp>
 
 #include <cstdint>
@@ -39,6 +40,10 @@ public:
     virtual void fire(std::size_t turn) = 0;
     /// Whether routines have run statements since this one began. They may have changed its rows, and moved the snapshot.
     virtual bool has_nested_statements() const = 0;
+    /// Whether a routine runs this statement inside of another one.
+    virtual bool is_nested() const = 0;
+    /// Runs the action of a foreign key. The routines that it calls are those of the table's owner, and run as that role.
+    virtual void as_owner(schema::table_descriptor const& table, function_ref<void()> action) = 0;
 
 protected:
     ~trigger_events() = default;

@@ -176,7 +176,13 @@ public:
         with_.transaction.put(row_key_, row_bytes_);
         note_parent_change(layout, before, &after);  // its actions come first: they may change this very row
         for (auto const& reference : layout.table->foreign_keys) {
-            if (!differs(layout, reference.columns, before, after)) continue;
+            if (!differs(layout, reference.columns, before, after)) {
+                // A check that waits for this row will not find it under its old key.
+                bool const may_wait = moves && ((reference.deferrable && !with_.checks.waiting.empty()) ||
+                                                (with_.triggers && with_.triggers->is_nested()));
+                if (may_wait) check_reference(layout, reference, after, row_key_, true);
+                continue;
+            }
             bool const is_own = reference.referenced_table == layout.table->id;  // and may get another key yet
             check_reference(layout, reference, after, row_key_, is_own || with_.several_changes);
         }

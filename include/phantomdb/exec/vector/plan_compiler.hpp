@@ -213,6 +213,9 @@ private:
     compiled changing(node number);
     compiled windowed(node number);
     compiled filtered(compiled child, slice conjuncts, node number);
+    bool calls_volatile_routine(array_view<node> computed) const;
+    /// Has `child` give its rows one by one where what is computed of them needs that (exec/operators/single_rows.hpp).
+    void pace_for(array_view<node> computed, compiled& child) const;
     output_layout columns_of_source(node source) const;
     output_layout table_columns(node source) const;
     dynamic_bounds bounds_of(plan::plan_node const& p, output_layout const& in);

@@ -12,6 +12,7 @@ compiled plan_compiler::changing(node number) {
     query::relation const& r = q_.relations[static_cast<std::size_t>(p.relation)];
     surroundings const above = above_;
     compiled child = compile(p.left, {above.limited && p.kind == operator_kind::lock_rows, above.repeated});
+    pace_for(q_.list(r.expressions), child);
     auto erase_type = []<class Operator>(Operator made, node at) {
         return any_operator(std::make_unique<Operator>(std::move(made)), at);
     };

@@ -8,6 +8,7 @@
 #include <phantomdb/exec/operators/limit.hpp>
 #include <phantomdb/exec/operators/project.hpp>
 #include <phantomdb/exec/operators/set_operation.hpp>
+#include <phantomdb/exec/operators/single_rows.hpp>
 #include <phantomdb/exec/operators/sort.hpp>
 #include <phantomdb/exec/operators/sources.hpp>
 #include <phantomdb/exec/operators/table_scan.hpp>
@@ -76,11 +77,25 @@ dynamic_bounds plan_compiler::bounds_of(plan::plan_node const& p, output_layout 
     return made;
 }
 
+bool plan_compiler::calls_volatile_routine(array_view<node> computed) const {
+    return std::ranges::any_of(computed, [&](node e) {
+        if (e == none) return false;
+        query::expression const& x = q_.expressions[static_cast<std::size_t>(e)];
+        return (x.kind == query::expression_kind::call && x.function == function_id::call_volatile_routine) ||
+               calls_volatile_routine(q_.list(x.arguments));
+    });
+}
+
+void plan_compiler::pace_for(array_view<node> computed, compiled& child) const {
+    if (calls_volatile_routine(computed)) child.run = detail::erased<single_rows>(none, std::move(child.run));
+}
+
 compiled plan_compiler::filtered(compiled child, slice conjuncts, node number) {
     if (conjuncts.count == 0) return child;
     using made = filter<any_operator, conjunction>;
     conjunction predicate = condition(plan_.list(conjuncts), child.layout);
     child.run.feed_filter(number);
+    pace_for(plan_.list(conjuncts), child);
     return {detail::erased<made>(number, std::move(child.run), std::move(predicate)), child.layout};
 }
 
@@ -142,6 +157,7 @@ compiled plan_compiler::simple(node number) {
     switch (p.kind) {
         case operator_kind::project: {
             compiled child = compile(p.left);
+            pace_for(q_.list(r.expressions), child);
             chunk_flow::projection columns(expressions(q_.list(r.expressions), child.layout));
             for (node e : q_.list(r.expressions)) columns.is_volatile |= plan::is_volatile(q_, e);
             using operation = project<any_operator, chunk_flow::projection>;
@@ -202,7 +218,8 @@ compiled plan_compiler::simple(node number) {
                 rows.push_back(expressions(items.subspan(i, static_cast<std::size_t>(r.width)), {}));
             }
             output_layout layout = columns_of_source(r.source);
-            return {detail::erased<value_rows>(number, std::move(rows), layout.types), layout};
+            return {detail::erased<value_rows>(number, std::move(rows), layout.types, calls_volatile_routine(items)),
+                    layout};
         }
         case operator_kind::function_scan: {
             output_layout layout = columns_of_source(r.source);

@@ -45,8 +45,9 @@ struct bind_context {
     variable_names* variables = nullptr;  ///< of the routine that the statement stands in
     /// Types of the columns that the result of a SELECT is assigned to: its values are converted as INSERT would. Empty: as they are.
     std::vector<sql_type> assigned_to;
-    bool keep_unknown = false;  ///< a result column that is a constant in quotes stays of type unknown
-    bool notes_names = false;   ///< fills `bound_statement::names`
+    bool keep_unknown = false;   ///< a result column that is a constant in quotes stays of type unknown
+    bool is_definition = false;  ///< the text is stored, and names routines with their schemas
+    bool notes_names = false;    ///< fills `bound_statement::names`
     std::vector<new_name> const* new_names = nullptr;  ///< where the statement uses one of these, `names` says so
     ast keyed_select{};                                ///< the SELECT of a cursor: it gets `bound_statement::row_keys`
     /// For WHERE CURRENT OF: the primary key of the table's row that a cursor is on. May be empty.

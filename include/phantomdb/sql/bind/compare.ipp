@@ -97,6 +97,15 @@ node binding::operation(std::string_view symbol, node left, node right, std::int
         }
     }
     auto found = query::resolve_in_sql<function_id>(symbol, std::span<type_id const>(types, operands.size()), true);
+    // To older versions current_time was a time without zone. What only works with that goes on working.
+    for (node* const side : {&left, &right}) {
+        if (found || *side == none || type(*side) != type_id::timetz ||
+            expr(*side).kind != query::expression_kind::cast)
+            continue;
+        if (type(argument(*side, 0)) != type_id::timestamptz) continue;
+        *side = must_coerce(*side, {type_id::time}, coercion::assignment);
+        return operation(symbol, left, right, location);
+    }
     if (found.status == query::resolution_status::ambiguous) {
         std::string shown = left == none ? std::string(symbol) + " "
                                          : std::string(facts(types[0]).name) + " " + std::string(symbol) + " ";

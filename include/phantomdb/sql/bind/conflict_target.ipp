@@ -19,8 +19,8 @@ node binding::conflict_index(ast infer, node change, shared_table const& table, 
                     "constraint \"" + std::string(name) + "\" for table \"" + table->name + "\" does not exist");
     }
     auto const bound_code = [&](ast written) {
+        scope_item const row = through_views(row_item(table, alias, change), nullptr);
         scope_entry const place(*this);
-        scope_item const row = row_item(table, alias, change);
         add_items({row});
         std::size_t const first_literal = made_.literal_sources.size();
         node const bound = expression(written, clause::where);

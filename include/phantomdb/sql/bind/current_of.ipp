@@ -36,8 +36,17 @@ void binding::add_row_keys(ast statement, std::vector<target>& targets) {
 
 /// The WHERE of an UPDATE or DELETE, whose table is the first item of the scope.
 void binding::add_change_condition(ast written, std::vector<node>& into) {
-    if (!written.is("CurrentOfExpr") || !context_.cursor_key)
-        return add_conjuncts(condition(written, clause::where, "WHERE"), into);
+    if (!written.is("CurrentOfExpr") || !context_.cursor_key) {
+        node const own = condition(written, clause::where, "WHERE");
+        auto const is_barrier = [](changed_view const& layer) { return layer.view->security_barrier; };
+        if (into.empty() || std::ranges::none_of(scope_->changed_views, is_barrier)) return add_conjuncts(own, into);
+        // CASE keeps the statement's condition from rows that the views hide.
+        node const visible = into.size() == 1 ? into[0] : logical(query::expression_kind::logical_and, into, 0);
+        node const hidden = add_null({type_id::boolean});
+        return into.assign(1, q_.add(query::expression{.kind = query::expression_kind::case_when,
+                                                       .type = {type_id::boolean},
+                                                       .arguments = q_.add_list({visible, own, hidden})}));
+    }
     made_.cacheable = false;
     scope_item const& item = scope_->items.front();
     std::vector<value> key;

@@ -292,12 +292,14 @@ binding::from_item binding::from_view(std::shared_ptr<schema::view_descriptor co
             schema::object_id before;
             ~leaving() { used_as = before; }
         } const at_the_end{used_as_, reader};
-        if (!locks.empty() && is_flat(query)) {
+        if (!locks.empty() && !view->security_barrier && is_flat(query)) {
             made = flattened(query, std::move(locks));
             made.items[0].name = view->name;
         } else {
             locks_below_ = std::move(locks);
             rows = query_of(query);
+            // No condition moves below a limit, also one without a count.
+            if (view->security_barrier) rows.relation = unary(query::relation_kind::limit, rows.relation);
             made = from_rows(rows, view->name);
         }
     }

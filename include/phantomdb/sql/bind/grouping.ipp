@@ -180,8 +180,8 @@ node binding::grouped(node relation, std::vector<target>& targets, std::vector<s
     // Tables whose whole primary key is grouped by: their other columns are settled too.
     std::vector<node> settled;
     for (auto const& item : scope_->items) {
-        auto const* primary = item.table ? item.table->primary_key() : nullptr;
-        if (!primary) continue;
+        auto const* primary = item.table ? item.table->primary_constraint() : nullptr;
+        if (!primary || primary->deferrable) continue;
         bool whole = std::all_of(primary->keys.begin(), primary->keys.end(), [&](auto const& part) {
             return std::any_of(keys.begin(), keys.end(), [&](node key) {
                 auto const& e = expr(key);

@@ -15,6 +15,7 @@ inline bool cast_is_immutable(type_id from, type_id to) {
     auto is_temporal = [](type_id type) {
         return facts(subtype_of(type)).category == 'D' || facts(type).category == 'T';
     };
+    if (is_array(from) && is_array(to)) return cast_is_immutable(element_of(from), element_of(to));
     if (from == to) return true;
     if (from == type_id::time && to == type_id::timetz) return false;
     if (from == type_id::timestamptz || to == type_id::timestamptz) return false;

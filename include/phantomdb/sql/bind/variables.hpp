@@ -35,6 +35,8 @@ public:
     /// `names`: [label.]variable[.field], or "$1". The same name gets the same parameters each time. 42703, 55000.
     virtual std::optional<bound_variable> find(std::span<std::string_view const> names) = 0;
     virtual name_conflict on_conflict() const = 0;
+    /// As `bind_context::is_definition`.
+    virtual bool is_definition() const { return false; }
 
 protected:
     ~variable_names() = default;

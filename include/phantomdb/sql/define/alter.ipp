@@ -715,6 +715,7 @@ void set_view_options(session_core& session, schema::object_id id, ast_list opti
     check_view_options(options);
     for (ast option : options) {
         if (option.text("defname") == "security_invoker") view.security_invoker = sets && option_flag(option);
+        if (option.text("defname") == "security_barrier") view.security_barrier = sets && option_flag(option);
     }
     session.edit().put(std::move(view));
 }

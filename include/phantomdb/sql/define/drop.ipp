@@ -122,8 +122,9 @@ std::vector<dropped_object> dropping::users_of(object_parts const& parts, droppe
         case object_kind::collation: {
             auto const collation =
                 std::ranges::find(now.schema(object.id)->collations, object.name, &schema::collation_descriptor::name);
-            return parts.users({collation->id},
-                               [&](object_part const& part) { return names_collation(part, object.name); });
+            return parts.users({collation->id}, [&](object_part const& part) {
+                return names_collation(part, now.schema(object.id)->name, object.name);
+            });
         }
         case object_kind::extension: {
             name_space const names{&now, object.id, {}};
@@ -135,6 +136,18 @@ std::vector<dropped_object> dropping::users_of(object_parts const& parts, droppe
                 return (part.is_query ? uses_of_query(names, part.text) : uses_of_expression(names, part.text))
                     .extensions.contains(object.name);
             });
+        }
+        case object_kind::index: {
+            auto const table = now.table(object.id);
+            auto const index = std::ranges::find(table->indexes, object.name, &schema::index_descriptor::name);
+            std::vector<dropped_object> keys = parts.users({object.id});
+            std::erase_if(keys, [&](dropped_object const& user) {
+                return user.kind != object_kind::foreign_key ||
+                       !is_behind(*index, *table,
+                                  *std::ranges::find(now.table(user.id)->foreign_keys, user.name,
+                                                     &schema::foreign_key_descriptor::name));
+            });
+            return keys;
         }
         case object_kind::routine: {
             auto const callers = callers_of(session_, object.id);
@@ -237,6 +250,7 @@ void dropping::remove(dropped_object const& object) {
             forget_default_privileges(session_, object.id);
             return edit.erase(schema::record_kind::schema, object.id);
         case object_kind::collation: {
+            if (!edit.now().schema(object.id)) return;  // its schema was an earlier target
             schema::schema_descriptor home = *edit.now().schema(object.id);
             std::erase_if(home.collations, [&](auto const& one) { return one.name == object.name; });
             return edit.put(std::move(home));
@@ -495,7 +509,10 @@ std::string drop(session_core& session, ast node, std::string_view) {
                 plan.target({object_kind::view, found->id, {}});
                 break;
             case schema::relation_type::sequence: plan.target({object_kind::sequence, found->id, {}}); break;
-            case schema::relation_type::index: drop_index(session, *found); break;
+            case schema::relation_type::index:
+                if (cascade) plan.target({object_kind::index, found->table, name.name});
+                else drop_index(session, *found);
+                break;
         }
     }
     plan.execute(cascade);

@@ -115,6 +115,13 @@ void rename_in_texts(session_core& session, schema::type_descriptor const& next)
         for (auto& check : changed.checks) {
             if (may_name_label(check.expression)) check.expression = renamed("SELECT (", check.expression, behind);
         }
+        for (auto& trigger : changed.triggers) {
+            if (!may_name_label(trigger.condition)) continue;
+            trigger.condition =
+                renamed("SELECT (", trigger.condition,
+                        behind + " new, " + quote_name(table->schema_name) + "." + quote_name(table->name) + " old");
+            has_type = true;
+        }
         for (std::string* stored : index_texts(changed)) {
             if (!may_name_label(*stored)) continue;
             *stored = renamed("SELECT (", *stored, behind);
@@ -309,6 +316,7 @@ void rename_type_in_texts(session_core& session, schema::type_descriptor const& 
         bool changed = false;
         for (auto& column : next.columns) changed |= !column.dropped && renamed(column.default_expression);
         for (auto& check : next.checks) changed |= renamed(check.expression);
+        for (auto& trigger : next.triggers) changed |= renamed(trigger.condition);
         for (std::string* stored : index_texts(next)) changed |= renamed(*stored);
         if (changed) session.edit().put(std::move(next));
     }

@@ -138,6 +138,7 @@ schema::expression_code code_over_parameters(query::query_view const& bound) { r
 
 schema::expression_code code_over_value(session_core& session, std::string const& condition, sql_type type) {
     bind_context context = session.binding();
+    context.is_definition = true;
     context.names.catalog = &session.edit().now();
     context.names.warn = nullptr;
     context.parameters = {type};
@@ -154,6 +155,7 @@ schema::expression_code code_over_value(session_core& session, std::string const
 std::optional<schema::table_descriptor> with_codes(session_core& session, schema::table_descriptor const& table) {
     if (table.checks.empty() && std::ranges::none_of(table.columns, needs_code)) return std::nullopt;
     bind_context context = session.binding();
+    context.is_definition = true;
     context.names.warn = nullptr;
     context.names.role = 0;
     std::string const from = " FROM " + quote_name(table.schema_name) + "." + quote_name(table.name);

@@ -1,4 +1,5 @@
 #include <phantomdb/database/catalog/catalog_text.hpp>
+#include <phantomdb/sql/bind/collations.hpp>
 #include <phantomdb/sql/bind/settled_text.hpp>
 #include <phantomdb/sql/define/ddl.hpp>
 #include <phantomdb/sql/define/enumeration.hpp>
@@ -132,10 +133,27 @@ void settle_sequences(session_core& session, ast tree, std::string_view text, te
     });
 }
 
-void settle_types(session_core& session, ast tree, std::string_view, text_edits& edits) {
+namespace {
+
+void settle_collation(name_space const& names, ast written, std::string_view text, text_edits& edits) {
+    if (written.list("collname").size() != 1) return;
+    schema::object_id const id = collation_named(names, written.list("collname"), 0).id;
+    for (schema::object_id const place : names.search_path) {
+        auto const home = names.catalog->schema(place);
+        if (std::ranges::count(home->collations, id, &schema::collation_descriptor::id) == 0) continue;
+        token_reader reader(text, place_of(written));
+        reader.next();  // COLLATE
+        return edits.insert(reader.next().begin, quote_name(home->name) + ".");
+    }
+}
+
+}  // namespace
+
+void settle_types(session_core& session, ast tree, std::string_view text, text_edits& edits) {
     name_space names = session.names();
     names.catalog = &session.edit().now();
     walk(tree, [&](std::string_view kind, boost::json::value const& fields) {
+        if (kind == "CollateClause") return settle_collation(names, ast(&fields), text, edits);
         ast const type(&fields);
         auto const parts = kind == "typeName" ? type.names("names") : std::vector<std::string_view>();
         if (parts.size() != 1 || type.location() < 0 || find_type(parts[0])) return;

@@ -83,9 +83,9 @@ private:
     std::vector<std::size_t> with_text_;
 };
 
-/// Whether the text of a part names a type. Definitions write types with their schemas; only views may not.
+/// Whether the text of a part names a type. Definitions write types with their schemas.
 bool names_type(object_part const& part, schema::type_descriptor const& type);
-/// Whether it has a COLLATE with this name.
-bool names_collation(object_part const& part, std::string const& name);
+/// The same for a collation.
+bool names_collation(object_part const& part, std::string const& home, std::string const& name);
 
 }  // namespace phantomdb::sql::ddl

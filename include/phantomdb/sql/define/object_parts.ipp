@@ -159,20 +159,22 @@ bool names_type(object_part const& part, schema::type_descriptor const& type) {
     walk(query.statements().front().node, [&](std::string_view field, boost::json::value const& written) {
         if (field != "typeName") return;
         auto const names = ast(&written).names("names");
-        if (names.empty() || names.back() != name) return;
-        found |= names.size() > 1 ? names[names.size() - 2] == type.schema_name
-                                  : part.is_query && !schema::is_row_type(type.id);
+        found |= names.size() > 1 && names.back() == name && names[names.size() - 2] == type.schema_name;
     });
     return found;
 }
 
-bool names_collation(object_part const& part, std::string const& name) {
+bool names_collation(object_part const& part, std::string const& home, std::string const& name) {
+    auto const says = [](token const& t, std::string const& word) {
+        return t.is_word(word) || t.text == quote_name(word) || t.text == "\"" + word + "\"";
+    };
     token_reader reader(part.text);
     for (token t = reader.next(); !t.text.empty(); t = reader.next()) {
         if (!t.is_word("collate")) continue;
+        token before{};
         t = reader.next();
-        for (token_reader ahead = reader; ahead.next().is('.');) t = ahead.next();
-        if (t.is_word(name) || t.text == quote_name(name) || t.text == "\"" + name + "\"") return true;
+        for (token_reader ahead = reader; ahead.next().is('.');) before = std::exchange(t, ahead.next());
+        if (says(t, name) && says(before, home)) return true;
     }
     return false;
 }

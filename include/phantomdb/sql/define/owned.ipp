@@ -196,6 +196,12 @@ std::string drop_owned(session_core& session, ast node) {
             if (object.kind == guarded_kind::sequence && now.sequence(object.id)->owner_table != 0) continue;
             plan.target(whole_object(object.kind, object.id));
         }
+        for (auto const& [id, home] : session.edit().now().schemas()) {
+            for (auto const& collation : home->collations) {
+                if (home->database == session.database && collation.owner == owner)
+                    plan.target({object_kind::collation, id, collation.name});
+            }
+        }
         auto const everybody = session.edit().now().roles();
         for (auto const& [id, unused] : everybody) {
             schema::role_descriptor role = *session.edit().now().role(id);

@@ -109,6 +109,7 @@ std::string create_view(session_core& session, prepared_statement const& prepare
     view.schema_name = place.name;
     for (ast option : node.list("options")) {
         if (option.text("defname") == "security_invoker") view.security_invoker = option_flag(option);
+        if (option.text("defname") == "security_barrier") view.security_barrier = option_flag(option);
     }
     view.name = name.name;
     if (replaces) {

@@ -64,6 +64,7 @@ public:
         answer.is_present = part({}, {type_id::boolean}, presence);
         return answer;
     }
+    bool is_definition() const override { return code_.is_definition; }
     name_conflict on_conflict() const override { return code_.on_conflict; }
 
     /// 55000, 42703.

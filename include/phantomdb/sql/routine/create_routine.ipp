@@ -157,8 +157,11 @@ void set_routine_body(session_core& session, schema::routine_descriptor& entry, 
         end = word.end();
     }
     entry.body = text.substr(begin, end - begin);
-    for (schema::object_id const home : session.names().search_path)
-        entry.body_path += (entry.body_path.empty() ? "" : ", ") + quote_name(session.edit().now().schema(home)->name);
+    name_space const names = session.names();
+    for (schema::object_id const home : names.search_path) {
+        if (home != names.temporary) entry.body_path += quote_name(session.edit().now().schema(home)->name) + ", ";
+    }
+    entry.body_path += "pg_temp";  // unnamed, the caller's temporary views would come first
 }
 
 /// Callers that are stored rely on all of this.

@@ -173,6 +173,7 @@ bool trigger_names_column(schema::table_descriptor const& table, schema::trigger
 
 bound_statement bind_over_trigger_rows(session_core& session, parsed_script const& query, schema::object_id table) {
     auto const code = pl::compile_condition(session, "true", table);
+    code->is_definition = false;  // `query` may be as the user wrote it
     pl::bound_text rows(*code, code->texts.front(),
                         std::vector(code->variables.size(), code->variables[pl::program::new_row].shape));
     bind_context context = session.binding();

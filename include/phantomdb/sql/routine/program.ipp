@@ -224,6 +224,7 @@ std::shared_ptr<program> compile_condition(session_core& session, std::string co
     step& only = code->body.emplace_back();
     only.what = step::kind::return_value;
     only.subject = code->add_expression(condition);
+    code->is_definition = true;
     return code;
 }
 

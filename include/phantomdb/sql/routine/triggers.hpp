@@ -46,6 +46,8 @@ public:
                    schema::row_reference const* after, std::size_t turn) override;
     void fire(std::size_t turn) override;
     bool has_nested_statements() const override { return session_.routines.nested_statements != nested_before_; }
+    bool is_nested() const override { return outer_ != nullptr; }
+    void as_owner(schema::table_descriptor const& table, function_ref<void()> action) override;
 
 private:
     struct queue;

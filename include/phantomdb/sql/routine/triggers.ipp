@@ -215,6 +215,17 @@ exec::writer_surroundings running_statement::writing() {
     return around;
 }
 
+void running_statement::as_owner(schema::table_descriptor const& table, function_ref<void()> action) {
+    auto const& routines = session_.catalog().all<schema::routine_descriptor>();
+    if (routines.begin() == routines.end()) return action();
+    schema::routine_descriptor definer;
+    definer.security_definer = true;
+    definer.access.owner = table.access.owner;
+    definer.schema = table.schema;
+    routine_surroundings const until_the_end(session_, definer);
+    action();
+}
+
 void running_statement::begin_query(compiled_query const& query) {
     if (query.changed_tables.empty()) return;
     using kind = query::relation_kind;

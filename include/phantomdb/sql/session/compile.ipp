@@ -201,6 +201,7 @@ std::shared_ptr<compiled_query const> compile(session_core& session, prepared_st
     if (prepared.has_row_keys) context.keyed_select = prepared.node();
     context.cursor_key = [&](auto name, auto const& table) { return key_under_cursor(session, name, table); };
     context.variables = prepared.variables;
+    context.is_definition = prepared.is_definition;
     if (prepared.is_definition) context.names.role = 0;
     made->settings_version = session.settings.binding_version();
     made->statistics_version = session.shared.statistics.version();

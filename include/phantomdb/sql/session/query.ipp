@@ -249,6 +249,7 @@ std::string run_compiled(session_core& session, prepared_statement const& prepar
         }
         auto mark = session.transaction->savepoint();
         std::uint64_t const trigger_clock = session.routines.trigger_clock;
+        std::size_t const notified = session.notifications.mark();
         std::uint64_t const definitions_before = session.routines.nested_definitions;
         // Rows are kept until nothing can make the statement run again.
         keeping_sink kept(query->bound.columns);
@@ -272,6 +273,7 @@ std::string run_compiled(session_core& session, prepared_statement const& prepar
             if (session.routines.nested_definitions != definitions_before)  // the mark takes back rows alone
                 throw error(errc::serialization_failure, "could not serialize access due to concurrent update");
             session.routines.undo_triggers(trigger_clock);
+            session.notifications.rollback_to(notified);
             session.transaction->rollback_to(mark);
             session.transaction->release(mark);
             session.start_statement();
@@ -384,6 +386,7 @@ void session_core::apply_rules(schema::table_layout const& layout, std::vector<d
             made.script = parse("SELECT " + expressions + from);
             made.parsed = made.script.statements().front();
             made.given_types = types;
+            made.is_definition = true;
             made.assigned_to = std::move(assigned_to);
             return made;
         };
@@ -440,6 +443,7 @@ value session_core::default_of(schema::table_descriptor const& table, std::size_
         own.script = parse("SELECT (" + described.default_expression + ")");
         own.parsed = own.script.statements().front();
         own.assigned_to = {described.type};
+        own.is_definition = true;
     }
     query(own, {}, [&](std::span<nullable_datum const> row) {
         if (!row[0].null) made = value(described.type, row[0].value);

@@ -30,9 +30,10 @@ std::string attribute_numbers(type_id type, std::vector<std::int16_t> columns) {
 
 std::optional<std::string> options_of_relation(schema::catalog const& catalog, schema::object_id id) {
     auto const view = catalog.view(id);
-    if (!view || !view->security_invoker) return std::nullopt;
+    if (!view || !(view->security_invoker || view->security_barrier)) return std::nullopt;
     array_builder options(type_id::text);
-    options.add(datum{std::string_view("security_invoker=true")});
+    if (view->security_barrier) options.add(datum{std::string_view("security_barrier=true")});
+    if (view->security_invoker) options.add(datum{std::string_view("security_invoker=true")});
     return options.take();
 }
 

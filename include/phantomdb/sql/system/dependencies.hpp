@@ -151,7 +151,7 @@ private:
         view_reads const reads = reads_of_view(rows_.session, view);
         for (auto const& [id, column] : reads.columns) add(rule, relation_at(id, column), normal);
         for (schema::object_id const id : reads.keyed_tables)
-            add(rule, constraint_at(id, rows_.catalog.table(id)->primary_key()->name), normal);
+            add(rule, constraint_at(id, rows_.catalog.table(id)->primary_constraint()->name), normal);
     }
 
     void add_sequence(schema::sequence_descriptor const& sequence) {

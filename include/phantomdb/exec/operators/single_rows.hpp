@@ -1,0 +1,33 @@
+/// @file Defines `single_rows`, which passes rows on in chunks of one.
+///
+/// It stands below calls of volatile routines. They may read and write tables, so a row has to be done with before the next call.
+#pragma once
+
+#include <phantomdb/exec/vector/any_operator.hpp>
+
+namespace phantomdb::exec {
+
+struct single_rows {
+    any_operator child;
+
+    template <class Sink>
+    flow_signal run(dynamic_context& context, Sink&& sink) {
+        chunk one;
+        return child.run(context, [&](chunk& unit) {
+            for (std::size_t i = 0; i < unit.count; ++i) {
+                one.columns = unit.columns;
+                for (kernel_input& column : one.columns) {
+                    if (column.stride == 0) continue;
+                    column.values += unit.row(i);
+                    if (column.nulls != nullptr) column.nulls += unit.row(i);
+                }
+                one.selection = nullptr;
+                one.count = 1;
+                if (sink(one) == flow_signal::stop) return flow_signal::stop;
+            }
+            return flow_signal::more;
+        });
+    }
+};
+
+}  // namespace phantomdb::exec
