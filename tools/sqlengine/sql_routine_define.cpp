@@ -1,4 +1,5 @@
 // Instantiates the definitions of routines and triggers.
+#include <phantomdb/sql/routine/aggregate.ipp>
 #include <phantomdb/sql/routine/alter_routine.ipp>
 #include <phantomdb/sql/routine/create_routine.ipp>
 #include <phantomdb/sql/routine/define_trigger.ipp>

@@ -8,6 +8,7 @@
     PHANTOMDB_COMPARISON_OF(X, record, record, record)                        \
     X(record_of_fields, "[row]", (any), record, op | nonstrict | variadic)    \
     X(record_field_at, "[field]", (record, int4, anyelement), anyelement, op | nonstrict)\
+    X(call_with_spread, "[variadic]", (anyelement, int4, any), anyelement, op | nonstrict | variadic | stable)\
     X(record_is_null, "[is null]", (record), boolean, op | nonstrict)         \
     X(record_is_not_null, "[is not null]", (record), boolean, op | nonstrict) \
     X(row_to_json, "row_to_json", (record), json, stable)                     \

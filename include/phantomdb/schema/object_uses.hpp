@@ -107,8 +107,9 @@ inline void add_own_uses(std::set<object_id>& uses, table_descriptor const& tabl
     for (auto const& trigger : table.triggers) uses.insert(trigger.routine);
 }
 inline void add_own_uses(std::set<object_id>& uses, routine_descriptor const& routine) {
-    uses.insert(routine.result.used_object());
-    for (auto const& parameter : routine.parameters) uses.insert(parameter.declared.used_object());
+    uses.insert({object_of_type(routine.result.used_type()), object_of_type(routine.aggregate.state.used_type()),
+                 routine.aggregate.transition.routine, routine.aggregate.finish.routine});
+    for (auto const& parameter : routine.parameters) uses.insert(object_of_type(parameter.declared.used_type()));
 }
 inline void add_own_uses(std::set<object_id>& uses, view_descriptor const& view) {
     uses.insert(view.uses.begin(), view.uses.end());

@@ -20,6 +20,7 @@ struct trigger_descriptor {
     std::vector<std::int16_t> columns;  ///< ordinals of UPDATE OF; empty: any
     std::string condition;              ///< SQL text of WHEN
     std::vector<std::string> arguments;
+    std::string old_table, new_table;  ///< names of the transition tables; empty: none
     std::string comment;
 
     bool is_for(trigger_event event) const { return (events & static_cast<std::uint8_t>(event)) != 0; }
@@ -29,7 +30,7 @@ struct trigger_descriptor {
     template <class Archive>
     void serialize(Archive& a, unsigned) {
         a & id & routine & name & events & before & each_row & enabled & constraint & deferrable & initially_deferred &
-            columns & condition & arguments & comment;
+            columns & condition & arguments & comment & old_table & new_table;
     }
 };
 

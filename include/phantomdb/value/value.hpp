@@ -19,6 +19,12 @@ public:
     }
     value(sql_type type, std::string text) : type_(type), null_(false), text_(std::move(text)) {}
 
+    /// Keeps the memory of its text. `cell` may borrow from this object.
+    void assign(sql_type to, nullable_datum const& cell) {
+        type_ = to, null_ = cell.null, raw_ = cell.value;
+        if (!null_ && physical_of(to.id) == physical::text) text_.assign(cell.value.t);
+    }
+
     sql_type type() const { return type_; }
     bool is_null() const { return null_; }
 

@@ -33,8 +33,6 @@ inline constexpr system_view catalog_views[] = {
     {2612, "pg_language", R"(oid oid = id; lanname = word; lanowner oid = 10; lanispl bool = id > 14; lanpltrusted bool = id >= 14;
         lanplcallfoid oid = 0; laninline oid = 0; lanvalidator oid = 0; lanacl _text)",
         "(values (12, 'internal'), (13, 'c'), (14, 'sql'), (13563, 'plpgsql')) l (id, word)"},
-    {2600, "pg_aggregate", R"(aggfnoid regproc = oid; aggkind char = 'n'; aggnumdirectargs int2 = 0; aggtransfn regproc = 0;
-        aggfinalfn regproc = 0; aggsortop oid = 0; aggtranstype oid = prorettype; agginitval text)", "pg_proc where prokind = 'a'"},
     // pg_dump writes the privileges of system objects where they differ from these.
     {3394, "pg_init_privs", "objoid oid = id; classoid oid = class; objsubid int4 = 0; privtype char = 'i'; initprivs _text = acl", R"(
         (select oid, 1259, relacl from pg_class union all select oid, 2615, nspacl from pg_namespace where nspname <> 'public') o (id, class, acl)

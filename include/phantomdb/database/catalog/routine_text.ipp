@@ -5,6 +5,7 @@
 #include <phantomdb/database/catalog/quoting.hpp>
 #include <phantomdb/database/catalog/routine_text.hpp>
 #include <phantomdb/database/settings.hpp>
+#include <phantomdb/schema/implied_types.hpp>
 
 #include <algorithm>
 #include <memory>
@@ -24,13 +25,15 @@ constexpr std::pair<std::string_view, schema::pseudo_type> pseudo_type_names[] =
     {"anyelement", schema::pseudo_type::anyelement},
     {"anyarray", schema::pseudo_type::anyarray},
     {"anynonarray", schema::pseudo_type::anynonarray},
+    {"anyrange", schema::pseudo_type::anyrange},
+    {"anymultirange", schema::pseudo_type::anymultirange},
     {"anyenum", schema::pseudo_type::anyenum},
     {"anycompatible", schema::pseudo_type::anycompatible},
     {"anycompatiblearray", schema::pseudo_type::anycompatiblearray},
     {"anycompatiblenonarray", schema::pseudo_type::anycompatiblenonarray}};
 
-template <class Relation>
-std::string relation_in_routine_text(name_space const& names, Relation const& relation, bool qualified = false) {
+std::string relation_in_routine_text(name_space const& names, schema::table_descriptor const& relation,
+                                     bool qualified) {
     auto const visible = names.find({}, relation.name);
     return (!qualified && visible && visible->id == relation.id ? "" : quote_name(relation.schema_name) + ".") +
            quote_name(relation.name);
@@ -57,8 +60,8 @@ std::string declared_type_text(name_space const& names, schema::declared_type co
     for (auto const& [name, type] : pseudo_type_names) {
         if (type == declared.pseudo) return std::string(name);
     }
-    if (auto const table = names.catalog->table(declared.relation)) return relation_in_routine_text(names, *table);
-    if (auto const view = names.catalog->view(declared.relation)) return relation_in_routine_text(names, *view);
+    if (auto const element = schema::element_domain(*names.catalog, declared.domain))
+        return shown_name(names, *element) + "[]";
     if (auto const domain = names.catalog->type(declared.domain)) return shown_name(names, *domain);
     return declared.type.modifier < 0 ? std::string(facts(declared.type.id).name) : format_type(names, declared.type);
 }
@@ -138,6 +141,7 @@ std::string routine_result(name_space const& names, schema::routine_descriptor c
 }
 
 std::string routine_definition(name_space const& names, schema::routine_descriptor const& entry) {
+    if (entry.is_aggregate()) throw error(errc::wrong_object_type, "\"" + entry.name + "\" is an aggregate function");
     std::string text = std::string("CREATE OR REPLACE ") + (entry.is_procedure ? "PROCEDURE " : "FUNCTION ") +
                        quote_name(names.catalog->schema(entry.schema)->name) + "." + quote_name(entry.name) + "(" +
                        routine_arguments(names, entry, true) + ")\n";
@@ -178,6 +182,9 @@ std::string trigger_definition(name_space const& names, schema::table_descriptor
         text.append(trigger.deferrable ? "" : " NOT")
             .append(" DEFERRABLE INITIALLY ")
             .append(trigger.initially_deferred ? "DEFERRED" : "IMMEDIATE");
+    if (!trigger.old_table.empty() || !trigger.new_table.empty()) text += " REFERENCING";
+    if (!trigger.old_table.empty()) text += " OLD TABLE AS " + quote_name(trigger.old_table);
+    if (!trigger.new_table.empty()) text += " NEW TABLE AS " + quote_name(trigger.new_table);
     text += trigger.each_row ? " FOR EACH ROW" : " FOR EACH STATEMENT";
     if (!trigger.condition.empty())
         text += pretty ? " WHEN (" + trigger.condition + ")" : " WHEN ((" + trigger.condition + "))";

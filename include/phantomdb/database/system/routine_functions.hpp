@@ -24,6 +24,8 @@ public:
             case function_id::pg_get_function_result:
             case function_id::pg_get_function_arguments:
             case function_id::pg_get_function_identity_arguments: return of_routine(which);
+            case function_id::pg_get_constraintdef:
+            case function_id::pg_get_constraintdef_pretty: return of_constraint();
             case function_id::pg_get_triggerdef:
             case function_id::pg_get_triggerdef_pretty: return of_trigger(which);
             case function_id::obj_description: return text(1) == "pg_trigger" ? of_trigger(which) : of_routine(which);
@@ -49,6 +51,17 @@ private:
                 return made(routine_arguments(names(), *entry, false));
             default: return unless_empty(entry->comment);
         }
+    }
+
+    std::optional<nullable_datum> of_constraint() {
+        for (auto const& [id, table] : catalog_.tables()) {
+            for (schema::trigger_descriptor const& trigger : table->triggers) {
+                if (trigger.constraint && trigger.id == oid(0))
+                    return made(std::string("TRIGGER") + (trigger.deferrable ? " DEFERRABLE" : "") +
+                                (trigger.initially_deferred ? " INITIALLY DEFERRED" : ""));
+            }
+        }
+        return std::nullopt;
     }
 
     std::optional<nullable_datum> of_trigger(function_id which) {

@@ -5,6 +5,8 @@
 #include <phantomdb/exec/functions/row_function.hpp>
 #include <phantomdb/value/record_forms.hpp>
 
+#include <array>
+
 namespace phantomdb::exec::functions {
 
 inline bool record_eq(std::string_view a, std::string_view b) { return compare_records(a, b) == 0; }
@@ -18,6 +20,18 @@ inline bool record_ge(std::string_view a, std::string_view b) { return compare_r
 std::string_view record_of_fields(call_context& context, call_arguments const& in);
 /// (record, ordinal from 0, a NULL of the expected type). Throws 42804 where the field has another type.
 nullable_datum record_field_at(call_context& context, call_arguments const& in);
+/// Those that take VARIADIC "any". Stored rules hold places in this list: add to its end.
+inline constexpr std::array spreading_functions{function_id::concat,
+                                                function_id::concat_ws,
+                                                function_id::format,
+                                                function_id::num_nulls,
+                                                function_id::num_nonnulls,
+                                                function_id::json_build_array,
+                                                function_id::json_build_object,
+                                                function_id::jsonb_build_array,
+                                                function_id::jsonb_build_object};
+/// f(a, VARIADIC array) of a built-in function: (a NULL of its result type, its place in that list, a, …, array).
+nullable_datum call_with_spread(call_context& context, call_arguments const& in);
 /// Whether all fields are NULL, and whether none is.
 bool record_is_null(nullable_datum record);
 bool record_is_not_null(call_context& context, nullable_datum record);

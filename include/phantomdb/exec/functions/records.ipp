@@ -2,6 +2,7 @@
 #pragma once
 
 #include <phantomdb/exec/functions/records.hpp>
+#include <phantomdb/exec/functions/scalar_calls.hpp>
 #include <phantomdb/value/record.hpp>
 
 namespace phantomdb::exec::functions {
@@ -10,6 +11,22 @@ std::string_view record_of_fields(call_context& context, call_arguments const& i
     record_builder record(in[0].value.t);
     for (std::size_t i = 1; i < in.size(); ++i) record.add(in.type(i), in[i]);
     return context.memory.copy(record.bytes());
+}
+
+nullable_datum call_with_spread(call_context& context, call_arguments const& in) {
+    std::size_t const last = in.size() - 1;
+    function_id const id = spreading_functions.at(static_cast<std::size_t>(in[1].value.i));
+    if (in[last].null && id != function_id::format) return {};
+    std::vector<nullable_datum> values(in.values + 2, in.values + last);
+    std::vector<kernel_input> inputs(in.inputs + 2, in.inputs + last);
+    if (!in[last].null) {
+        array_value const elements(in[last].value.t);
+        for (std::size_t i = 0; i < elements.size(); ++i) {
+            values.push_back(elements[i]);
+            inputs.emplace_back().type = element_of(in.type(last));
+        }
+    }
+    return scalar_call_of(id)(context, {values.data(), inputs.data(), values.size()});
 }
 
 nullable_datum record_field_at(call_context&, call_arguments const& in) {

@@ -69,6 +69,10 @@ nullable_datum row_program::run(std::size_t at, call_context& call, schema::row_
         case step::column: return row.at(static_cast<std::size_t>(one.said.number));
         case step::literal: return one.said.constant ? one.said.constant->get() : nullable_datum{};
         case step::call: {
+            if (one.said.operands.size() == 2) {
+                nullable_datum const left = operand(0);
+                return ask(one, call, left, type_of(one, 0), operand(1), type_of(one, 1));
+            }
             boost::container::small_vector<nullable_datum, 4> values;
             for (std::size_t i = 0; i < one.said.operands.size(); ++i) values.push_back(operand(i));
             return ask(one, call, {values.data(), values.size()});
@@ -76,6 +80,7 @@ nullable_datum row_program::run(std::size_t at, call_context& call, schema::row_
         case step::cast: {
             nullable_datum const from = operand(0);
             if (from.null) return {};
+            if (one.said.type.id == type_id::int8 && type_of(one, 0).id == type_id::int4) return from;
             return cast(from.value, type_of(one, 0), one.said.type, call.memory, call.settings,
                         one.said.flag ? cast_context::explicit_only : cast_context::assignment);
         }
@@ -137,6 +142,10 @@ nullable_datum row_program::run_logical(part const& one, call_context& call, sch
 
 nullable_datum row_program::run_case(part const& one, call_context& call, schema::row_reference row) const {
     auto const& parts = one.said.operands;
+    if (one.said.flag) {  // the conditions are `number = 1`, `number = 2`, …
+        nullable_datum const number = run(parts_[parts[0]].said.operands[0], call, row);
+        return run(number.null ? parts.back() : parts.at(static_cast<std::size_t>(2 * number.value.i - 1)), call, row);
+    }
     for (std::size_t i = 0; i + 1 < parts.size(); i += 2) {
         if (detail::is_true(run(parts[i], call, row))) return run(parts[i + 1], call, row);
     }

@@ -148,7 +148,10 @@ any_expression plan_compiler::expression(node number, output_layout const& in) {
             return std::make_unique<equality_expression>(expression(arguments[0], in), expression(arguments[1], in),
                                                          kernel_of(e.function), which, e.type);
         }
-        case kind::case_when: return std::make_unique<case_expression>(expressions(arguments, in), e.type);
+        case kind::case_when:
+            return std::make_unique<case_expression>(
+                expressions(arguments, in), e.type,
+                e.flag ? expression(q_.list(q_.expressions[arguments[0]].arguments)[0], in) : nullptr);
         case kind::coalesce: return std::make_unique<coalesce_expression>(expressions(arguments, in), e.type);
         case kind::greatest:
         case kind::least:

@@ -24,6 +24,8 @@
 ///     changed_view.ipp      changes through views
 ///     call.ipp              function and aggregate calls
 ///     routine_call.ipp      calls of functions and procedures of the catalog
+///     call_notation.ipp     named and VARIADIC arguments of built-in functions
+///     volatile_case.ipp     CASE over a subject that must be computed once
 ///     variables.ipp         variables of the routine that a statement stands in
 ///     window.ipp            window calls
 ///     coerce.ipp            literals, types, casts
@@ -330,6 +332,13 @@ private:
     node routine_call(ast e, std::vector<node> const& operands, bool is_call_statement = false);
     node routine_scan(node called, std::vector<result_column> const& columns);
     bound_rows call_statement(ast statement);
+    node collected_inputs(ast e, std::vector<node> inputs);
+
+    // bind_call_notation
+    node built_in_notation(ast e, std::vector<node>& operands);
+
+    // bind_volatile_case
+    bool number_branches(node subject, std::vector<node>& conditions);
 
     // bind_variables
     std::optional<bound_variable> find_variable(ast reference) const;
@@ -337,7 +346,7 @@ private:
     node variable_part(bound_variable::part const& part);
     node whole_variable(bound_variable const& record, ast reference);
     static bool is_star(ast e) { return e.is("ColumnRef") && e.list("fields").back().is("A_Star"); }
-    bool is_record_variable(ast e) const;
+    std::optional<from_item> from_transition_table(ast item);
     bool expand_variable(ast e, std::vector<target>& into);
     node variable_assignment(ast e);
 

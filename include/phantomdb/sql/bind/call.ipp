@@ -40,12 +40,7 @@ node binding::call_node(ast e) {
         if (!is_result) operands.push_back(operand);
     }
     if (node const called = routine_call(e, operands); called != none) return called;
-    for (ast item : given) {
-        if (item.is("NamedArgExpr"))
-            throw at(error(errc::feature_not_supported, "named arguments are not supported"), item);
-    }
-    if (e.flag("func_variadic"))
-        throw at(error(errc::feature_not_supported, "VARIADIC arguments are not supported"), e);
+    if (node const called = built_in_notation(e, operands); called != none) return called;
     if (node const inlined = inline_call(e, names, operands); inlined != none) return inlined;
     if (names.size() > 1 && names[names.size() - 2] == "phantom") {
         own = "phantom." + std::string(name);

@@ -249,13 +249,12 @@ node binding::nullif_node(ast e) {
     return q_.add(made);
 }
 
-bool binding::is_row(ast e) const { return e.is("RowExpr") || is_record_variable(e); }
+bool binding::is_row(ast e) const { return e.is("RowExpr"); }
 
 std::vector<node> binding::row_of(ast e) {
     if (!is_row(e)) throw at(error(errc::datatype_mismatch, "a row is expected here"), e);
     std::vector<node> fields;
     std::vector<target> parts;
-    expand_variable(e, parts);
     for (ast field : e.list("args")) {
         if (!expand_fields(field, parts)) parts.push_back({{}, expression(field)});
     }

@@ -192,6 +192,7 @@ node binding::case_node(ast e) {
     sql_type type = common_type(values, "CASE");
     std::vector<node> operands;
     query::expression made;
+    made.flag = subject != none && number_branches(subject, conditions);
     made.nullable = false;
     auto take = [&](node value) {
         node typed = must_coerce(value, type, coercion::implicit);

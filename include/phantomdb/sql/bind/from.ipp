@@ -249,6 +249,7 @@ binding::from_item binding::from_table(ast item) {
             apply_alias(made.items[0], item["alias"], "table");
             return made;
         }
+        if (auto changed_rows = from_transition_table(item)) return std::move(*changed_rows);
     }
     schema::relation_reference found = find_relation(item);
     note_schema(found, item);

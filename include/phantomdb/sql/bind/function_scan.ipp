@@ -240,8 +240,7 @@ binding::from_item binding::from_function(ast item) {
         }
     }
     scope_->lateral_active = before;
-    if (item.has("coldeflist") && !(set && calls_routine(expr(set_call_of(expr(value))).function)))
-        throw error(errc::feature_not_supported, "a column definition list is not supported");
+    bool const is_routine = set && calls_routine(expr(set_call_of(expr(value))).function);  // it gives fields already
     if (several) {
         // Each function names its column.
     } else if (set) {
@@ -256,14 +255,15 @@ binding::from_item binding::from_function(ast item) {
     } else {
         rows = projected(unary(relation_kind::nothing, none), {{name, value}}, name);
     }
-    bool const has_fields = spread_records(rows, e.location());
+    bool const has_fields = is_routine ? made_.calls.back().returns_row : spread_records(rows, e.location());
     from_item made = from_rows(rows, name);
     made.lateral = uses_scope(rows.relation, scope_->number);
     scope_item& only = made.items[0];
     ast alias = item["alias"];
     if (alias) only.name = alias.text("aliasname");
     only.is_scalar = !has_fields && only.columns.size() == 1;
-    if (has_fields && !several && expr(value).type.modifier >= 0) only.row_type = oid_of(expr(value).type);
+    if (is_routine) only.row_type = made_.calls.back().row_type;
+    else if (has_fields && !several && expr(value).type.modifier >= 0) only.row_type = oid_of(expr(value).type);
     if (only.is_scalar && (!set || only.columns[0].name.empty())) only.columns[0].name = only.name;
     if (item.flag("ordinality")) {  // the number of the row, counted by a window over all of them
         query::expression count;

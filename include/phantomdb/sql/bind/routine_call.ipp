@@ -3,6 +3,7 @@
 
 #include <phantomdb/database/catalog/quoting.hpp>
 #include <phantomdb/database/catalog/routine_text.hpp>
+#include <phantomdb/query/packed_resolution.hpp>
 #include <phantomdb/sql/bind/binding.hpp>
 #include <phantomdb/sql/parse/types.hpp>
 #include <phantomdb/sql/routine/overloads.hpp>
@@ -25,7 +26,7 @@ void add_built_in_overload(std::string_view name, pl::call_arguments const& give
                            std::vector<pl::overload>& overloads) {
     std::vector<type_id> types;
     for (sql_type const type : given.types) types.push_back(type.id);
-    auto const resolved = query::resolve<Id>(name, types);
+    auto const resolved = query::resolve_in_sql<Id>(name, types);
     if (!resolved) return;
     pl::overload& match = overloads.emplace_back();
     for (std::size_t i = 0; i < types.size(); ++i) {
@@ -35,21 +36,6 @@ void add_built_in_overload(std::string_view name, pl::call_arguments const& give
     }
 }
 
-/// 42601 for names in the wrong order, or twice.
-std::vector<std::string_view> names_of_arguments(ast call, std::size_t count) {
-    std::vector<std::string_view> names;
-    for (ast item : call.list("args")) {
-        std::string_view const name = item.is("NamedArgExpr") ? item.text("name") : std::string_view();
-        if (name.empty() && !names.empty() && !names.back().empty())
-            throw error(errc::syntax_error, "positional argument cannot follow named argument");
-        if (!name.empty() && std::ranges::count(names, name) > 0)
-            throw error(errc::syntax_error, "argument name \"" + std::string(name) + "\" used more than once");
-        names.push_back(name);
-    }
-    names.resize(count);
-    return names;
-}
-
 /// The routine that a call means; nothing where it is for the built-in functions. 42883, 42725, 42809.
 std::optional<pl::overload> choose_overload(name_space const& space, ast call, pl::call_arguments given,
                                             bool is_call_statement) {
@@ -57,7 +43,7 @@ std::optional<pl::overload> choose_overload(name_space const& space, ast call, p
     std::string const home(parts.size() > 1 ? parts[parts.size() - 2] : ""), name(parts.back());
     auto const entries = routines_named(space, home, name);
     if (entries.empty() && !is_call_statement) return std::nullopt;
-    given.names = names_of_arguments(call, given.types.size());
+    given.names = pl::names_of_arguments(call, given.types.size());
     bool const is_plain = !given.is_variadic && (given.names.empty() || given.names.back().empty());
     std::vector<pl::overload> overloads;
     if (home.empty() && is_plain) {
@@ -67,7 +53,7 @@ std::optional<pl::overload> choose_overload(name_space const& space, ast call, p
     for (auto const& entry : entries) {
         auto match = pl::place_arguments(entry, given, is_call_statement);
         for (std::size_t i = 0; match && i < given.types.size(); ++i) {
-            match->wanted[i].type = pl::value_type_of(*space.catalog, match->wanted[i]);
+            match->wanted[i].type = match->wanted[i].value_type();
             if (!pl::fit_argument(given.types[i], match->wanted[i], match->site)) match.reset();
         }
         if (match) overloads.push_back(*std::move(match));
@@ -120,6 +106,9 @@ schema::declared_type type_in_call(pl::call_site& site, schema::declared_type co
     if (declared.is_generic_array() && (is_array(element) || !is_known_type(array_of(element))))
         throw error(errc::undefined_object,
                     "could not find array type for data type " + std::string(facts(element).name));
+    if (site.resolved(declared).type.id == type_id::unknown)
+        throw error(errc::datatype_mismatch,
+                    "could not determine polymorphic type anyrange because input has type unknown");
     return site.resolved(declared);
 }
 
@@ -127,7 +116,7 @@ schema::declared_type type_in_call(pl::call_site& site, schema::declared_type co
 void add_columns_in_from(name_space const& space, std::string_view text, ast_list definitions, pl::overload& match,
                          std::vector<result_column>& columns) {
     schema::declared_type const result = type_in_call(match.site, match.routine->result);
-    bool const is_open = result.pseudo == schema::pseudo_type::record && columns.size() < 2;
+    bool const is_open = result.is_row() && result.row_type() == 0 && columns.size() < 2;
     if (is_open == definitions.empty()) {
         throw error(errc::syntax_error,
                     std::string("a column definition list is ") +
@@ -136,12 +125,12 @@ void add_columns_in_from(name_space const& space, std::string_view text, ast_lis
                          : result.is_row()    ? "redundant for a function returning a named composite type"
                                               : "only allowed for functions returning \"record\""));
     }
-    if (result.relation != 0 || is_open) columns = pl::fields_of_type(*space.catalog, result);
+    if (result.row_type() != 0 || is_open) columns = pl::fields_of_type(*space.catalog, result.row_type());
     for (ast definition : definitions) {
         columns.push_back(
             {std::string(definition.text("colname")), type_of(definition["typeName"], text, &space), 0, 0});
     }
-    if (result.relation != 0 || is_open) {
+    if (result.row_type() != 0 || is_open) {
         for (result_column const& column : columns) match.site.columns.push_back(column.type);
     }
     if (!columns.empty()) return;
@@ -166,7 +155,7 @@ node binding::routine_call(ast e, std::vector<node> const& operands, bool is_cal
     try {
         match = choose_overload(space, e, std::move(given), is_call_statement);
         if (!match) return none;
-        refuse_aggregate_clauses(e, match->routine->name);
+        if (!match->routine->is_aggregate()) refuse_aggregate_clauses(e, match->routine->name);
     } catch (error& failed) {
         throw at(std::move(failed), e);
     }
@@ -190,7 +179,7 @@ node binding::routine_call(ast e, std::vector<node> const& operands, bool is_cal
     std::vector<node> inputs{none};
     for (std::size_t p = 0; p < passed.size(); ++p) {
         schema::routine_parameter const& parameter = entry.parameters[p];
-        sql_type const wanted = pl::value_type_of(catalog, type_in_call(match->site, parameter.declared));
+        sql_type const wanted = type_in_call(match->site, parameter.declared).value_type();
         bool const is_spread = parameter.mode == 'v' && match->spreads;
         for (node& given_value : passed[p])
             given_value = must_coerce(given_value, is_spread ? element_of(wanted) : wanted, coercion::assignment);
@@ -198,7 +187,7 @@ node binding::routine_call(ast e, std::vector<node> const& operands, bool is_cal
             inputs.push_back(function_call(function_id::array_of_elements, passed[p], -1));
             expr(inputs.back()).type = wanted;
         } else if (parameter.is_input()) {
-            auto const domain = catalog.type(parameter.declared.domain);
+            auto const domain = schema::describe_type(catalog, parameter.declared.domain);
             inputs.push_back(domain ? in_domain(passed[p][0], *domain, -1) : passed[p][0]);
         }
         if (!parameter.is_output()) continue;
@@ -210,9 +199,20 @@ node binding::routine_call(ast e, std::vector<node> const& operands, bool is_cal
                                                                  : static_cast<int>(place - match->parameters.begin()));
     }
 
+    if (entry.is_aggregate()) inputs = {none, collected_inputs(e, {inputs.begin() + 1, inputs.end()})};
+    schema::declared_type const result = type_in_call(match->site, entry.result);
+    noted.returns_row = result.is_row(), noted.row_type = result.row_type();
+    record_type outputs;
+    for (result_column const& column : noted.columns) outputs.fields.push_back({column.name, column.type});
+
     bool const is_in_from =
         function_item_ && function_item_.list("functions").front().list("items").front().identity() == e.identity();
-    if (is_in_from) add_columns_in_from(space, text_, function_item_.list("coldeflist"), *match, noted.columns);
+    if (is_in_from) {
+        ast_list const definitions = function_item_.has("coldeflist")
+                                         ? function_item_.list("coldeflist")
+                                         : function_item_.list("functions").front().list("items").back().list("items");
+        add_columns_in_from(space, text_, definitions, *match, noted.columns);
+    }
     query::expression called;
     called.kind = query::expression_kind::call;
     called.position = static_cast<node>(e.location() + 1);
@@ -220,16 +220,41 @@ node binding::routine_call(ast e, std::vector<node> const& operands, bool is_cal
                       : entry.changes == 'v'          ? function_id::call_volatile_routine
                       : entry.changes == 's'          ? function_id::call_stable_routine
                                                       : function_id::call_immutable_routine;
-    called.type = is_call_statement ? sql_type{type_id::void_}
-                  : is_in_from      ? noted.columns[0].type
-                                    : pl::value_type_of(catalog, type_in_call(match->site, entry.result));
+    called.type = is_call_statement           ? sql_type{type_id::void_}
+                  : is_in_from                ? noted.columns[0].type
+                  : outputs.fields.size() > 1 ? type_of_shape(outputs)
+                                              : result.value_type();
     // The mark asks for one column of whole rows in place of their fields.
-    bool const wants_whole_rows = entry.returns_set && entry.result.is_row() && !is_in_from;
+    bool const wants_whole_rows = entry.returns_set && result.is_row() && !is_in_from;
     inputs[0] = add_text_literal({type_id::text}, match->site.text() + (wants_whole_rows ? "*" : ""), -1);
     called.arguments = q_.add_list(inputs);
     made_.calls.push_back(noted);
     if (is_in_from) return routine_scan(q_.add(called), noted.columns);
     return entry.returns_set ? set_function(q_.add(called)) : q_.add(called);
+}
+
+/// The inputs of a user's aggregate for all rows of a group or frame, as the array that aggregate.ipp describes.
+node binding::collected_inputs(ast e, std::vector<node> inputs) {
+    std::string const name(e.names("funcname").back());
+    if (e.flag("agg_within_group"))
+        throw at(
+            error(errc::wrong_object_type, name + " is not an ordered-set aggregate, so it cannot have WITHIN GROUP"),
+            e);
+    if (inputs.empty() && !e.flag("agg_star"))
+        throw at(error(errc::wrong_object_type, name + "(*) must be used to call a parameterless aggregate function"),
+                 e);
+    if (scope_ == nullptr) throw error(errc::grouping_error, "aggregate functions are not allowed in this place");
+    if (!pending_set_calls(inputs).empty())
+        refuse_set_calls(0, "aggregate function calls cannot contain set-returning function calls");
+    if (inputs.size() != 1 || is_array(type(inputs[0]))) {
+        if (e.flag("agg_distinct") && e.has("agg_order"))
+            throw at(
+                error(errc::feature_not_supported, "DISTINCT with ORDER BY is not supported for aggregate " + name), e);
+        record_type shape;
+        for (node const input : inputs) shape.fields.push_back({"", expr(input).type});
+        inputs = {record_of(shape, inputs, -1)};
+    }
+    return e.has("over") ? window_call(e, "array_agg", inputs) : aggregate_call(e, "array_agg", inputs);
 }
 
 /// As `set_function`, for the function of a FROM item.

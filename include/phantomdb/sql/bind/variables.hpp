@@ -22,9 +22,12 @@ struct bound_variable {
     };
     std::vector<part> parts;  ///< one, or the fields of a record
     bool is_record = false;
-    schema::object_id relation = 0;  ///< whose row the record is; 0: nobody's
+    schema::object_id row_type = 0;  ///< of the record; 0: it is anonymous
     part is_present{};               ///< of a record: a boolean, false where the record itself is NULL
 };
+
+/// The variable that holds the rows of a transition table, as an array. No identifier can spell it.
+inline std::string transition_variable(std::string_view table) { return std::string(table) + '\0'; }
 
 /// What a name means that both a column and a variable have.
 enum class name_conflict : std::uint8_t { refuse, use_variable, use_column };
@@ -47,6 +50,8 @@ struct bound_call {
     std::string missing_prefix{};          ///< `schema.` where that is not written
     std::vector<result_column> columns{};  ///< that a procedure gives back
     std::vector<int> outputs{};            ///< for each of these, which written argument stands for it; -1: none
+    bool returns_row = false;
+    schema::object_id row_type = 0;  ///< of that row; 0: it is anonymous
 };
 
 }  // namespace phantomdb::sql

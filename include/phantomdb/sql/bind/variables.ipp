@@ -67,11 +67,37 @@ node binding::variable_reference(ast reference) {
 }
 
 /// A record as one value: CASE WHEN is_present THEN ROW(parts) END.
-node binding::whole_variable(bound_variable const&, ast reference) { throw at(pl::no_whole_rows(), reference); }
+node binding::whole_variable(bound_variable const& record, ast reference) {
+    record_type shape;
+    std::vector<node> fields;
+    for (bound_variable::part const& part : record.parts) {
+        shape.fields.push_back({part.name, part.type});
+        fields.push_back(variable_part(part));
+    }
+    // The routine may have altered the type since it declared the variable.
+    auto const named = schema::describe_record(*context_.names.catalog, record.row_type);
+    if (named &&
+        std::ranges::equal(named->fields, shape.fields, {}, &record_type::field::type, &record_type::field::type))
+        shape.id = named->id;
+    node const row = record_of(shape, std::move(fields), reference.location());
+    return value_if(variable_part(record.is_present), row);
+}
 
-bool binding::is_record_variable(ast e) const {
-    auto const variable = find_variable(e);
-    return variable && variable->is_record;
+/// Nothing where the running trigger has no transition table of that name.
+std::optional<binding::from_item> binding::from_transition_table(ast item) {
+    if (context_.variables == nullptr || !positions_) return std::nullopt;
+    std::string const name(item.text("relname")), hidden_name = transition_variable(name);
+    std::string_view const parts[] = {hidden_name};
+    auto const variable = context_.variables->find(parts);
+    if (!variable) return std::nullopt;
+    clause_entry entered(*this, clause::from_function);
+    node const record = call("unnest", {variable_part(variable->parts[0])}, -1);
+    bound_rows rows = projected(scope_->set_calls.back().scan, {{name, record}}, name);
+    scope_->set_calls.pop_back();
+    spread_records(rows, -1);
+    from_item table = from_rows(rows, name);
+    apply_alias(table.items[0], item["alias"], "table");
+    return table;
 }
 
 /// Adds the fields of the record that `e` names; returns false where it names none.
@@ -83,16 +109,14 @@ bool binding::expand_variable(ast e, std::vector<target>& into) {
     return true;
 }
 
-/// `phantom.assigned(a[i], x)`, which the PL/pgSQL parser writes for `a[i] := x`: the array with that part replaced.
+/// `phantom.assigned(a[i], x)`, which the PL/pgSQL parser writes for `a[i] := x`: the array or record with that part replaced.
 node binding::variable_assignment(ast e) {
     ast_list const sides = e.list("args");
     if (sides.size() != 2 || !sides[0].is("A_Indirection"))
         throw error(errc::syntax_error, "invalid target of an assignment");
     node const whole = expression(sides[0]["arg"]);
-    if (!is_array(type(whole)))
-        throw error(errc::feature_not_supported,
-                    "assignment to a subscript of type " + shown_type(whole) + " is not supported");
-    return with_part(whole, sides[0].list("indirection"), expression(sides[1]), e);
+    type_of_part(expr(whole).type, sides[0]);  // refuses parts that are not there
+    return replace_part(whole, sides[0].list("indirection"), expression(sides[1]), e);
 }
 
 }  // namespace phantomdb::sql

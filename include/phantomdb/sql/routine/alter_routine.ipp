@@ -19,10 +19,12 @@ namespace phantomdb::sql::ddl {
 namespace {
 
 std::string routine_word(std::string_view type) {
+    if (type == "OBJECT_AGGREGATE") return "aggregate";
     return type == "OBJECT_PROCEDURE" ? "procedure" : type == "OBJECT_ROUTINE" ? "routine" : "function";
 }
 
 bool is_of_routine_type(schema::routine_descriptor const& entry, std::string_view type) {
+    if (type == "OBJECT_AGGREGATE") return entry.is_aggregate();
     return type == "OBJECT_ROUTINE" || entry.word() == routine_word(type);
 }
 
@@ -36,7 +38,7 @@ shared_routine named_routine(session_core& session, ast object, std::string_view
     written_name const name = name_of(object.list("objname"));
     if (!name.schema.empty()) schema_of_routines(session, name.schema);
     auto entries = routines_named(names, name.schema, name.name);
-    std::string const word = type == "OBJECT_PROCEDURE" ? "procedure" : "function";
+    std::string const word = type == "OBJECT_ROUTINE" ? "function" : routine_word(type);
     if (object.flag("args_unspecified")) {
         std::erase_if(entries, [&](shared_routine const& entry) { return !is_of_routine_type(*entry, type); });
         if (entries.empty())
@@ -61,7 +63,9 @@ shared_routine named_routine(session_core& session, ast object, std::string_view
                     types.push_back(parameter.declared.oid());
             }
             if (types != wanted) continue;
-            if (!is_of_routine_type(*entry, type)) throw error(errc::wrong_object_type, shown + " is not a " + word);
+            if (!is_of_routine_type(*entry, type))
+                throw error(errc::wrong_object_type, word == "aggregate" ? "function " + shown + " is not an aggregate"
+                                                                         : shown + " is not a " + word);
             return entry;
         }
     }
@@ -77,12 +81,18 @@ std::string routine_as_written(ast object) {
     return name_of(object.list("objname")).text() + "(" + list + ")";
 }
 
+error not_for_aggregate(schema::routine_descriptor const& entry) {
+    return {errc::wrong_object_type, "\"" + entry.name + "\" is an aggregate function"};
+}
+
 void drop_routines(session_core& session, ast node, std::string_view type) {
     dropping plan(session);
     schema::catalog const& now = session.edit().now();
     for (ast object : node.list("objects")) {
         try {
             auto const entry = named_routine(session, object, type);
+            if (type == "OBJECT_FUNCTION" && entry->is_aggregate())
+                throw not_for_aggregate(*entry).with_hint("Use DROP AGGREGATE to drop aggregate functions.");
             if (!owns(now, session.role, guarded_object_of(now, *now.schema(entry->schema))))
                 require_routine_owner(session, *entry);
             plan.target({object_kind::routine, entry->id, {}});
@@ -130,6 +140,7 @@ void alter_routine(session_core& session, ast node, std::string_view type, std::
     require_routine_owner(session, entry);
     std::string const home = session.edit().now().schema(entry.schema)->name;
     if (node.is("AlterOwnerStmt")) return give_routine(session, entry, role_of(session, node["newowner"])->id);
+    if (node.is("AlterFunctionStmt") && entry.is_aggregate()) throw not_for_aggregate(entry);
     if (node.is("AlterFunctionStmt")) apply_routine_options(session, entry, node.list("actions"), text);
     else if (node.is("CommentStmt")) entry.comment = node.text("comment");
     else if (node.is("RenameStmt")) move_routine(session, entry, home, std::string(node.text("newname")));
@@ -141,7 +152,8 @@ void alter_routine(session_core& session, ast node, std::string_view type, std::
 }  // namespace
 
 bool is_routine_type(std::string_view type) {
-    return type == "OBJECT_FUNCTION" || type == "OBJECT_PROCEDURE" || type == "OBJECT_ROUTINE";
+    return type == "OBJECT_FUNCTION" || type == "OBJECT_AGGREGATE" || type == "OBJECT_PROCEDURE" ||
+           type == "OBJECT_ROUTINE";
 }
 
 void require_routine_owner(session_core& session, schema::routine_descriptor const& entry) {
@@ -174,6 +186,7 @@ std::vector<guarded_object> granted_routines(session_core& session, ast grant) {
 std::optional<std::string> define_routine(session_core& session, prepared_statement const& prepared) {
     ast const node = prepared.node();
     if (node.is("CreateFunctionStmt")) return create_routine(session, prepared);
+    if (node.is("DefineStmt") && node.text("kind") == "OBJECT_AGGREGATE") return create_aggregate(session, prepared);
     std::string_view const type = node.is("AlterFunctionStmt") || node.is("CommentStmt") ? node.text("objtype")
                                   : node.is("AlterOwnerStmt") || node.is("AlterObjectSchemaStmt")
                                       ? node.text("objectType")

@@ -60,7 +60,7 @@ public:
         if (!named->field.empty()) return add_field(field_number(meant, shape, named->field)), answer;
         for (std::size_t i = 0; shape && i < shape->size(); ++i) add_field(i);
         answer.is_record = true;
-        answer.relation = meant.declared.relation;
+        answer.row_type = meant.declared.row_type();
         answer.is_present = part({}, {type_id::boolean}, presence);
         return answer;
     }

@@ -3,6 +3,7 @@
 
 #include <phantomdb/schema/routine_descriptor.hpp>
 
+#include <algorithm>
 #include <sstream>
 #include <string>
 #include <string_view>
@@ -20,7 +21,13 @@ struct call_site {
         if (!declared.is_generic()) return declared;
         sql_type type = declared.is_compatible() ? compatible : element;
         if (declared.is_generic_array() && type.id != type_id::unknown) type.id = array_of(type.id);
-        return {type};
+        if (!declared.is_generic_range()) return {type};
+        for (type_id range = type_id::int4range; is_range(range);
+             range = static_cast<type_id>(static_cast<int>(range) + 1)) {
+            if (subtype_of(range) == type.id)
+                return {{declared.pseudo == schema::pseudo_type::anyrange ? range : multirange_of(range)}};
+        }
+        return {};
     }
 
     /// The id, then number and modifier of each type unless there are none.
@@ -28,7 +35,7 @@ struct call_site {
         std::string out = std::to_string(routine);
         if (element == sql_type{} && compatible == sql_type{} && columns.empty()) return out;
         auto const add = [&](sql_type type) {
-            out += ' ' + std::to_string(static_cast<int>(type.id)) + ' ' + std::to_string(type.modifier);
+            out += ' ' + std::to_string(static_cast<int>(type.id)) + ' ' + std::to_string(std::max(type.modifier, -1));
         };
         add(element), add(compatible);
         for (sql_type const type : columns) add(type);

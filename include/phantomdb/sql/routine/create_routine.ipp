@@ -25,14 +25,6 @@ namespace {
     throw error(pl::invalid_function_definition, std::move(message));
 }
 
-/// Parameters and results have no modifiers.
-schema::declared_type type_in_signature(session_core& session, ast type_name, std::string_view text) {
-    schema::declared_type declared = pl::declared_type_of(type_name, text, session.names());
-    if (declared.domain == 0 && oid_of(declared.type) < schema::first_user_id) declared.type.modifier = -1;
-    require_type_usage(session, declared.type, declared.domain);
-    return declared;
-}
-
 std::string parameter_default(session_core& session, ast written, schema::declared_type const& declared,
                               std::string_view text) {
     refuse_subqueries(written["defexpr"], text, "DEFAULT expression", false);
@@ -47,7 +39,7 @@ std::string parameter_default(session_core& session, ast written, schema::declar
     }
     std::string expression(text.substr(begin, end - begin));
     bind_context context = session.binding();
-    if (!declared.is_generic()) context.assigned_to = {pl::value_type_of(*context.names.catalog, declared)};
+    if (!declared.is_generic()) context.assigned_to = {declared.value_type()};
     parsed_script const script = parse("SELECT " + expression);
     try {
         sql::bind(script.statements().front().node, script.text(), context);
@@ -77,9 +69,10 @@ void add_routine_parameter(session_core& session, schema::routine_descriptor& en
                                                  : 'i';
     added.declared = type_in_signature(session, written["argType"], text);
     if (written["argType"].flag("setof")) refuse_routine(entry.word() + "s cannot accept set arguments");
-    if (added.declared.pseudo == schema::pseudo_type::trigger ||
-        pl::value_type_of(session.edit().now(), added.declared).id == type_id::void_)
+    if (added.declared.pseudo == schema::pseudo_type::trigger || added.declared.type.id == type_id::void_)
         refuse_routine("routines cannot have arguments of type " + declared_type_text(session.names(), added.declared));
+    if (entry.language == "sql" && added.is_input() && added.declared.pseudo == schema::pseudo_type::record)
+        refuse_routine("SQL functions cannot have arguments of type record");
     if (added.mode == 'v' && !is_array(added.declared.type.id) && !added.declared.is_generic_array())
         refuse_routine("VARIADIC parameter must be an array");
     if (written.has("defexpr")) {
@@ -121,7 +114,8 @@ void set_routine_result(session_core& session, schema::routine_descriptor& entry
     for (schema::declared_type const& output : outputs) {
         auto const decides = [&](schema::routine_parameter const& parameter) {
             return parameter.is_input() && parameter.declared.is_generic() &&
-                   parameter.declared.is_compatible() == output.is_compatible();
+                   parameter.declared.is_compatible() == output.is_compatible() &&
+                   (parameter.declared.is_generic_range() || !output.is_generic_range());
         };
         if (output.is_generic() && std::ranges::none_of(entry.parameters, decides))
             refuse_routine("cannot determine result data type");
@@ -164,9 +158,10 @@ void set_routine_body(session_core& session, schema::routine_descriptor& entry, 
 /// Callers that are stored rely on all of this.
 void require_same_signature(session_core& session, schema::routine_descriptor const& before,
                             schema::routine_descriptor const& next) {
-    if (before.is_procedure != next.is_procedure)
+    if (before.is_procedure != next.is_procedure || before.is_aggregate() != next.is_aggregate())
         throw error(errc::wrong_object_type, "cannot change routine kind")
-            .with_detail("\"" + before.name + "\" is a " + before.word() + ".");
+            .with_detail("\"" + before.name + (before.is_aggregate() ? "\" is an aggregate " : "\" is a ") +
+                         before.word() + ".");
     auto const refuse = [&](std::string message, std::string detail = {}) {
         throw error(pl::invalid_function_definition, std::move(message))
             .with_detail(std::move(detail))
@@ -234,6 +229,13 @@ std::string routine_estimate(ast option) {
 
 }  // namespace
 
+schema::declared_type type_in_signature(session_core& session, ast type_name, std::string_view text) {
+    schema::declared_type declared = pl::declared_type_of(type_name, text, session.names());
+    if (declared.domain == 0 && oid_of(declared.type) < schema::first_user_id) declared.type.modifier = -1;
+    require_type_usage(session, declared.type, declared.domain);
+    return declared;
+}
+
 void apply_routine_options(session_core& session, schema::routine_descriptor& entry, ast_list options,
                            std::string_view text) {
     std::set<std::string> said;
@@ -286,10 +288,16 @@ std::string create_routine(session_core& session, prepared_statement const& prep
         throw error(sqlstate{"54023"}, "functions cannot have more than 100 arguments");
     set_routine_result(session, entry, node["returnType"], text);
 
+    store_routine(session, entry, node.flag("replace"));
+    check_routine_body(session, session.edit().now().get<schema::routine_descriptor>(entry.id));
+    return entry.is_procedure ? "CREATE PROCEDURE" : "CREATE FUNCTION";
+}
+
+void store_routine(session_core& session, schema::routine_descriptor& entry, bool may_replace) {
     schema::catalog const& now = session.edit().now();
     if (auto const before =
             now.get<schema::routine_descriptor>(schema::holder_of(now, *schema::names_of(entry).begin()))) {
-        if (!node.flag("replace"))
+        if (!may_replace)
             throw error(pl::duplicate_function,
                         "function \"" + entry.name + "\" already exists with same argument types");
         require_routine_owner(session, *before);
@@ -300,8 +308,6 @@ std::string create_routine(session_core& session, prepared_statement const& prep
         entry.access = new_access(session, 'f', entry.schema);
     }
     session.edit().put(entry);
-    check_routine_body(session, now.get<schema::routine_descriptor>(entry.id));
-    return entry.is_procedure ? "CREATE PROCEDURE" : "CREATE FUNCTION";
 }
 
 }  // namespace phantomdb::sql::ddl

@@ -20,12 +20,17 @@ using shared_routine = std::shared_ptr<schema::routine_descriptor const>;
 /// Runs a statement about a function or procedure and gives its tag; nothing for any other statement.
 std::optional<std::string> define_routine(session_core& session, prepared_statement const& prepared);
 std::string create_routine(session_core& session, prepared_statement const& prepared);
+std::string create_aggregate(session_core& session, prepared_statement const& prepared);
+/// Gives it an id and an owner, or those of the routine that it replaces. 42723.
+void store_routine(session_core& session, schema::routine_descriptor& routine, bool may_replace);
+/// The type of a parameter or result, which has no modifier.
+schema::declared_type type_in_signature(session_core& session, ast type_name, std::string_view text);
 /// What CREATE and ALTER say of a routine behind its signature.
 void apply_routine_options(session_core& session, schema::routine_descriptor& routine, ast_list options,
                            std::string_view text);
 /// 42501.
 void require_routine_owner(session_core& session, schema::routine_descriptor const& routine);
-/// OBJECT_FUNCTION, OBJECT_PROCEDURE or OBJECT_ROUTINE.
+/// OBJECT_FUNCTION, OBJECT_PROCEDURE, OBJECT_AGGREGATE or OBJECT_ROUTINE.
 bool is_routine_type(std::string_view object_type);
 /// The routines that a GRANT or REVOKE names, each once.
 std::vector<guarded_object> granted_routines(session_core& session, ast grant);

@@ -9,6 +9,7 @@
 #include <phantomdb/sql/routine/define.hpp>
 
 #include <algorithm>
+#include <bit>
 #include <cstdint>
 #include <optional>
 #include <string>
@@ -84,6 +85,28 @@ schema::object_id trigger_function(session_core& session, written_name const& na
     throw error(errc::undefined_function, "function " + name.text() + "() does not exist");
 }
 
+void add_transition_table(schema::trigger_descriptor& trigger, ast written, bool has_columns) {
+    auto const invalid = [](std::string message) { return error(errc::invalid_object_definition, std::move(message)); };
+    auto const unsupported = [](char const* message) { return error(errc::feature_not_supported, message); };
+    if (!written.flag("isTable"))
+        throw unsupported("ROW variable naming in the REFERENCING clause is not supported")
+            .with_hint("Use OLD TABLE or NEW TABLE for naming transition tables.");
+    if (trigger.before) throw invalid("transition table name can only be specified for an AFTER trigger");
+    if (trigger.is_for(schema::trigger_event::truncate))
+        throw unsupported("TRUNCATE triggers with transition tables are not supported");
+    if (!std::has_single_bit(trigger.events))
+        throw unsupported("transition tables cannot be specified for triggers with more than one event");
+    if (has_columns) throw unsupported("transition tables cannot be specified for triggers with column lists");
+    bool const is_new = written.flag("isNew");
+    if (trigger.is_for(is_new ? schema::trigger_event::erase : schema::trigger_event::insert))
+        throw invalid(is_new ? "NEW TABLE can only be specified for an INSERT or UPDATE trigger"
+                             : "OLD TABLE can only be specified for a DELETE or UPDATE trigger");
+    std::string& name = is_new ? trigger.new_table : trigger.old_table;
+    if (!name.empty()) throw invalid(std::string(is_new ? "NEW" : "OLD") + " TABLE cannot be specified multiple times");
+    name = written.text("name");
+    if (trigger.old_table == trigger.new_table) throw invalid("OLD TABLE name and NEW TABLE name cannot be the same");
+}
+
 void create_trigger(session_core& session, ast node, std::string_view text) {
     constexpr std::int64_t before = 2, instead = 64;
     schema::catalog const& now = session.edit().now();
@@ -96,7 +119,6 @@ void create_trigger(session_core& session, ast node, std::string_view text) {
     if (node.number("timing") == instead)
         throw error(errc::wrong_object_type, "\"" + table.name + "\" is a table")
             .with_detail("Tables cannot have INSTEAD OF triggers.");
-    if (node.has("transitionRels")) throw error(errc::feature_not_supported, "transition tables are not supported");
     if (node.has("constrrel"))
         throw error(errc::feature_not_supported, "FROM of a constraint trigger is not supported");
 
@@ -110,6 +132,7 @@ void create_trigger(session_core& session, ast node, std::string_view text) {
     trigger.initially_deferred = node.flag("initdeferred");
     if (trigger.each_row && trigger.is_for(schema::trigger_event::truncate))
         throw error(errc::feature_not_supported, "TRUNCATE FOR EACH ROW triggers are not supported");
+    for (ast transition : node.list("transitionRels")) add_transition_table(trigger, transition, node.has("columns"));
     if (node.has("whenClause")) trigger.condition = trigger_condition(session, table, trigger, node, text);
     trigger.routine = trigger_function(session, name_of(node.list("funcname")));
     for (std::string_view const argument : node.names("args")) trigger.arguments.emplace_back(argument);

@@ -75,6 +75,10 @@ private:
     bool is_record(destination const& to) const {
         return to.field.empty() && code_.variables[to.variable].declared.is_row();
     }
+    void require_domain(schema::object_id domain, nullable_datum const& cell);
+    void assign_whole(std::size_t number, typed_datum const& given);
+    /// Gives each of several variables a field of a record.
+    void assign_apart(std::vector<destination> const& into, typed_datum const& given);
     using field_reader = function_ref<nullable_datum(std::size_t)>;
     void assign_fields(std::size_t number, row_shape const& shape, field_reader field);
     void assign_record(std::size_t number, record_variable const& from);
@@ -85,7 +89,7 @@ private:
     std::size_t chosen_record(sql_text const& text) const;
     void require_result_shape(std::vector<result_column> const& given);
     void set_found(bool is_found) {
-        slots_[program::found].scalar = value({type_id::boolean}, datum{std::int64_t{is_found}});
+        slots_[program::found].scalar.assign({type_id::boolean}, datum{std::int64_t{is_found}});
     }
     std::optional<std::string> text_of(sql_text& text);
 
@@ -109,6 +113,8 @@ private:
     query_result all_rows(step const& now);
     void execute(step const& now);
     std::vector<destination> outputs_of_call(sql_text& text);
+    /// Whether the last statement of a body in SQL gives the result as one composite value.
+    bool is_whole_result(std::vector<result_column> const& columns) const;
     void require_sql_result(std::vector<result_column> const* columns) const;
 
     // frame_cursors
@@ -144,6 +150,8 @@ private:
     session_core& session_;
     program& code_;
     std::vector<slot> slots_;
+    std::vector<datum> operands_;  ///< of the simple expression that is computed
+    std::vector<std::uint8_t> operand_nulls_;
     arena memory_;  ///< of one step
     std::size_t returned_ = program::result;
     int aimed_depth_ = 0, guarded_blocks_ = 0;

@@ -137,6 +137,7 @@ std::shared_ptr<bound_text> frame::bound(sql_text& text) {
         known->settings_version != session_.settings.binding_version())
         return bind_anew(text);
     for (auto const source : known->sources) {
+        if (source.field == bound_text::scalar) continue;
         row_shape& before = known->shapes[source.variable];
         row_shape const& shape = slots_[source.variable].record.shape;
         if (before == shape) continue;
@@ -188,15 +189,14 @@ typed_datum frame::evaluate(sql_text& text) {
         return typed_datum{type, cell};
     };
     if (known->simple) {
-        boost::container::small_vector<datum, 8> values;
-        boost::container::small_vector<std::uint8_t, 8> nulls;
-        for (auto const source : known->sources) {
-            nullable_datum const cell = parameter(source);
-            values.push_back(cell.value);
-            nulls.push_back(cell.null);
+        std::size_t const count = known->sources.size();
+        if (operands_.size() < count) operands_.resize(count), operand_nulls_.resize(count);
+        for (std::size_t i = 0; i < count; ++i) {
+            nullable_datum const cell = parameter(known->sources[i]);
+            operands_[i] = cell.value, operand_nulls_[i] = cell.null;
         }
         exec::call_context call = session_.call(memory_);
-        nullable_datum const cell = known->simple->run(call, {values.data(), nulls.data()});
+        nullable_datum const cell = known->simple->run(call, {operands_.data(), operand_nulls_.data()});
         // A constant lies in `known`, which a recursive call may have replaced.
         return known == text.bound ? typed_datum{known->simple_type, cell} : kept(known->simple_type, cell);
     }
@@ -354,6 +354,12 @@ void frame::execute(step const& now) {
     assign_row(now.into, answer, 0);
 }
 
+bool frame::is_whole_result(std::vector<result_column> const& columns) const {
+    if (columns.size() != 1 || columns[0].type.id != type_id::record || code_.routine->is_procedure) return false;
+    schema::object_id const wanted = code_.variables[program::result].declared.row_type();
+    return wanted == 0 || columns[0].type.modifier < 0 || oid_of(columns[0].type) == wanted;
+}
+
 /// 42P13 unless the last statement of a body in SQL gives what can be assigned to the result.
 void frame::require_sql_result(std::vector<result_column> const* columns) const {
     variable const& result = code_.variables[program::result];
@@ -363,6 +369,7 @@ void frame::require_sql_result(std::vector<result_column> const* columns) const 
             .with_detail(std::move(detail));
     };
     auto const fits = [](sql_type from, sql_type to) {
+        if (from.id == to.id && holds_records(to.id) && (from.modifier < 0 || to.modifier < 0)) return true;
         cast_context const how = castable(from.id, to.id);
         return from.id == to.id ? oid_of(from) == oid_of(to)
                                 : how == cast_context::implicit || how == cast_context::assignment;
@@ -374,7 +381,7 @@ void frame::require_sql_result(std::vector<result_column> const* columns) const 
         if (!fits(columns->front().type, result.declared.type))
             refuse("Actual return type is " + type_in_message(session_, columns->front().type) + ".");
     }
-    if (!result.shape || is_whole_row(*columns)) return;
+    if (!result.shape || is_whole_result(*columns)) return;
     for (std::size_t i = 0; i < columns->size(); ++i) {
         if (i == result.shape->size()) refuse("Final statement returns too many columns.");
         sql_type const from = (*columns)[i].type, to = (*result.shape)[i].type;

@@ -98,7 +98,7 @@ frame::outcome frame::choose(step const& now) {
         assign_fields(now.into[0].variable, now.subject->bound->columns,
                       [&](std::size_t) { return converted(subject, now.subject->bound->columns->front().type); });
     } else if (now.subject) {
-        assign_expression(now.into[0], *now.subject);
+        assign_row(now.into, run_text(*now.subject, 1), 0);
     }
     for (step::branch const& branch : now.branches) {
         if (!branch.condition || holds(*branch.condition)) return run_steps(branch.body);
@@ -132,7 +132,7 @@ frame::outcome frame::for_range(step const& now) {
     if (by <= 0) throw error(errc::invalid_parameter_value, "BY value of FOR loop must be greater than zero");
     return iterate(now, [&] {
         if (now.flag ? at < last : at > last) return false;
-        slots_[now.into[0].variable].scalar = value({type_id::int4}, datum{at});
+        slots_[now.into[0].variable].scalar.assign({type_id::int4}, datum{at});
         at += now.flag ? -by : by;
         return true;
     });
@@ -157,9 +157,7 @@ frame::outcome frame::for_array(step const& now) {
     if (static_cast<std::size_t>(now.number) > slice.size())
         throw error(errc::array_subscript_error, "slice dimension (" + std::to_string(now.number) +
                                                      ") is out of the valid range 0.." + std::to_string(slice.size()));
-    if (now.into.size() > 1)
-        throw error(errc::feature_not_supported, "FOREACH with several variables is not supported");
-    if (is_array(code_.variables[now.into[0].variable].declared.type.id) != (now.number > 0))
+    if ((now.into.size() == 1 && is_array(code_.variables[now.into[0].variable].declared.type.id)) != (now.number > 0))
         throw error(errc::datatype_mismatch, now.number > 0 ? "FOREACH ... SLICE loop variable must be of an array type"
                                                             : "FOREACH loop variable must not be of an array type");
     slice.erase(slice.begin(), slice.end() - now.number);
@@ -167,7 +165,7 @@ frame::outcome frame::for_array(step const& now) {
     for (array_dimension const dimension : slice) length *= static_cast<std::size_t>(dimension.length);
     return iterate(now, [&] {
         if (at == elements.size()) return false;
-        if (slice.empty()) return assign(now.into[0], {element_of(given.type), elements[at++]}), true;
+        if (slice.empty()) return assign_apart(now.into, {element_of(given.type), elements[at++]}), true;
         array_builder part(elements.element_type());
         while (part.size() < length) part.add(elements[at++]);
         assign(now.into[0], {given.type, datum{std::string_view(part.take(slice))}});
@@ -188,10 +186,9 @@ void frame::set_result(sql_text* text) {
         row.is_present = true;
         for (std::size_t i = 0; i < code_.outputs.size(); ++i) {
             slot const& output = slots_[code_.outputs[i]];
-            row.fields[i] =
-                output.record.is_present
-                    ? value_of_record(session_.catalog(), code_.variables[code_.outputs[i]].declared, output.record)
-                    : output.scalar;
+            row.fields[i] = output.record.is_present
+                                ? value_of_record(code_.variables[code_.outputs[i]].declared, output.record)
+                                : output.scalar;
         }
     }
 }
@@ -209,13 +206,12 @@ void frame::return_rows(step const& now) {
     auto const known = bound(*now.subject);
     require_sql_result(known->columns.get());
     bool const is_set = code_.routine->returns_set;
-    if (known->simple && !is_set && !is_record({program::result}))
+    if (known->simple && !is_set && (!is_record({program::result}) || is_whole_result(*known->columns)))
         return assign({program::result}, evaluate(*now.subject));
     query_result const answer = run_text(*now.subject, is_set ? SIZE_MAX : 1);
     std::vector<destination> const result{{program::result}};
     for (std::size_t row = 0; row < answer.rows.size(); ++row) {
-        if (is_whole_row(*answer.columns) && !code_.routine->is_procedure)
-            assign(result[0], {answer.rows.types()[0], answer.rows.at(row, 0)});
+        if (is_whole_result(*answer.columns)) assign(result[0], {answer.rows.types()[0], answer.rows.at(row, 0)});
         else assign_row(result, answer, row);
         if (is_set) on_row();
     }

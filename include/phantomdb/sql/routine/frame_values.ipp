@@ -32,9 +32,9 @@ void frame::clear(std::size_t number) {
     if (!meant.declared.is_row()) return void(slots_[number].scalar = value(meant.declared.type));
     record_variable& row = slots_[number].record;
     row.is_present = false;
-    row.shape = meant.shape;
-    row.fields.clear();
-    if (row.shape) row.fields.resize(row.shape->size());
+    if (row.shape != meant.shape) row.shape = meant.shape;
+    row.fields.resize(row.shape ? row.shape->size() : 0);
+    for (value& field : row.fields) field.assign({}, {});
 }
 
 /// By an assignment cast, or where there is none by way of text.
@@ -50,40 +50,64 @@ nullable_datum frame::converted(typed_datum const& given, sql_type to) {
 
 void frame::assign(destination const& to, typed_datum const& given) {
     variable const& meant = code_.variables[to.variable];
-    auto const as_value = [&](sql_type type) {
-        return given.cell.null ? value(type) : value(type, converted(given, type).value);
-    };
     if (!to.field.empty()) {
         record_variable& row = slots_[to.variable].record;
         std::size_t const field = bound_text::field_number(meant, row.shape, to.field);
-        row.fields[field] = as_value((*row.shape)[field].type);
+        sql_type const type = (*row.shape)[field].type;
+        nullable_datum const cell = converted(given, type);
+        if (!meant.field_domains.empty()) require_domain(meant.field_domains[field], cell);
+        if (meant.declared.domain != 0) {
+            record_variable next = row;
+            next.fields[field].assign(type, cell);
+            next.is_present = true;
+            return assign_record(to.variable, next);
+        }
+        row.fields[field].assign(type, cell);
         row.is_present = true;
         return;
     }
     if (given.cell.null && meant.not_null)
         throw error(errc::null_value_not_allowed,
                     "null value cannot be assigned to variable \"" + meant.name + "\" declared NOT NULL");
-    if (meant.declared.is_row()) {
-        if (given.cell.null) return clear(to.variable);
-        if (auto const row = record_of_value(session_.catalog(), given.type, given.cell.value))
-            return assign_record(to.variable, *row);
+    if (meant.declared.is_row()) return assign_whole(to.variable, given);
+    nullable_datum const cell = converted(given, meant.declared.type);
+    require_domain(meant.declared.domain, cell);
+    slots_[to.variable].scalar.assign(meant.declared.type, cell);
+}
+
+void frame::require_domain(schema::object_id domain, nullable_datum const& cell) {
+    if (domain == 0) return;
+    exec::call_context call = session_.call(memory_);
+    session_.shared.engine.domains.require(session_.catalog(), domain, call, cell);
+}
+
+void frame::assign_whole(std::size_t number, typed_datum const& given) {
+    schema::declared_type const& declared = code_.variables[number].declared;
+    if (given.cell.null) return require_domain(declared.domain, {}), clear(number);
+    bool const is_composite = given.type.id == type_id::record;
+    if (!is_composite && number == program::result)
         throw error(errc::datatype_mismatch,
-                    to.variable == program::result
-                        ? "cannot return non-composite value from function returning composite type"
-                        : "cannot assign non-composite value to a record variable");
+                    "cannot return non-composite value from function returning composite type");
+    nullable_datum const cell = is_composite ? given.cell : converted(given, declared.value_type());
+    assign_record(number, record_of_value(cell.value.t, session_.settings.active().formats));
+}
+
+void frame::assign_apart(std::vector<destination> const& into, typed_datum const& given) {
+    if (into.size() == 1) return assign(into[0], given);
+    if (given.type.id != type_id::record)
+        throw error(errc::datatype_mismatch, "cannot assign non-composite value to a row variable");
+    std::optional<record_value> fields;
+    if (!given.cell.null) fields.emplace(given.cell.value.t);
+    for (destination const& to : into) {
+        record_field const field = fields ? fields->next() : record_field{};
+        assign(to, {field.type, field.cell});
     }
-    value next = as_value(meant.declared.type);
-    if (meant.declared.domain != 0) {
-        exec::call_context call = session_.call(memory_);
-        session_.shared.engine.domains.require(session_.catalog(), meant.declared.domain, call, next.get());
-    }
-    slots_[to.variable].scalar = std::move(next);
 }
 
 /// A result of PL/pgSQL is not converted: its fields have to be of the declared types.
 void frame::require_result_shape(std::vector<result_column> const& given) {
     variable const& result = code_.variables[code_.is_trigger() ? program::new_row : program::result];
-    if (code_.is_sql || (result.declared.is_row() && !result.shape)) return;
+    if (result.declared.is_row() && !result.shape) return;
     std::size_t const count = result.shape ? result.shape->size() : 1;
     auto const refuse = [&](std::string detail) {
         throw error(errc::datatype_mismatch,
@@ -93,7 +117,7 @@ void frame::require_result_shape(std::vector<result_column> const& given) {
                                          : "returned record type does not match expected record type")
             .with_detail(std::move(detail));
     };
-    for (std::size_t i = 0; i < std::min(count, given.size()); ++i) {
+    for (std::size_t i = 0; !code_.is_sql && i < std::min(count, given.size()); ++i) {
         sql_type const wanted = result.shape ? (*result.shape)[i].type : result.declared.type;
         if (oid_of(wanted) != oid_of(given[i].type))
             refuse("Returned type " + type_in_message(session_, given[i].type) + " does not match expected type " +
@@ -116,6 +140,12 @@ void frame::assign_fields(std::size_t number, row_shape const& shape, field_read
             i < shape->size() ? converted({(*shape)[i].type, field(i)}, column.type) : nullable_datum{};
         next.fields.push_back(cell.null ? value(column.type) : value(column.type, cell.value));
     }
+    variable const& meant = code_.variables[number];
+    for (std::size_t i = 0; i < meant.field_domains.size(); ++i) {
+        // A NULL may come from a query without rows, or from a field that was never assigned.
+        if (!next.fields[i].is_null()) require_domain(meant.field_domains[i], next.fields[i].get());
+    }
+    if (meant.declared.domain != 0) require_domain(meant.declared.domain, value_of_record(meant.declared, next).get());
     slots_[number].record = std::move(next);
 }
 
@@ -137,7 +167,6 @@ std::size_t frame::chosen_record(sql_text const& text) const {
 }
 
 void frame::assign_expression(destination const& to, sql_text& text) {
-    if (text.lists_fields) return assign_row({to}, run_text(text, 1), 0);
     if (!text.records.empty() && is_record(to)) return assign_record(to.variable, slots_[chosen_record(text)].record);
     assign(to, evaluate(text));
 }
@@ -146,8 +175,7 @@ nullable_datum frame::returned_value() {
     value& result = slots_[program::result].scalar;
     if (code_.returns_void() && !code_.is_sql) return datum{std::string_view()};
     if (schema::declared_type const& declared = code_.variables[program::result].declared; declared.is_row())
-        result =
-            returned_record().is_present ? value_of_record(session_.catalog(), declared, returned_record()) : value();
+        result = value_of_record(declared, returned_record());
     return result.get();
 }
 

@@ -92,8 +92,7 @@ invocation::~invocation() {
 void invocation::pass(std::span<nullable_datum const> inputs) {
     for (std::size_t i = 0; i < inputs.size(); ++i) {
         std::size_t const number = code_->inputs[i];
-        frame_->assign({number},
-                       {value_type_of(*state_.borrowed_catalogs.back(), code_->variables[number].declared), inputs[i]});
+        frame_->assign({number}, {code_->variables[number].declared.value_type(), inputs[i]});
     }
 }
 
@@ -229,10 +228,10 @@ void session_core::routine_rows(std::span<nullable_datum const> arguments,
     pl::variable const& result = code->variables[pl::program::result];
     bool const has_fields = result.shape && !arguments[0].value.t.ends_with('*');
     std::vector<sql_type> types;
-    if (!has_fields) types.push_back(pl::value_type_of(catalog(), result.declared));
+    if (!has_fields) types.push_back(result.declared.value_type());
     else
         for (result_column const& column : *result.shape) types.push_back(column.type);
-    if (result.declared.relation != 0 && has_fields && types != pl::call_site::read(arguments[0].value.t).columns)
+    if (result.declared.row_type() != 0 && has_fields && types != pl::call_site::read(arguments[0].value.t).columns)
         throw error(errc::datatype_mismatch, "function return row and query-specified return row do not match");
     exec::tuple_store rows(types);
     {

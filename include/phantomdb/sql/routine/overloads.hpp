@@ -2,12 +2,14 @@
 #pragma once
 
 #include <phantomdb/query/function_resolution.hpp>
+#include <phantomdb/sql/parse/parser.hpp>
 #include <phantomdb/sql/routine/call_site.hpp>
 
 #include <algorithm>
 #include <memory>
 #include <optional>
 #include <set>
+#include <string>
 #include <string_view>
 #include <utility>
 #include <vector>
@@ -19,6 +21,21 @@ struct call_arguments {
     std::vector<std::string_view> names;  ///< empty for one that is given by position
     bool is_variadic = false;             ///< VARIADIC stands before the last
 };
+
+/// 42601 for names in the wrong order, or twice.
+inline std::vector<std::string_view> names_of_arguments(ast call, std::size_t count) {
+    std::vector<std::string_view> names;
+    for (ast item : call.list("args")) {
+        std::string_view const name = item.is("NamedArgExpr") ? item.text("name") : std::string_view();
+        if (name.empty() && !names.empty() && !names.back().empty())
+            throw error(errc::syntax_error, "positional argument cannot follow named argument");
+        if (!name.empty() && std::ranges::count(names, name) > 0)
+            throw error(errc::syntax_error, "argument name \"" + std::string(name) + "\" used more than once");
+        names.push_back(name);
+    }
+    names.resize(count);
+    return names;
+}
 
 struct overload {
     std::shared_ptr<schema::routine_descriptor const> routine;  ///< null: a built-in function
@@ -65,6 +82,7 @@ inline std::optional<overload> place_arguments(std::shared_ptr<schema::routine_d
 
 inline bool is_passed_as(sql_type from, sql_type to) {
     if (from.id == type_id::unknown || oid_of(from) == oid_of(to)) return true;
+    if (from.id == to.id && holds_records(to.id)) return from.modifier < 0 || to.modifier < 0;
     return from.id != to.id && query::casts_implicitly(from.id, to.id);
 }
 
@@ -78,9 +96,13 @@ inline bool fit_argument(sql_type given, schema::declared_type const& wanted, ca
         (wanted.pseudo == pseudo_type::anynonarray || wanted.pseudo == pseudo_type::anycompatiblenonarray))
         return false;
     if (wanted.is_generic_array()) given = element_of(given);
+    if (wanted.is_generic_range()) {
+        if (wanted.pseudo == pseudo_type::anyrange ? !is_range(given.id) : !is_multirange(given.id)) return false;
+        given = {subtype_of(given.id)};
+    }
     sql_type& known = wanted.is_compatible() ? site.compatible : site.element;
     if (known.id == type_id::unknown) known = given;
-    if (!wanted.is_compatible()) return known == given;
+    if (!wanted.is_compatible()) return oid_of(known) == oid_of(given);
     if (is_passed_as(given, known)) return true;
     return is_passed_as(std::exchange(known, given), given);
 }

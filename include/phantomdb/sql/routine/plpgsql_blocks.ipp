@@ -93,7 +93,6 @@ void plpgsql_parser::read_declaration(step& block, std::string const& label, vis
         if (sees("collate")) throw error(errc::feature_not_supported, "collations of variables are not supported");
         if (accept("not")) expect("null"), added.not_null = true;
         if (accept_assignment() || accept("default")) added.initial = read_expression({";"});
-        if (added.initial && added.declared.is_row()) added.initial = as_record(added.initial);
         if (added.not_null && !added.initial)
             throw error(errc::null_value_not_allowed,
                         "variable \"" + added.name + "\" must have a default value, since it's declared NOT NULL");
@@ -101,6 +100,7 @@ void plpgsql_parser::read_declaration(step& block, std::string const& label, vis
     expect(";");
     block.variables.push_back(declare(added.name, label, added.declared));
     added.shape = code_.variables.back().shape;
+    added.field_domains = code_.variables.back().field_domains;
     code_.variables.back() = std::move(added);
 }
 
@@ -127,9 +127,11 @@ schema::declared_type plpgsql_parser::read_type(word_list stops) {
     auto const parts = read_dotted_name();
     if (accept("%")) {
         if (accept("rowtype")) {
+            auto const type = find_made_type(names_, parts.size() > 1 ? parts[parts.size() - 2] : "", parts.back());
+            if (type && type->attributes) return declared_row(type->id);
             auto const relation = names_.find(parts.size() > 1 ? parts[parts.size() - 2] : "", parts.back());
             if (!relation) throw error(errc::undefined_table, "relation \"" + parts.back() + "\" does not exist");
-            return {.relation = relation->id};
+            return declared_row(schema::row_type_id(relation->id));
         }
         expect("type");
         if (auto const like = find(parts); like && like->field.empty()) return code_.variables[like->variable].declared;
@@ -197,7 +199,6 @@ void plpgsql_parser::read_case(step& into) {
     visible_name const* const outer = code_.scope;
     if (!sees("when")) {  // kept in a record, which takes whatever type the value has
         into.subject = code_.add_expression("(" + read_until({"when"}) + ") AS subject");
-        into.subject->lists_fields = true;
         into.into.push_back({declare("case of", {}, {.pseudo = schema::pseudo_type::record})});
     }
     while (accept("when")) {

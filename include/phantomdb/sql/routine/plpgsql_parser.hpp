@@ -91,8 +91,8 @@ private:
     std::string read_until(word_list stops);
     sql_text* read_expression(word_list stops) { return code_.add_expression(read_until(stops)); }
     sql_text* add_statement(std::string const& text) { return code_.add_text(text, "SQL statement \"" + text + "\""); }
-    /// For what is assigned to a record.
-    sql_text* as_record(sql_text* expression);
+    /// Refuses unknown names and constants. The name begins at token `first`.
+    destination writable(std::optional<destination> const& named, std::size_t first);
     destination read_destination();
     std::vector<destination> read_destinations();
     std::size_t declare(std::string const& name, std::string const& label, schema::declared_type const& declared) {

@@ -36,20 +36,12 @@ std::string plpgsql_parser::read_until(word_list stops) {
     return text_since(first);
 }
 
-sql_text* plpgsql_parser::as_record(sql_text* expression) {
-    ast const select = expression->parsed.node;
-    ast_list const targets = select.list("targetList");
-    if (targets.size() != 1 || !targets[0]["val"].is("RowExpr") || select.has("fromClause")) return expression;
-    auto const place = static_cast<std::size_t>(targets[0]["val"].location());
-    sql_text* const fields =
-        code_.add_text("SELECT " + std::string(parenthesized(expression->script.text(), place)), expression->context);
-    fields->lists_fields = true;
-    return fields;
-}
-
 destination plpgsql_parser::read_destination() {
     std::size_t const first = at_;
-    auto const named = find(read_dotted_name());
+    return writable(find(read_dotted_name()), first);
+}
+
+destination plpgsql_parser::writable(std::optional<destination> const& named, std::size_t first) {
     if (!named) throw error(errc::syntax_error, "\"" + text_since(first) + "\" is not a known variable");
     if (variable const& meant = code_.variables[named->variable]; meant.is_constant)
         throw error(error_in_assignment, "variable \"" + meant.name + "\" is declared CONSTANT");
@@ -99,15 +91,17 @@ bool plpgsql_parser::sees_assignment() const {
 void plpgsql_parser::read_assignment(step& into) {
     into.what = step::kind::assign, into.title = "assignment";
     std::size_t const first = at_;
-    destination const to = into.into.emplace_back(read_destination());
-    bool const has_subscripts = sees("[");
-    if (has_subscripts) read_until({":=", "="});
-    std::string const left = text_since(first);
+    // The variable, or its field, is the longest known beginning of the name. Fields and subscripts may follow.
+    auto parts = read_dotted_name();
+    while (parts.size() > 2 && !find(parts)) parts.pop_back(), at_ -= 2;
+    into.into.push_back(writable(find(parts), first));
+    std::string left = "(" + text_since(first) + ")";
+    bool const has_subscripts = sees_any({"[", "."});
+    if (has_subscripts) left += read_until({":=", "="});
     if (!accept_assignment()) fail();
     std::string const right = read_until({";"});
     into.subject = code_.add_expression(has_subscripts ? "phantom.assigned(" + left + ", (" + right + "))" : right);
     into.subject->context = "PL/pgSQL assignment \"" + text_since(first) + "\"";
-    if (to.field.empty() && code_.variables[to.variable].declared.is_row()) into.subject = as_record(into.subject);
 }
 
 void plpgsql_parser::read_return(step& into) {
@@ -127,7 +121,7 @@ void plpgsql_parser::read_return(step& into) {
                                                                : "";
     if (without.empty()) {
         into.subject = read_expression({";"});
-        if (entry.result.is_row()) into.subject = as_record(into.subject);
+
     } else if (!sees(";")) {
         throw error(entry.is_procedure ? errc::syntax_error : errc::datatype_mismatch,
                     title + " cannot have a parameter in " + without)

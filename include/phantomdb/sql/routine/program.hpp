@@ -42,14 +42,14 @@ struct sql_text {
     visible_name const* names = nullptr;
     bool is_expression = false;
     std::vector<std::size_t> records;  ///< where it is a record variable, or COALESCE of some
-    bool lists_fields = false;         ///< it was ROW(a, b), and is SELECT a, b
     std::shared_ptr<bound_text> bound;
 };
 
 struct variable {
     std::string name;
     schema::declared_type declared;
-    row_shape shape;  ///< of a record whose fields are fixed
+    row_shape shape;                               ///< of a record whose fields are fixed
+    std::vector<schema::object_id> field_domains;  ///< by field of `shape`; empty where none has one
     bool is_constant = false, not_null = false;
     int line = 0;
     sql_text* initial = nullptr;
@@ -115,7 +115,8 @@ struct program {
     name_conflict on_conflict = name_conflict::refuse;
     std::deque<variable> variables;
     std::vector<std::size_t> inputs, outputs;
-    std::vector<std::size_t> trigger_facts;  ///< those of TG_OP and its kin that the body mentions
+    std::vector<std::size_t> trigger_facts;    ///< those of TG_OP and its kin that the body mentions
+    std::size_t old_table = 0, new_table = 0;  ///< the variables of transition tables; 0: none
     std::deque<visible_name> names;
     visible_name const* scope = nullptr;  ///< while it is compiled
     std::deque<sql_text> texts;
@@ -148,7 +149,11 @@ schema::declared_type declared_type_of(ast type_name, std::string_view text, nam
 
 /// `table`: of a trigger, else 0. Throws what is wrong with the syntax and the declarations.
 std::shared_ptr<program> compile_routine(session_core& session, std::shared_ptr<schema::routine_descriptor const> entry,
-                                         call_site const& site, schema::object_id table);
+                                         call_site const& site, schema::object_id table,
+                                         schema::trigger_descriptor const* trigger = nullptr);
+/// A program that folds an array with one element for each row of a group.
+std::shared_ptr<program> compile_aggregate(session_core& session, schema::routine_descriptor const& entry,
+                                           call_site const& site);
 /// A program that returns the WHEN condition of a trigger.
 std::shared_ptr<program> compile_condition(session_core& session, std::string const& condition,
                                            schema::object_id table);

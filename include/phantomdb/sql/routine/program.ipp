@@ -28,7 +28,7 @@ schema::declared_type declared_type_of(ast type_name, std::string_view text, nam
         if (!home) throw error(errc::undefined_table, "relation \"" + std::string(parts.back()) + "\" does not exist");
         if (auto const table = names.catalog->table(home->id); table && table->find_column(name) >= 0)
             declared.domain = table->columns[static_cast<std::size_t>(table->find_column(name))].domain;
-        for (result_column const& field : fields_of_type(*names.catalog, {.relation = home->id})) {
+        for (result_column const& field : fields_of_type(*names.catalog, schema::row_type_id(home->id))) {
             if (field.name == name) return declared.type = field.type, declared;
         }
         throw error(errc::undefined_column,
@@ -40,9 +40,6 @@ schema::declared_type declared_type_of(ast type_name, std::string_view text, nam
         if (may_be_built_in) declared.pseudo = pseudo_type_named(parts.back());
         if (declared.pseudo == schema::pseudo_type::refcursor) declared.type = {type_id::text};
         if (declared.pseudo != schema::pseudo_type::plain) return declared;
-        auto const home = may_be_built_in && find_type(parts.back()) ? std::nullopt : relation();
-        if (home && (home->type == schema::relation_type::table || home->type == schema::relation_type::view))
-            return {.relation = home->id};
     }
     declared.type = type_of(type_name, text, &names);
     if (declared.type.id == type_id::unknown)
@@ -56,8 +53,14 @@ std::size_t program::declare(schema::catalog const& catalog, std::string const& 
     variable& added = variables.emplace_back();
     added.name = name;
     added.declared = declared;
-    if (declared.relation != 0)
-        added.shape = std::make_shared<std::vector<result_column> const>(fields_of_type(catalog, declared));
+    if (auto const type = schema::describe_record(catalog, declared.row_type())) {
+        added.shape = std::make_shared<std::vector<result_column> const>(columns_of_record(*type));
+        for (std::size_t i = 0; i < type->fields.size(); ++i) {
+            if (type->fields[i].domain == 0) continue;
+            added.field_domains.resize(type->fields.size());
+            added.field_domains[i] = type->fields[i].domain;
+        }
+    }
     if (!name.empty()) add_name(name, label, variables.size() - 1);
     return variables.size() - 1;
 }
@@ -106,8 +109,8 @@ namespace {
 
 void declare_trigger_rows(program& into, schema::catalog const& catalog, std::string const& label,
                           schema::object_id table) {
-    schema::declared_type const row{.pseudo = table == 0 ? schema::pseudo_type::record : schema::pseudo_type::plain,
-                                    .relation = table};
+    schema::declared_type const row = table == 0 ? schema::declared_type{.pseudo = schema::pseudo_type::record}
+                                                 : declared_row(schema::row_type_id(table));
     into.declare(catalog, "new", label, row);
     into.declare(catalog, "old", label, row);
     into.variables[program::old_row].shape = into.variables[program::new_row].shape;
@@ -136,7 +139,7 @@ void declare_parameters(program& into, schema::catalog const& catalog, call_site
         schema::declared_type const declared = site.resolved(parameter.declared);
         if (parameter.is_output())
             columns.push_back({parameter.name.empty() ? "column" + std::to_string(columns.size() + 1) : parameter.name,
-                               value_type_of(catalog, declared), 0, 0});
+                               declared.value_type(), 0, 0});
         if (into.is_sql && !parameter.is_input()) continue;
         std::size_t const number = into.declare(catalog, parameter.name, entry.name, declared);
         into.add_name("$" + std::to_string(++count), entry.name, number);
@@ -144,7 +147,7 @@ void declare_parameters(program& into, schema::catalog const& catalog, call_site
         if (parameter.is_output() && !into.is_sql) into.outputs.push_back(number);
     }
     if (columns.size() == 1 && !entry.is_procedure) columns.clear();
-    if (entry.result.relation == 0) {
+    if (site.resolved(entry.result).row_type() == 0) {
         for (sql_type const type : site.columns) columns.push_back({"", type, 0, 0});
     }
     if (!columns.empty())
@@ -187,7 +190,9 @@ void parse_sql_body(program& into) {
 }  // namespace
 
 std::shared_ptr<program> compile_routine(session_core& session, std::shared_ptr<schema::routine_descriptor const> entry,
-                                         call_site const& site, schema::object_id table) {
+                                         call_site const& site, schema::object_id table,
+                                         schema::trigger_descriptor const* trigger) {
+    if (entry->is_aggregate()) return compile_aggregate(session, *entry, site);
     name_space const names = session.names();
     schema::catalog const& catalog = *names.catalog;
     auto code = std::make_shared<program>();
@@ -201,6 +206,14 @@ std::shared_ptr<program> compile_routine(session_core& session, std::shared_ptr<
     if (code->is_trigger()) {
         declare_trigger_rows(*code, catalog, entry->name, table);
         declare_trigger_facts(*code, catalog);
+    }
+    if (trigger) {
+        schema::declared_type const rows{
+            {array_of(type_id::record), code->variables[program::new_row].declared.type.modifier}};
+        if (!trigger->old_table.empty())
+            code->old_table = code->declare(catalog, transition_variable(trigger->old_table), {}, rows);
+        if (!trigger->new_table.empty())
+            code->new_table = code->declare(catalog, transition_variable(trigger->new_table), {}, rows);
     }
     declare_parameters(*code, catalog, site);
     try {

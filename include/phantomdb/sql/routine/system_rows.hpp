@@ -1,6 +1,7 @@
-/// @file Defines the rows of pg_proc, pg_trigger and pg_depend that show routines and triggers.
+/// @file Defines the rows of pg_proc, pg_aggregate, pg_trigger, pg_constraint and pg_depend that show routines and triggers.
 #pragma once
 
+#include <phantomdb/database/catalog/function_ids.hpp>
 #include <phantomdb/sql/routine/define.hpp>
 #include <phantomdb/sql/system/dependencies.hpp>
 #include <phantomdb/sql/system/rows.hpp>
@@ -46,8 +47,13 @@ inline void add_routine_row(system_rows& rows, schema::routine_descriptor const&
     guarded_object const object = guarded_object_of(rows.catalog, entry);
     bool const is_quoted = entry.body_path.empty();
     rows.add(entry.id, entry.name, entry.schema, object.owner,
-             entry.language == "sql" ? sql_language_id : plpgsql_language_id, std::stod(entry.cost),
-             entry.returns_set ? std::stod(entry.rows) : 0.0, variadic, 0, entry.is_procedure ? "p" : "f",
+             entry.is_aggregate()      ? internal_language_id
+             : entry.language == "sql" ? sql_language_id
+                                       : plpgsql_language_id,
+             std::stod(entry.cost), entry.returns_set ? std::stod(entry.rows) : 0.0, variadic, 0,
+             entry.is_procedure     ? "p"
+             : entry.is_aggregate() ? "a"
+                                    : "f",
              entry.security_definer, entry.leakproof, entry.strict, entry.returns_set,
              std::string_view(&entry.changes, 1), std::string_view(&entry.parallel, 1), inputs.size(), default_count,
              entry.result.oid(), make_array(type_id::oidvector, inputs),
@@ -70,11 +76,15 @@ inline void add_routine_dependencies(system_rows& rows) {
     for (auto const& entry : rows.catalog.all<schema::routine_descriptor>()) {
         if (!rows.is_here(entry.second->schema)) continue;
         auto const add = [&](schema::declared_type const& declared) {
-            if (declared.used_object() != 0)
-                rows.add(pg_proc_id, entry.first, 0, declared.relation != 0 ? schema::pg_class_id : schema::pg_type_id,
-                         declared.oid(), 0, "n");
+            if (declared.used_type() != 0)
+                rows.add(pg_proc_id, entry.first, 0, schema::pg_type_id, declared.oid(), 0, "n");
         };
         add(entry.second->result);
+        schema::aggregate_definition const& aggregate = entry.second->aggregate;
+        add(aggregate.state);
+        for (schema::object_id const used : {aggregate.transition.routine, aggregate.finish.routine}) {
+            if (used != 0) rows.add(pg_proc_id, entry.first, 0, pg_proc_id, used, 0, "n");
+        }
         for (schema::routine_parameter const& parameter : entry.second->parameters) add(parameter.declared);
     }
     rows.each_table([&](schema::table_descriptor const& table) {
@@ -109,7 +119,40 @@ inline void add_routine_dependencies(system_rows& rows) {
     }
 }
 
+inline void fill_aggregate(system_rows& rows) {
+    auto const id_of = [](schema::aggregate_definition::function const& function) -> schema::object_id {
+        if (function.built_in.empty()) return function.routine;
+        for (std::size_t i = 0; i < function_table.size(); ++i) {
+            if (function_table[i].name == function.built_in) return object_id_of(static_cast<function_id>(i));
+        }
+        return 0;
+    };
+    auto const add = [&](schema::object_id id, schema::aggregate_definition const& aggregate, schema::object_id state) {
+        rows.add(id, "n", 0, id_of(aggregate.transition), id_of(aggregate.finish), 0, 0, 0, 0, 0, 0,
+                 aggregate.finish_takes_nulls, false, "r", "r", 0, state, 0, 0, 0,
+                 aggregate.has_initial ? std::optional(aggregate.initial) : std::nullopt, nullptr);
+    };
+    constexpr schema::object_id internal_type_id = 2281;
+    for (std::size_t i = 0; i < aggregate_table.size(); ++i)
+        add(object_id_of(static_cast<aggregate_id>(i)), {}, internal_type_id);
+    for (auto const& [id, entry] : rows.catalog.all<schema::routine_descriptor>()) {
+        if (entry->is_aggregate() && rows.is_here(entry->schema))
+            add(id, entry->aggregate, entry->aggregate.state.oid());
+    }
+}
+
+inline void add_trigger_constraints(system_rows& rows) {
+    rows.each_table([&](schema::table_descriptor const& table) {
+        for (schema::trigger_descriptor const& trigger : table.triggers) {
+            if (trigger.constraint)
+                rows.add(trigger.id, trigger.name, table.schema, "t", trigger.deferrable, trigger.initially_deferred,
+                         true, table.id, 0, 0, 0, 0, " ", " ", " ", true, 0, true, nullptr, nullptr, nullptr);
+        }
+    });
+}
+
 inline void fill_trigger(system_rows& rows) {
+    auto const unless_empty = [](std::string const& text) { return text.empty() ? std::nullopt : std::optional(text); };
     rows.each_table([&](schema::table_descriptor const& table) {
         for (schema::trigger_descriptor const& trigger : table.triggers) {
             std::vector<int> columns;
@@ -120,8 +163,8 @@ inline void fill_trigger(system_rows& rows) {
                      trigger.events + (trigger.before ? 2 : 0) + (trigger.each_row ? 1 : 0),
                      std::string_view(&trigger.enabled, 1), false, 0, 0, trigger.constraint ? trigger.id : 0,
                      trigger.deferrable, trigger.initially_deferred, trigger.arguments.size(),
-                     make_array(type_id::int2vector, columns), arguments,
-                     trigger.condition.empty() ? std::nullopt : std::optional(trigger.condition), nullptr, nullptr);
+                     make_array(type_id::int2vector, columns), arguments, unless_empty(trigger.condition),
+                     unless_empty(trigger.old_table), unless_empty(trigger.new_table));
         }
     });
 }

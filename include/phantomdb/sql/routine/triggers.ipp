@@ -4,6 +4,7 @@
 #include <phantomdb/sql/define/ddl.hpp>
 #include <phantomdb/sql/instance_state.hpp>
 #include <phantomdb/sql/routine/frame.hpp>
+#include <phantomdb/sql/routine/transition_table.hpp>
 #include <phantomdb/sql/routine/triggers.hpp>
 #include <phantomdb/sql/session/compiled_query.hpp>
 #include <phantomdb/value/array.hpp>
@@ -36,6 +37,7 @@ struct trigger_firing {
     schema::row_reference const* before = nullptr;
     schema::row_reference const* after = nullptr;
     int levels = 1;  ///< that it adds to pg_trigger_depth
+    transition_tables* transitions = nullptr;
 
     bool is_wanted() const {
         if (trigger.condition.empty()) return true;
@@ -51,7 +53,7 @@ struct trigger_firing {
         auto const code = cached('t', [&] {
             auto const entry = routine_with_id(session, trigger.routine);
             routine_surroundings const inside(session, *entry);
-            return compile_routine(session, entry, {}, table.id);
+            return compile_routine(session, entry, {}, table.id, &trigger);
         });
         struct deeper {
             int& depth;
@@ -60,6 +62,11 @@ struct trigger_firing {
         } const nested{session.routines.trigger_depth += levels, levels};
         invocation call(session, code);
         pass_rows(call);
+        auto const pass_table = [&](std::size_t number, transition_table& changed_rows) {
+            if (number != 0) call->assign({number}, {code->variables[number].declared.type, changed_rows.rows()});
+        };
+        if (transitions)
+            pass_table(code->old_table, transitions->before), pass_table(code->new_table, transitions->after);
         for (std::size_t const number : code->trigger_facts) {
             variable const& wanted = code->variables[number];
             std::string bytes;
@@ -98,7 +105,7 @@ struct trigger_firing {
                 throw error(errc::object_in_use,
                             "table \"" + table.name + "\" was changed while it had pending trigger events");
             if (row.nulls[c] == 0 && !(lacks_generated && column.generated == schema::generation::always_stored))
-                into.fields[field] = value(column.type, row.values[c]);
+                into.fields[field].assign(column.type, row.values[c]);
             ++field;
         }
     }
@@ -128,7 +135,8 @@ struct trigger_firing {
 class stored_firing {
 public:
     void run(session_core& session, schema::table_layout const& layout, schema::trigger_descriptor const& trigger,
-             trigger_event event, std::string_view before, std::string_view after) {
+             trigger_event event, std::string_view before, std::string_view after,
+             transition_tables* transitions = nullptr) {
         bool const has_old = trigger.each_row && event != trigger_event::insert,
                    has_new = trigger.each_row && event != trigger_event::erase;
         if (has_old) layout.decode(before, values_[0], nulls_[0]);
@@ -136,7 +144,8 @@ public:
         schema::row_reference const old_row{values_[0].data(), nulls_[0].data()},
             new_row{values_[1].data(), nulls_[1].data()};
         trigger_firing{
-            session, *layout.table, trigger, event, has_old ? &old_row : nullptr, has_new ? &new_row : nullptr}
+            session, *layout.table, trigger, event, has_old ? &old_row : nullptr, has_new ? &new_row : nullptr,
+            1,       transitions}
             .run();
     }
 
@@ -175,9 +184,11 @@ struct running_statement::queue {
         trigger_event event{};
         std::vector<schema::trigger_descriptor const*> triggers{};  ///< that it fires
         std::size_t ends = 0;                                       ///< calls of `end_rows`: the last one counts
+        bool keeps_old = false, keeps_new = false;                  ///< for transition tables
+        transition_tables transitions{};
     };
     struct waiting {
-        change const* cause;
+        change* cause;
         schema::trigger_descriptor const* trigger;
         std::size_t turn, end;
         std::string_view before, after;  ///< stored rows, in `memory`
@@ -256,6 +267,7 @@ void running_statement::begin_rows(schema::table_layout const& layout, trigger_e
     schema::table_descriptor const& table = *known->layout->table;
     bool const as_replica = session_.settings.raw("session_replication_role") == "replica";
     auto const is_assigned = [&](std::int16_t column) { return is_updated_column(table, column, assigned); };
+    known->transitions.before.begin_again(), known->transitions.after.begin_again();
     auto const earlier = std::exchange(known->triggers, {});
     for (schema::trigger_descriptor const& trigger : table.triggers) {
         if (!trigger.is_for(event) || !trigger.fires(as_replica)) continue;
@@ -264,6 +276,7 @@ void running_statement::begin_rows(schema::table_layout const& layout, trigger_e
             std::ranges::none_of(trigger.columns, is_assigned))
             continue;
         known->triggers.push_back(&trigger);
+        known->keeps_old |= !trigger.old_table.empty(), known->keeps_new |= !trigger.new_table.empty();
         trigger_firing const firing{session_, table, trigger, event, nullptr, nullptr, before_levels_};
         if (is_first && trigger.before && !trigger.each_row && firing.is_wanted()) firing.run();
     }
@@ -304,7 +317,9 @@ bool running_statement::before_row(schema::table_layout const& layout, std::stri
 
 void running_statement::after_row(schema::table_layout const& layout, schema::row_reference const* before,
                                   schema::row_reference const* after, std::size_t turn) {
-    queue::change const& known = *queue_->find(layout, event_of_rows(before != nullptr, after != nullptr));
+    queue::change& known = *queue_->find(layout, event_of_rows(before != nullptr, after != nullptr));
+    if (before && known.keeps_old) known.transitions.before.add(*layout.table, *before);
+    if (after && known.keeps_new) known.transitions.after.add(*layout.table, *after);
     for (auto const* const trigger : known.triggers) {
         if (trigger->before || !trigger->each_row ||
             !trigger_firing{session_, *layout.table, *trigger, known.event, before, after}.is_wanted())
@@ -326,8 +341,8 @@ void running_statement::fire(std::size_t turn) {
         queue::waiting const next = queue_->events.front();
         queue_->events.pop_front();
         if (next.trigger->each_row || next.end == next.cause->ends)
-            queue_->firing.run(session_, *next.cause->layout, *next.trigger, next.cause->event, next.before,
-                               next.after);
+            queue_->firing.run(session_, *next.cause->layout, *next.trigger, next.cause->event, next.before, next.after,
+                               &next.cause->transitions);
     }
 }
 

@@ -3,13 +3,13 @@
 /// The binder's side of it is `binding::whole_variable`.
 #pragma once
 
-#include <phantomdb/base/error.hpp>
-#include <phantomdb/schema/catalog.hpp>
+#include <phantomdb/schema/implied_types.hpp>
 #include <phantomdb/sql/result_column.hpp>
+#include <phantomdb/value/record.hpp>
 #include <phantomdb/value/value.hpp>
 
 #include <memory>
-#include <optional>
+#include <string_view>
 #include <vector>
 
 namespace phantomdb::sql::pl {
@@ -23,40 +23,47 @@ struct record_variable {
     bool is_present = false;  ///< false: the record is NULL, and so are its fields
 };
 
-/// The fields of a row type; none for `record`.
-inline std::vector<result_column> fields_of_type(schema::catalog const& catalog,
-                                                 schema::declared_type const& declared) {
-    std::vector<result_column> fields;
-    auto const add = [&](auto const& relation) {
-        if (!relation) return;
-        for (schema::column_descriptor const& column : relation->columns) {
-            if (!column.dropped) fields.push_back({column.name, column.type, 0, 0});
-        }
-    };
-    add(catalog.table(declared.relation));
-    add(catalog.view(declared.relation));
-    return fields;
+inline std::vector<result_column> columns_of_record(record_type const& type) {
+    std::vector<result_column> columns;
+    for (auto const& field : type.fields) {
+        columns.push_back({field.name, field.type, 0, 0});
+        if (field.type.modifier < -1) columns.back().type.modifier = -1;  // a shape that only its statement knew
+    }
+    return columns;
 }
 
-/// Whether a result is one column of a composite type.
-inline bool is_whole_row(std::vector<result_column> const& columns) {
-    return columns.size() == 1 && facts(columns[0].type.id).pg_name == "record";
+/// None for 0.
+inline std::vector<result_column> fields_of_type(schema::catalog const& catalog, schema::object_id row_type) {
+    auto const type = schema::describe_record(catalog, row_type);
+    return type ? columns_of_record(*type) : std::vector<result_column>{};
 }
 
-inline error no_whole_rows() { return {errc::feature_not_supported, "whole rows are not supported as values"}; }
-
-/// The type of the values of a declared type.
-inline sql_type value_type_of(schema::catalog const&, schema::declared_type const& declared) {
-    if (declared.is_row()) throw no_whole_rows();
-    return declared.type;
+inline schema::declared_type declared_row(schema::object_id row_type) {
+    return {{type_id::record, static_cast<std::int32_t>(row_type)}};
 }
 
-/// One value of type `declared`, a row type, for a record that is present.
-inline value value_of_record(schema::catalog const&, schema::declared_type const&, record_variable const&) {
-    throw no_whole_rows();
+inline value value_of_record(schema::declared_type const& declared, record_variable const& row) {
+    if (!row.is_present) return value(declared.value_type());
+    record_type type{declared.row_type(), {}};
+    if (type.id == 0) {
+        for (result_column const& column : *row.shape) type.fields.push_back({column.name, column.type});
+    }
+    record_builder record(type);
+    for (std::size_t i = 0; i < row.fields.size(); ++i) record.add((*row.shape)[i].type, row.fields[i].get());
+    return value(declared.value_type(), datum{record.bytes()});
 }
 
-/// The fields of a value that is not NULL; nothing where its type is not composite.
-inline std::optional<record_variable> record_of_value(schema::catalog const&, sql_type, datum) { return std::nullopt; }
+inline record_variable record_of_value(std::string_view bytes, format_settings const& formats) {
+    record_value record(bytes);
+    auto columns = std::make_shared<std::vector<result_column>>(columns_of_record(*record.describe(formats)));
+    record_variable row{columns, {}, true};
+    for (result_column& column : *columns) {
+        record_field const field = record.next();
+        if (!field.cell.null && field.type.id != column.type.id)
+            column.type = field.type;  // the type was altered since
+        row.fields.emplace_back().assign(column.type, field.cell);
+    }
+    return row;
+}
 
 }  // namespace phantomdb::sql::pl

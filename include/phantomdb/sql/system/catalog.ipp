@@ -222,6 +222,7 @@ std::string_view action_letter(schema::referential_action action) {
 }
 
 void fill_constraint(system_rows& rows) {
+    add_trigger_constraints(rows);
     rows.each_table([&](schema::table_descriptor const& table) {
         for (auto const& index : table.indexes) {
             if (!index.constraint) continue;

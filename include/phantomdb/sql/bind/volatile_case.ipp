@@ -1,0 +1,32 @@
+/// @file Implements `CASE random() WHEN …`, whose subject must be computed once for all of its comparisons.
+#pragma once
+
+#include <phantomdb/plan/expression_facts.hpp>
+#include <phantomdb/sql/bind/binding.hpp>
+
+#include <cstdint>
+#include <vector>
+
+namespace phantomdb::sql {
+
+/// Where the subject is volatile, replaces `subject = a`, `subject = b`, … by `n = 1`, `n = 2`, … and returns true. The executors
+/// compute n, the place of the subject among the values, once.
+bool binding::number_branches(node subject, std::vector<node>& conditions) {
+    if (conditions.size() < 2 || !plan::is_volatile(q_.view(), subject)) return false;
+    std::vector<node> values{subject};
+    for (node const test : conditions) values.push_back(argument(test, 1));
+    auto const common = try_common_type(values);
+    if (!common || is_array(*common) || !is_known_type(array_of(*common))) return false;
+    sql_type const wanted = meant_by(*common, values);
+    for (node& one : values) {
+        if ((one = coerce(one, wanted, coercion::implicit)) == none) return false;
+    }
+    subject = std::exchange(values[0], add_null(wanted));  // a NULL subject finds this, and no WHEN NULL
+    node const number = inline_expression("nullif(pg_catalog.array_position(arg1, arg2) - 1, 0)",
+                                          {function_call(function_id::array_of_elements, values, -1), subject});
+    std::int64_t place = 0;
+    for (node& test : conditions) test = operation("=", number, add_literal({type_id::int4}, datum{++place}, -1), -1);
+    return true;
+}
+
+}  // namespace phantomdb::sql

@@ -1,0 +1,43 @@
+-- CREATE AGGREGATE.
+create table t (k int, n int, w text);
+insert into t values (1, 1, 'b'), (1, 2, 'a'), (1, 3, 'a'), (2, null, null), (2, 5, 'c');
+create function _group_concat(text, text) returns text language sql immutable
+  as $$ select case when $2 is null then $1 when $1 is null then $2 else $1 || ', ' || $2 end $$;
+create aggregate public.group_concat(text) (sfunc = public._group_concat, stype = text);
+select k, group_concat(w order by n), group_concat(distinct w), group_concat(w) filter (where n > 2) from t group by k order by k;
+select group_concat(w) from t where false;
+select n, group_concat(w) over (order by n rows 1 preceding) from t order by n;
+select k from t group by rollup (k) having group_concat(w) = 'c';
+select 1 from t where group_concat(w) = '';
+select k, group_concat(w) from t;
+select * from group_concat('a');
+create function first_of(anyelement, anyelement) returns anyelement language sql strict as 'select $1';
+create aggregate first(anyelement) (sfunc = first_of, stype = anyelement, parallel = safe);
+select first(n order by n desc), first(array[n] order by n), first(t order by n desc) from t;
+create aggregate joined(anycompatiblearray) (sfunc = array_cat, stype = anycompatiblearray, initcond = '{}');
+select joined(array[k, n] order by n), joined(array[w]) filter (where false) from t;
+create function middle(numeric[]) returns numeric language sql as 'select x from unnest($1) x order by 1 offset cardinality($1) / 2 limit 1';
+create aggregate median(numeric) (sfunc = array_append, stype = numeric[], finalfunc = middle, initcond = '{}');
+create function weigh(int, int, int) returns int language sql strict as 'select $1 + $2 * $3';
+create aggregate weighted(int, int) (sfunc = weigh, stype = int, initcond = -1);
+create function next_of(int) returns int language sql as 'select $1 + 1';
+create aggregate tally(*) (sfunc = next_of, stype = int, initcond = 0);
+create aggregate divisor (basetype = int, sfunc = gcd, stype = int);
+select median(n), weighted(k, n), tally(*), divisor(n * 6) from t;
+select aggfnoid, aggtransfn, aggfinalfn, agginitval, prokind, pg_get_function_result(oid) from pg_aggregate join pg_proc on oid = aggfnoid
+where proname in ('median', 'first', 'weighted', 'joined') order by proname;
+create aggregate wrong(int) (sfunc = missing, stype = int);
+create aggregate wrong(int) (sfunc = gcd, stype = int, initcond = 'x');
+create aggregate wrong(int) (sfunc = gcd);
+create aggregate wrong(*) (sfunc = length, stype = text);
+create view v as select group_concat(w order by n) from t;
+alter aggregate group_concat(text) rename to listed;
+alter function _group_concat rename to appended;
+comment on aggregate listed(text) is 'with commas';
+select * from v;
+drop function listed(text);
+drop aggregate next_of(int);
+drop function appended;
+drop function appended cascade;
+drop aggregate tally(*), first(anyelement);
+drop aggregate if exists listed(text);
