@@ -104,6 +104,26 @@ drop function if exists pg_temp.testfunc();
 -- Routines beside views, temporary tables, ranges and collations.
 create view named as select name, id from people where name is not null;
 update named set name = 'Di' where id = 5 returning *;
+create table counts (id int primary key, n int);
+insert into counts values (1, 1), (2, 2);
+do $$
+declare c cursor for select n from counts order by id for update; other refcursor;
+begin
+  for r in c loop raise notice '%', r; update counts set n = r.n * 10 where current of c; end loop;
+  open other for select n from counts where id = 1;
+  move other;
+  delete from counts where current of other;
+end $$;
+do $$
+declare c cursor for select generate_series(3, 6) g;
+begin
+  for r in c loop
+    begin perform 1 / 0; exception when others then insert into counts values (r.g); end;
+    if r.g % 2 = 0 then commit; else rollback; end if;
+  end loop;
+end $$;
+select * from counts order by id;
+delete from named where current of c;
 create function scratch() returns bigint language plpgsql as $$
 begin
   create temp table numbers on commit drop as select generate_series(1, 3) n;

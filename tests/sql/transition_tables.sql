@@ -7,6 +7,7 @@ create function told() returns trigger language plpgsql as $$
 begin
   if tg_op = 'INSERT' then
     insert into history select id, v from added;
+    execute 'insert into history select id + $1, v from added' using 100;
     raise notice 'added %', (select json_agg(a order by id) from added a);
   elsif tg_op = 'UPDATE' then
     raise notice 'changed %', (select string_agg(o.v || '>' || added.v, ',' order by id) from removed o join added using (id));

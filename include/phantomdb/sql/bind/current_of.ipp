@@ -40,9 +40,11 @@ void binding::add_change_condition(ast written, std::vector<node>& into) {
         return add_conjuncts(condition(written, clause::where, "WHERE"), into);
     made_.cacheable = false;
     scope_item const& item = scope_->items.front();
+    if (!item.table) throw error(errc::feature_not_supported, "WHERE CURRENT OF on a view is not implemented");
+    std::string_view const name = written.text("cursor_name");
     std::vector<value> key;
     try {
-        key = context_.cursor_key(written.text("cursor_name"), *item.table);
+        key = context_.cursor_key(context_.variables ? context_.variables->cursor_named(name) : name, *item.table);
     } catch (error const& wrong) {
         made_.refusal = wrong;  // a statement may be prepared before its cursor is there
     }

@@ -77,10 +77,14 @@ node binding::insert_rows(ast statement, shared_table const& table, std::vector<
     };
     if (lists.size() == 1) {  // one row needs no relation of its own
         ast_list items = lists.front().list("items");
-        if (context_.variables && std::ranges::any_of(items, is_star)) {  // VALUES (NEW.*)
+        auto const expands = [](ast item) {
+            return is_star(item) || (item.is("A_Indirection") && item.list("indirection").back().is("A_Star"));
+        };
+        if (std::ranges::any_of(items, expands)) {  // VALUES (NEW.*), VALUES ($1.*)
+            clause_entry entered(*this, where);
             std::vector<target> parts;
             for (ast item : items) {
-                if (is_star(item) && expand_variable(item, parts)) continue;
+                if (expand_fields(item, parts)) continue;
                 parts.push_back({{}, item.is("SetToDefault") ? none : expression(item, where)});
             }
             if (parts.size() > columns.size())

@@ -38,6 +38,8 @@ public:
     /// `names`: [label.]variable[.field], or "$1". The same name gets the same parameters each time. 42703, 55000.
     virtual std::optional<bound_variable> find(std::span<std::string_view const> names) = 0;
     virtual name_conflict on_conflict() const = 0;
+    /// The cursor that WHERE CURRENT OF means by a name, which may be that of a variable.
+    virtual std::string_view cursor_named(std::string_view written) const { return written; }
 
 protected:
     ~variable_names() = default;

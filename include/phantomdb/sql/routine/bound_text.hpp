@@ -31,6 +31,7 @@ public:
         prepared.script = text.script;
         prepared.parsed = text.parsed;
         prepared.variables = this;
+        prepared.has_row_keys = text.is_cursor;
         if (ast const part = parametrized_part(text.parsed.node)) {
             auto inner = std::make_shared<prepared_statement>(*inner_statement(prepared, part));
             inner->variables = this;
@@ -65,6 +66,9 @@ public:
         return answer;
     }
     name_conflict on_conflict() const override { return code_.on_conflict; }
+    std::string_view cursor_named(std::string_view written) const override {
+        return cursor.empty() ? written : std::string_view(cursor);
+    }
 
     /// 55000, 42703.
     static std::size_t field_number(variable const& record, row_shape const& shape, std::string const& field) {
@@ -85,6 +89,7 @@ public:
     std::optional<exec::row_program> simple;  ///< of one value that needs no tables: computed without a plan
     sql_type simple_type{};
     bool is_plain_insert = false;  ///< `insert_values` takes it
+    std::string cursor;            ///< the value of the variable behind WHERE CURRENT OF
 
 private:
     program const& code_;

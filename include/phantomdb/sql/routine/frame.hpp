@@ -161,6 +161,7 @@ private:
     int line_ = 0;
     std::string_view doing_;
     prepared_statement last_fetch_;
+    std::vector<std::string> loop_cursors_;  ///< of the running FOR loops
 };
 
 /// Adds a line to the CONTEXT of an error. Its position is not one in the client's text.

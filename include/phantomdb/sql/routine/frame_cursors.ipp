@@ -3,6 +3,7 @@
 
 #include <phantomdb/database/catalog/quoting.hpp>
 #include <phantomdb/sql/routine/frame.hpp>
+#include <phantomdb/sql/session/compiled_query.hpp>
 #include <phantomdb/sql/session/portal_rows.hpp>
 
 #include <cstdint>
@@ -35,6 +36,7 @@ void frame::open(step const& now) {
         throw error(error_in_assignment, "variable \"" + meant.name + "\" is declared CONSTANT");
     auto const& parameters = code_.variables[now.variables[0]].cursor_parameters;
     for (std::size_t i = 0; i < parameters.size(); ++i) assign_expression({parameters[i]}, *now.arguments[i]);
+    now.subject->is_cursor = !now.is_dynamic && now.subject->parsed.node.is("SelectStmt");
     query_result const answer = all_rows(now);
 
     auto shown = std::make_shared<prepared_statement>();
@@ -57,6 +59,13 @@ void frame::open(step const& now) {
         for (std::size_t c = 0; c < values.size(); ++c)
             values[c] = answer.rows.at(r, c).value, nulls[c] = answer.rows.at(r, c).null;
         cursor->rows->append(row);
+    }
+    if (now.subject->is_cursor) cursor->row_keys = compile(session_, bound(*now.subject)->prepared)->bound.row_keys;
+    if (!cursor->row_keys.empty()) {
+        std::vector<result_column> visible = *answer.columns;
+        visible.resize(cursor->row_keys.front().first_column);
+        cursor->rows->show_columns(visible.size());
+        cursor->columns = std::make_shared<std::vector<result_column> const>(std::move(visible));
     }
     session_.portals.emplace(name, std::move(cursor));
     held = value({type_id::text}, name);
@@ -86,12 +95,10 @@ void frame::fetch(step const& now) {
 frame::outcome frame::for_cursor(step const& now) {
     open(now);
     struct closing {
-        session_core& session;
+        frame& of;
         std::string name;
-        ~closing() { session.portals.erase(name); }
-    } const cursor{session_, cursor_name(now)};
-    portal& opened = *session_.portals.at(cursor.name);
-    opened.hold = opened.committed = true;  // the loop goes on after COMMIT and ROLLBACK
+        ~closing() { of.session_.portals.erase(name), of.loop_cursors_.pop_back(); }
+    } const cursor{*this, loop_cursors_.emplace_back(cursor_name(now))};
     return iterate(now, [&] {
         query_result const answer = fetch_from(cursor.name, "FETCH");
         if (answer.count > 0) assign_row(now.into, answer, 0);

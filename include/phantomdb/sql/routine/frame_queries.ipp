@@ -59,6 +59,23 @@ private:
     bound_text* known_;
 };
 
+/// What the statement of an EXECUTE can name in a trigger: the parameters of USING, and behind them the transition tables.
+class dynamic_names final : public variable_names {
+public:
+    void add(std::string name, sql_type type) { parts_.push_back({std::move(name), type, parts_.size()}); }
+
+    std::optional<bound_variable> find(std::span<std::string_view const> names) override {
+        for (bound_variable::part const& part : parts_) {
+            if (names.size() == 1 && part.name == names[0]) return bound_variable{{part}};
+        }
+        return std::nullopt;
+    }
+    name_conflict on_conflict() const override { return name_conflict::use_column; }
+
+private:
+    std::vector<bound_variable::part> parts_;
+};
+
 bool consists_of(bound_statement const& bound, query::relation_kind kind) {
     return std::ranges::all_of(bound.query.view().relations, [&](query::relation const& part) {
         return (part.kind == kind || part.kind == query::relation_kind::nothing) &&
@@ -158,6 +175,15 @@ std::shared_ptr<bound_text> frame::bind_anew(sql_text& text) {
     try {
         bind_context context = session_.binding();
         context.variables = next.get();
+        // Such a statement is bound for each run. The key is read when it is compiled.
+        context.cursor_key = [](auto, auto const&) { return std::vector<value>{}; };
+        if (node["whereClause"].is("CurrentOfExpr")) {
+            std::string_view const name[] = {node["whereClause"].text("cursor_name")};
+            auto const named = code_.find(text.names, name);
+            if (named && code_.variables[named->variable].declared.pseudo == schema::pseudo_type::refcursor &&
+                !scalar(named->variable).is_null())
+                next->cursor = scalar(named->variable).raw().t;
+        }
         bound_statement const query = sql::bind(node, text.script.text(), context);
         if (!query.cacheable) next->catalog_version = 0;
         if (next->prepared.inner) return text.bound = next;
@@ -274,6 +300,13 @@ query_result frame::run_dynamic(step const& now, std::size_t most) {
     }
     std::vector<nullable_datum> parameters;
     for (value const& held : values) parameters.push_back(held.get());
+    dynamic_names names;
+    for (std::size_t i = 0; i < types.size(); ++i) names.add(std::string("$").append(std::to_string(i + 1)), types[i]);
+    for (std::size_t const number : {code_.old_table, code_.new_table}) {
+        if (number == 0) continue;
+        names.add(code_.variables[number].name, types.emplace_back(code_.variables[number].declared.type));
+        parameters.push_back(scalar(number).get());
+    }
     query_result answer;
     try {
         parsed_script const script = parse(*text);
@@ -286,9 +319,12 @@ query_result frame::run_dynamic(step const& now, std::size_t most) {
             prepared.script = script;
             prepared.parsed = part;
             prepared.given_types = types;
+            // A cursor would outlive `names`.
+            if (types.size() > values.size() && !part.node.is("DeclareCursorStmt")) prepared.variables = &names;
             if (ast const query = parametrized_part(part.node)) {
                 auto inner = std::make_shared<prepared_statement>(*inner_statement(prepared, query));
                 inner->given_types = types;
+                inner->variables = prepared.variables;
                 prepared.inner = std::move(inner);
             }
             begin_statement();

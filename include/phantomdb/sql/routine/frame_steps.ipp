@@ -222,6 +222,12 @@ void frame::end_transaction(step const& now) {
     if (guarded_blocks_ > 0)
         throw error(invalid_transaction_termination,
                     std::string(now.flag ? "cannot commit" : "cannot roll back") + " while a subtransaction is active");
+    for (frame const* running = this; running != nullptr; running = running->caller) {
+        for (std::string const& name : running->loop_cursors_) {  // their loops go on
+            auto const cursor = session_.portals.find(name);
+            if (cursor != session_.portals.end()) cursor->second->hold = cursor->second->committed = true;
+        }
+    }
     auto modes = std::tie(session_.level, session_.level_name, session_.read_only, session_.deferrable);
     std::tuple<mvcc::isolation, std::string_view, bool, bool> const before = modes;
     if (now.flag) session_.commit();

@@ -41,6 +41,7 @@ struct sql_text {
     std::string context;  ///< its line in the CONTEXT of an error
     visible_name const* names = nullptr;
     bool is_expression = false;
+    bool is_cursor = false;            ///< its rows get their keys as further columns, for WHERE CURRENT OF
     std::vector<std::size_t> records;  ///< where it is a record variable, or COALESCE of some
     std::shared_ptr<bound_text> bound;
 };
