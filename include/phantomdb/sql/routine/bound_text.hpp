@@ -31,6 +31,7 @@ public:
         prepared.script = text.script;
         prepared.parsed = text.parsed;
         prepared.variables = this;
+        prepared.has_row_keys = text.is_cursor;
         if (ast const part = parametrized_part(text.parsed.node)) {
             auto inner = std::make_shared<prepared_statement>(*inner_statement(prepared, part));
             inner->variables = this;
@@ -60,12 +61,15 @@ public:
         if (!named->field.empty()) return add_field(field_number(meant, shape, named->field)), answer;
         for (std::size_t i = 0; shape && i < shape->size(); ++i) add_field(i);
         answer.is_record = true;
-        answer.relation = meant.declared.relation;
+        answer.row_type = meant.declared.row_type();
         answer.is_present = part({}, {type_id::boolean}, presence);
         return answer;
     }
     bool is_definition() const override { return code_.is_definition; }
     name_conflict on_conflict() const override { return code_.on_conflict; }
+    std::string_view cursor_named(std::string_view written) const override {
+        return cursor.empty() ? written : std::string_view(cursor);
+    }
 
     /// 55000, 42703.
     static std::size_t field_number(variable const& record, row_shape const& shape, std::string const& field) {
@@ -86,6 +90,7 @@ public:
     std::optional<exec::row_program> simple;  ///< of one value that needs no tables: computed without a plan
     sql_type simple_type{};
     bool is_plain_insert = false;  ///< `insert_values` takes it
+    std::string cursor;            ///< the value of the variable behind WHERE CURRENT OF
 
 private:
     program const& code_;

@@ -59,6 +59,23 @@ private:
     bound_text* known_;
 };
 
+/// What the statement of an EXECUTE can name in a trigger: the parameters of USING, and behind them the transition tables.
+class dynamic_names final : public variable_names {
+public:
+    void add(std::string name, sql_type type) { parts_.push_back({std::move(name), type, parts_.size()}); }
+
+    std::optional<bound_variable> find(std::span<std::string_view const> names) override {
+        for (bound_variable::part const& part : parts_) {
+            if (names.size() == 1 && part.name == names[0]) return bound_variable{{part}};
+        }
+        return std::nullopt;
+    }
+    name_conflict on_conflict() const override { return name_conflict::use_column; }
+
+private:
+    std::vector<bound_variable::part> parts_;
+};
+
 bool consists_of(bound_statement const& bound, query::relation_kind kind) {
     return std::ranges::all_of(bound.query.view().relations, [&](query::relation const& part) {
         return (part.kind == kind || part.kind == query::relation_kind::nothing) &&
@@ -137,6 +154,7 @@ std::shared_ptr<bound_text> frame::bound(sql_text& text) {
         known->settings_version != session_.settings.binding_version())
         return bind_anew(text);
     for (auto const source : known->sources) {
+        if (source.field == bound_text::scalar) continue;
         row_shape& before = known->shapes[source.variable];
         row_shape const& shape = slots_[source.variable].record.shape;
         if (before == shape) continue;
@@ -157,6 +175,15 @@ std::shared_ptr<bound_text> frame::bind_anew(sql_text& text) {
     try {
         bind_context context = session_.binding();
         context.variables = next.get();
+        // Such a statement is bound for each run. The key is read when it is compiled.
+        context.cursor_key = [](auto, auto const&) { return std::vector<value>{}; };
+        if (node["whereClause"].is("CurrentOfExpr")) {
+            std::string_view const name[] = {node["whereClause"].text("cursor_name")};
+            auto const named = code_.find(text.names, name);
+            if (named && code_.variables[named->variable].declared.pseudo == schema::pseudo_type::refcursor &&
+                !scalar(named->variable).is_null())
+                next->cursor = scalar(named->variable).raw().t;
+        }
         bound_statement const query = sql::bind(node, text.script.text(), context);
         if (!query.cacheable) next->catalog_version = 0;
         if (next->prepared.inner) return text.bound = next;
@@ -188,15 +215,14 @@ typed_datum frame::evaluate(sql_text& text) {
         return typed_datum{type, cell};
     };
     if (known->simple) {
-        boost::container::small_vector<datum, 8> values;
-        boost::container::small_vector<std::uint8_t, 8> nulls;
-        for (auto const source : known->sources) {
-            nullable_datum const cell = parameter(source);
-            values.push_back(cell.value);
-            nulls.push_back(cell.null);
+        std::size_t const count = known->sources.size();
+        if (operands_.size() < count) operands_.resize(count), operand_nulls_.resize(count);
+        for (std::size_t i = 0; i < count; ++i) {
+            nullable_datum const cell = parameter(known->sources[i]);
+            operands_[i] = cell.value, operand_nulls_[i] = cell.null;
         }
         exec::call_context call = session_.call(memory_);
-        nullable_datum const cell = known->simple->run(call, {values.data(), nulls.data()});
+        nullable_datum const cell = known->simple->run(call, {operands_.data(), operand_nulls_.data()});
         // A constant lies in `known`, which a recursive call may have replaced.
         return known == text.bound ? typed_datum{known->simple_type, cell} : kept(known->simple_type, cell);
     }
@@ -274,6 +300,13 @@ query_result frame::run_dynamic(step const& now, std::size_t most) {
     }
     std::vector<nullable_datum> parameters;
     for (value const& held : values) parameters.push_back(held.get());
+    dynamic_names names;
+    for (std::size_t i = 0; i < types.size(); ++i) names.add(std::string("$").append(std::to_string(i + 1)), types[i]);
+    for (std::size_t const number : {code_.old_table, code_.new_table}) {
+        if (number == 0) continue;
+        names.add(code_.variables[number].name, types.emplace_back(code_.variables[number].declared.type));
+        parameters.push_back(scalar(number).get());
+    }
     query_result answer;
     try {
         parsed_script const script = parse(*text);
@@ -286,9 +319,12 @@ query_result frame::run_dynamic(step const& now, std::size_t most) {
             prepared.script = script;
             prepared.parsed = part;
             prepared.given_types = types;
+            // A cursor would outlive `names`.
+            if (types.size() > values.size() && !part.node.is("DeclareCursorStmt")) prepared.variables = &names;
             if (ast const query = parametrized_part(part.node)) {
                 auto inner = std::make_shared<prepared_statement>(*inner_statement(prepared, query));
                 inner->given_types = types;
+                inner->variables = prepared.variables;
                 prepared.inner = std::move(inner);
             }
             begin_statement();
@@ -354,6 +390,12 @@ void frame::execute(step const& now) {
     assign_row(now.into, answer, 0);
 }
 
+bool frame::is_whole_result(std::vector<result_column> const& columns) const {
+    if (columns.size() != 1 || columns[0].type.id != type_id::record || code_.routine->is_procedure) return false;
+    schema::object_id const wanted = code_.variables[program::result].declared.row_type();
+    return wanted == 0 || columns[0].type.modifier < 0 || oid_of(columns[0].type) == wanted;
+}
+
 /// 42P13 unless the last statement of a body in SQL gives what can be assigned to the result.
 void frame::require_sql_result(std::vector<result_column> const* columns) const {
     variable const& result = code_.variables[program::result];
@@ -363,6 +405,7 @@ void frame::require_sql_result(std::vector<result_column> const* columns) const 
             .with_detail(std::move(detail));
     };
     auto const fits = [](sql_type from, sql_type to) {
+        if (from.id == to.id && holds_records(to.id) && (from.modifier < 0 || to.modifier < 0)) return true;
         cast_context const how = castable(from.id, to.id);
         return from.id == to.id ? oid_of(from) == oid_of(to)
                                 : how == cast_context::implicit || how == cast_context::assignment;
@@ -374,7 +417,7 @@ void frame::require_sql_result(std::vector<result_column> const* columns) const 
         if (!fits(columns->front().type, result.declared.type))
             refuse("Actual return type is " + type_in_message(session_, columns->front().type) + ".");
     }
-    if (!result.shape || is_whole_row(*columns)) return;
+    if (!result.shape || is_whole_result(*columns)) return;
     for (std::size_t i = 0; i < columns->size(); ++i) {
         if (i == result.shape->size()) refuse("Final statement returns too many columns.");
         sql_type const from = (*columns)[i].type, to = (*result.shape)[i].type;
