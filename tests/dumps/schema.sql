@@ -89,3 +89,75 @@ insert into customer (name, tags, token, seen, made) values
     ('Ada', '{a,"b c"}', null, '2020-01-02 03:04:05.678+00', null), (E'tab\tand\\', null, null, 'infinity', '1999-12-31');
 insert into shop."Order" (customer, state, history, code, cost, pieces, picture, wait) values
     (1, 'paid', '{new}', 'AB', 9.99, 2, '\x00ff', '1 day 02:03'), (2, 'it''s gone', null, null, 0, 12, null, null);
+
+-- Names are such that the order of the alphabet, which pg_dump falls back on, is the wrong one.
+create extension citext;
+create extension hstore with schema shop;
+create extension pg_trgm;
+create collation shop.caseless (provider = icu, locale = 'und-u-ks-level2', deterministic = false);
+create collation shop.german (provider = icu, locale = 'de');
+alter collation shop.german owner to keeper;
+create domain word as text collate shop.german;
+create domain email as citext;
+create type address as (street varchar(20), feeling mood, rents price[], mail citext);
+comment on type address is 'where to';
+grant usage on type address to reader;
+create table visitor (id int, name text);
+create type arrival as (who visitor, home address);
+create table archive (one visitor, many visitor[], came arrival);
+
+create function twice(n int) returns int language sql immutable strict parallel safe return n * 2;
+create function twice(t text) returns text language sql immutable as 'select t || t';
+create table shop.stay (
+    room int primary key deferrable,
+    bed int default twice(1) check (twice(bed) < 100),
+    nights daterange default 'empty',
+    floors int4multirange,
+    mail citext unique default 'a@b',
+    others citext[],
+    wishes shop.hstore default '',
+    guest text collate shop.caseless,
+    town text collate "C",
+    greeting word,
+    home address,
+    notes jsonb,
+    host inet,
+    flags bit(3) default b'101',
+    unique (bed, town) deferrable initially deferred
+);
+create unique index by_town on shop.stay (lower(town), bed desc) include (host) nulls not distinct where bed > 0;
+create index by_pattern on shop.stay (town text_pattern_ops);
+create index by_german on shop.stay (town collate shop.german);
+create index by_double on shop.stay (twice(bed), (notes ->> 'a'));
+create index by_notes on shop.stay using gin (notes jsonb_path_ops) with (fastupdate = off);
+create index by_trigram on shop.stay using gin (town gin_trgm_ops);
+create index by_nights on shop.stay using gist (nights);
+create view addresses as select (home).street, twice(bed), row(1, 'a')::visitor as who, shop.akeys(wishes) from shop.stay;
+
+create function shop.total(who citext, least_cost price default 1, feeling mood default 'sad', out amount numeric, out pieces int)
+    language plpgsql stable security definer cost 5 set search_path = shop, public as $$ begin amount := 1; pieces := 2; end $$;
+alter function shop.total owner to keeper;
+revoke execute on function shop.total from public;
+grant execute on function shop.total to reader;
+comment on function shop.total is 'of one customer';
+create function all_visitors(variadic ids int[]) returns setof visitor language sql rows 3 as 'select * from public.visitor';
+create function pairs(shop.hstore, anyelement) returns table (k text, home address) language plpgsql as 'begin return; end';
+create function admit(who text) returns int begin atomic
+    insert into visitor values (nextval('tickets'), who::citext);
+    with known as (select id from visitor where name <> 'sad'::mood::text) select twice(max(id)) from known;
+end;
+create procedure shop.tidy(inout n int) language plpgsql as 'begin n := 0; commit; end';
+comment on procedure shop.tidy is 'at night';
+alter default privileges for role keeper revoke execute on functions from public;
+
+create function shout() returns trigger language plpgsql as $$ begin new.name := new.name || '!'; return new; end $$;
+create trigger loud before insert or update of name on visitor for each row when (twice(new.id) > 0) execute function shout('it''s', 2);
+create constraint trigger late after update on visitor deferrable initially deferred for each row execute function shout();
+create trigger idle after delete or truncate on visitor execute function shout();
+alter table visitor disable trigger idle, enable always trigger late;
+comment on trigger loud on visitor is 'not again when a dump is loaded';
+
+insert into visitor values (1, 'Bo');
+insert into archive select v, array[v], row(v, null)::arrival from visitor v;
+insert into shop.stay values (1, 2, '[2020-01-01,2020-01-05]', '{[1,3),[7,9)}', 'Bo@X', '{A,b}', 'tea=>"very hot",cake=>NULL', 'Bo', 'Ulm',
+                              'Grüß Gott', '("Long Road",sad,"{1,2}",A)', '{"a":"b"}', '10.0.0.1/8', b'010');

@@ -13,18 +13,10 @@ inline constexpr system_view catalog_views[] = {
         typsend regproc = coalesce(to_regproc(left(typoutput::text, -3) || 'send')::oid, 0);
         typanalyze regproc = 0; typalign char = case typlen when 1 then 'c' when 2 then 's' when 8 then 'd' else 'i' end;
         typstorage char = case when typlen < 0 then 'x' else 'p' end; typdefaultbin text = typdefault)"},
-    {1255, "pg_proc", R"(prolang oid = 12; procost float4 = 1; prorows float4 = case when proretset then 1000 else 0 end; provariadic oid = 0;
-        prosupport regproc = 0; prosecdef bool = false; proleakproof bool = false; proparallel char = 'u'; pronargdefaults int2 = 0;
-        proallargtypes _oid; proargmodes _char; proargnames _text; proargdefaults text; protrftypes _oid; probin text; prosqlbody text;
-        proconfig _text; proacl _text; prokind char = 'f'; proisstrict bool = true; proretset bool = false; provolatile char = 's';
-        pronargs int2 = 0; prorettype oid = 2283; proargtypes oidvector = ''; prosrc text = proname)"},
     {1262, "pg_database", "datfrozenxid xid = '0'; datminmxid xid = '0'"},
     {2606, "pg_constraint", "conpfeqop _oid; conppeqop _oid; conffeqop _oid; confdelsetcols _int2; conexclop _oid"},
     {2616, "pg_opclass", "opcowner oid = 10; opcfamily oid = 0; opcintype oid = 0; opckeytype oid = 0"},
     {2618, "pg_rewrite", "ev_qual text; ev_action text"},
-    {2620, "pg_trigger", "tgnargs int2; tgattr int2vector; tgargs bytea; tgqual text; tgoldtable; tgnewtable"},
-    {3456, "pg_collation", "colliculocale text; collversion text"},
-    {3541, "pg_range", "rngcanonical regproc = 0; rngsubdiff regproc = 0"},
     {12005, "pg_stat_activity", R"(leader_pid int4; client_hostname text; client_port int4; xact_start timestamptz; state_change timestamptz;
         wait_event_type text = case when state like 'idle%' then 'Client' end; wait_event text = case when state like 'idle%' then 'ClientRead' end;
         backend_xid xid; backend_xmin xid; query_id int8)"},
@@ -44,6 +36,7 @@ inline constexpr system_view catalog_views[] = {
         (select 1259, oid, relowner, relacl from pg_class where relkind in ('r', 'v', 'S')
          union all select 2615, oid, nspowner, nspacl from pg_namespace
          union all select 1247, oid, typowner, typacl from pg_type where typtype in ('d', 'e')
+             or typrelid in (select oid from pg_class where relkind = 'c')
          union all select 1255, oid, proowner, proacl from pg_proc) o (class, id, holder, acl)
         cross join lateral (select holder union select grantee from aclexplode(acl)) r (who)
         join pg_database d on d.datname = current_database() where id >= 16384 and r.who >= 16384)"},

@@ -22,7 +22,6 @@ inline constexpr system_view empty_catalog_tables[] = {
     {2613, "pg_largeobject", R"(loid oid; pageno int4; data bytea)"},
     {2995, "pg_largeobject_metadata", R"(oid oid; lomowner oid; lomacl _text)"},
     {6243, "pg_parameter_acl", R"(oid oid; parname text; paracl _text)"},
-    {2964, "pg_db_role_setting", R"(setdatabase oid; setrole oid; setconfig _text)"},
     {3596, "pg_seclabel", R"(objoid oid; classoid oid; objsubid int4; provider text; label text)"},
     {3592, "pg_shseclabel", R"(objoid oid; classoid oid; provider text; label text)"},
     {12301, "pg_seclabels", R"(objoid oid; classoid oid; objsubid int4; objtype text; objnamespace oid; objname text; provider text;

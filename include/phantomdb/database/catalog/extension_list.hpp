@@ -1,6 +1,6 @@
 /// @file Defines which of PostgreSQL's extensions are built in, and which of them a database has created. Private to the library.
 ///
-/// Their functions and types work without CREATE EXTENSION. It is kept for clients that ask, and for dumps, which PostgreSQL has to load.
+/// Their functions work without CREATE EXTENSION, their types (extension_types.hpp) do not.
 #pragma once
 
 #include <phantomdb/schema/catalog.hpp>

@@ -16,6 +16,8 @@
 #define PHANTOMDB_USABLE " (" PHANTOMDB_WRITABLE "or has_any_column_privilege(c.oid, 'select')) "
 #define PHANTOMDB_COLUMN PHANTOMDB_RELATION "join pg_attribute a on a.attrelid = c.oid and a.attnum > 0 and not a.attisdropped "
 #define PHANTOMDB_USABLE_COLUMN " (" PHANTOMDB_OWNED "or has_column_privilege(c.oid, a.attnum, 'select, insert, update, references')) "
+#define PHANTOMDB_UPDATABLE(column) PHANTOMDB_YES_IF("c.relkind = 'r' and c.oid >= 16384 or " \
+    "exists (select from phantomdb_updatable_columns u where u.attrelid = c.oid and u.attnum " column ")")
 #define PHANTOMDB_TABLE_NAME "table_* = n.nspname | c.relname;"
 
 // A constraint `k`, a routine `p`, a domain `d`.
@@ -31,7 +33,7 @@
 #define PHANTOMDB_TYPE_OF(id) " left join pg_type t on t.oid = " id " left join pg_namespace tn on tn.oid = t.typnamespace "
 #define PHANTOMDB_COLLATION_OF(id) " left join pg_collation co on co.oid = " id " and co.oid <> 100 left join pg_namespace con on con.oid = co.collnamespace "
 #define PHANTOMDB_DATA_TYPE R"(data_type varchar = case when t.typelem <> 0 and t.typlen = -1 then 'ARRAY' )" \
-    R"(when tn.nspname <> 'pg_catalog' or t.typname in ('citext', 'hstore') then 'USER-DEFINED' else format_type(t.oid, null) end;)"
+    R"(when tn.nspname <> 'pg_catalog' then 'USER-DEFINED' else format_type(t.oid, null) end;)"
 #define PHANTOMDB_LENGTHS(modifier) "character_maximum_length int4 = _pg_char_max_length(t.oid, " modifier ");" \
     "character_octet_length int4 = _pg_char_octet_length(t.oid, " modifier ");"
 #define PHANTOMDB_COLLATION "character_set_*; collation_* = con.nspname | co.collname;"
@@ -73,7 +75,7 @@ inline constexpr system_view information_views[] = {
     {13120, "information_schema_catalog_name", "catalog_name = datname", "pg_database where datname = current_database()"},
     // Without the schema of PhantomDB's own functions: programs that drop all that is the user's ask here.
     {13101, "schemata", "catalog_name = current_database(); schema_name = nspname; schema_owner = pg_get_userbyid(nspowner); default_character_set_*; sql_path varchar",
-        "pg_namespace where nspname <> 'phantom' and (pg_has_role(nspowner, 'usage') or has_schema_privilege(oid, 'create, usage'))"},
+        "pg_namespace where nspname <> 'phantom' and not pg_is_other_temp_schema(oid) and (pg_has_role(nspowner, 'usage') or has_schema_privilege(oid, 'create, usage'))"},
     {13121, "character_sets", R"(character_set_catalog; character_set_schema; character_set_name = 'UTF8'; character_repertoire = 'UCS';
         form_of_use = 'UTF8'; default_collate_catalog = datname; default_collate_schema; default_collate_name)",
         "pg_database where datname = current_database()"},
@@ -91,7 +93,7 @@ inline constexpr system_view information_views[] = {
     {13102, "tables", PHANTOMDB_TABLE_NAME R"(
         table_type varchar = case when c.relpersistence = 't' then 'LOCAL TEMPORARY' when c.relkind = 'v' then 'VIEW' else 'BASE TABLE' end;
         self_referencing_column_name; reference_generation varchar; user_defined_type_*;
-        is_insertable_into)" PHANTOMDB_YES_IF("c.relkind = 'r' and c.oid >= 16384") "is_typed varchar = 'NO'; commit_action varchar",
+        is_insertable_into)" PHANTOMDB_UPDATABLE("> 0") "is_typed varchar = 'NO'; commit_action varchar",
         PHANTOMDB_RELATION "where c.relkind in ('r', 'v') and n.nspname <> 'phantom' and" PHANTOMDB_USABLE},
     {13103, "columns", PHANTOMDB_TABLE_NAME R"(column_name = a.attname; ordinal_position int4 = a.attnum;
         column_default varchar = case when a.attgenerated = '' then pg_get_expr(f.adbin, f.adrelid) end;
@@ -104,15 +106,15 @@ inline constexpr system_view information_views[] = {
         identity_minimum varchar = s.seqmin; identity_cycle)" PHANTOMDB_YES_IF("s.seqcycle") R"(
         is_generated varchar = case when a.attgenerated = '' then 'NEVER' else 'ALWAYS' end;
         generation_expression varchar = case when a.attgenerated <> '' then pg_get_expr(f.adbin, f.adrelid) end;
-        is_updatable)" PHANTOMDB_YES_IF("c.relkind = 'r' and c.oid >= 16384"),
+        is_updatable)" PHANTOMDB_UPDATABLE("= a.attnum"),
         PHANTOMDB_COLUMN R"(left join pg_attrdef f on f.adrelid = a.attrelid and f.adnum = a.attnum
         left join pg_type d on d.oid = a.atttypid and d.typtype = 'd' left join pg_namespace dn on dn.oid = d.typnamespace
         left join phantomdb_identity_columns i on i.attrelid = a.attrelid and i.attnum = a.attnum left join pg_sequence s on s.seqrelid = i.seqrelid)"
         PHANTOMDB_TYPE_OF("coalesce(d.typbasetype, a.atttypid)") PHANTOMDB_COLLATION_OF("a.attcollation")
         "where c.relkind in ('r', 'v') and n.nspname <> 'phantom' and" PHANTOMDB_USABLE_COLUMN "order by c.oid, a.attnum"},
     {13108, "views", PHANTOMDB_TABLE_NAME "view_definition varchar = case when" PHANTOMDB_OWNED R"(then pg_get_viewdef(c.oid) end;
-        check_option varchar = 'NONE'; is_updatable varchar = 'NO'; is_insertable_into varchar = 'NO'; is_trigger_updatable varchar = 'NO';
-        is_trigger_deletable varchar = 'NO'; is_trigger_insertable_into varchar = 'NO')",
+        check_option varchar = 'NONE'; is_updatable)" PHANTOMDB_UPDATABLE("> 0") "is_insertable_into" PHANTOMDB_UPDATABLE("> 0") R"(
+        is_trigger_updatable varchar = 'NO'; is_trigger_deletable varchar = 'NO'; is_trigger_insertable_into varchar = 'NO')",
         PHANTOMDB_RELATION "where c.relkind = 'v' and n.nspname <> 'phantom' and" PHANTOMDB_USABLE},
     {13109, "sequences", R"(sequence_* = n.nspname | c.relname; data_type varchar = format_type(seqtypid, null);
         numeric_precision int4 = _pg_numeric_precision(seqtypid, -1); numeric_precision_radix int4 = 2; numeric_scale int4 = 0;
@@ -189,7 +191,8 @@ inline constexpr system_view information_views[] = {
     {13131, "parameters", PHANTOMDB_SPECIFIC_NAME R"(ordinal_position int4 = x.i;
         parameter_mode varchar = case p.proargmodes[x.i] when 'o' then 'OUT' when 't' then 'OUT' when 'b' then 'INOUT' else 'IN' end;
         is_result varchar = 'NO'; as_locator varchar = 'NO'; parameter_name = nullif(p.proargnames[x.i], '');)"
-        PHANTOMDB_DATA_TYPE PHANTOMDB_NO_SIZES PHANTOMDB_UDT("x.i") "parameter_default varchar",
+        PHANTOMDB_DATA_TYPE PHANTOMDB_NO_SIZES PHANTOMDB_UDT("x.i")
+        "parameter_default varchar = case when pg_has_role(p.proowner, 'usage') then pg_get_function_arg_default(p.oid, x.i::int) end",
         PHANTOMDB_ROUTINE "cross join unnest(coalesce(p.proallargtypes, p.proargtypes::oid[])) with ordinality x (id, i)" PHANTOMDB_TYPE_OF("x.id")
         "where pn.nspname <> 'phantom'"},
     // tgtype: 1 for each row, 2 before, 64 instead of; the other bits are events.
@@ -267,6 +270,7 @@ inline constexpr system_view information_views[] = {
 #undef PHANTOMDB_USABLE
 #undef PHANTOMDB_COLUMN
 #undef PHANTOMDB_USABLE_COLUMN
+#undef PHANTOMDB_UPDATABLE
 #undef PHANTOMDB_TABLE_NAME
 #undef PHANTOMDB_CONSTRAINT
 #undef PHANTOMDB_CONSTRAINT_NAME

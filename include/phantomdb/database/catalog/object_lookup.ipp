@@ -1,11 +1,13 @@
 /// @file Defines what database/catalog/object_lookup.hpp declares.
 #pragma once
 
+#include <phantomdb/database/catalog/extension_types.hpp>
 #include <phantomdb/database/catalog/function_ids.hpp>
 #include <phantomdb/database/catalog/object_lookup.hpp>
 #include <phantomdb/database/catalog/quoting.hpp>
 #include <phantomdb/database/catalog/routine_text.hpp>
 #include <phantomdb/database/catalog/value_functions.hpp>
+#include <phantomdb/database/catalog/valueless_types.hpp>
 #include <phantomdb/query/function_resolution.hpp>
 #include <phantomdb/schema/name_parts.hpp>
 
@@ -23,24 +25,6 @@ std::string dotted_name(std::vector<std::string> const& parts) {
 }
 
 // ---- types ----
-
-/// Types of PostgreSQL's that have names and no values here.
-struct named_type {
-    std::string_view name, pg_name;
-    std::uint32_t oid;
-};
-constexpr named_type types_without_values[] = {{"pg_node_tree", "pg_node_tree", 194},
-                                               {"aclitem", "aclitem", 1033},
-                                               {"refcursor", "refcursor", 1790},
-                                               {"cstring", "cstring", 2275},
-                                               {"\"any\"", "any", 2276},
-                                               {"anyarray", "anyarray", 2277},
-                                               {"trigger", "trigger", 2279},
-                                               {"internal", "internal", 2281},
-                                               {"anyelement", "anyelement", 2283},
-                                               {"anynonarray", "anynonarray", 2776},
-                                               {"anycompatible", "anycompatible", 5077},
-                                               {"anycompatiblearray", "anycompatiblearray", 5078}};
 
 /// The type of pg_catalog with this name; 0 where there is none.
 std::uint32_t type_called(std::string_view name, bool array) {
@@ -71,7 +55,9 @@ std::uint32_t made_type_called(name_space const& names, std::string_view schema,
         return !array ? made->id : schema::element_domain(*names.catalog, made->id + 1) ? made->id + 1 : 0;
     auto known = find_enumeration(names, schema, name);
     if (known && array) known->id = array_of(known->id);
-    return known ? oid_of(*known) : find_extension_type(name) ? type_called(name, array) : 0;
+    if (known) return oid_of(*known);
+    auto const built_in = find_extension_type(name);
+    return built_in && extension_of_type(names, *built_in) ? type_called(name, array) : 0;
 }
 
 /// The type that SQL means by `written`; 0 where there is none. `shown` is its name for messages.
@@ -346,7 +332,7 @@ void object_lookup::append(std::string& out, type_id type, std::uint32_t id) con
                 out += format_type(names, *known);
                 return;
             }
-            out += text_of_type(id);
+            out += extension_type_prefix(names, type_by_oid(id).id) + text_of_type(id);
             return;
         case type_id::regnamespace: {
             auto const schema = names.catalog->schema(id);

@@ -1,6 +1,7 @@
 /// @file Defines what database/catalog/routine_text.hpp declares.
 #pragma once
 
+#include <phantomdb/database/catalog/extension_types.hpp>
 #include <phantomdb/database/catalog/object_rights.hpp>
 #include <phantomdb/database/catalog/quoting.hpp>
 #include <phantomdb/database/catalog/routine_text.hpp>
@@ -60,6 +61,8 @@ std::string declared_type_text(name_space const& names, schema::declared_type co
     if (auto const table = names.catalog->table(declared.relation)) return relation_in_routine_text(names, *table);
     if (auto const view = names.catalog->view(declared.relation)) return relation_in_routine_text(names, *view);
     if (auto const domain = names.catalog->type(declared.domain)) return shown_name(names, *domain);
+    if (extension_of_type(names, declared.type.id))
+        return extension_type_prefix(names, declared.type.id) + format_type(declared.type);
     return declared.type.modifier < 0 ? std::string(facts(declared.type.id).name) : format_type(names, declared.type);
 }
 

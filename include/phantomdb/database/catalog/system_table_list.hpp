@@ -88,6 +88,8 @@
     X(2617, "pg_operator", "oid oid, oprname name, oprnamespace oid, oprowner oid, oprkind char, oprcanmerge bool, oprcanhash bool, oprleft oid, oprright oid, oprresult oid, oprcom oid, oprnegate oid, oprcode regproc, oprrest regproc, oprjoin regproc", fill_built_in_operators) \
     X(2605, "pg_cast", "oid oid, castsource oid, casttarget oid, castfunc oid, castcontext char, castmethod char", fill_built_in_casts) \
     X(12202, "phantomdb_identity_columns", "attrelid oid, attnum int2, seqrelid oid", fill_identity_columns) \
+    X(12206, "phantomdb_updatable_columns", "attrelid oid, attnum int2", fill_updatable_columns) \
+    X(12207, "phantomdb_parameter_defaults", "routine oid, place int4, expression text", fill_parameter_defaults) \
     X(12201, "phantomdb_log_files", "name text, size int8, modification timestamptz", fill_log_files)
 
 #define PHANTOMDB_INFORMATION_SCHEMA_TABLES(X) \

@@ -2,9 +2,11 @@
 #pragma once
 
 #include <phantomdb/database/catalog/catalog_text.hpp>
+#include <phantomdb/database/catalog/extension_types.hpp>
 #include <phantomdb/database/catalog/function_ids.hpp>
 #include <phantomdb/database/catalog/index_text.hpp>
 #include <phantomdb/database/catalog/part_comments.hpp>
+#include <phantomdb/database/catalog/valueless_types.hpp>
 #include <phantomdb/database/system/call.hpp>
 #include <phantomdb/schema/statistics_objects.hpp>
 #include <phantomdb/schema/temporary_schema.hpp>
@@ -141,6 +143,9 @@ private:
         if (arguments_[0].null) return {};
         if (auto const type = schema::describe_type(catalog_, oid(0)); type && type->domain)
             return made(shown_name(names(), *type));
+        for (valueless_type const& one : types_without_values) {
+            if (one.oid == oid(0)) return made(std::string(one.name));
+        }
         auto const found = type_with_oid(catalog_, oid(0));
         if (!found) return made(oid(0) == 0 ? "-" : "???");
         sql_type type = *found;
@@ -207,8 +212,13 @@ private:
     }
 
     nullable_datum type_visible() const {
-        auto const type = catalog_.type(catalog_.type(oid(0)) ? oid(0) : oid(0) - 1);  // or the elements of an array
-        return boolean(!type || find_made_type(names(), {}, type->labels.name) == type);
+        if (oid(0) < schema::first_user_id)
+            return boolean(extension_type_prefix(names(), type_by_oid(oid(0)).id).empty());
+        auto type = schema::describe_type(catalog_, oid(0));
+        if (!type || schema::element_domain(catalog_, oid(0)))
+            type = schema::describe_type(catalog_, oid(0) - 1);  // an array
+        auto const found = type ? find_made_type(names(), {}, type->labels.name) : nullptr;
+        return boolean(!type || (found && found->id == type->id));
     }
 
     nullable_datum statistics_visible() const {

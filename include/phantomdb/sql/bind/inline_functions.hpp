@@ -64,11 +64,14 @@ inline constexpr inline_function inline_functions[] = {
         when 'pg_rewrite' then (select concat('rule ', rulename, ' on view ', ev_class::regclass::text) from pg_rewrite where oid = arg2)
         when 'pg_attrdef' then (select concat('default value for column ', attname, ' of table ', adrelid::regclass::text)
             from pg_attrdef d join pg_attribute on attrelid = adrelid and attnum = adnum where d.oid = arg2) end)"},
-    {"pg_get_function_sqlbody", {"oid"}, "text", "(select prosqlbody from pg_proc where oid = arg1)"},
+    {"pg_get_function_arg_default", {"oid", "int4"}, "text", "(select expression from phantomdb_parameter_defaults where routine = arg1 and place = arg2)"},
     {"pg_get_viewdef", {"oid", "int4"}, "text", "pg_get_viewdef(arg1, arg2 is not null or null)"},
     {"pg_relation_filenode", {"regclass"}, "oid", "(select relfilenode from pg_class where oid = arg1 and relkind in ('r', 'i', 'S'))"},
-    {"pg_relation_is_updatable", {"regclass", "bool"}, "int4", "(select case relkind when 'r' then 28 else 0 end from pg_class where oid = arg1)"},
-    {"pg_column_is_updatable", {"regclass", "int2", "bool"}, "bool", "arg2 > 0 and pg_relation_is_updatable(arg1, arg3) <> 0"},
+    // The bits: 4 UPDATE, 8 INSERT, 16 DELETE.
+    {"pg_relation_is_updatable", {"regclass", "bool"}, "int4", R"(case when arg1::oid in (select oid from pg_class where relkind = 'r') then 28
+        else (select case count(*) when 0 then 0 when 1 then 16 else 28 end from phantomdb_updatable_columns where attrelid = arg1) end)"},
+    {"pg_column_is_updatable", {"regclass", "int2", "bool"}, "bool", R"(arg2 > 0 and (arg1::oid in (select oid from pg_class where relkind = 'r')
+        or exists (select from phantomdb_updatable_columns where attrelid = arg1 and attnum = arg2)))"},
     {"pg_index_column_has_property", {"regclass", "int4", "text"}, "bool", R"((select relam <> 405 and case lower(arg3) when 'orderable' then true
         when 'asc' then indoption[arg2 - 1] & 1 = 0 when 'desc' then indoption[arg2 - 1] & 1 = 1 when 'nulls_first' then indoption[arg2 - 1] & 2 = 2
         when 'nulls_last' then indoption[arg2 - 1] & 2 = 0 when 'distance_orderable' then false when 'returnable' then false

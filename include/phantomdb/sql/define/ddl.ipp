@@ -5,6 +5,7 @@
 #include <phantomdb/sql/define/enumeration.hpp>
 #include <phantomdb/sql/define/extensions.hpp>
 #include <phantomdb/sql/define/statistics.hpp>
+#include <phantomdb/sql/define/vain_statements.hpp>
 #include <phantomdb/sql/routine/define.hpp>
 
 namespace phantomdb::sql::ddl {
@@ -19,6 +20,7 @@ std::optional<std::string> define(session_core& session, prepared_statement cons
     if (auto tag = define_statistics(session, node, text)) return tag;
     if (auto tag = define_collation(session, node, text)) return tag;
     if (auto tag = define_composite(session, node, text)) return tag;
+    if (auto tag = run_vain_statement(session, node, text)) return tag;
     if (auto tag = define_extension(session, node)) return tag;
     if (auto tag = define_routine(session, prepared)) return tag;
     if (auto tag = define_trigger(session, node, text)) return tag;

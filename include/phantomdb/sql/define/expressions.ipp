@@ -94,7 +94,9 @@ ast name_of_sequence(ast call) {
     bool const counts = function == "nextval" || function == "currval" || function == "setval";
     if (!counts || call.list("args").empty()) return {};
     ast name = call.list("args").front();
-    while (name.is("TypeCast")) name = name["arg"];
+    for (; name.is("TypeCast"); name = name["arg"]) {
+        if (name["typeName"].names("names").back() == "text") return {};  // asks for a look-up at each call
+    }
     if (!name.is("A_Const") || !name.has("sval")) return {};
     std::string_view const written = name["sval"].text("sval");
     bool const is_id = written.find_first_not_of("0123456789") == written.npos;

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <phantomdb/base/error.hpp>
+#include <phantomdb/database/catalog/extension_types.hpp>
 #include <phantomdb/sql/bind/binder.hpp>
 #include <phantomdb/sql/define/enumeration.hpp>
 #include <phantomdb/sql/parse/parser.hpp>
@@ -104,7 +105,10 @@ sql_type read_type(ast type_name, std::string_view text, int position, name_spac
         if (made && !type_name.list("arrayBounds").empty()) made->id = array_of(made->id);
         if (made) return *made;
     }
-    if (!found && !names.empty()) found = find_extension_type(names.back());
+    if (!found && !names.empty()) {
+        found = find_extension_type(names.back());
+        if (found && others && !extension_of_type(*others, *found)) found.reset();
+    }
     if (!found || *found == type_id::void_) {
         std::string_view const brackets = type_name.list("arrayBounds").empty() ? "" : "[]";
         throw error(errc::undefined_object, "type \"" + shown + std::string(brackets) + "\" does not exist")

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <phantomdb/database/catalog/extension_list.hpp>
+#include <phantomdb/sql/system/information_sources.hpp>
 #include <phantomdb/sql/system/rows.hpp>
 #include <phantomdb/value/castable.hpp>
 

@@ -1,7 +1,9 @@
+#include <phantomdb/database/catalog/extension_types.hpp>
 #include <phantomdb/database/catalog/part_comments.hpp>
 #include <phantomdb/database/catalog/role_rights.hpp>
 #include <phantomdb/database/catalog/system_view.hpp>
 #include <phantomdb/database/catalog/value_functions.hpp>
+#include <phantomdb/database/catalog/valueless_types.hpp>
 #include <phantomdb/query/function.hpp>
 #include <phantomdb/schema/access_methods.hpp>
 #include <phantomdb/schema/target_index.hpp>
@@ -165,7 +167,10 @@ void add_domain(system_rows& rows, schema::type_descriptor const& domain) {
 }
 
 void fill_type(system_rows& rows) {
+    name_space const names = rows.session.names();
     for (int i = 0; i < type_count; ++i) {
+        schema::object_id const home = schema_of_built_in_type(names, static_cast<type_id>(i));
+        if (home == 0) continue;
         type_facts type = type_table[i];
         if (is_enumerated(static_cast<type_id>(i))) type.category = 'P';
         bool pseudo = type.category == 'P' || type.category == 'X';
@@ -174,7 +179,7 @@ void fill_type(system_rows& rows) {
         auto add = [&](std::uint32_t oid, std::string const& name, int size, char category, std::uint32_t element,
                        std::uint32_t array) {
             std::string const functions = name.starts_with('_') ? "array" : name;
-            rows.add(oid, name, schema::pg_catalog_id, postgres_role, size, size > 0 && size <= 8,
+            rows.add(oid, name, home, postgres_role, size, size > 0 && size <= 8,
                      pseudo ? "p" : kind_of_built_in_type(oid), std::string(1, category), preferred && element == 0,
                      true, ",", 0, element, array, value_function_of(functions, "in"),
                      value_function_of(functions, "out"), false, 0, -1, 0, category == 'S' ? 100 : 0, nullptr, nullptr);
@@ -183,6 +188,11 @@ void fill_type(system_rows& rows) {
         add(type.oid, std::string(type.pg_name), type.size, type.category,
             element == type_id::unknown ? 0 : facts(element).oid, type.array_oid);
         if (type.array_oid != 0) add(type.array_oid, "_" + std::string(type.pg_name), -1, 'A', type.oid, 0);
+    }
+    for (valueless_type const& type : types_without_values) {
+        rows.add(type.oid, type.pg_name, schema::pg_catalog_id, postgres_role, type.size,
+                 type.size > 0 && type.size <= 8, type.category == 'P' ? "p" : "b", std::string(1, type.category),
+                 false, true, ",", 0, 0, 0, 0, 0, false, 0, -1, 0, 0);
     }
     add_composite_types(rows);
     for (auto const& [id, type] : rows.catalog.types()) {
@@ -515,7 +525,7 @@ void fill_pg_tables(system_rows& rows) {
     rows.each_table([&](schema::table_descriptor const& table) {
         if (is_shown_as_view(table.id)) return;
         rows.add(table.schema_name, table.name, rows.owner_name(table), nullptr, !table.indexes.empty(), false,
-                 !table.foreign_keys.empty() || !table.referenced_by.empty(), false);
+                 !table.triggers.empty() || !table.foreign_keys.empty() || !table.referenced_by.empty(), false);
     });
 }
 
@@ -537,7 +547,11 @@ void fill_am(system_rows& rows) {
 
 void fill_proc(system_rows& rows) {
     for (value_function const& one : value_functions) {  // Npgsql tells arrays by the name of `typreceive`
-        if (one.name.ends_with("recv")) rows.add(one.id, one.name, schema::pg_catalog_id, postgres_role);
+        if (!one.name.ends_with("recv")) continue;
+        rows.add(one.id, one.name, schema::pg_catalog_id, postgres_role, internal_language_id, 1.0, 0.0, 0, 0, "f",
+                 false, false, true, false, "s", "s", 0, 0, static_cast<std::uint32_t>(schema::pseudo_type::anyelement),
+                 make_array(type_id::oidvector, std::vector<std::uint32_t>()), nullptr, nullptr, nullptr, nullptr,
+                 nullptr, one.name);
     }
     auto add = [&](schema::object_id id, function_signature const& f, std::string_view kind) {
         std::vector<std::uint32_t> arguments;

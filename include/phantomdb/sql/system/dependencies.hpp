@@ -5,13 +5,16 @@
 
 #include <phantomdb/database/catalog/catalog_text.hpp>
 #include <phantomdb/database/catalog/extension_list.hpp>
+#include <phantomdb/database/catalog/extension_types.hpp>
 #include <phantomdb/schema/object_head.hpp>
 #include <phantomdb/schema/target_index.hpp>
 #include <phantomdb/sql/index/definition.hpp>
 #include <phantomdb/sql/system/expression_uses.hpp>
 #include <phantomdb/sql/system/rows.hpp>
+#include <phantomdb/sql/system/standard_body.hpp>
 
 #include <cstddef>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -29,6 +32,7 @@ public:
 
     void add_all() {
         add_extensions();
+        add_collations();
         schema::each_head(rows_.catalog, [&](schema::object_head const& head) {
             if (head.id < schema::first_user_id || !rows_.is_here(head.schema)) return;
             add({head.terms.system_table, head.id}, {schema::pg_namespace_id, head.schema}, normal);
@@ -36,12 +40,15 @@ public:
             if (auto const view = rows_.catalog.view(head.id)) add_view(*view);
             if (auto const sequence = rows_.catalog.sequence(head.id)) add_sequence(*sequence);
             if (auto const type = rows_.catalog.type(head.id)) add_type(*type);
+            if (auto const entry = rows_.catalog.get<schema::routine_descriptor>(head.id)) add_body(*entry);
         });
     }
 
 private:
     /// `deptype`: it is dropped by CASCADE; along with the other; only with the other.
     static constexpr char const *normal = "n", *automatic = "a", *internal = "i";
+
+    static constexpr schema::object_id table_of_collations = 3456;
 
     struct address {
         schema::object_id system_table = 0, id = 0;
@@ -57,11 +64,19 @@ private:
     }
     void add_type_use(address user, sql_type type, schema::object_id domain) {
         if (domain != 0) add(user, {schema::pg_type_id, domain}, normal);
-        else if (is_enumerated(type.id)) add(user, {schema::pg_type_id, oid_of(type)}, normal);
+        else if (oid_of(type) >= schema::first_user_id || extension_of_type(names_, type.id))
+            add(user, {schema::pg_type_id, oid_of(type)}, normal);
     }
 
+    void add_collation_use(address user, schema::collation_descriptor const& collation) {
+        if (collations_.contains(collation.id)) add(user, {table_of_collations, collation.id}, normal);
+    }
+
+    /// Without routines: sql/routine/system_rows.hpp adds the very overloads that are called.
     void add_uses(address user, expression_uses const& uses) {
-        for (auto const& [system_table, id] : uses.objects) add(user, {system_table, id}, normal);
+        for (auto const& [system_table, id] : uses.objects) {
+            if (system_table != schema::pg_proc_id) add(user, {system_table, id}, normal);
+        }
         for (auto const& extension : extensions_) {
             if (uses.extensions.contains(extension.name)) add(user, {pg_extension_id, extension.id}, normal);
         }
@@ -83,7 +98,37 @@ private:
         for (auto const& extension : extensions_) {
             if (extension.schema != schema::pg_catalog_id)
                 add({pg_extension_id, extension.id}, {schema::pg_namespace_id, extension.schema}, normal);
+            auto const type = find_extension_type(extension.name);
+            if (!type) continue;
+            address const member{schema::pg_type_id, facts(*type).oid};
+            add(member, {pg_extension_id, extension.id}, "e");
+            add({schema::pg_type_id, facts(*type).array_oid}, member, internal);
         }
+    }
+
+    void add_collations() {
+        for (auto const& [id, home] : rows_.catalog.schemas()) {
+            if (!rows_.is_here(id)) continue;
+            for (auto const& collation : home->collations) {
+                collations_.insert(collation.id);
+                add({table_of_collations, collation.id}, {schema::pg_namespace_id, id}, normal);
+            }
+        }
+    }
+
+    void add_row_type(schema::object_id of) {
+        address const type{schema::pg_type_id, schema::row_type_id(of)};
+        add(type, relation_at(of), internal);
+        add({schema::pg_type_id, type.id + 1}, type, internal);
+    }
+
+    void add_body(schema::routine_descriptor const& entry) {
+        address const user{schema::pg_proc_id, entry.id};
+        for (auto const& parameter : entry.parameters)
+            add_uses(user, uses_of_expression(names_, parameter.default_expression));
+        if (entry.body_path.empty()) return;
+        standard_body const body(names_, entry);
+        for (auto const& [system_table, id] : body.uses().objects) add(user, {system_table, id}, normal);
     }
 
     void add_columns(schema::object_id id, std::vector<schema::column_descriptor> const& columns) {
@@ -92,6 +137,7 @@ private:
             if (column.dropped) continue;
             address const place = relation_at(id, static_cast<int>(i));
             add_type_use(place, column.type, column.domain);
+            add_collation_use(place, column.collation);
             bool const is_computed = column.generated == schema::generation::always_stored;
             bool const is_identity = !is_computed && column.generated != schema::generation::none;
             if (column.default_expression.empty() || column.default_of_domain || is_identity) continue;
@@ -106,10 +152,16 @@ private:
     }
 
     void add_table(schema::table_descriptor const& table) {
+        add_row_type(table.id);
         add_columns(table.id, table.columns);
         for (auto const& index : table.indexes) {
             address const user = index.constraint ? constraint_at(table.id, index.name) : relation_at(index.id);
             if (index.constraint) add(relation_at(index.id), user, internal);
+            add_uses(user, uses_of_expression(names_, index.predicate));
+            for (auto const& key : index.keys) {
+                add_uses(user, uses_of_expression(names_, key.expression));
+                add_collation_use(user, key.collation);
+            }
             for (std::int16_t column : ddl::columns_used(table, index))
                 add(user, relation_at(table.id, column), automatic);
         }
@@ -141,6 +193,7 @@ private:
     }
 
     void add_view(schema::view_descriptor const& view) {
+        add_row_type(view.id);
         add_columns(view.id, view.columns);
         address const rule{pg_rewrite_id, rule_id_of(view)};
         add(rule, relation_at(view.id), internal);
@@ -166,7 +219,10 @@ private:
             add(relation_at(schema::relation_of_type(type.id)), place, internal);
             add_columns(schema::relation_of_type(type.id), *type.attributes);
         }
-        if (!type.domain) return add({schema::pg_type_id, type.id + 1}, place, internal);
+        if (!type.domain || schema::element_domain(rows_.catalog, type.id + 1))
+            add({schema::pg_type_id, type.id + 1}, place, internal);
+        if (!type.domain) return;
+        add_collation_use(place, type.domain->value.collation);
         add_type_use(place, type.domain->value.type, type.domain->over);
         add_uses(place, uses_of_expression(names_, type.domain->value.default_expression));
         for (auto const& check : type.domain->checks) {
@@ -178,6 +234,7 @@ private:
     system_rows& rows_;
     name_space names_;
     std::vector<schema::extension_descriptor> extensions_;
+    std::set<schema::object_id> collations_;  ///< that users have made
 };
 
 }  // namespace phantomdb::sql

@@ -15,19 +15,21 @@ namespace {
 
 void add_used_name(expression_uses& uses, name_space const& names, std::vector<std::string_view> const& parts,
                    bool is_type) {
-    constexpr schema::object_id table_of_functions = 1255;
     if (parts.empty()) return;
     bool is_made = false;
     // Stored text has the schemas of what users made.
     auto const* const home =
         parts.size() > 1 ? names.catalog->find_schema(names.database, parts[parts.size() - 2]) : nullptr;
     if (home && home->id != schema::pg_catalog_id) {
-        schema::object_id const wanted = is_type ? schema::pg_type_id : table_of_functions;
-        schema::each_head(*names.catalog, [&](schema::object_head const& head) {
-            if (head.terms.system_table != wanted || head.schema != home->id || head.name != parts.back()) return;
-            uses.objects.emplace(wanted, head.id);
+        auto const add = [&](schema::object_id system_table, schema::object_id id) {
+            uses.objects.emplace(system_table, id);
             is_made = true;
-        });
+        };
+        if (!is_type) {
+            for (auto const& [id, entry] : names.catalog->all<schema::routine_descriptor>()) {
+                if (entry->schema == home->id && entry->name == parts.back()) add(schema::pg_proc_id, id);
+            }
+        } else if (auto const type = find_made_type(names, home->name, parts.back())) add(schema::pg_type_id, type->id);
     }
     if (auto const extension = extension_with(parts.back()); !is_made && !extension.empty())
         uses.extensions.emplace(extension);

@@ -8,6 +8,7 @@
 #include <phantomdb/sql/session/transaction_outcome.hpp>
 #include <phantomdb/sql/system/definition_text.hpp>
 #include <phantomdb/sql/system/password_hashes.hpp>
+#include <phantomdb/sql/system/standard_body.hpp>
 
 namespace phantomdb::sql {
 
@@ -67,6 +68,11 @@ public:
                 nullable_datum const stored = common_answer(which);
                 return stored.null ? stored
                                    : made(shown_definition(session_, which, arguments_, std::string(stored.value.t)));
+            }
+            case function_id::pg_get_function_sqlbody: {
+                auto const entry = catalog_.get<schema::routine_descriptor>(oid(0));
+                return entry && !entry->body_path.empty() ? made(standard_body(session_.names(), *entry).text())
+                                                          : nullable_datum{};
             }
             case function_id::password_hash:
                 caller_.check_interrupts();
