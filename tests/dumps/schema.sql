@@ -132,6 +132,11 @@ create index by_double on shop.stay (twice(bed), (notes ->> 'a'));
 create index by_notes on shop.stay using gin (notes jsonb_path_ops) with (fastupdate = off);
 create index by_trigram on shop.stay using gin (town gin_trgm_ops);
 create index by_nights on shop.stay using gist (nights);
+set search_path = public, shop;
+create index by_tea on stay ((wishes -> 'tea')) where mail <> 'a@b';
+alter table stay add check (wishes ? 'tea' and mail like '%@x' and mail in ('bo@x', 'a@b'));
+create view wishes as select wishes->'tea' as tea, mail='bo@x' as same, mail not like 'bo%' as unlike, town % 'Ulm' as near, strpos(mail, 'x') from stay;
+reset search_path;
 create view addresses as select (home).street, twice(bed), row(1, 'a')::visitor as who, shop.akeys(wishes) from shop.stay;
 
 create function shop.total(who citext, least_cost price default 1, feeling mood default 'sad', out amount numeric, out pieces int)

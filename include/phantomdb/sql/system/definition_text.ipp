@@ -7,6 +7,7 @@
 #include <phantomdb/sql/parse/ast_walk.hpp>
 #include <phantomdb/sql/session/core.hpp>
 #include <phantomdb/sql/system/definition_text.hpp>
+#include <phantomdb/sql/system/extension_operators.hpp>
 
 #include <algorithm>
 
@@ -98,10 +99,11 @@ std::string shown_index(session_core const& session, schema::object_id id, std::
 std::string shown_view_query(session_core const& session, schema::view_descriptor const& view,
                              std::string const& stored) {
     parsed_script const script = parse(stored);
-    std::string const query = with_extension_schemas(session.names(), script, 0);
     bind_context context = session.binding();
     context.names.role = 0;
     context.names.warn = nullptr;
+    std::string const query =
+        with_operator_schemas(context, "", with_extension_schemas(session.names(), script, 0), "");
     auto const columns = sql::bind(script.statements().front().node, script.text(), context).columns;
     if (std::ranges::equal(columns, view.columns, {}, &result_column::name, &schema::column_descriptor::name))
         return query + ";";

@@ -13,6 +13,7 @@
 #include <phantomdb/sql/session/core.hpp>
 #include <phantomdb/sql/system/definition_text.hpp>
 #include <phantomdb/sql/system/expression_uses.hpp>
+#include <phantomdb/sql/system/extension_operators.hpp>
 #include <phantomdb/value/text_io.hpp>
 
 #include <algorithm>
@@ -39,7 +40,7 @@ public:
             if (one.has("name")) give_up();
             pieces.push_back(typed(spell(one["val"]).text));
         }
-        return listed(pieces);
+        return with_operator_schemas(context_, "SELECT ", listed(pieces), from_);
     }
 
 private:
