@@ -15,7 +15,7 @@ inline constexpr system_view catalog_views[] = {
         typstorage char = case when typlen < 0 then 'x' else 'p' end; typdefaultbin text = typdefault)"},
     {1262, "pg_database", "datfrozenxid xid = '0'; datminmxid xid = '0'"},
     {2606, "pg_constraint", "conpfeqop _oid; conppeqop _oid; conffeqop _oid; confdelsetcols _int2; conexclop _oid"},
-    {2616, "pg_opclass", "opcowner oid = 10; opcfamily oid = 0; opcintype oid = 0; opckeytype oid = 0"},
+    {2616, "pg_opclass", "opcowner oid = 10; opcfamily oid = oid; opcintype oid = 0; opckeytype oid = 0"},
     {2618, "pg_rewrite", "ev_qual text; ev_action text"},
     {12005, "pg_stat_activity", R"(leader_pid int4; client_hostname text; client_port int4; xact_start timestamptz; state_change timestamptz;
         wait_event_type text = case when state like 'idle%' then 'Client' end; wait_event text = case when state like 'idle%' then 'ClientRead' end;
@@ -27,6 +27,7 @@ inline constexpr system_view catalog_views[] = {
         "(values (12, 'internal'), (13, 'c'), (14, 'sql'), (13563, 'plpgsql')) l (id, word)"},
     {2600, "pg_aggregate", R"(aggfnoid regproc = oid; aggkind char = 'n'; aggnumdirectargs int2 = 0; aggtransfn regproc = 0;
         aggfinalfn regproc = 0; aggsortop oid = 0; aggtranstype oid = prorettype; agginitval text)", "pg_proc where prokind = 'a'"},
+    {2753, "pg_opfamily", "oid oid = oid; opfmethod oid = opcmethod; opfname = opcname; opfnamespace oid = opcnamespace; opfowner oid = opcowner", "pg_opclass"},
     // pg_dump writes the privileges of system objects where they differ from these.
     {3394, "pg_init_privs", "objoid oid = id; classoid oid = class; objsubid int4 = 0; privtype char = 'i'; initprivs _text = acl", R"(
         (select oid, 1259, relacl from pg_class union all select oid, 2615, nspacl from pg_namespace where nspname <> 'public') o (id, class, acl)

@@ -10,7 +10,6 @@ inline constexpr system_view empty_catalog_tables[] = {
     {2602, "pg_amop", R"(oid oid; amopfamily oid; amoplefttype oid; amoprighttype oid; amopstrategy int2; amoppurpose char; amopopr oid;
         amopmethod oid; amopsortfamily oid)"},
     {2603, "pg_amproc", R"(oid oid; amprocfamily oid; amproclefttype oid; amprocrighttype oid; amprocnum int2; amproc regproc)"},
-    {2753, "pg_opfamily", R"(oid oid; opfmethod oid; opfname; opfnamespace oid; opfowner oid)"},
     {2607, "pg_conversion", R"(oid oid; conname; connamespace oid; conowner oid; conforencoding int4; contoencoding int4; conproc regproc;
         condefault bool)"},
     {3576, "pg_transform", R"(oid oid; trftype oid; trflang oid; trffromsql regproc; trftosql regproc)"},

@@ -1,6 +1,7 @@
 /// @file Defines what database/catalog/routine_text.hpp declares.
 #pragma once
 
+#include <phantomdb/database/catalog/catalog_text.hpp>
 #include <phantomdb/database/catalog/extension_types.hpp>
 #include <phantomdb/database/catalog/object_rights.hpp>
 #include <phantomdb/database/catalog/quoting.hpp>
@@ -112,6 +113,7 @@ std::string routine_signature(name_space const& names, schema::routine_descripto
 }
 
 std::string routine_arguments(name_space const& names, schema::routine_descriptor const& entry, bool with_defaults) {
+    auto const is_visible = [&](schema::object_id home) { return std::ranges::count(names.search_path, home) > 0; };
     std::string list;
     for (schema::routine_parameter const& parameter : entry.parameters) {
         if (parameter.mode == 't') continue;
@@ -123,7 +125,8 @@ std::string routine_arguments(name_space const& names, schema::routine_descripto
                                         : "";
         if (!parameter.name.empty()) list += quote_name(parameter.name) + " ";
         list += declared_type_text(names, parameter.declared);
-        if (with_defaults && !parameter.default_expression.empty()) list += " DEFAULT " + parameter.default_expression;
+        if (with_defaults && !parameter.default_expression.empty())
+            list += " DEFAULT " + rule_text(*names.catalog, parameter.default_expression, is_visible);
     }
     return list;
 }

@@ -77,6 +77,7 @@ inline constexpr inline_function inline_functions[] = {
         when 'nulls_last' then indoption[arg2 - 1] & 2 = 0 when 'distance_orderable' then false when 'returnable' then false
         when 'search_array' then true when 'search_nulls' then false end
         from pg_index join pg_class on oid = indexrelid where oid = arg1 and arg2 between 1 and indnkeyatts))"},
+    {"pg_opfamily_is_visible", {"oid"}, "bool", "pg_opclass_is_visible(arg1)"},
     {"pg_size_pretty", {"numeric"}, "text", "pg_size_pretty(arg1::int8)"},
     {"pg_get_keywords", {}, "", keyword_query},
     {"pg_char_to_encoding", {"name"}, "int4", "case upper(arg1) in ('UTF8', 'UTF-8', 'UNICODE') when true then 6 when false then -1 end"},
@@ -91,7 +92,6 @@ inline constexpr inline_function inline_functions[] = {
     {"pg_advisory_unlock", {"int4", "int4"}, "bool", "pg_advisory_unlock(_pg_advisory_key(arg1, arg2))"},
 
     // ---- kinds of objects that are not there: no id is that of one ----
-    {"pg_opfamily_is_visible", {"oid"}, "bool", "null"},
     {"pg_conversion_is_visible", {"oid"}, "bool", "null"},
     {"pg_ts_config_is_visible", {"oid"}, "bool", "null"},
     {"pg_ts_dict_is_visible", {"oid"}, "bool", "null"},

@@ -51,8 +51,8 @@ inline std::string with_operator_schemas(bind_context const& context, std::strin
     std::map<std::int64_t, std::string> prefixes;  // by location
     for (query::expression const& e : bound.query.expressions) {
         bool const is_aggregate = e.kind == query::expression_kind::aggregate;
-        if (!is_aggregate && e.kind != query::expression_kind::call && e.kind != query::expression_kind::array_test)
-            continue;
+        bool const is_test = e.kind == query::expression_kind::array_test || e.kind == query::expression_kind::in_list;
+        if (!is_aggregate && !is_test && e.kind != query::expression_kind::call) continue;
         std::string prefix =
             overload_prefix(context.names, is_aggregate ? signature_of(e.aggregate) : signature_of(e.function));
         if (e.position > 0 && !prefix.empty()) prefixes.emplace(e.position - 1, std::move(prefix));
