@@ -45,6 +45,8 @@ create function my_count(int) returns bigint return 1;
 alter table t alter n set default my_count(1);
 select refobjid::regprocedure from pg_depend where classid = 'pg_attrdef'::regclass and refclassid = 'pg_proc'::regclass;
 
+select proname from pg_proc where pg_function_is_visible(oid) and pronamespace::regnamespace::text not in ('pg_catalog', 'public');
+
 create temporary table scratch (a int);
 select table_type from information_schema.tables where table_name = 'scratch';
 -- on other

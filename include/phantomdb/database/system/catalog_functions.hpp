@@ -69,7 +69,10 @@ public:
             case function_id::pg_get_serial_sequence: return serial_sequence();
             case function_id::pg_table_is_visible: return visible();
             case function_id::pg_type_is_visible: return type_visible();
-            case function_id::pg_function_is_visible: return boolean(true);
+            case function_id::pg_function_is_visible: {
+                function_signature const* const built_in = signature_with_id(oid(0));
+                return boolean(!built_in || !built_in->name.starts_with("phantom."));
+            }
             case function_id::obj_description:
             case function_id::obj_description_any: return comment_of(oid(0));
             case function_id::col_description: return column_comment();
