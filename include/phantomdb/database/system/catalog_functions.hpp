@@ -2,9 +2,11 @@
 #pragma once
 
 #include <phantomdb/database/catalog/catalog_text.hpp>
+#include <phantomdb/database/catalog/extension_types.hpp>
 #include <phantomdb/database/catalog/function_ids.hpp>
 #include <phantomdb/database/catalog/index_text.hpp>
 #include <phantomdb/database/catalog/part_comments.hpp>
+#include <phantomdb/database/catalog/valueless_types.hpp>
 #include <phantomdb/database/system/call.hpp>
 #include <phantomdb/schema/materialized.hpp>
 #include <phantomdb/schema/statistics_objects.hpp>
@@ -68,7 +70,10 @@ public:
             case function_id::pg_get_serial_sequence: return serial_sequence();
             case function_id::pg_table_is_visible: return visible();
             case function_id::pg_type_is_visible: return type_visible();
-            case function_id::pg_function_is_visible: return boolean(true);
+            case function_id::pg_function_is_visible: {
+                function_signature const* const built_in = signature_with_id(oid(0));
+                return boolean(!built_in || !built_in->name.starts_with("phantom."));
+            }
             case function_id::obj_description:
             case function_id::obj_description_any: return comment_of(oid(0));
             case function_id::col_description: return column_comment();
@@ -142,6 +147,9 @@ private:
         if (arguments_[0].null) return {};
         if (auto const type = schema::describe_type(catalog_, oid(0)); type && type->domain)
             return made(shown_name(names(), *type));
+        for (valueless_type const& one : types_without_values) {
+            if (one.oid == oid(0)) return made(std::string(one.name));
+        }
         auto const found = type_with_oid(catalog_, oid(0));
         if (!found) return made(oid(0) == 0 ? "-" : "???");
         sql_type type = *found;
@@ -208,8 +216,13 @@ private:
     }
 
     nullable_datum type_visible() const {
-        auto const type = catalog_.type(catalog_.type(oid(0)) ? oid(0) : oid(0) - 1);  // or the elements of an array
-        return boolean(!type || find_made_type(names(), {}, type->labels.name) == type);
+        if (oid(0) < schema::first_user_id)
+            return boolean(extension_type_prefix(names(), type_by_oid(oid(0)).id).empty());
+        auto type = schema::describe_type(catalog_, oid(0));
+        if (!type || schema::element_domain(catalog_, oid(0)))
+            type = schema::describe_type(catalog_, oid(0) - 1);  // an array
+        auto const found = type ? find_made_type(names(), {}, type->labels.name) : nullptr;
+        return boolean(!type || (found && found->id == type->id));
     }
 
     nullable_datum statistics_visible() const {
