@@ -49,6 +49,7 @@
 #include <phantomdb/exec/packed/network.ipp>
 #include <phantomdb/exec/packed/quantities.ipp>
 #include <phantomdb/exec/packed/ranges.ipp>
+#include <phantomdb/exec/packed/text_search.ipp>
 #include <phantomdb/exec/packed/trigrams.ipp>
 #include <phantomdb/exec/regex/alphabet.ipp>
 #include <phantomdb/exec/regex/automaton.ipp>

@@ -23,7 +23,7 @@ TEST_CASE("phantomsql: a dump tells what PhantomDB will not load, and what it le
     CHECK(left_out.status == 0);
     CHECK(left_out.errors == "phantomsql: not in the dump: materialized views (1): public.kept\n");
 
-    auto const refused = dump("create table places (id int, words tsvector); create index on places (id)");
+    auto const refused = dump("create table places (id int, words tsquery); create index on places (id)");
     CHECK(refused.status == 3);
     CHECK(refused.errors.find("phantomsql: PhantomDB will not load: CREATE TABLE public.places: ") !=
           std::string::npos);

@@ -63,10 +63,9 @@ TEST_CASE("what a clause asks for is not silently left out") {
     };
     s.run("create table t(a int primary key, b int, unique (a, b))");
     for (std::string const statement :
-         {"create view v with (check_option = local) as select * from t",
-          "create table u(a int, b int, foreign key (a, b) references t(a, b) on delete set null (b))",
-          "create database d connection limit 1", "create database d allow_connections false",
-          "create database d is_template true", "create database d template d"}) {
+         {"create view v with (check_option = local) as select * from t", "create database d connection limit 1",
+          "create database d allow_connections false", "create database d is_template true",
+          "create database d template d"}) {
         INFO(statement);
         CHECK(s.run(statement).sqlstate == "0A000");
     }

@@ -20,6 +20,7 @@ struct collation_library {
 
 /// Set before `main` in programs with SQL.
 inline collation_library const* linked_collations = nullptr;
+inline std::string (*linked_unaccent)(std::string_view text) = nullptr;
 
 /// 0A000 in a program without SQL.
 inline collation_library const& collations() {

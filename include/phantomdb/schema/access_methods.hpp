@@ -35,7 +35,8 @@ inline constexpr access_method access_methods[] = {
 inline constexpr access_method absent_methods[] = {{783, "gist", "gisthandler"},
                                                    {2742, "gin", "ginhandler"},
                                                    {3580, "brin", "brinhandler"},
-                                                   {4000, "spgist", "spghandler"}};
+                                                   {4000, "spgist", "spghandler"},
+                                                   {9005, "bloom", "blhandler"}};
 
 inline access_method const* find_absent_method(std::string_view name) {
     auto const* const method = std::ranges::find(absent_methods, name, &access_method::name);

@@ -137,7 +137,7 @@ void serialize(Archive& a, schema::foreign_key_descriptor& f, unsigned version) 
     a & f.name & f.columns & f.referenced_table & f.referenced_columns & f.on_delete & f.on_update & f.deferrable &
         f.initially_deferred;
     if (version >= 1) a & f.validated;
-    if (version >= 2) a & f.comment;
+    if (version >= 2) a & f.comment & f.match_full & f.cleared_columns;
 }
 template <class Archive>
 void serialize(Archive& a, schema::statistics_descriptor& s, unsigned) {
@@ -162,6 +162,7 @@ void serialize(Archive& a, schema::sequence_descriptor& s, unsigned version) {
     a & s.id & s.schema & s.schema_name & s.name & s.type & s.start & s.increment & s.minimum & s.maximum & s.cycle &
         s.owner_table & s.owner_column & s.comment;
     serialize_access(a, s.access, version);
+    if (version >= 2) a & s.cache;
 }
 template <class Archive>
 void serialize(Archive& a, phantomdb::enum_type::label& l, unsigned) {
@@ -231,7 +232,7 @@ BOOST_CLASS_VERSION(phantomdb::schema::foreign_key_descriptor, 2)
 BOOST_CLASS_VERSION(phantomdb::schema::table_descriptor, 3)
 BOOST_CLASS_VERSION(phantomdb::schema::type_descriptor, 4)
 BOOST_CLASS_VERSION(phantomdb::schema::view_descriptor, 1)
-BOOST_CLASS_VERSION(phantomdb::schema::sequence_descriptor, 1)
+BOOST_CLASS_VERSION(phantomdb::schema::sequence_descriptor, 2)
 BOOST_CLASS_VERSION(phantomdb::schema::schema_descriptor, 2)
 BOOST_CLASS_VERSION(phantomdb::schema::database_descriptor, 2)
 BOOST_CLASS_VERSION(phantomdb::schema::role_descriptor, 3)

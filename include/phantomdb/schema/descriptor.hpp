@@ -187,6 +187,8 @@ struct foreign_key_descriptor {
     bool initially_deferred = false;
     bool validated = true;  ///< as check_descriptor's
     std::string comment{};
+    bool match_full = false;                      ///< the columns are all null, or none is
+    std::vector<std::int16_t> cleared_columns{};  ///< those that ON DELETE SET NULL or SET DEFAULT lists; empty: all
 };
 
 /// What CREATE STATISTICS says. Kept with its table, whose owner it belongs to.
@@ -282,6 +284,7 @@ struct sequence_descriptor {
     std::int16_t owner_column = -1;
     std::string comment;
     object_access access;
+    std::int64_t cache = 1;  ///< is shown, and has no effect
 };
 
 /// What CREATE DOMAIN says: what a column of it begins as, and the conditions that its values keep.

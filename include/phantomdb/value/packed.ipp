@@ -9,6 +9,7 @@
 #include <phantomdb/value/packed/json_path_forms.hpp>
 #include <phantomdb/value/packed/network.hpp>
 #include <phantomdb/value/packed/range_forms.hpp>
+#include <phantomdb/value/packed/tsvector.hpp>
 #include <phantomdb/value/packed/zoned_time.hpp>
 
 namespace phantomdb {
@@ -41,6 +42,7 @@ forms const& forms_of(type_id type) {
         case type_id::pg_lsn: return lsn_forms;
         case type_id::money: return money_forms;
         case type_id::jsonpath: return json_path_forms;
+        case type_id::tsvector: return tsvector_forms;
         case type_id::hstore: return hstore_forms;
         case type_id::citext: return citext_forms;
         default: PHANTOMDB_ASSERT(is_range(type) || is_multirange(type)); return range_forms;

@@ -78,9 +78,10 @@ enum class type_id : std::uint8_t {
     jsonpath,
     hstore,
     citext,
+    tsvector,
 };
 /// Types with a name of their own; each may have an array, see `array_of`.
-inline constexpr int type_count = static_cast<int>(type_id::citext) + 1;
+inline constexpr int type_count = static_cast<int>(type_id::tsvector) + 1;
 
 /// The array of a type has the type's number and this bit. Between the two lie pseudo-types (query/function.hpp).
 inline constexpr unsigned array_bit = 0x80;
@@ -186,6 +187,7 @@ inline constexpr type_facts type_table[type_count] = {
     {"jsonpath", "jsonpath", 4072, 4073, -1, 'U', physical::text, 0},
     {"hstore", "hstore", 16370, 16371, -1, 'U', physical::text, 0},
     {"citext", "citext", 16372, 16373, -1, 'S', physical::text, 0},
+    {"tsvector", "tsvector", 3614, 3643, -1, 'U', physical::text, 0},
 };
 
 namespace detail {
@@ -264,7 +266,7 @@ constexpr std::uint32_t oid_of(sql_type type) {
     return static_cast<std::uint32_t>(type.modifier) + (is_array(type.id) ? 1 : 0);
 }
 /// Whether all that is done with values of the type is behind packed.hpp.
-constexpr bool is_packed(type_id id) { return id >= type_id::int4range && id <= type_id::citext; }
+constexpr bool is_packed(type_id id) { return id >= type_id::int4range && id <= type_id::tsvector; }
 constexpr bool is_range(type_id id) { return id >= type_id::int4range && id <= type_id::tstzrange; }
 constexpr bool is_multirange(type_id id) { return id >= type_id::int4multirange && id <= type_id::tstzmultirange; }
 /// The type of the bounds of a range or multirange; any other type itself.

@@ -53,6 +53,7 @@ class Driver(unittest.TestCase):
                  ("macaddr", "01:02:03:04:05:06", "010203040506"), ("timetz", "00:00:01+01", "00000000000f4240 fffff1f0"),
                  ("varbit", "101", "00000003 a0"), ("xid", "4294967295", "ffffffff"), ("tid", "(1,2)", "00000001 0002"),
                  ("pg_lsn", "1/A", "00000001 0000000a"), ("money", "-$0.01", "ff" * 8), ("jsonpath", "$", "01 24"),
+                 ("tsvector", "'a':1A,2 'b'", "00000002 6100 0002 c001 0002 6200 0000"),
                  ("hstore", '"a"=>NULL', "00000001 00000001 61 ffffffff"), ("citext", "Ä", "c384")]
         run = self.connection.pgconn.exec_params
         for extension in (b"hstore", b"citext"):

@@ -150,10 +150,12 @@ inline std::string foreign_key_definition(schema::catalog const& catalog, schema
         (is_visible(target->schema) ? "" : quote_name(target->schema_name) + ".") + quote_name(target->name);
     std::string text = "FOREIGN KEY (" + column_list(table, key.columns) + ") REFERENCES " + name + "(" +
                        column_list(*target, key.referenced_columns) + ")";
+    if (key.match_full) text += " MATCH FULL";
     if (key.on_update != schema::referential_action::no_action)
         text += " ON UPDATE " + std::string(action_text(key.on_update));
     if (key.on_delete != schema::referential_action::no_action)
         text += " ON DELETE " + std::string(action_text(key.on_delete));
+    if (!key.cleared_columns.empty()) text += " (" + column_list(table, key.cleared_columns) + ")";
     if (key.deferrable) text += " DEFERRABLE";
     if (key.initially_deferred) text += " INITIALLY DEFERRED";
     if (!key.validated) text += " NOT VALID";

@@ -23,6 +23,7 @@ struct built_in_extension {
 
 inline constexpr built_in_extension built_in_extensions[] = {
     {"plpgsql", "1.0", "PL/pgSQL procedural language"},
+    {"bloom", "1.0", "bloom access method - signature file based index"},
     {"btree_gin", "1.3", "support for indexing common datatypes in GIN"},
     {"btree_gist", "1.7", "support for indexing common datatypes in GiST"},
     {"citext", "1.6", "data type for case-insensitive character strings", " citext "},
@@ -33,6 +34,7 @@ inline constexpr built_in_extension built_in_extensions[] = {
      " similarity word_similarity strict_word_similarity show_trgm show_limit set_limit gin_trgm_ops gist_trgm_ops "},
     {"pgcrypto", "1.3", "cryptographic functions", " digest hmac gen_random_bytes crypt gen_salt ",
      "encrypt, decrypt and the pgp functions"},
+    {"unaccent", "1.1", "text search dictionary that removes accents", " unaccent "},
     {"uuid-ossp", "1.1", "generate universally unique identifiers (UUIDs)",
      " uuid_generate_v1 uuid_generate_v1mc uuid_generate_v3 uuid_generate_v4 uuid_generate_v5 uuid_nil uuid_ns_dns"
      " uuid_ns_oid uuid_ns_url uuid_ns_x500 "},

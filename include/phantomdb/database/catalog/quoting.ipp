@@ -154,11 +154,10 @@ constexpr std::string_view reserved_words[] = {"all",
 }  // namespace
 
 std::string quote_name(std::string_view name) {
-    bool plain =
-        !name.empty() && (name[0] == '_' || (name[0] >= 'a' && name[0] <= 'z')) &&
-        std::all_of(name.begin(), name.end(),
-                    [](char c) { return c == '_' || (c >= 'a' && c <= 'z') || (c >= '0' && c <= '9') || c == '$'; }) &&
-        !std::binary_search(std::begin(reserved_words), std::end(reserved_words), name);
+    bool plain = !name.empty() && (name[0] == '_' || (name[0] >= 'a' && name[0] <= 'z')) &&
+                 std::all_of(name.begin(), name.end(),
+                             [](char c) { return c == '_' || (c >= 'a' && c <= 'z') || (c >= '0' && c <= '9'); }) &&
+                 !std::binary_search(std::begin(reserved_words), std::end(reserved_words), name);
     if (plain) return std::string(name);
     std::string quoted = "\"";
     for (char c : name) {

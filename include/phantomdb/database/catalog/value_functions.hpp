@@ -57,6 +57,7 @@ inline constexpr value_function value_functions[] = {
     {"enum_in", 3506}, {"enum_out", 3507}, {"regconfigin", 3736}, {"regconfigout", 3737}, {"jsonb_out", 3804},
     {"jsonb_in", 3806}, {"regnamespacein", 4084}, {"regnamespaceout", 4085}, {"regroleout", 4092},
     {"regrolein", 4098}, {"record_in", 2290}, {"record_out", 2291},
+    {"tsvectorin", 3610}, {"tsvectorout", 3611}, {"tsvectorsend", 3638}, {"tsvectorrecv", 3639},
     {"tidin", 48}, {"tidout", 49}, {"xidin", 50}, {"xidout", 51}, {"cidin", 52},
     {"cidout", 53}, {"macaddr_in", 436}, {"macaddr_out", 437}, {"cash_in", 886}, {"cash_out", 887},
     {"inet_in", 910}, {"inet_out", 911}, {"cidr_in", 1267}, {"timetz_in", 1350}, {"timetz_out", 1351},

@@ -18,9 +18,9 @@ registry const& registered() {
     // Never destroyed: databases that are static themselves may close after it.
     static registry const* const filled = [] {
         auto all = std::make_unique<registry>();
-        for (auto add : {add_ranges, add_network, add_bits, add_quantities, add_json_path}) add(*all);
+        for (auto add : {add_ranges, add_network, add_bits, add_quantities, add_json_path, add_tsvector}) add(*all);
         all->adds_extensions = true;
-        for (auto add : {add_hstore, add_citext, add_trigrams}) add(*all);
+        for (auto add : {add_hstore, add_citext, add_trigrams, add_unaccent}) add(*all);
         PHANTOMDB_ASSERT(first_function + all->functions.size() < first_aggregate);  // object ids are made of both
         return all.release();
     }();

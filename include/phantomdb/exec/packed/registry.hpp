@@ -148,5 +148,8 @@ void add_json_path(registry& all);
 void add_hstore(registry& all);
 void add_citext(registry& all);
 void add_trigrams(registry& all);
+// In text_search.ipp.
+void add_tsvector(registry& all);
+void add_unaccent(registry& all);
 
 }  // namespace phantomdb::packed

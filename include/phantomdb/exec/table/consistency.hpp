@@ -280,7 +280,7 @@ private:
             ++one.expected;
         }
         for (auto& one : references) {
-            if (detail::has_null(one.key->columns, cells)) continue;
+            if (detail::refers_to_nothing(*one.key, cells)) continue;
             target_key const target = key_of_target(*one.parent, *one.key, of, cells);
             if (target.possible) one.targets.add(target.bytes, {}, at);
             else report_reference(of, one, row);

@@ -34,6 +34,15 @@ inline bool has_null(std::vector<std::int16_t> const& columns, schema::row_refer
     return false;
 }
 
+/// Whether the nulls of a row excuse it from having a target.
+inline bool refers_to_nothing(schema::foreign_key_descriptor const& key, schema::row_reference row) {
+    if (!key.match_full) return has_null(key.columns, row);
+    for (std::int16_t column : key.columns) {
+        if (row.nulls[column] == 0) return false;
+    }
+    return true;
+}
+
 }  // namespace detail
 
 /// The key in the store that says whether the target of a reference exists.
@@ -43,7 +52,7 @@ struct target_key {
     bool possible = true;  ///< false: the referenced columns cannot hold such a value
 };
 
-/// For a row of `child` none of whose columns of `key` is null. Throws internal_error where the parent has no unique index on
+/// For a row of `child` that refers to something. Throws internal_error where the parent has no unique index on
 /// the referenced columns.
 inline target_key key_of_target(schema::table_layout const& parent, schema::foreign_key_descriptor const& key,
                                 schema::table_layout const& child, schema::row_reference row) {
@@ -62,7 +71,7 @@ inline target_key key_of_target(schema::table_layout const& parent, schema::fore
             auto column =
                 static_cast<std::size_t>(key.columns[static_cast<std::size_t>(at - key.referenced_columns.begin())]);
             auto there = detail::in_type_of_target(row.values[column], child.table->columns[column].type.id, part.type);
-            if (!there) {
+            if (!there || row.nulls[column] != 0) {
                 made.possible = false;
                 return made;
             }

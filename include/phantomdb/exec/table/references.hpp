@@ -11,7 +11,7 @@ namespace phantomdb::exec {
 
 inline bool table_writer::has_target(schema::table_layout const& layout, schema::foreign_key_descriptor const& key,
                                      schema::row_reference row, mvcc::lock_wait wait) {
-    if (detail::has_null(key.columns, row)) return true;
+    if (detail::refers_to_nothing(key, row)) return true;
     auto parent = layout_of(key.referenced_table);
     target_key target = key_of_target(*parent, key, layout, row);
     if (!target.possible) return false;
@@ -37,7 +37,7 @@ inline bool table_writer::has_target(schema::table_layout const& layout, schema:
 
 inline void table_writer::check_reference(schema::table_layout const& layout, schema::foreign_key_descriptor const& key,
                                           schema::row_reference row, std::string_view row_key, bool later) {
-    if (detail::has_null(key.columns, row)) return;
+    if (detail::refers_to_nothing(key, row)) return;
     // What is checked at the commit locks no target before then. Nor does a statement wait for a target before all of its rows
     // are written: one of them may be refused for its own sake.
     bool const deferred = with_.checks.is_deferred(layout.table->id, key);
@@ -217,7 +217,8 @@ inline void table_writer::run_parent(pending_check const& check, schema::table_l
     trigger_events* const events = triggers_of(child);
     auto const event =
         action == cascade && check.removed ? schema::trigger_event::erase : schema::trigger_event::update;
-    if (events) events->begin_rows(child, event, key.columns);
+    auto const& changed = check.removed && !key.cleared_columns.empty() ? key.cleared_columns : key.columns;
+    if (events) events->begin_rows(child, event, changed);
     auto const children = referring(child, key, *parent, old_row, SIZE_MAX);
     if (events) {  // now, because a trigger may move the snapshot that locks are judged by
         for (auto const& entry : children) with_.transaction.lock_row(entry.first, mvcc::lock_mode::no_key_update);
@@ -240,6 +241,7 @@ inline void table_writer::run_parent(pending_check const& check, schema::table_l
         for (std::size_t i = 0; i < key.columns.size(); ++i) {
             auto to = static_cast<std::size_t>(key.columns[i]),
                  from = static_cast<std::size_t>(key.referenced_columns[i]);
+            if (std::find(changed.begin(), changed.end(), key.columns[i]) == changed.end()) continue;
             nullable_datum next;
             if (action == cascade) {
                 next.null = new_nulls[from] != 0;
@@ -278,8 +280,10 @@ inline void table_writer::throw_no_target(schema::table_layout const& child, sch
     auto parent = with_.catalog.table(key.referenced_table);
     throw error(errc::foreign_key_violation, "insert or update on table \"" + child.table->name +
                                                  "\" violates foreign key constraint \"" + key.name + "\"")
-        .with_detail(key_text(*child.table, key.columns, row, with_.settings) + " is not present in table \"" +
-                     parent->name + "\".")
+        .with_detail(detail::has_null(key.columns, row)
+                         ? "MATCH FULL does not allow mixing of null and nonnull key values."
+                         : key_text(*child.table, key.columns, row, with_.settings) + " is not present in table \"" +
+                               parent->name + "\".")
         .on_table(child.table->schema_name, child.table->name)
         .on_constraint(key.name);
 }

@@ -82,7 +82,10 @@ bound_rows binding::simple_select(ast statement, bool keep_unknown) {
             other = other || !listed;
         }
         for (std::size_t number : distinct_keys) {
-            if (other && std::find(sorted_by.begin(), sorted_by.end(), number) == sorted_by.end()) refuse(number);
+            if (std::find(sorted_by.begin(), sorted_by.end(), number) != sorted_by.end()) continue;
+            if (other) refuse(number);
+            // PostgreSQL always sorts for DISTINCT ON, and applications rely on that order.
+            if (statement.text("limitOption") != "LIMIT_OPTION_WITH_TIES") order.push_back({number});
         }
     } else if (distinct) {
         for (auto const& key : order) {
@@ -190,9 +193,10 @@ bound_rows binding::simple_select(ast statement, bool keep_unknown) {
         for (std::size_t number : distinct_keys) on.push_back(column(number));
         rel(rows.relation).expressions = q_.add_list(on);
     };
-    if (distinct && !distinct_on) add_distinct();
+    bool const order_picks_rows = distinct_on && statement.has("sortClause");
+    if (distinct && !order_picks_rows) add_distinct();
     rows.relation = sorted(rows.relation, keys_over(column));
-    if (distinct_on) add_distinct();
+    if (order_picks_rows) add_distinct();
     rows.relation = limited(rows.relation, count, offset, with_ties);
     if (!hidden) return rows;
     std::vector<target> shown;

@@ -1,4 +1,4 @@
-/// @file Implements exec/collation_library.hpp and the built-in collations. No other file uses ICU.
+/// @file Implements exec/collation_library.hpp and the built-in collations. Only this folder uses ICU.
 #pragma once
 
 #include <phantomdb/database/catalog/catalog_text.hpp>

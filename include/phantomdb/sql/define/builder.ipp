@@ -129,7 +129,7 @@ void table_builder::add_sequence(schema::column_descriptor& column, std::int16_t
     auto const first = apply_sequence_options(session_, sequence, options, text_);
     if (like) {
         sequence.start = like->start, sequence.increment = like->increment, sequence.cycle = like->cycle;
-        sequence.minimum = like->minimum, sequence.maximum = like->maximum;
+        sequence.minimum = like->minimum, sequence.maximum = like->maximum, sequence.cache = like->cache;
     }
     sequence.access = access_of_new(session_.edit().now(), owner_of(session_.edit().now(), table.access, table.schema),
                                     'S', session_.database, sequence.schema);
@@ -562,19 +562,13 @@ void table_builder::add_foreign_key(waiting_key const& waiting) {
         auto const& to = target.columns[static_cast<std::size_t>(key.referenced_columns[i])];
         require_comparable(key.name, from, to);
     }
-    if (constraint.text("fk_matchtype") == "f" && key.columns.size() > 1) {
-        throw error(errc::feature_not_supported, "MATCH FULL is not supported for keys of several columns");
-    }
+    key.match_full = constraint.text("fk_matchtype") == "f";
     for (std::string_view cleared_name : constraint.names("fk_del_set_cols")) {
+        key.cleared_columns.push_back(static_cast<std::int16_t>(table.find_column(cleared_name)));
         if (std::ranges::find(names, cleared_name) != names.end()) continue;
         throw error(errc::invalid_column_reference,
                     "column \"" + std::string(cleared_name) +
                         "\" referenced in ON DELETE SET action must be part of foreign key");
-    }
-    std::size_t const cleared = constraint.list("fk_del_set_cols").size();
-    if (cleared > 0 && cleared < key.columns.size()) {
-        throw error(errc::feature_not_supported, "ON DELETE SET NULL and SET DEFAULT of some columns are not supported")
-            .with_hint("Without a list of columns they mean the whole key.");
     }
     key.on_delete = action_of(constraint.text("fk_del_action"));
     key.on_update = action_of(constraint.text("fk_upd_action"));

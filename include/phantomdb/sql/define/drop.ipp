@@ -1,5 +1,6 @@
 #include <phantomdb/database/catalog/catalog_text.hpp>
 #include <phantomdb/database/catalog/quoting.hpp>
+#include <phantomdb/schema/access_methods.hpp>
 #include <phantomdb/schema/object_head.hpp>
 #include <phantomdb/schema/statistics_objects.hpp>
 #include <phantomdb/schema/target_index.hpp>
@@ -118,6 +119,7 @@ std::vector<dropped_object> dropping::users_of(object_parts const& parts, droppe
             for (type_facts const& type : type_table) {
                 if (type.pg_name == object.name) types = {type.oid, type.array_oid};
             }
+            if (auto const* const method = find_absent_method(object.name)) types = {method->id};
             return parts.users(types, [&](object_part const& part) {
                 return (part.is_query ? uses_of_query(names, part.text) : uses_of_expression(names, part.text))
                     .extensions.contains(object.name);

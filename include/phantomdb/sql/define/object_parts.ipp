@@ -3,6 +3,7 @@
 
 #include <phantomdb/database/catalog/quoting.hpp>
 #include <phantomdb/database/catalog/token_reader.hpp>
+#include <phantomdb/schema/access_methods.hpp>
 #include <phantomdb/schema/implied_types.hpp>
 #include <phantomdb/schema/object_uses.hpp>
 #include <phantomdb/sql/define/object_parts.hpp>
@@ -79,6 +80,7 @@ void object_parts::add_parts(schema::table_descriptor const& table) {
     for (auto const& index : table.indexes) {
         dropped_object const self{object_kind::index, table.id, index.name};
         add({self, {}, index.predicate});
+        if (auto const* const method = find_absent_method(index.absent_method)) add({self, {method->id}});
         for (auto const& key : index.keys) {
             if (key.says_collation) add({self, {key.collation.id}});
             if (key.column < 0) add({self, {}, key.expression});

@@ -252,6 +252,8 @@ std::optional<std::int64_t> apply_options(schema::sequence_descriptor& sequence,
         } else if (what == "maxvalue") {
             if (has_value) maximum = number_of(option, text);
             else default_maximum = true;
+        } else if (what == "cache") {
+            sequence.cache = number_of(option, text);
         } else if (what == "cycle") {
             sequence.cycle = option["arg"].flag("boolval");
         } else if (what == "restart") {

@@ -81,6 +81,8 @@ void check_operator_class(ast_list names, type_id type, schema::engine method) {
                : type == type_id::cidr ? "inet"
                                        : facts(type).pg_name))
         return;
+    if (of == "cidr" && type == type_id::inet) return;
+    if ((of == "array" && is_array(type)) || (of == "enum" && type == type_id::enumeration)) return;
     auto const accepted = find_type(of);
     if (of.empty() || !accepted) {
         throw error(errc::undefined_object, "operator class \"" + name + "\" does not exist for access method \"" +

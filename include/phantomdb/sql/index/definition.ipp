@@ -1,6 +1,7 @@
 /// @file Defines what sql/index/definition.hpp declares.
 #pragma once
 
+#include <phantomdb/database/catalog/extension_list.hpp>
 #include <phantomdb/exec/collation_library.hpp>
 #include <phantomdb/exec/table/row_program.hpp>
 #include <phantomdb/schema/access_methods.hpp>
@@ -118,8 +119,8 @@ private:
         }
         if (key.says_collation && key.collation.is_default())
             key.collation = session_.catalog().database(session_.database)->collation;
-        bool const is_ordered =
-            key.says_collation && key.operator_class.empty() && index_.method != schema::engine::hash;
+        bool const is_ordered = key.says_collation && !key.operator_class.ends_with("_pattern_ops") &&
+                                index_.method != schema::engine::hash;
         bool const has_sort_key =
             is_string(type) && !key.collation.is_bytewise() && (is_ordered || !key.collation.deterministic);
         key.sort_version = has_sort_key ? exec::collations().version(key.collation.locale) : "";
@@ -168,6 +169,23 @@ std::string_view leading_expression(std::string_view key) {
     return token_reader(key).next().text;
 }
 
+/// A COLLATE around the whole expression belongs to the key.
+std::string_view without_collation(std::string_view written, ast expression) {
+    if (!expression.is("CollateClause")) return written;
+    std::size_t end = 0;
+    int depth = 0, enclosing = 0;
+    token_reader reader(written);
+    for (token t = reader.next(); !t.text.empty(); t = reader.next()) {
+        depth += t.is('(') - t.is(')');
+        if (!t.is_word("collate")) continue;
+        end = t.begin;
+        enclosing = depth;
+    }
+    std::size_t begin = 0;
+    for (token_reader opening(written); enclosing > 0; --enclosing) begin = opening.next().end();
+    return written.substr(begin, end - begin);
+}
+
 schema::index_key read_index_key(session_core& session, schema::table_descriptor const& table, ast element,
                                  std::string_view written) {
     schema::index_key key;
@@ -182,7 +200,9 @@ schema::index_key read_index_key(session_core& session, schema::table_descriptor
         throw error(errc::feature_not_supported, "indexes on row values are not supported");
     if (!expression) key.column = indexed_column(table, element.text("name"));
     else if (expression.is("ColumnRef")) key.column = indexed_column(table, expression.names("fields").back());
-    else key.expression = settled_for_index(session, table, leading_expression(written));
+    else
+        key.expression =
+            settled_for_index(session, table, without_collation(leading_expression(written), element["expr"]));
     key.says_collation = !collation.empty();
     if (key.says_collation) key.collation = collation_named(session.names(), collation, 0);
     if (element.has("opclass")) key.operator_class = element.names("opclass").back();
@@ -202,6 +222,12 @@ std::string name_of_index_expression(ast expression) {
 
 bool is_index_option(std::string_view method, std::string_view name) {
     if (method == "gin") return name == "fastupdate" || name == "gin_pending_list_limit";
+    if (method == "bloom") {
+        for (int column = 1; column <= 32; ++column) {
+            if (name == "col" + std::to_string(column)) return true;
+        }
+        return name == "length";
+    }
     if (method == "brin") return name == "pages_per_range" || name == "autosummarize";
     return name == "fillfactor" || name == (method == "gist" ? "buffering" : "deduplicate_items");
 }
@@ -219,7 +245,10 @@ schema::index_descriptor read_index(session_core& session, schema::table_descrip
                                     std::string_view text) {
     schema::index_descriptor index;
     std::string const method(node.text("accessMethod"));
-    if (find_absent_method(method) != nullptr) index.absent_method = method;
+    auto const extensions = extensions_of(session.catalog(), session.database);
+    bool const lacks_extension =
+        method == "bloom" && std::ranges::count(extensions, method, &schema::extension_descriptor::name) == 0;
+    if (find_absent_method(method) != nullptr && !lacks_extension) index.absent_method = method;
     else if (!method.empty()) index.method = index_engine_named(method);
     require_method_features(node, method);
     note_engine(session, index.method);
@@ -251,7 +280,9 @@ schema::index_descriptor read_index(session_core& session, schema::table_descrip
     for (std::size_t i = 0; i < elements.size() && !index.is_definition_only(); ++i) {
         schema::index_key& key = index.keys[i];
         check_operator_class(elements[i].list("opclass"), schema::type_of_key(table, key).id, index.method);
-        if (!key.operator_class.ends_with("_pattern_ops")) key.operator_class.clear();  // the type's default
+        bool const is_default = !key.operator_class.ends_with("_pattern_ops") && key.operator_class != "cidr_ops" &&
+                                key.operator_class != "varchar_ops";
+        if (is_default) key.operator_class.clear();
     }
     set_index_options(session, index, node.list("options"));
     if (index.is_definition_only()) {

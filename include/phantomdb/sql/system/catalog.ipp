@@ -1,3 +1,4 @@
+#include <phantomdb/database/catalog/extension_list.hpp>
 #include <phantomdb/database/catalog/part_comments.hpp>
 #include <phantomdb/database/catalog/role_rights.hpp>
 #include <phantomdb/database/catalog/system_view.hpp>
@@ -241,8 +242,8 @@ void fill_constraint(system_rows& rows) {
             auto const* const behind = target ? schema::target_index(*target, key) : nullptr;
             rows.add(derived_id(table.id, key.name), key.name, table.schema, "f", key.deferrable,
                      key.initially_deferred, key.validated, table.id, 0, behind ? behind->id : 0, 0,
-                     key.referenced_table, action_letter(key.on_update), action_letter(key.on_delete), "s", true, 0,
-                     true, attribute_numbers(array_of(type_id::int2), key.columns),
+                     key.referenced_table, action_letter(key.on_update), action_letter(key.on_delete),
+                     key.match_full ? "f" : "s", true, 0, true, attribute_numbers(array_of(type_id::int2), key.columns),
                      attribute_numbers(array_of(type_id::int2), key.referenced_columns), nullptr);
         }
     });
@@ -316,7 +317,7 @@ void fill_shdescription(system_rows& rows) {
 
 void fill_sequence(system_rows& rows) {
     rows.each_sequence([&](schema::sequence_descriptor const& one) {
-        rows.add(one.id, facts(one.type).oid, one.start, one.increment, one.maximum, one.minimum, 1, one.cycle);
+        rows.add(one.id, facts(one.type).oid, one.start, one.increment, one.maximum, one.minimum, one.cache, one.cycle);
     });
 }
 
@@ -326,7 +327,7 @@ void fill_pg_sequences(system_rows& rows) {
         nullable_datum last;
         if (state.is_called) last = nullable_datum{datum{state.last_value}};
         rows.add(one.schema_name, one.name, rows.owner_name(one), facts(one.type).oid, one.start, one.minimum,
-                 one.maximum, one.increment, one.cycle, 1, last);
+                 one.maximum, one.increment, one.cycle, one.cache, last);
     });
 }
 
@@ -522,8 +523,7 @@ void fill_pg_tables(system_rows& rows) {
 void fill_indexes(system_rows& rows) {
     rows.each_table([&](schema::table_descriptor const& table) {
         for (auto const& index : table.indexes) {
-            rows.add(table.schema_name, table.name, index.name, nullptr,
-                     index_writer(rows.catalog, table, index, rows.visibility()).definition());
+            rows.add(table.schema_name, table.name, index.name, nullptr, shown_index(rows.session, table, index));
         }
     });
 }
@@ -532,7 +532,11 @@ void fill_am(system_rows& rows) {
     for (access_method const& one : access_methods) {
         rows.add(one.id, one.name, one.handler, one.of_tables ? "t" : "i");
     }
-    for (access_method const& one : absent_methods) rows.add(one.id, one.name, one.handler, "i");
+    bool const has_bloom = std::ranges::count(extensions_of(rows.catalog, rows.session.database), "bloom",
+                                              &schema::extension_descriptor::name) > 0;
+    for (access_method const& one : absent_methods) {
+        if (has_bloom || one.name != "bloom") rows.add(one.id, one.name, one.handler, "i");
+    }
 }
 
 void fill_proc(system_rows& rows) {

@@ -28,6 +28,10 @@ std::optional<std::string> spelled_expressions(session_core const& session, std:
 /// `schema.` for a function or type of an extension whose schema is not in the search path; else empty.
 std::string extension_prefix(name_space const& names, std::string_view member);
 
+/// CREATE INDEX as pg_get_indexdef gives it.
+std::string shown_index(session_core const& session, schema::table_descriptor const& table,
+                        schema::index_descriptor const& index);
+
 /// What pg_get_expr, pg_get_constraintdef, pg_get_indexdef, pg_get_viewdef or format_type gives in a session. `stored` is its answer without a parser.
 std::string shown_definition(session_core const& session, function_id which, std::span<nullable_datum const> arguments,
                              std::string const& stored);

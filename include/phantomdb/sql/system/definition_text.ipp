@@ -3,10 +3,12 @@
 
 #include <phantomdb/database/catalog/catalog_text.hpp>
 #include <phantomdb/database/catalog/extension_list.hpp>
+#include <phantomdb/database/catalog/index_text.hpp>
 #include <phantomdb/sql/bind/settled_text.hpp>
 #include <phantomdb/sql/parse/ast_walk.hpp>
 #include <phantomdb/sql/session/core.hpp>
 #include <phantomdb/sql/system/definition_text.hpp>
+#include <phantomdb/value/text_io.hpp>
 
 #include <algorithm>
 
@@ -58,20 +60,22 @@ std::string shown_constraint(session_core const& session, schema::object_id id, 
     return head + (spelled ? *spelled : expression_as_written(session, condition)) + stored.substr(end);
 }
 
-/// Spells the expressions in what pg_get_indexdef gives: a whole CREATE INDEX, or one of its keys.
-std::string shown_index(session_core const& session, schema::object_id id, std::string const& stored, bool pretty) {
-    expression_row row;
-    for (auto const& entry : session.catalog().tables()) {
-        if (std::ranges::count(entry.second->indexes, id, &schema::index_descriptor::id) > 0)
-            row.table = entry.second.get();
+expression_row row_of_index(schema::catalog const& catalog, schema::object_id index) {
+    for (auto const& [id, table] : catalog.tables()) {
+        if (std::ranges::count(table->indexes, index, &schema::index_descriptor::id) > 0) return {table.get(), nullptr};
     }
+    return {};
+}
+
+/// Spells the expressions in what pg_get_indexdef gives: a whole CREATE INDEX, or one of its keys.
+std::string spelled_index(session_core const& session, expression_row row, std::string const& stored, bool pretty) {
     text_edits edits;
     auto const spell = [&](std::size_t begin, std::size_t end, bool is_key) {
         auto const spelled = spelled_expressions(session, stored.substr(begin, end - begin), row, pretty);
         if (!spelled) return;
         parsed_expression const parsed = parse_expression(*spelled);
-        bool const is_call =
-            parsed.root.is("FuncCall") || parsed.root.is("CoalesceExpr") || parsed.root.is("MinMaxExpr");
+        bool const is_call = parsed.root.is("FuncCall") || parsed.root.is("CoalesceExpr") ||
+                             parsed.root.is("MinMaxExpr") || parsed.root.text("kind") == "AEXPR_NULLIF";
         edits.replace(begin, end - begin, is_key && !is_call ? "(" + *spelled + ")" : *spelled);
     };
     int depth = stored.starts_with("CREATE ") ? 0 : 1;  // 1: in the list of keys
@@ -83,6 +87,12 @@ std::string shown_index(session_core const& session, schema::object_id id, std::
         if (depth == 0 && t.is_word("where")) {
             spell(reader.next().begin, stored.size(), false);
             break;
+        }
+        if (pretty && depth == 0 && previous.is_word("on") && row.table) {
+            reader.next();  // the dot behind the schema
+            std::string const name =
+                to_text({type_id::regclass}, std::int64_t{row.table->id}, *session.binding().formats);
+            edits.replace(t.begin, reader.next().end() - t.begin, name);
         }
         if (key_follows) key = t.begin;
         else if (depth == 1 && t.text.ends_with("_trgm_ops") && !previous.is('.'))
@@ -126,6 +136,15 @@ std::string extension_prefix(name_space const& names, std::string_view member) {
     return {};
 }
 
+std::string shown_index(session_core const& session, schema::table_descriptor const& table,
+                        schema::index_descriptor const& index) {
+    auto const is_visible = [&](schema::object_id home) {
+        return std::ranges::count(session.names().search_path, home) > 0;
+    };
+    return spelled_index(session, {&table, nullptr},
+                         index_writer(session.catalog(), table, index, is_visible).definition(), false);
+}
+
 std::string shown_definition(session_core const& session, function_id which, std::span<nullable_datum const> arguments,
                              std::string const& stored) {
     function_signature const& called = signature_of(which);
@@ -139,7 +158,8 @@ std::string shown_definition(session_core const& session, function_id which, std
     bool const pretty = called.arguments[last] == type_id::boolean && arguments[last].value.i != 0;
     try {
         if (called.name == "pg_get_constraintdef") return shown_constraint(session, id_at(0), stored, pretty);
-        if (called.name == "pg_get_indexdef") return shown_index(session, id_at(0), stored, pretty);
+        if (called.name == "pg_get_indexdef")
+            return spelled_index(session, row_of_index(session.catalog(), id_at(0)), stored, pretty);
         if (called.name == "pg_get_expr") {
             auto const table = session.catalog().table(id_at(1));
             auto const spelled = spelled_expressions(session, stored, {table.get(), nullptr}, pretty);

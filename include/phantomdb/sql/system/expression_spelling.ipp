@@ -7,8 +7,10 @@
 
 #include <phantomdb/base/cancellation.hpp>
 #include <phantomdb/database/catalog/extension_list.hpp>
+#include <phantomdb/database/catalog/index_text.hpp>
 #include <phantomdb/database/catalog/quoting.hpp>
-#include <phantomdb/query/function_resolution.hpp>
+#include <phantomdb/query/packed_resolution.hpp>
+#include <phantomdb/sql/bind/collations.hpp>
 #include <phantomdb/sql/parse/types.hpp>
 #include <phantomdb/sql/session/core.hpp>
 #include <phantomdb/sql/system/definition_text.hpp>
@@ -16,6 +18,7 @@
 #include <phantomdb/value/text_io.hpp>
 
 #include <algorithm>
+#include <memory>
 
 namespace phantomdb::sql {
 
@@ -50,7 +53,9 @@ private:
         sql_type type{};
         shape form = shape::atom;
         bool is_domain = false;
-        std::optional<std::string> characters{};  ///< of a constant in quotes that has no type yet
+        std::optional<std::string> characters{};    ///< of a constant in quotes that has no type yet
+        std::shared_ptr<piece const> uncollated{};  ///< of COLLATE: what it applies to
+        std::string collation{};
     };
     static constexpr int most_depth = 64;
 
@@ -76,6 +81,8 @@ private:
         if (e.is("TypeCast")) return written_cast(e);
         if (e.is("A_Expr")) return written_operator(e);
         if (e.is("FuncCall")) return call(e);
+        if (e.is("A_Indirection")) return selection(e);
+        if (e.is("CollateClause")) return written_collation(e);
         if (e.is("CaseExpr")) return cases(e);
         if (e.is("CoalesceExpr")) return unified("COALESCE(", spell_all(e.list("args")), ")");
         if (e.is("MinMaxExpr"))
@@ -142,28 +149,22 @@ private:
     }
 
     piece cast_to(piece const& one, sql_type type) const {
+        if (one.uncollated) {
+            if (is_collatable(type.id)) return collated(cast_to(*one.uncollated, type), one.collation);
+            return cast_to(*one.uncollated, type);
+        }
         if (one.characters) return constant(*one.characters, type);
         if (one.text == "NULL") return {"NULL::" + type_name(type), type};
         if (!one.is_domain && (one.type == type || without_size(one.type) == type)) return one;
         return {enclosed(operand(one)) + "::" + type_name(type), type};
     }
 
-    /// Whether `function_table` has all functions over the type. For any other, such as citext, it might find one over text that the binder
-    /// does not choose.
-    static bool is_in_function_table(type_id type) {
-        if (is_array(type)) type = element_of(type);
-        if (type == type_id::bytea || type == type_id::uuid || type == type_id::json || type == type_id::jsonb)
-            return true;
-        return std::string_view("BDENSTXZ").find(facts(type).category) != std::string_view::npos &&
-               extension_with(facts(type).pg_name).empty();
-    }
-
     /// Shows the casts that a built-in function or operator makes of its arguments.
     void fit(std::string_view name, std::vector<piece>& pieces, bool is_operator) const {
         std::vector<type_id> types;
         for (piece const& one : pieces) types.push_back(one.type.id);
-        auto const found = query::resolve<function_id>(name, types, is_operator);
-        if (!found || !std::ranges::all_of(types, is_in_function_table)) return;
+        auto const found = query::resolve_in_sql<function_id>(name, types, is_operator);
+        if (!found || std::ranges::any_of(types, holds_records)) return;
         // PostgreSQL has operators for each pair of these.
         auto const are_kin = [](type_id a, type_id b) {
             return (is_integer(a) && is_integer(b)) || (a == type_id::float4 && b == type_id::float8);
@@ -217,6 +218,40 @@ private:
         if (ordinal < 0) give_up();
         auto const& stored = row_.table->columns[static_cast<std::size_t>(ordinal)];
         return {quote_name(stored.name), stored.type, shape::atom, stored.domain != 0};
+    }
+
+    /// Subscripts and fields.
+    piece selection(ast e) {
+        ast_list const steps = e.list("indirection");
+        piece const whole = spell(e["arg"]);
+        bool const is_bare = e["arg"].is(steps[0].is("String") ? "A_Indirection" : "ColumnRef");
+        std::string text = is_bare ? whole.text : "(" + whole.text + ")";
+        auto const subscript = [&](ast written) -> std::string {
+            if (!written) return {};
+            piece const one = spell(written);
+            if (!one.characters) return one.text;
+            if (!is_array(whole.type.id) && whole.type.id != type_id::jsonb) give_up();
+            return cast_to(one, {is_array(whole.type.id) ? type_id::int4 : type_id::text}).text;
+        };
+        for (ast step : steps) {
+            if (step.is("A_Star")) give_up();
+            if (step.is("String")) text += "." + quote_name(step.text("sval"));
+            else
+                text +=
+                    "[" + (step.flag("is_slice") ? subscript(step["lidx"]) + ":" : "") + subscript(step["uidx"]) + "]";
+        }
+        return typed(text);
+    }
+
+    piece collated(piece const& one, std::string const& name) const {
+        return {enclosed(operand(one) + " COLLATE " + name), one.type, shape::operation, false, {},
+                std::make_shared<piece const>(one),          name};
+    }
+    piece written_collation(ast e) {
+        name_space const& names = context_.names;
+        auto const is_visible = [&](schema::object_id home) { return std::ranges::count(names.search_path, home) > 0; };
+        auto const collation = collation_named(names, e.list("collname"), 0, true);
+        return collated(spell(e["arg"]), collation_text(*names.catalog, collation, is_visible));
     }
 
     piece written_cast(ast e) {

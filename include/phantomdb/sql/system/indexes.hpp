@@ -5,6 +5,7 @@
 #include <phantomdb/schema/access_methods.hpp>
 #include <phantomdb/sql/bind/collations.hpp>
 #include <phantomdb/sql/index/definition.hpp>
+#include <phantomdb/sql/system/definition_text.hpp>
 #include <phantomdb/sql/system/rows.hpp>
 #include <phantomdb/value/array.hpp>
 
@@ -43,6 +44,10 @@ inline std::string operator_class_name(schema::table_descriptor const& table, sc
     if (!key.operator_class.empty()) return key.operator_class;
     type_id const type = schema::type_of_key(table, key).id;
     if (is_array(type)) return "array_ops";
+    if (is_range(type)) return "range_ops";
+    if (is_multirange(type)) return "multirange_ops";
+    if (type == type_id::cidr) return "inet_ops";
+    if (type == type_id::record) return "record_ops";
     if (is_enumerated(type)) return "enum_ops";
     return std::string(facts(type == type_id::varchar ? type_id::text : type).pg_name) + "_ops";
 }

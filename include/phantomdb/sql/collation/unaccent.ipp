@@ -1,0 +1,60 @@
+/// @file Implements `linked_unaccent` of exec/collation_library.hpp, one character at a time as in PostgreSQL.
+#pragma once
+
+#include <phantomdb/base/cancellation.hpp>
+#include <phantomdb/exec/collation_library.hpp>
+#include <phantomdb/value/utf8.hpp>
+
+#include <unicode/translit.h>
+
+#include <map>
+#include <memory>
+
+namespace phantomdb::sql {
+
+namespace {
+
+/// PostgreSQL makes its table of the same transliteration. The other rules are where that table differs.
+constexpr char16_t unaccent_rules[] =
+    u"::[^[:Z:] ←→↔ ǢǣǮǯǼ-ǿẛ];"
+    u"[\\u0300-\\u0362 \\u20dd-\\u20e0 \\u20e2-\\u20e4] > ; Ё > Е; ё > е; ℃ > '°C'; ℉ > '°F';"
+    u"::[[:Greek:] & [:L:]] NFD; [:Greek:] { [:Mn:]+ > ;"
+    u"::Latin-ASCII; ' ' > ;";
+
+/// Valid until the thread's next call.
+std::string const& unaccented_character(std::string_view character) {
+    constexpr std::size_t most_kept = 4096;
+    thread_local std::map<std::string, std::string, std::less<>> kept;
+    if (auto const known = kept.find(character); known != kept.end()) return known->second;
+    thread_local std::unique_ptr<icu::Transliterator> rules;
+    if (!rules) {
+        UParseError place;
+        UErrorCode status = U_ZERO_ERROR;
+        rules.reset(icu::Transliterator::createFromRules(u"unaccent", unaccent_rules, UTRANS_FORWARD, place, status));
+        if (!rules)
+            throw error(errc::internal_error,
+                        std::string("could not load the rules of unaccent: ") + u_errorName(status));
+    }
+    auto wide = icu::UnicodeString::fromUTF8({character.data(), static_cast<std::int32_t>(character.size())});
+    rules->transliterate(wide);
+    if (kept.size() >= most_kept) kept.clear();
+    std::string plain;
+    return kept.emplace(character, wide.toUTF8String(plain)).first->second;
+}
+
+std::string icu_unaccent(std::string_view text) {
+    std::string out;
+    while (!text.empty()) {
+        check_cancelled();
+        std::string_view const character = text.substr(0, character_size(text[0]));
+        out += character.size() == 1 ? character : std::string_view(unaccented_character(character));
+        text.remove_prefix(character.size());
+    }
+    return out;
+}
+
+[[maybe_unused]] auto* const unaccent_registration = exec::linked_unaccent = &icu_unaccent;
+
+}  // namespace
+
+}  // namespace phantomdb::sql
