@@ -152,7 +152,7 @@ struct index_descriptor {
     bool is_computed() const {
         return std::any_of(keys.begin(), keys.end(), [](index_key const& key) { return key.is_computed(); });
     }
-    /// Whether foreign keys and typed plans can rely on it: it has all rows, by their columns, and if unique is so at all times.
+    /// Whether typed plans can rely on it: it has all rows, by their columns, and if unique is so at all times.
     bool is_plain() const { return !is_partial() && !is_computed() && !deferrable; }
 };
 

@@ -222,6 +222,8 @@ private:
         for (auto const& key : table.foreign_keys) {
             if (!key.validated) continue;
             auto parent = layout_of(key.referenced_table);
+            auto const* const target = parent ? schema::target_index(*parent->table, key) : nullptr;
+            if (target && !has_current_sort_keys(*target)) continue;  // dealt with at its own table
             if (parent) references.push_back({&key, std::move(parent), {}});
             else found("foreign key \"" + key.name + "\" refers to a table that is not there");
         }

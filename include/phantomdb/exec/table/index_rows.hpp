@@ -34,6 +34,12 @@ private:
 
 /// Whether this program makes the same sort keys as those in the index; true if it has none.
 bool has_current_sort_keys(schema::index_descriptor const& index);
+/// Throws otherwise: 55000, or 0A000 without ICU.
+void require_current_sort_keys(schema::index_descriptor const& index);
+
+/// Appends text to a key as an index over `column` holds it, whose collation is nondeterministic.
+void append_sort_key(std::string& key, schema::column_descriptor const& column, std::string_view text,
+                     codec::key_order order);
 
 /// Whether an immutable condition that reads no column is true.
 bool is_true_constant(schema::expression_code const& condition);

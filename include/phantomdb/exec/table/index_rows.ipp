@@ -30,12 +30,7 @@ struct index_rows::programs {
     programs(std::shared_ptr<schema::table_descriptor const> owner, schema::object_id id)
         : table(std::move(owner)), index(*std::ranges::find(table->indexes, id, &schema::index_descriptor::id)) {
         if (index.is_definition_only()) return;
-        if (!has_current_sort_keys(index)) {
-            collations();
-            throw error(errc::object_not_in_prerequisite_state,
-                        "index \"" + index.name + "\" was built with another version of ICU")
-                .with_hint("Rebuild it with REINDEX.");
-        }
+        require_current_sort_keys(index);
         predicate = program_of(index.predicate_code);
         for (schema::index_key const& key : index.keys) keys.push_back(program_of(key.code));
     }
@@ -92,6 +87,22 @@ bool has_current_sort_keys(schema::index_descriptor const& index) {
         return !key.has_sort_key() ||
                (linked_collations != nullptr && collations().version(key.collation.locale) == key.sort_version);
     });
+}
+
+void require_current_sort_keys(schema::index_descriptor const& index) {
+    if (has_current_sort_keys(index)) return;
+    collations();
+    throw error(errc::object_not_in_prerequisite_state,
+                "index \"" + index.name + "\" was built with another version of ICU")
+        .with_hint("Rebuild it with REINDEX.");
+}
+
+void append_sort_key(std::string& key, schema::column_descriptor const& column, std::string_view text,
+                     codec::key_order order) {
+    if (column.type.id == type_id::bpchar) text = text.substr(0, text.find_last_not_of(' ') + 1);
+    arena memory;
+    codec::append_key(key, type_id::bytea, datum{collations().sort_key(memory, text, column.collation.locale, false)},
+                      order);
 }
 
 bool is_true_constant(schema::expression_code const& condition) {

@@ -3,7 +3,9 @@
 
 #include <phantomdb/base/error.hpp>
 #include <phantomdb/codec/key.hpp>
+#include <phantomdb/exec/table/index_rows.hpp>
 #include <phantomdb/schema/table_layout.hpp>
+#include <phantomdb/schema/target_index.hpp>
 #include <phantomdb/value/numeric.hpp>
 
 #include <algorithm>
@@ -43,6 +45,13 @@ inline bool refers_to_nothing(schema::foreign_key_descriptor const& key, schema:
     return true;
 }
 
+/// Appends a value to a key such that what the referenced column takes for equal has the same bytes.
+inline void append_as_target(std::string& key, schema::column_descriptor const& target, type_id type,
+                             nullable_datum const& cell, codec::key_order order = {}) {
+    if (!cell.null && schema::is_compared_by_sort_key(target)) append_sort_key(key, target, cell.value.t, order);
+    else codec::append_key(key, type, cell, order);
+}
+
 }  // namespace detail
 
 /// The key in the store that says whether the target of a reference exists.
@@ -56,14 +65,17 @@ struct target_key {
 /// the referenced columns.
 inline target_key key_of_target(schema::table_layout const& parent, schema::foreign_key_descriptor const& key,
                                 schema::table_layout const& child, schema::row_reference row) {
-    for (auto const& index : parent.indexes) {
-        if (!index.unique || !index.is_plain() || index.parts.size() != key.columns.size()) continue;
+    for (std::size_t i = 0; i < parent.indexes.size(); ++i) {
+        auto const& index = parent.indexes[i];
+        auto const& described = parent.table->indexes[i];
+        if (index.parts.size() != key.columns.size() || !schema::is_referable(*parent.table, described)) continue;
         target_key made;
         made.is_row = index.primary;
         schema::append_id(made.bytes, index.primary ? parent.table->id : index.id);
         bool matches = true;
-        for (schema::key_part const& part : index.parts) {
-            auto at = std::find(key.referenced_columns.begin(), key.referenced_columns.end(), part.column);
+        for (std::size_t k = 0; k < index.parts.size(); ++k) {
+            schema::key_part const& part = index.parts[k];
+            auto at = std::find(key.referenced_columns.begin(), key.referenced_columns.end(), described.keys[k].column);
             if (at == key.referenced_columns.end()) {
                 matches = false;
                 break;
@@ -75,8 +87,10 @@ inline target_key key_of_target(schema::table_layout const& parent, schema::fore
                 made.possible = false;
                 return made;
             }
-            codec::append_key(made.bytes, part.type, nullable_datum{*there}, part.order);
+            detail::append_as_target(made.bytes, parent.table->columns[static_cast<std::size_t>(*at)], part.type,
+                                     nullable_datum{*there}, part.order);
         }
+        if (matches && index.computed) require_current_sort_keys(described);
         if (matches) return made;
     }
     throw error(errc::internal_error, "foreign key \"" + key.name + "\" has no unique index to refer to");

@@ -102,6 +102,7 @@ inline std::vector<std::pair<std::string, std::string>> table_writer::referring(
     schema::row_reference parent_row, std::size_t most) const {
     std::vector<std::pair<std::string, std::string>> found;
     std::vector<nullable_datum> wanted(child.rows.size());  // by column of the child
+    std::vector<schema::column_descriptor const*> targets(child.rows.size());
     for (std::size_t i = 0; i < key.columns.size(); ++i) {
         auto to = static_cast<std::size_t>(key.columns[i]), from = static_cast<std::size_t>(key.referenced_columns[i]);
         type_id parent_type = parent.table->columns[from].type.id, child_type = child.table->columns[to].type.id;
@@ -121,9 +122,14 @@ inline std::vector<std::pair<std::string, std::string>> table_writer::referring(
         auto there = detail::in_type_of_target(value, parent_type, child_type);
         if (!there) return found;
         wanted[to] = nullable_datum{*there};
+        targets[to] = &parent.table->columns[from];
     }
-    auto is_key = [&](std::int16_t column) {
-        return std::find(key.columns.begin(), key.columns.end(), column) != key.columns.end();
+    auto is_key = [&](schema::index_key const& part) {
+        auto const* const target = part.column < 0 ? nullptr : targets[static_cast<std::size_t>(part.column)];
+        return target && schema::compares_as(part, *target);
+    };
+    auto described = [&](schema::table_layout::index const& index) -> schema::index_descriptor const& {
+        return child.table->indexes[static_cast<std::size_t>(&index - child.indexes.data())];
     };
     // The index with the longest run of leading columns that are the key's; without one every row is looked at. A hash index
     // helps only where all of its columns are the key's.
@@ -131,8 +137,9 @@ inline std::vector<std::pair<std::string, std::string>> table_writer::referring(
     std::size_t longest = 0;
     for (auto const& index : child.indexes) {
         std::size_t run = 0;
-        while (run < index.parts.size() && is_key(index.parts[run].column)) ++run;
+        while (run < index.parts.size() && is_key(described(index).keys[run])) ++run;
         if (index.partial || (index.hashed && run < index.parts.size())) continue;
+        if (index.computed && !has_current_sort_keys(described(index))) continue;
         if (run > longest) longest = run, best = &index;
     }
     std::string from;
@@ -140,7 +147,8 @@ inline std::vector<std::pair<std::string, std::string>> table_writer::referring(
     schema::append_id(from, through_index ? best->id : child.table->id);
     for (std::size_t i = 0; best && i < longest; ++i) {
         schema::key_part const& part = best->parts[i];
-        codec::append_key(from, part.type, wanted[static_cast<std::size_t>(part.column)], part.order);
+        auto const at = static_cast<std::size_t>(described(*best).keys[i].column);
+        detail::append_as_target(from, *targets[at], part.type, wanted[at], part.order);
     }
     if (best && best->hashed) schema::insert_hash(from, schema::id_bytes);
     auto view = with_.transaction.latest_view();
@@ -167,8 +175,8 @@ inline std::vector<std::pair<std::string, std::string>> table_writer::referring(
                 type_id type = child.table->columns[at].type.id;
                 expected.clear();
                 actual.clear();
-                codec::append_key(expected, type, wanted[at]);
-                codec::append_key(actual, type, cell);
+                detail::append_as_target(expected, *targets[at], type, wanted[at]);
+                detail::append_as_target(actual, *targets[at], type, cell);
                 same = same && expected == actual;
             }
             if (!same) continue;
@@ -194,18 +202,9 @@ inline void table_writer::run_parent(pending_check const& check, schema::table_l
         if (referring(child, key, *parent, old_row, 1).empty()) return;
         if (action != restrict_) {
             // Another row may have taken the key meanwhile.
-            for (auto const& index : parent->indexes) {
-                if (!index.unique || !index.is_plain() || index.parts.size() != key.referenced_columns.size()) continue;
-                bool same = std::all_of(index.parts.begin(), index.parts.end(), [&](schema::key_part const& part) {
-                    return std::find(key.referenced_columns.begin(), key.referenced_columns.end(), part.column) !=
-                           key.referenced_columns.end();
-                });
-                if (!same) continue;
-                std::string target;
-                if (index.primary) target = schema::row_key(*parent, old_row);
-                else schema::make_entry_key(target, index, old_row, {});
-                if (is_there(target)) return;
-            }
+            schema::foreign_key_descriptor to_itself = key;
+            to_itself.columns = key.referenced_columns;
+            if (is_there(key_of_target(*parent, to_itself, *parent, old_row).bytes)) return;
         }
         throw_still_referenced(child, key, *parent, old_row);
     };

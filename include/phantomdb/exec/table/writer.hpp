@@ -156,7 +156,7 @@ public:
             make_entry_key(entry_key_, layout, i, before, old_key);
             make_entry_key(other_key_, layout, i, after, row_key_);
             changed_[i] = entry_key_ != other_key_;  // also right where one of the two, or both, have no entry
-            unique_changes |= changed_[i] && index.unique && index.is_plain();
+            unique_changes |= changed_[i] && schema::is_referable(*layout.table, layout.table->indexes[i]);
         }
         if (locks) {
             with_.transaction.lock_row(old_key,

@@ -1,5 +1,6 @@
 #include <phantomdb/query/function.hpp>
 #include <phantomdb/schema/access_methods.hpp>
+#include <phantomdb/schema/target_index.hpp>
 #include <phantomdb/sql/bind/collations.hpp>
 #include <phantomdb/sql/define/composite.hpp>
 #include <phantomdb/sql/define/ddl.hpp>
@@ -545,6 +546,7 @@ private:
         rewrite(session_, before, after,
                 reading(before, [&](std::size_t i) { return i == ordinal ? "(" + value + ")" : std::string(); }));
         auto rewritten = session_.catalog().table(id_);
+        require_referable(*rewritten);
         for (auto const& check : rewritten->checks) {
             if (check.validated) verify_check(session_, *rewritten, check);
         }
@@ -552,6 +554,20 @@ private:
             if (key.validated) verify_foreign_key(session_, *rewritten, key);
         }
         verify_references_to(session_, *rewritten);
+    }
+
+    /// An index with a COLLATE of its own may compare otherwise than its changed column.
+    void require_referable(schema::table_descriptor const& table) const {
+        for (schema::object_id const id : table.referenced_by) {
+            auto const child = session_.catalog().table(id);
+            if (!child) continue;
+            for (auto const& key : child->foreign_keys) {
+                if (key.referenced_table != table.id || schema::target_index(table, key)) continue;
+                throw error(
+                    errc::feature_not_supported,
+                    "foreign key \"" + key.name + "\" needs a unique index in the collation of its referenced columns");
+            }
+        }
     }
 
     /// The type of an expression over the table; unknown for a constant in quotes.

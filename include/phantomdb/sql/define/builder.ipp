@@ -1,3 +1,4 @@
+#include <phantomdb/schema/target_index.hpp>
 #include <phantomdb/sql/bind/collations.hpp>
 #include <phantomdb/sql/bind/immutability.hpp>
 #include <phantomdb/sql/define/composite.hpp>
@@ -52,15 +53,8 @@ bool comparable(type_id from, type_id to) {
     return group(from) == group(to) || (is_integer(from) && to == type_id::numeric);
 }
 
-void require_exact_target(schema::column_descriptor const& column) {
-    if (column.collation.deterministic) return;
-    throw error(errc::feature_not_supported,
-                "foreign keys to columns with nondeterministic collations are not supported");
-}
-
 void require_comparable(std::string const& key, schema::column_descriptor const& from,
                         schema::column_descriptor const& to) {
-    require_exact_target(to);
     if (comparable(from.type.id, to.type.id)) return;
     throw error(errc::datatype_mismatch, "foreign key constraint \"" + key + "\" cannot be implemented")
         .with_detail("Key columns \"" + from.name + "\" and \"" + to.name +
@@ -537,10 +531,9 @@ void table_builder::add_foreign_key(waiting_key const& waiting) {
             for (auto const& part : index.keys) ordinals.push_back(part.column);
             bool const fits = index.unique && sorted(ordinals) == sorted(key.referenced_columns);
             has_deferrable_key |= fits && index.deferrable;
-            return fits && index.is_plain();
+            // A constraint of this very statement has not got its sort keys yet.
+            return fits && ((index.constraint && index.is_plain()) || schema::is_referable(target, index));
         });
-    for (std::int16_t column : key.referenced_columns)
-        require_exact_target(target.columns[static_cast<std::size_t>(column)]);
     if (!has_key && has_deferrable_key) {
         throw error(errc::object_not_in_prerequisite_state,
                     "cannot use a deferrable unique constraint for referenced table \"" + target.name + "\"");
