@@ -222,6 +222,8 @@ private:
         for (auto const& key : table.foreign_keys) {
             if (!key.validated) continue;
             auto parent = layout_of(key.referenced_table);
+            auto const* const target = parent ? schema::target_index(*parent->table, key) : nullptr;
+            if (target && !has_current_sort_keys(*target)) continue;  // dealt with at its own table
             if (parent) references.push_back({&key, std::move(parent), {}});
             else found("foreign key \"" + key.name + "\" refers to a table that is not there");
         }
@@ -280,7 +282,7 @@ private:
             ++one.expected;
         }
         for (auto& one : references) {
-            if (detail::has_null(one.key->columns, cells)) continue;
+            if (detail::refers_to_nothing(*one.key, cells)) continue;
             target_key const target = key_of_target(*one.parent, *one.key, of, cells);
             if (target.possible) one.targets.add(target.bytes, {}, at);
             else report_reference(of, one, row);

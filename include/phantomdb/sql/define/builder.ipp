@@ -1,4 +1,5 @@
 #include <phantomdb/schema/materialized.hpp>
+#include <phantomdb/schema/target_index.hpp>
 #include <phantomdb/sql/bind/collations.hpp>
 #include <phantomdb/sql/bind/immutability.hpp>
 #include <phantomdb/sql/define/composite.hpp>
@@ -53,15 +54,8 @@ bool comparable(type_id from, type_id to) {
     return group(from) == group(to) || (is_integer(from) && to == type_id::numeric);
 }
 
-void require_exact_target(schema::column_descriptor const& column) {
-    if (column.collation.deterministic) return;
-    throw error(errc::feature_not_supported,
-                "foreign keys to columns with nondeterministic collations are not supported");
-}
-
 void require_comparable(std::string const& key, schema::column_descriptor const& from,
                         schema::column_descriptor const& to) {
-    require_exact_target(to);
     if (comparable(from.type.id, to.type.id)) return;
     throw error(errc::datatype_mismatch, "foreign key constraint \"" + key + "\" cannot be implemented")
         .with_detail("Key columns \"" + from.name + "\" and \"" + to.name +
@@ -130,7 +124,7 @@ void table_builder::add_sequence(schema::column_descriptor& column, std::int16_t
     auto const first = apply_sequence_options(session_, sequence, options, text_);
     if (like) {
         sequence.start = like->start, sequence.increment = like->increment, sequence.cycle = like->cycle;
-        sequence.minimum = like->minimum, sequence.maximum = like->maximum;
+        sequence.minimum = like->minimum, sequence.maximum = like->maximum, sequence.cache = like->cache;
     }
     sequence.access = access_of_new(session_.edit().now(), owner_of(session_.edit().now(), table.access, table.schema),
                                     'S', session_.database, sequence.schema);
@@ -540,10 +534,9 @@ void table_builder::add_foreign_key(waiting_key const& waiting) {
             for (auto const& part : index.keys) ordinals.push_back(part.column);
             bool const fits = index.unique && sorted(ordinals) == sorted(key.referenced_columns);
             has_deferrable_key |= fits && index.deferrable;
-            return fits && index.is_plain();
+            // A constraint of this very statement has not got its sort keys yet.
+            return fits && ((index.constraint && index.is_plain()) || schema::is_referable(target, index));
         });
-    for (std::int16_t column : key.referenced_columns)
-        require_exact_target(target.columns[static_cast<std::size_t>(column)]);
     if (!has_key && has_deferrable_key) {
         throw error(errc::object_not_in_prerequisite_state,
                     "cannot use a deferrable unique constraint for referenced table \"" + target.name + "\"");
@@ -565,19 +558,13 @@ void table_builder::add_foreign_key(waiting_key const& waiting) {
         auto const& to = target.columns[static_cast<std::size_t>(key.referenced_columns[i])];
         require_comparable(key.name, from, to);
     }
-    if (constraint.text("fk_matchtype") == "f" && key.columns.size() > 1) {
-        throw error(errc::feature_not_supported, "MATCH FULL is not supported for keys of several columns");
-    }
+    key.match_full = constraint.text("fk_matchtype") == "f";
     for (std::string_view cleared_name : constraint.names("fk_del_set_cols")) {
+        key.cleared_columns.push_back(static_cast<std::int16_t>(table.find_column(cleared_name)));
         if (std::ranges::find(names, cleared_name) != names.end()) continue;
         throw error(errc::invalid_column_reference,
                     "column \"" + std::string(cleared_name) +
                         "\" referenced in ON DELETE SET action must be part of foreign key");
-    }
-    std::size_t const cleared = constraint.list("fk_del_set_cols").size();
-    if (cleared > 0 && cleared < key.columns.size()) {
-        throw error(errc::feature_not_supported, "ON DELETE SET NULL and SET DEFAULT of some columns are not supported")
-            .with_hint("Without a list of columns they mean the whole key.");
     }
     key.on_delete = action_of(constraint.text("fk_del_action"));
     key.on_update = action_of(constraint.text("fk_upd_action"));
