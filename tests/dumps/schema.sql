@@ -166,3 +166,9 @@ insert into visitor values (1, 'Bo');
 insert into archive select v, array[v], row(v, null)::arrival from visitor v;
 insert into shop.stay values (1, 2, '[2020-01-01,2020-01-05]', '{[1,3),[7,9)}', 'Bo@X', '{A,b}', 'tea=>"very hot",cake=>NULL', 'Bo', 'Ulm',
                               'Grüß Gott', '("Long Road",sad,"{1,2}",A)', '{"a":"b"}', '10.0.0.1/8', b'010');
+
+create function longer(text, text) returns text language sql strict as 'select case when length($2) > length($1) then $2 else $1 end';
+create aggregate longest(text) (sfunc = longer, stype = text);
+create materialized view regulars as select id from visitor;
+create unique index on regulars (id);
+create view guests with (security_barrier) as select id from regulars;

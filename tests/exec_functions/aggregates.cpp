@@ -100,7 +100,7 @@ TEST_CASE("every aggregate answers as PostgreSQL does") {
     for (std::size_t i = 0; i < aggregate_table.size(); ++i) {
         auto id = static_cast<aggregate_id>(i);
         auto const& row = signature_of(id);
-        if (is_polymorphic(row.result) || is_enumerated(row.result)) continue;  // see tests/sql
+        if (is_polymorphic(row.result) || is_catalog_type(row.result)) continue;  // see tests/sql
         std::vector<type_id> types;
         std::vector<column> columns;
         std::size_t rows = 99;

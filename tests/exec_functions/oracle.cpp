@@ -317,7 +317,7 @@ bool is_comparable(function_id id) {
     if (id == function_id::pg_listening_channels) return false;                 // of a session
     for (std::size_t i = 0; i < row.argument_count; ++i) {  // tests/sql/arrays_functions.sql and enums.sql have these
         type_id const type = row.arguments[i];
-        if ((is_polymorphic(type) && type != any_type && type != any_non_array) || is_enumerated(type)) return false;
+        if ((is_polymorphic(type) && type != any_type && type != any_non_array) || is_catalog_type(type)) return false;
     }
     if (row.name.starts_with("phantom.")) return false;
     if (row.name == "array[]" || row.name == "[row]") return false;

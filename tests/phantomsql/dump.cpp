@@ -19,9 +19,12 @@ TEST_CASE("phantomsql: a dump tells what PhantomDB will not load, and what it le
     CHECK(nothing.status == 0);
     CHECK(nothing.errors.empty());
 
-    auto const left_out = dump("create materialized view kept as select 1 as one");
+    auto const left_out = dump(
+        "create materialized view kept as table fine; create index on kept (id); create table parted (a int) partition "
+        "by list (a)");
     CHECK(left_out.status == 0);
-    CHECK(left_out.errors == "phantomsql: not in the dump: materialized views (1): public.kept\n");
+    CHECK(left_out.errors ==
+          "phantomsql: not in the dump: partitioned tables (but for their partitions) (1): public.parted\n");
 
     auto const refused = dump("create table places (id int, words tsquery); create index on places (id)");
     CHECK(refused.status == 3);
@@ -30,7 +33,7 @@ TEST_CASE("phantomsql: a dump tells what PhantomDB will not load, and what it le
     CHECK(refused.errors.find("phantomsql: statements that need these: 1\n") != std::string::npos);
     // The rest of it loads.
     REQUIRE(shell(folder / "to", {"-q", "-f", "-"}, refused.output).status == 3);
-    CHECK(shell(folder / "to", {"-t", "-c", "select * from fine"}).output == "  1 | x\n");
+    CHECK(shell(folder / "to", {"-t", "-c", "select * from kept"}).output == "  1 | x\n");
 }
 
 TEST_CASE("phantomsql: what old rows break is dumped behind them, and stays NOT VALID") {

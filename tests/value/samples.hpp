@@ -79,7 +79,7 @@ inline std::vector<type_id> const& value_types() {
         std::vector<type_id> made;
         for (int i = 1; i < type_count; ++i) {
             auto const type = static_cast<type_id>(i);
-            if (type != type_id::void_ && !is_object_reference(type) && !is_array(type) && !is_enumerated(type) &&
+            if (type != type_id::void_ && !is_object_reference(type) && !is_array(type) && !is_catalog_type(type) &&
                 !is_packed(type))
                 made.push_back(type);
         }

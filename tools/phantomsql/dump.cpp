@@ -100,11 +100,13 @@ public:
         auto const made = tables();
         routines(routines_after::tables);
         section("Views",
-                std::string("SELECT format(E'CREATE VIEW %I.%I (%s)%s AS\n%s', n.nspname, c.relname, (SELECT "
+                std::string("SELECT format(E'CREATE %sVIEW %I.%I (%s)%s AS\n%s%s;', CASE c.relkind WHEN 'm' THEN "
+                            "'MATERIALIZED ' END, n.nspname, c.relname, (SELECT "
                             "string_agg(quote_ident(a.attname), ', ' ORDER BY a.attnum) FROM pg_attribute a WHERE "
                             "a.attrelid = c.oid AND a.attnum > 0), ' WITH (' || btrim(c.reloptions::text, '{}') || "
-                            "')', pg_get_viewdef(c.oid)) FROM pg_class c JOIN "
-                            "pg_namespace n ON n.oid = c.relnamespace WHERE c.relkind = 'v' AND") +
+                            "')', rtrim(pg_get_viewdef(c.oid), ';'), CASE c.relkind WHEN 'm' THEN E'\nWITH NO DATA' "
+                            "END) FROM pg_class c JOIN "
+                            "pg_namespace n ON n.oid = c.relnamespace WHERE c.relkind IN ('v', 'm') AND") +
                     users_schema + "ORDER BY c.oid");
         routines(routines_after::views);
         // Rows may name any relation, as regclass.
@@ -125,6 +127,11 @@ public:
                             "i.indexrelid JOIN pg_namespace n ON n.oid = c.relnamespace LEFT JOIN pg_constraint k ON "
                             "k.conindid = i.indexrelid AND k.contype IN ('p', 'u') WHERE") +
                     users_schema + "AND k.oid IS NULL ORDER BY c.oid");
+        section(
+            "Rows of materialized views",
+            std::string("SELECT format('REFRESH MATERIALIZED VIEW %I.%I;', n.nspname, c.relname) FROM pg_class c JOIN "
+                        "pg_namespace n ON n.oid = c.relnamespace WHERE c.relkind = 'm' AND c.relispopulated AND") +
+                users_schema + "ORDER BY c.oid");
         section("Statistics", statistics_objects);
         constraints("Unique constraints", "= 'u'");
         constraints("Foreign keys", "= 'f'");
@@ -140,11 +147,12 @@ public:
         section("Comments",
                 std::string("SELECT format('COMMENT ON %s %s IS %L;', CASE WHEN d.objsubid > 0 THEN 'COLUMN' WHEN "
                             "c.relkind = 'r' THEN 'TABLE' WHEN c.relkind = 'v' THEN 'VIEW' WHEN c.relkind = 'S' THEN "
-                            "'SEQUENCE' ELSE 'INDEX' END, format('%I.%I', n.nspname, c.relname) || coalesce('.' || "
+                            "'SEQUENCE' WHEN c.relkind = 'm' THEN 'MATERIALIZED VIEW' ELSE 'INDEX' END, "
+                            "format('%I.%I', n.nspname, c.relname) || coalesce('.' || "
                             "quote_ident(a.attname), ''), d.description) FROM pg_description d JOIN pg_class c ON "
                             "c.oid = d.objoid JOIN pg_namespace n ON n.oid = c.relnamespace LEFT JOIN pg_attribute a "
                             "ON a.attrelid = c.oid AND a.attnum = d.objsubid AND d.objsubid > 0 WHERE d.classoid = "
-                            "'pg_class'::regclass AND c.relkind IN ('r', 'v', 'S', 'i') AND") +
+                            "'pg_class'::regclass AND c.relkind IN ('r', 'v', 'm', 'S', 'i') AND") +
                     users_schema + "ORDER BY c.oid, d.objsubid");
         section(
             "Comments on types",
@@ -292,9 +300,9 @@ WITH mine AS (SELECT oid, nspname FROM pg_namespace n WHERE n.nspname NOT LIKE '
                              known_extensions() + R"()
   UNION ALL SELECT 3, 'aggregates', p.oid::regprocedure::text FROM pg_proc p JOIN mine ON mine.oid = p.pronamespace
     WHERE p.prokind = 'a' AND ('pg_proc'::regclass::oid, p.oid) NOT IN (SELECT classid, objid FROM extended)
-  UNION ALL SELECT CASE c.relkind WHEN 'p' THEN 4 WHEN 'm' THEN 5 ELSE 6 END, CASE c.relkind WHEN 'p' THEN
-    'partitioned tables (but for their partitions)' WHEN 'm' THEN 'materialized views' ELSE 'foreign tables' END,
-    format('%I.%I', mine.nspname, c.relname) FROM pg_class c JOIN mine ON mine.oid = c.relnamespace WHERE c.relkind IN ('p', 'm', 'f')
+  UNION ALL SELECT CASE c.relkind WHEN 'p' THEN 4 ELSE 6 END, CASE c.relkind WHEN 'p' THEN
+    'partitioned tables (but for their partitions)' ELSE 'foreign tables' END,
+    format('%I.%I', mine.nspname, c.relname) FROM pg_class c JOIN mine ON mine.oid = c.relnamespace WHERE c.relkind IN ('p', 'f')
   UNION ALL SELECT 8, 'rules', format('%I on %I', r.rulename, r.tablename) FROM pg_rules r JOIN mine ON mine.nspname = r.schemaname
   UNION ALL SELECT 9, 'policies', format('%I on %I', p.policyname, p.tablename) FROM pg_policies p
   UNION ALL SELECT 10, 'exclusion constraints', format('%I', k.conname) FROM pg_constraint k WHERE k.contype = 'x')

@@ -54,7 +54,8 @@ struct key_order {
 /// the key still sorts and compares right, and the row holds the value.
 constexpr bool is_decodable(type_id type) {
     return physical_of(type) != physical::numeric && physical_of(type) != physical::interval &&
-           type != type_id::bpchar && type != type_id::jsonb && !is_array(type) && !is_packed(type) && type != type_id::record;
+           type != type_id::bpchar && type != type_id::jsonb && !is_array(type) && !is_packed(type) &&
+           type != type_id::record;
 }
 
 namespace detail {

@@ -89,7 +89,7 @@ inline void add_types(std::set<object_id>& uses, std::vector<column_descriptor> 
     for (auto const& column : columns) {
         if (column.dropped) continue;
         uses.insert(column.domain);
-        if (is_enumerated(column.type.id)) uses.insert(object_of_type(static_cast<object_id>(column.type.modifier)));
+        if (is_catalog_type(column.type.id)) uses.insert(object_of_type(static_cast<object_id>(column.type.modifier)));
     }
 }
 

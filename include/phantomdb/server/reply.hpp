@@ -132,7 +132,7 @@ private:
 
 /// The modifier of a type as PostgreSQL puts it on the wire.
 constexpr std::int32_t wire_modifier(sql_type type) {
-    if (is_enumerated(type.id)) return -1;
+    if (is_catalog_type(type.id)) return -1;
     type_id const plain = is_array(type.id) ? element_of(type.id) : type.id;
     constexpr std::int32_t unused_scale_bits = 0xf800;  // a negative scale has 11 bits on the wire
     if (plain == type_id::numeric && type.modifier >= 0) type.modifier &= ~unused_scale_bits;

@@ -144,7 +144,7 @@ inline datum cast(datum value, sql_type from, sql_type to, arena& memory, format
         return modified(to.id == type_id::name ? fit_name(text) : text);
     }
     if (from_text) {
-        return modified(parse_text({to.id, is_enumerated(to.id) ? to.modifier : -1}, value.t, memory, settings));
+        return modified(parse_text({to.id, is_catalog_type(to.id) ? to.modifier : -1}, value.t, memory, settings));
     }
     if (is_packed(from.id) || is_packed(to.id)) return modified(cast_packed(value, from.id, to, memory, settings));
     if (facts(from.id).category == 'N' && facts(to.id).category == 'N') {

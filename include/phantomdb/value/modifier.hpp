@@ -84,7 +84,7 @@ inline datum apply_modifier(datum value, sql_type type, arena& memory, overlong 
         case type_id::interval: return interval_fields::of(type.modifier).apply(value.v);
         default:
             if (is_packed(type.id)) return apply_packed_modifier(value, type, memory, policy == overlong::cut);
-            if (!is_array(type.id) || is_enumerated(type.id)) return value;
+            if (!is_array(type.id) || is_catalog_type(type.id)) return value;
             return apply_array_modifier(value.t, type, memory, policy);
     }
 }

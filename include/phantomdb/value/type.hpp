@@ -259,12 +259,12 @@ constexpr bool is_known_type(type_id id) {
 /// Whether values of the type are records, or arrays of them.
 constexpr bool holds_records(type_id id) { return id == type_id::record || id == array_of(type_id::record); }
 /// Whether the modifier says which type it is: enumerations, records, and arrays of them.
-constexpr bool is_enumerated(type_id id) {
+constexpr bool is_catalog_type(type_id id) {
     return id == type_id::enumeration || id == array_of(type_id::enumeration) || holds_records(id);
 }
 /// PostgreSQL's object id of the type. The array of an enumeration has the id behind that of the enumeration.
 constexpr std::uint32_t oid_of(sql_type type) {
-    if (!is_enumerated(type.id) || type.modifier < 0) return facts(type.id).oid;
+    if (!is_catalog_type(type.id) || type.modifier < 0) return facts(type.id).oid;
     return static_cast<std::uint32_t>(type.modifier) + (is_array(type.id) ? 1 : 0);
 }
 /// Whether all that is done with values of the type is behind packed.hpp.

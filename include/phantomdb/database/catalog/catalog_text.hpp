@@ -175,7 +175,7 @@ inline bool is_quoted(std::string_view text) {
 /// A type in the text of an expression.
 inline std::string type_text(schema::catalog const& catalog, sql_type type,
                              std::function<bool(schema::object_id schema)> const& is_visible) {
-    if (!is_enumerated(type.id)) return format_type({type.id});
+    if (!is_catalog_type(type.id)) return format_type({type.id});
     auto const entry = schema::describe_type(catalog, static_cast<schema::object_id>(type.modifier));
     if (!entry) return "???";
     return (is_visible(entry->schema) ? "" : quote_name(entry->schema_name) + ".") + quote_name(entry->labels.name) +

@@ -328,7 +328,7 @@ void object_lookup::append(std::string& out, type_id type, std::uint32_t id) con
                 out += shown_name(names, *made);
                 return;
             }
-            if (auto const known = type_with_oid(*names.catalog, id); known && is_enumerated(known->id)) {
+            if (auto const known = type_with_oid(*names.catalog, id); known && is_catalog_type(known->id)) {
                 out += format_type(names, *known);
                 return;
             }

@@ -153,7 +153,7 @@ private:
         auto const found = type_with_oid(catalog_, oid(0));
         if (!found) return made(oid(0) == 0 ? "-" : "???");
         sql_type type = *found;
-        if (is_enumerated(type.id)) return made(format_type(names(), type));
+        if (is_catalog_type(type.id)) return made(format_type(names(), type));
         if (!arguments_[1].null && integer(1) >= 0) {
             type_id const plain = is_array(type.id) ? element_of(type.id) : type.id;
             bool header = plain == type_id::varchar || plain == type_id::bpchar || plain == type_id::numeric;

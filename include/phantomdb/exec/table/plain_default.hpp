@@ -58,7 +58,7 @@ inline std::optional<value> plain_default(schema::column_descriptor const& colum
     auto const text = detail::constant_text(expression, column.type.id);
     if (!text) return std::nullopt;
     arena memory;
-    bool const is_label = is_enumerated(column.type.id);  // the modifier says of which type
+    bool const is_label = is_catalog_type(column.type.id);  // the modifier says of which type
     schema::catalog_enums const enums(catalog);
     format_settings settings;
     settings.names = &enums;

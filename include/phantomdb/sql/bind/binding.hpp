@@ -80,7 +80,7 @@ struct target_order {
 };
 
 /// The type without its modifier, but for an enumeration, which is another type without it.
-constexpr sql_type unmodified(sql_type type) { return is_enumerated(type.id) ? type : sql_type{type.id, -1}; }
+constexpr sql_type unmodified(sql_type type) { return is_catalog_type(type.id) ? type : sql_type{type.id, -1}; }
 
 class binding {
 public:

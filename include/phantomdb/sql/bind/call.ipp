@@ -114,15 +114,15 @@ node binding::call(std::string_view name, std::vector<node> operands, std::int64
 }
 
 std::string binding::shown(sql_type of) const {
-    return is_enumerated(of.id) ? format_type(context_.names, of) : std::string(facts(of.id).name);
+    return is_catalog_type(of.id) ? format_type(context_.names, of) : std::string(facts(of.id).name);
 }
 
 /// `wanted` as a type: where it is an enumeration, the one that is among `values`.
 sql_type binding::meant_by(type_id wanted, std::span<node const> values) const {
-    if (!is_enumerated(wanted)) return {wanted, -1};
+    if (!is_catalog_type(wanted)) return {wanted, -1};
     if (holds_records(wanted)) return common_record_type(wanted, values);
     for (node value : values) {
-        if (is_enumerated(type(value))) return {wanted, expr(value).type.modifier};
+        if (is_catalog_type(type(value))) return {wanted, expr(value).type.modifier};
     }
     return {wanted, -1};
 }

@@ -152,9 +152,9 @@ node binding::coerce_literal(node e, sql_type to, coercion how) {
     if (constant.null) return add_null(to, location);
     std::string text(q_.view().name(constant.characters));
     // What an interval's text means depends on the fields that its type has; other modifiers are applied afterwards.
-    bool const read_by_modifier = to.id == type_id::interval || is_enumerated(to.id);
+    bool const read_by_modifier = to.id == type_id::interval || is_catalog_type(to.id);
     sql_type const plain{to.id, read_by_modifier ? to.modifier : -1};
-    if (is_enumerated(to.id)) source_of(e).decides = true;  // labels change
+    if (is_catalog_type(to.id)) source_of(e).decides = true;  // labels change
     if (asks_the_clock(text, to.id)) made_.cacheable = false;
     if (is_object_reference(to.id)) source_of(e).decides = true;  // a name may mean something else, or nothing
     arena memory;
@@ -192,7 +192,7 @@ node binding::coerce(node e, sql_type to, coercion how) {
         return make_cast(e, to, how == coercion::explicit_);
     }
     if (from.id == to.id && holds_records(to.id)) return coerce_record(e, to, how);
-    if (is_enumerated(from.id) && is_enumerated(to.id) && from.modifier != to.modifier) return none;
+    if (is_catalog_type(from.id) && is_catalog_type(to.id) && from.modifier != to.modifier) return none;
     if (from.id == to.id)
         return to.modifier < 0 || to.modifier == from.modifier ? e : make_cast(e, to, how == coercion::explicit_);
     cast_context allowed = castable(from.id, to.id);
@@ -280,7 +280,7 @@ sql_type binding::common_type(std::span<node const> values, std::string_view wha
             location_of(offender));
     }
     sql_type common{*found, -1};
-    if (is_enumerated(common.id)) return meant_by(common.id, values);
+    if (is_catalog_type(common.id)) return meant_by(common.id, values);
     bool first = true;
     for (node value : values) {  // a modifier stays if all have it
         sql_type next = expr(value).type;

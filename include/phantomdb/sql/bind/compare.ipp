@@ -115,7 +115,7 @@ node binding::operation(std::string_view symbol, node left, node right, std::int
                 .with_hint("Could not choose a best candidate operator. You might need to add explicit type casts."),
             location);
     }
-    bool const other_enumeration = operands.size() == 2 && is_enumerated(types[0]) && is_enumerated(types[1]) &&
+    bool const other_enumeration = operands.size() == 2 && is_catalog_type(types[0]) && is_catalog_type(types[1]) &&
                                    !holds_records(types[0]) &&
                                    expr(operands[0]).type.modifier != expr(operands[1]).type.modifier;
     if (!found || other_enumeration) no_such_operator(symbol, left, right, location);

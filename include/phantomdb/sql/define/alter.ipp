@@ -471,7 +471,7 @@ private:
                              name + "\"");
         }
         auto converts = [&](type_id given) {
-            if (is_enumerated(to.id) && given == to.id) return has_using || from == to;
+            if (is_catalog_type(to.id) && given == to.id) return has_using || from == to;
             return given == type_id::unknown || given == to.id || castable(given, to.id) >= cast_context::assignment;
         };
         schema::column_descriptor& column = after.columns[ordinal];
@@ -532,9 +532,9 @@ private:
             type_id given = type_of_expression(expression);
             if (given == type_id::unknown) {  // a constant in quotes, which has meant a value of the old type
                 given = from.id;
-                bool const keeps_label = is_enumerated(from.id) && is_string(to.id);  // whatever becomes of the enum
+                bool const keeps_label = is_catalog_type(from.id) && is_string(to.id);  // whatever becomes of the enum
                 if (from.id != to.id && !is_generated && !keeps_label)
-                    expression += "::" + format_type(names, {from.id, is_enumerated(from.id) ? from.modifier : -1});
+                    expression += "::" + format_type(names, {from.id, is_catalog_type(from.id) ? from.modifier : -1});
             }
             if (!converts(given)) {
                 throw error(errc::datatype_mismatch,

@@ -233,7 +233,7 @@ std::string create_domain(session_core& session, ast node, std::string_view text
     if (char const category = facts(domain.value.type.id).category;
         domain.value.type.id == type_id::unknown ||
         (holds_records(domain.value.type.id) && domain.value.type.modifier < 0) ||
-        (category == 'P' && !is_enumerated(domain.value.type.id))) {
+        (category == 'P' && !is_catalog_type(domain.value.type.id))) {
         throw error(errc::datatype_mismatch,
                     "\"" + std::string(facts(domain.value.type.id).name) + "\" is not a valid base type for a domain")
             .at(character_position(text, node["typeName"].location()));

@@ -1,7 +1,7 @@
 #include <phantomdb/database/catalog/catalog_text.hpp>
 #include <phantomdb/database/catalog/quoting.hpp>
-#include <phantomdb/schema/materialized.hpp>
 #include <phantomdb/schema/access_methods.hpp>
+#include <phantomdb/schema/materialized.hpp>
 #include <phantomdb/schema/object_head.hpp>
 #include <phantomdb/schema/statistics_objects.hpp>
 #include <phantomdb/schema/target_index.hpp>

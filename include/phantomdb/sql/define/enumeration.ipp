@@ -79,7 +79,7 @@ void rename_in_texts(session_core& session, schema::type_descriptor const& next)
             query::literal const& read = q.literals[i];
             bool const is_label =
                 holds_records(read.type.id) ||
-                (is_enumerated(read.type.id) && static_cast<schema::object_id>(read.type.modifier) == next.id);
+                (is_catalog_type(read.type.id) && static_cast<schema::object_id>(read.type.modifier) == next.id);
             if (!is_label || read.null || source.how != literal_source::step::read || source.from < 0) continue;
             literal_source const& token = bound.literal_sources[static_cast<std::size_t>(source.from)];
             if (token.how != literal_source::step::token || token.location < 0) continue;
@@ -103,7 +103,7 @@ void rename_in_texts(session_core& session, schema::type_descriptor const& next)
         bool has_type = false;
         for (auto& column : changed.columns) {
             if (column.dropped) continue;
-            has_type = has_type || (is_enumerated(column.type.id) &&
+            has_type = has_type || (is_catalog_type(column.type.id) &&
                                     static_cast<schema::object_id>(column.type.modifier) == next.id);
             if (!may_name_label(column.default_expression) || column.sequence != 0) continue;
             bool const generated = column.generated == schema::generation::always_stored;

@@ -21,7 +21,7 @@ std::set<schema::object_id> uses_of_column(schema::column_descriptor const& colu
     std::set<schema::object_id> uses;
     type_id const element = is_array(column.type.id) ? element_of(column.type.id) : column.type.id;
     if (column.domain != 0) uses.insert(column.domain);
-    else if (is_enumerated(element) || is_extension_type(element)) uses.insert(oid_of(column.type));
+    else if (is_catalog_type(element) || is_extension_type(element)) uses.insert(oid_of(column.type));
     if (!column.collation.is_default()) uses.insert(column.collation.id);
     return uses;
 }

@@ -502,7 +502,7 @@ void require_schema_owner(session_core& session, schema::schema_descriptor const
 }
 
 void require_type_usage(session_core& session, sql_type type, schema::object_id domain) {
-    if (domain == 0 && !is_enumerated(type.id)) return;
+    if (domain == 0 && !is_catalog_type(type.id)) return;
     name_space const names = session.names();
     schema::catalog const& now = *names.catalog;
     auto const used = now.type(domain != 0 ? domain : static_cast<schema::object_id>(type.modifier));

@@ -30,7 +30,7 @@ std::string index_method_name(schema::index_descriptor const& index) {
 /// Whether labels of enums or names of objects, which can change, are read or written.
 bool converts_names(schema::expression_code const& stored) {
     auto const has_names = [](type_id type) {
-        return is_enumerated(type) || (is_object_id(type) && type != type_id::oid);
+        return is_catalog_type(type) || (is_object_id(type) && type != type_id::oid);
     };
     return std::ranges::any_of(stored.parts, [&](auto const& part) {
         if (part.what != schema::expression_code::step::cast && part.function != " ||") return false;

@@ -35,8 +35,8 @@ bool asks_session(query::query_view const& q, query::expression const& e) {
     } else if (e.kind != query::expression_kind::cast) {
         return false;
     }
-    auto const has_labels = [&](query::node operand) { return is_enumerated(q.expressions[operand].type.id); };
-    return is_enumerated(e.type.id) || std::ranges::any_of(q.list(e.arguments), has_labels);
+    auto const has_labels = [&](query::node operand) { return is_catalog_type(q.expressions[operand].type.id); };
+    return is_catalog_type(e.type.id) || std::ranges::any_of(q.list(e.arguments), has_labels);
 }
 
 }  // namespace

@@ -1,5 +1,5 @@
-#include <phantomdb/database/catalog/extension_types.hpp>
 #include <phantomdb/database/catalog/extension_list.hpp>
+#include <phantomdb/database/catalog/extension_types.hpp>
 #include <phantomdb/database/catalog/part_comments.hpp>
 #include <phantomdb/database/catalog/role_rights.hpp>
 #include <phantomdb/database/catalog/system_view.hpp>
@@ -112,7 +112,7 @@ void fill_attribute(system_rows& rows) {
         type_facts const& type = facts(column.type.id);
         type_id const plain = is_array(column.type.id) ? element_of(column.type.id) : column.type.id;
         bool adds_header = plain == type_id::varchar || plain == type_id::bpchar || plain == type_id::numeric;
-        std::int32_t modifier = column.type.modifier < 0 || is_enumerated(column.type.id) || column.domain != 0
+        std::int32_t modifier = column.type.modifier < 0 || is_catalog_type(column.type.id) || column.domain != 0
                                     ? -1
                                     : column.type.modifier + (adds_header ? 4 : 0);
         char const* identity = column.generated == schema::generation::always_as_identity       ? "a"
@@ -156,7 +156,7 @@ void add_domain(system_rows& rows, schema::type_descriptor const& domain) {
     schema::object_id const over = domain.domain->over;
     type_id const plain = is_array(value.type.id) ? element_of(value.type.id) : value.type.id;
     bool const adds_header = plain == type_id::varchar || plain == type_id::bpchar || plain == type_id::numeric;
-    bool const has_modifier = value.type.modifier >= 0 && !is_enumerated(value.type.id) && over == 0;
+    bool const has_modifier = value.type.modifier >= 0 && !is_catalog_type(value.type.id) && over == 0;
     std::string const said = default_text(rows.catalog, value, rows.visibility());
     nullable_datum shown_default;
     if (!said.empty()) shown_default = nullable_datum{datum{std::string_view{said}}};
@@ -175,7 +175,7 @@ void fill_type(system_rows& rows) {
         schema::object_id const home = schema_of_built_in_type(names, static_cast<type_id>(i));
         if (home == 0) continue;
         type_facts type = type_table[i];
-        if (is_enumerated(static_cast<type_id>(i))) type.category = 'P';
+        if (is_catalog_type(static_cast<type_id>(i))) type.category = 'P';
         bool pseudo = type.category == 'P' || type.category == 'X';
         bool preferred = type.pg_name == "bool" || type.pg_name == "text" || type.pg_name == "float8" ||
                          type.pg_name == "timestamptz" || type.pg_name == "interval" || type.pg_name == "oid";

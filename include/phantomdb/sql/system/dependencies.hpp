@@ -194,10 +194,10 @@ private:
     }
 
     void add_view(schema::view_descriptor const& view) {
-if (view.fills == 0) {
-        add_row_type(view.id);
-        add_columns(view.id, view.columns);
-}
+        if (view.fills == 0) {
+            add_row_type(view.id);
+            add_columns(view.id, view.columns);
+        }
         address const rule{pg_rewrite_id, rule_id_of(view)};
         auto const shown = relation_at(view.fills != 0 ? view.fills : view.id);
         add(rule, shown, internal);

@@ -172,7 +172,7 @@ private:
         };
         for (std::size_t i = 0; i < pieces.size(); ++i) {
             type_id const wanted = signature_of(found.id).argument(i);
-            if (is_polymorphic(wanted) || is_enumerated(wanted)) {
+            if (is_polymorphic(wanted) || is_catalog_type(wanted)) {
                 bool const is_like_other =
                     is_operator && pieces.size() == 2 && signature_of(found.id).argument(1 - i) == wanted;
                 if (is_like_other && types[i] == type_id::unknown)

@@ -48,7 +48,7 @@ inline std::string operator_class_name(schema::table_descriptor const& table, sc
     if (is_multirange(type)) return "multirange_ops";
     if (type == type_id::cidr) return "inet_ops";
     if (type == type_id::record) return "record_ops";
-    if (is_enumerated(type)) return "enum_ops";
+    if (is_catalog_type(type)) return "enum_ops";
     return std::string(facts(type == type_id::varchar ? type_id::text : type).pg_name) + "_ops";
 }
 
