@@ -104,3 +104,15 @@ TEST_CASE("phantomsql: owners and privileges are dumped on request") {
     CHECK(shell(to, {"-t", "-c", "select typacl from pg_type where typname = 'mood'"}).output ==
           " {keeper=U/keeper,reader=U*/keeper}\n");
 }
+
+TEST_CASE("phantomsql: aggregates are dumped before the views that use them") {
+    temporary_folder folder;
+    std::string const from = folder / "from", to = folder / "to";
+    REQUIRE(shell(from, {"-q", "-c",
+                         "create function times(int, int) returns int return $1 * $2; create aggregate product(int) "
+                         "(sfunc = times, stype = int, initcond = '10'); create materialized view v as select "
+                         "product(i) from generate_series(1, 4) i"})
+                .status == 0);
+    REQUIRE(shell(to, {"-q", "--stop-on-error", "-f", "-"}, shell(from, {"--dump"}).output).status == 0);
+    CHECK(shell(to, {"-t", "--csv", "-c", "table v"}).output == "240\n");
+}

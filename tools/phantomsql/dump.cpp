@@ -99,6 +99,7 @@ public:
         domain_constraints("Conditions of domains", true);
         auto const made = tables();
         routines(routines_after::tables);
+        if (has_rows(" FROM pg_proc WHERE oid >= 16384")) section("Aggregates", users_aggregates());
         section("Views",
                 std::string("SELECT format(E'CREATE %sVIEW %I.%I (%s)%s AS\n%s%s;', CASE c.relkind WHEN 'm' THEN "
                             "'MATERIALIZED ' END, n.nspname, c.relname, (SELECT "
@@ -298,8 +299,8 @@ WITH mine AS (SELECT oid, nspname FROM pg_namespace n WHERE n.nspname NOT LIKE '
      things AS (
   SELECT 1 AS place, 'extensions' AS kind, extname::text AS name FROM pg_extension WHERE extname NOT IN ()" +
                              known_extensions() + R"()
-  UNION ALL SELECT 3, 'aggregates', p.oid::regprocedure::text FROM pg_proc p JOIN mine ON mine.oid = p.pronamespace
-    WHERE p.prokind = 'a' AND ('pg_proc'::regclass::oid, p.oid) NOT IN (SELECT classid, objid FROM extended)
+  UNION ALL SELECT 3, 'ordered-set aggregates', p.oid::regprocedure::text FROM pg_proc p JOIN mine ON mine.oid = p.pronamespace
+    WHERE p.oid IN (SELECT aggfnoid FROM pg_aggregate WHERE aggkind <> 'n') AND ('pg_proc'::regclass::oid, p.oid) NOT IN (SELECT classid, objid FROM extended)
   UNION ALL SELECT CASE c.relkind WHEN 'p' THEN 4 ELSE 6 END, CASE c.relkind WHEN 'p' THEN
     'partitioned tables (but for their partitions)' ELSE 'foreign tables' END,
     format('%I.%I', mine.nspname, c.relname) FROM pg_class c JOIN mine ON mine.oid = c.relnamespace WHERE c.relkind IN ('p', 'f')

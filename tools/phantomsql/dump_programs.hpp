@@ -59,6 +59,16 @@ inline std::string users_routines(routines_after stage) {
            std::to_string(static_cast<int>(stage));
 }
 
+inline std::string users_aggregates() {
+    return R"(SELECT format('CREATE AGGREGATE %I.%I(%s) (SFUNC = %s, STYPE = %s%s%s%s);', nspname, proname,
+        coalesce(nullif(pg_get_function_arguments(x.oid), ''), '*'), aggtransfn, format_type(aggtranstype, NULL),
+        CASE WHEN aggfinalfn::oid <> 0 THEN ', FINALFUNC = ' || aggfinalfn::text END,
+        CASE WHEN aggfinalextra THEN ', FINALFUNC_EXTRA' END, ', INITCOND = ' || quote_literal(agginitval))
+        FROM pg_aggregate JOIN pg_proc x ON x.oid = aggfnoid::oid JOIN pg_namespace n ON n.oid = pronamespace
+        WHERE aggkind = 'n' AND)" +
+           made_by_user("pg_proc") + "ORDER BY x.oid";
+}
+
 inline std::string users_triggers() {
     return std::string(
                "SELECT pg_get_triggerdef(g.oid) || ';' || CASE WHEN tgenabled = 'O' THEN '' ELSE format(' ALTER TABLE "

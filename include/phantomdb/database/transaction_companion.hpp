@@ -4,11 +4,13 @@
 #include <phantomdb/base/arena.hpp>
 #include <phantomdb/database/data_directory.hpp>
 #include <phantomdb/exec/table/lent_transaction.hpp>
+#include <phantomdb/exec/table/trigger_events.hpp>
 #include <phantomdb/schema/table_layout.hpp>
 #include <phantomdb/value/value.hpp>
 
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <memory>
 #include <vector>
 
@@ -31,6 +33,10 @@ public:
     /// Computes generated columns, whose text goes to `memory`, and then checks CHECK conditions (23514).
     virtual void apply_rules(exec::lent_transaction& whole, schema::table_layout const& layout,
                              std::vector<datum>& values, std::vector<std::uint8_t>& nulls, arena& memory) = 0;
+    /// Calls its argument with the transaction, and takes that back.
+    using lender = std::function<void(function_ref<void(exec::lent_transaction&)>)>;
+    /// For one write to a table; the companion has to outlive it.
+    virtual std::unique_ptr<exec::program_triggers> triggers(schema::object_id table, lender lend) = 0;
 
     /// Makes one for a transaction on tables of `place`; null in programs without SQL (sql/connection.hpp sets it).
     using factory = std::shared_ptr<transaction_companion> (*)(std::shared_ptr<data_directory> const&,

@@ -217,23 +217,37 @@ struct untyped_work::engine {
         end_by_companion([&](exec::lent_transaction& whole) { companion->rollback(whole); });
     }
 
-    exec::writer_surroundings writing() {
+    /// Null where the program has no SQL, or no write to the table can fire a trigger, neither through foreign keys.
+    std::unique_ptr<exec::program_triggers> triggers_of(schema::table_descriptor const& table) {
+        if (transaction_companion::make == nullptr || (table.triggers.empty() && table.referenced_by.empty()))
+            return {};
+        auto const& routines = catalog->all<schema::routine_descriptor>();
+        if (routines.begin() == routines.end()) return {};
+        if (!companion) companion = transaction_companion::make(from, binding->place());
+        return companion->triggers(
+            table.id, [this, &table](function_ref<void(exec::lent_transaction&)> use) { ask_companion(table, use); });
+    }
+
+    exec::writer_surroundings writing(exec::trigger_events* triggers = nullptr) {
         auto& parts = from->parts();
         if (!checks) checks = std::make_unique<exec::constraint_checks>();
         if (!layouts) layouts.emplace();
-        return {transaction,
-                *catalog,
-                *layouts,
-                parts.numbers,
-                *checks,
-                parts.settings,
-                exclusive.empty() ? nullptr : &exclusive,
-                [this](schema::table_descriptor const& table, std::size_t column) { return default_of(table, column); },
-                nullptr,
-                [this](schema::table_layout const& layout, std::vector<datum>& values, std::vector<std::uint8_t>& nulls,
-                       arena& memory) {
-                    if (has_rules(*layout.table)) apply_rules(layout, values, nulls, memory);
-                }};
+        exec::writer_surroundings around{
+            transaction,
+            *catalog,
+            *layouts,
+            parts.numbers,
+            *checks,
+            parts.settings,
+            exclusive.empty() ? nullptr : &exclusive,
+            [this](schema::table_descriptor const& table, std::size_t column) { return default_of(table, column); },
+            nullptr,
+            [this](schema::table_layout const& layout, std::vector<datum>& values, std::vector<std::uint8_t>& nulls,
+                   arena& memory) {
+                if (has_rules(*layout.table)) apply_rules(layout, values, nulls, memory);
+            }};
+        around.triggers = triggers;
+        return around;
     }
 
     std::shared_ptr<exec::table_rules const> rules_of(schema::table_descriptor const& table) const {
@@ -433,6 +447,31 @@ struct untyped_work::changes::statement {
     detail::row_draft draft;
     boost::unordered_flat_set<std::string> changed{};  // keys of rows that were found by a query
     std::string erased{}, ordered{};
+    std::optional<exec::sql_view> first_view{};  // before any trigger has run
+
+    /// Fires BEFORE triggers; false where one says to leave the row out. `members`: those that an update sets; empty: all.
+    bool passes_triggers(std::string_view key, detail::row_draft const* before, detail::row_draft* after,
+                         array_view<std::int16_t> members = {}) {
+        exec::trigger_events* const events = writer.triggers_of(*table.stored);
+        if (events == nullptr) return true;
+        using event = schema::trigger_event;
+        std::vector<std::int16_t> assigned;
+        for (std::int16_t const member : members) assigned.push_back(table.columns[static_cast<std::size_t>(member)]);
+        if (before) transaction.lock_row(key, mvcc::lock_mode::no_key_update);  // before a trigger moves the snapshot
+        events->begin_rows(*table.stored,
+                           !before ? event::insert
+                           : after ? event::update
+                                   : event::erase,
+                           members.empty() ? table.columns : assigned);
+        schema::row_reference const old_row = before ? before->row() : schema::row_reference{};
+        if (!after) return events->before_row(*table.stored, key, &old_row, nullptr);
+        bool goes_on = false;
+        after->apply([&](auto& values, auto& nulls, arena& memory) {
+            exec::proposed_row const proposed{values, nulls, memory};
+            goes_on = events->before_row(*table.stored, key, before ? &old_row : nullptr, &proposed);
+        });
+        return goes_on;
+    }
 
     /// A stored row as the program reads it.
     std::string_view as_read(std::string_view row) {
@@ -451,6 +490,7 @@ struct untyped_work::changes::statement {
     void insert_draft() {
         for (std::size_t const column : table.defaults)
             draft.set(column, work.default_of(*table.stored->table, column));
+        if (!passes_triggers({}, nullptr, &draft)) return;
         apply_rules(draft);
         writer.insert(*table.stored, draft.row());
     }
@@ -459,6 +499,10 @@ struct untyped_work::changes::statement {
     std::optional<std::string> take(std::string_view row_key) {
         if (!changed.emplace(row_key).second) return std::nullopt;
         auto const stored = transaction.get(row_key);
+        if (stored && writer.has_nested_statements()) {  // the query computed new values from what it saw
+            if (auto const seen = first_view->get(row_key); !seen || *seen != *stored)
+                throw error(errc::serialization_failure, "a row was changed while triggers of the same write ran");
+        }
         return stored ? std::optional<std::string>(*stored) : std::nullopt;
     }
 };
@@ -494,6 +538,7 @@ bool untyped_work::changes::update(array_view<nullable_datum> row) {
     before.take(table, bytes);
     after.take(table, bytes);
     after.fill(table, row);
+    if (!statement_.passes_triggers(key, &before, &after)) return false;
     statement_.apply_rules(after);
     statement_.writer.update(*table.stored, key, before.row(), after.row());
     return true;
@@ -513,6 +558,7 @@ bool untyped_work::changes::erase(array_view<nullable_datum> key) {
     std::string const bytes(*stored);
     detail::row_draft before;
     before.take(table, bytes);
+    if (!statement_.passes_triggers(row_key, &before, nullptr)) return false;
     statement_.writer.erase(*table.stored, row_key, before.row());
     return true;
 }
@@ -527,6 +573,7 @@ std::optional<std::string_view> untyped_work::changes::assign(std::string_view r
     before.take(table, *bytes);
     after.take(table, *bytes);
     for (std::size_t i = 0; i < members.size(); ++i) after.put(table, static_cast<std::size_t>(members[i]), values[i]);
+    if (!statement_.passes_triggers(row_key, &before, &after, members)) return std::nullopt;
     statement_.apply_rules(after);
     statement_.writer.update(*table.stored, row_key, before.row(), after.row());
     return statement_.as_read(statement_.writer.written_row());
@@ -538,6 +585,7 @@ std::optional<std::string_view> untyped_work::changes::erase_row(std::string_vie
     statement_.erased = *bytes;
     detail::row_draft before;
     before.take(statement_.table, statement_.erased);
+    if (!statement_.passes_triggers(row_key, &before, nullptr)) return std::nullopt;
     statement_.writer.erase(*statement_.table.stored, row_key, before.row());
     return statement_.as_read(statement_.erased);
 }
@@ -548,27 +596,37 @@ void untyped_work::change(table_shape const& table, function_ref<void(changes&)>
     if (auto const& refuse = work.from->parts().group.refuse_writes) refuse();
     work.refresh();
     bound_table const& bound = work.lock_for_writing(table);
-    exec::refuse_triggers(*bound.stored->table);
     // Rules that SQL computes may leave the transaction with another copy of the same definitions.
     std::shared_ptr<bound_schema const> const schema_kept = work.bound;
     exec::stored_catalog::shared const catalog_kept = work.catalog;
     for (;;) {
+        auto const triggers = work.triggers_of(*bound.stored->table);
+        auto const defined_before = triggers ? std::optional(work.defined) : std::nullopt;
         auto savepoint = transaction.savepoint();
+        auto const undo = [&] {
+            transaction.rollback_to(savepoint);
+            transaction.release(savepoint);
+            if (!defined_before) return;
+            work.defined = *defined_before;  // a trigger may have defined something
+            work.catalog = catalog_kept;
+            work.bound = schema_kept;
+        };
         try {
             schema::refuse_materialized(*bound.stored->table, "change");
-            changes::statement running{work, bound, transaction, exec::table_writer(work.writing()), {}};
+            changes::statement running{work, bound, transaction, exec::table_writer(work.writing(triggers.get())), {}};
+            if (triggers) running.first_view.emplace(transaction.view());
             changes made(running);
             make(made);
+            if (triggers) triggers->end_changes(running.writer.turn());
             running.writer.finish();
+            if (triggers) triggers->keep();
             transaction.release(savepoint);
             return;
         } catch (mvcc::statement_restart const&) {
-            transaction.rollback_to(savepoint);
-            transaction.release(savepoint);
+            undo();
             transaction.refresh_snapshot();
         } catch (...) {
-            transaction.rollback_to(savepoint);
-            transaction.release(savepoint);
+            undo();
             throw;
         }
     }

@@ -122,6 +122,10 @@ public:
         for (auto const& check : layout.table->checks) note_calls(check.code);
         session_->apply_rules(whole, layout, values, nulls, memory);
     }
+    std::unique_ptr<exec::program_triggers> triggers(schema::object_id table, lender lend) override {
+        rules_left_state_ = true;  // a routine can do anything
+        return session_->triggers(table, std::move(lend));
+    }
 
     sql::session& session() { return *session_; }
     bool takes_statements = false;  ///< of the program, which may leave settings behind

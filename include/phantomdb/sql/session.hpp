@@ -12,6 +12,7 @@
 #pragma once
 
 #include <phantomdb/base/error.hpp>
+#include <phantomdb/base/function_ref.hpp>
 #include <phantomdb/sql/instance.hpp>
 #include <phantomdb/sql/notification.hpp>
 #include <phantomdb/sql/result_column.hpp>
@@ -36,6 +37,7 @@ class arena;
 
 namespace phantomdb::exec {
 struct lent_transaction;
+class program_triggers;
 }  // namespace phantomdb::exec
 
 namespace phantomdb::schema {
@@ -200,6 +202,9 @@ public:
     value default_of(exec::lent_transaction& whole, schema::table_descriptor const& table, std::size_t column);
     void apply_rules(exec::lent_transaction& whole, schema::table_layout const& layout, std::vector<datum>& values,
                      std::vector<std::uint8_t>& nulls, arena& memory);
+    /// The triggers of one write of the program to a table. `lend` calls its argument with the transaction.
+    std::unique_ptr<exec::program_triggers> triggers(
+        std::uint32_t table, std::function<void(function_ref<void(exec::lent_transaction&)>)> lend);
 
     /// Whether a LISTEN is in force.
     bool is_listening() const;

@@ -49,14 +49,23 @@ protected:
     ~trigger_events() = default;
 };
 
+/// The same for a typed write, in a program that has SQL. Its end takes back deferred triggers and notifications, unless they are kept.
+class program_triggers : public trigger_events {
+public:
+    virtual ~program_triggers() = default;
+    /// `end_rows` for all that has begun.
+    virtual void end_changes(std::size_t turn) = 0;
+    virtual void keep() = 0;
+};
+
 /// For writers that cannot fire triggers: 0A000 if a change of the table's rows might fire one.
 inline void refuse_triggers(schema::table_descriptor const& table) {
     for (schema::trigger_descriptor const& trigger : table.triggers) {
         if (!trigger.fires(false) || trigger.events == static_cast<std::uint8_t>(schema::trigger_event::truncate))
             continue;
         throw error(errc::feature_not_supported, "table \"" + table.name + "\" has trigger \"" + trigger.name +
-                                                     "\", which only statements in SQL fire")
-            .with_hint("Write to the table in SQL, or disable the trigger.");
+                                                     "\", which a program without SQL cannot fire")
+            .with_hint("Include <phantomdb/sql.hpp> and link phantomdb::sql, or disable the trigger.");
     }
 }
 

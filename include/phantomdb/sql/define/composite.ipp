@@ -9,6 +9,7 @@
 #include <phantomdb/sql/define/domain.hpp>
 #include <phantomdb/sql/define/enumeration.hpp>
 #include <phantomdb/sql/parse/types.hpp>
+#include <phantomdb/sql/routine/define.hpp>
 
 #include <algorithm>
 
@@ -119,6 +120,7 @@ void rename_attribute(session_core& session, ast node) {
     refuse_taken_attribute(type, node.text("newname"));
     attribute->name = node.text("newname");
     session.edit().put(type);
+    rename_field_in_texts(session, type.id, name, attribute->name);
     check_uses_of_fields(session, type.id);
 }
 

@@ -36,6 +36,7 @@ void rename_column(session_core& session, schema::relation_reference found, std:
         view = *session.edit().now().view(found.id);
         named(from)->name = to;
         session.edit().put(std::move(view));
+        rename_field_in_texts(session, schema::row_type_id(found.id), from, to);
         return check_views_over(session, found.id, "rename column \"" + from + "\"", otherwise);
     }
     session.lock_for_definition(found.id);
@@ -58,6 +59,7 @@ void rename_column(session_core& session, schema::relation_reference found, std:
     }
     table.columns[static_cast<std::size_t>(ordinal)].name = to;
     session.edit().put(std::move(table));
+    rename_field_in_texts(session, schema::row_type_id(found.id), from, to);
     check_views_over(session, found.id, "rename column \"" + from + "\"", otherwise);
 }
 

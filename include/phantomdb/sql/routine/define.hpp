@@ -58,6 +58,9 @@ std::set<dropped_object> callers_of(session_core& session, schema::object_id rou
 std::vector<std::pair<dropped_object, schema::object_id>> stored_calls(session_core& session);
 /// Before a routine gets another name: writes `to`, which has its schema, into the definitions that call it.
 void rename_in_callers(session_core& session, schema::object_id id, std::string const& to);
+/// When an attribute, or a column of a row type, has got another name: writes that into the definitions that say `(value).from`.
+void rename_field_in_texts(session_core& session, schema::object_id type, std::string const& from,
+                           std::string const& to);
 /// When a schema of this database gets another name: writes that into the definitions that call its routines.
 void rename_schema_in_callers(session_core& session, std::string const& from, std::string const& to);
 

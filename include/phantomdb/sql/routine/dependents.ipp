@@ -143,7 +143,67 @@ void rewrite_calls(calling_text const& piece, std::vector<std::size_t> const& pl
     piece.text = edits.apply(query, piece.before.size(), piece.before.size() + piece.text.size());
 }
 
+/// Parse trees do not say where a field's name stands. So this name, which no field has, is tried in its place.
+constexpr std::string_view absent_field = "phantom: no such field";
+
+/// Whether the binder misses `absent_field` in the type.
+bool misses_field_of(session_core& session, calling_text const& piece, parsed_script const& trial,
+                     schema::object_id type) {
+    bind_context context = session.binding();
+    context.names.role = 0;
+    try {
+        if (piece.owner.kind == object_kind::trigger) bind_over_trigger_rows(session, trial, piece.owner.id);
+        else sql::bind(trial.statements().front().node, trial.text(), context);
+    } catch (error const& wrong) {
+        return wrong.message.find(absent_field) != std::string::npos &&
+               wrong.message.ends_with("data type " +
+                                       format_type(context.names, {type_id::record, static_cast<std::int32_t>(type)}));
+    }
+    return false;
+}
+
+/// Whether `absent_field` gives its name to a column of a select list.
+bool names_an_output(parsed_script const& trial) {
+    bool found = false;
+    walk(trial.statements().front().node, [&](std::string_view kind, boost::json::value const& fields) {
+        if (kind != "ResTarget" || ast(&fields).has("name")) return;
+        ast const shown = ast(&fields)["val"];
+        found |= shown.is("A_Indirection") && shown.list("indirection").back().text("sval") == absent_field;
+    });
+    return found;
+}
+
 }  // namespace
+
+void rename_field_in_texts(session_core& session, schema::object_id type, std::string const& from,
+                           std::string const& to) {
+    bool has_renamed = true;
+    auto const rename_some = [&](calling_text const& piece) {
+        std::string const query = piece.query();
+        text_edits edits;
+        token_reader reader(query);
+        bool follows_value = false;
+        for (token t = reader.next(); !t.text.empty(); t = reader.next()) {
+            if (!follows_value || !t.is('.')) {
+                follows_value = t.is(')') || t.is(']');
+                continue;
+            }
+            token const field = reader.next();
+            if (!field.is_word(from) && field.text != quote_name(from) && field.text != '"' + from + '"') continue;
+            parsed_script const trial =
+                parse(std::string(query).replace(field.begin, field.text.size(), quote_name(absent_field)));
+            if (!misses_field_of(session, piece, trial, type)) continue;
+            bool const keeps_name =
+                piece.owner.kind == object_kind::view && names_an_output(trial) && !token_reader(reader).next().is(')');
+            has_renamed = true;
+            edits.replace(field.begin, field.text.size(),
+                          quote_name(to) + (keeps_name ? " AS " + quote_name(from) : ""));
+        }
+        piece.text = edits.apply(query, piece.before.size(), piece.before.size() + piece.text.size());
+    };
+    // The binder stops at the first name that it misses, so each round gets further.
+    while (std::exchange(has_renamed, false)) each_calling_text(session, rename_some);
+}
 
 std::string routine_description(session_core& session, schema::object_id id) {
     return "function " + routine_signature(session.names(), *session.edit().now().get<schema::routine_descriptor>(id));

@@ -1,6 +1,7 @@
 #include <phantomdb/base/cancellation.hpp>
 #include <phantomdb/sql/define/expression_code.hpp>
 #include <phantomdb/sql/parse/statement_option.hpp>
+#include <phantomdb/sql/routine/lent_triggers.hpp>
 #include <phantomdb/sql/session/compiled_query.hpp>
 #include <phantomdb/sql/session/core.hpp>
 #include <phantomdb/sql/session/portal_rows.hpp>
@@ -533,6 +534,13 @@ value session::default_of(exec::lent_transaction& whole, schema::table_descripto
 void session::apply_rules(exec::lent_transaction& whole, schema::table_layout const& layout, std::vector<datum>& values,
                           std::vector<std::uint8_t>& nulls, arena& memory) {
     compute_within(*state_, whole, [&] { state_->apply_rules(layout, values, nulls, memory); });
+}
+
+std::unique_ptr<exec::program_triggers> session::triggers(
+    std::uint32_t table, std::function<void(function_ref<void(exec::lent_transaction&)>)> lend) {
+    return std::make_unique<pl::lent_triggers>(*state_, table, [this, lend](function_ref<void()> work) {
+        lend([&](exec::lent_transaction& whole) { compute_within(*state_, whole, work); });
+    });
 }
 
 void session::fail() { state_->fail(); }
