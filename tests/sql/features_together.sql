@@ -129,3 +129,17 @@ drop schema if exists ow cascade;
 drop role ow;
 drop owned by al cascade;
 drop role al;
+
+create materialized view kept as select 1 a;
+create unique index on kept (a);
+do 'begin refresh materialized view concurrently kept; end';
+select (1::bigint, 1) between (0, 0) and (2, 2), (1, null::int) between (1, 0) and (2, 2);
+
+-- A cascade assigns as UPDATE does.
+create table codes (c char(3) primary key, v text unique);
+create table coded (c char(5) references codes on update cascade, v varchar(2) references codes (v) on update cascade);
+insert into codes values ('a', 'a');
+insert into coded values ('a', 'a');
+update codes set c = 'b';
+update codes set v = 'long';
+select * from coded;

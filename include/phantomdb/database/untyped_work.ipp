@@ -458,11 +458,14 @@ struct untyped_work::changes::statement {
         std::vector<std::int16_t> assigned;
         for (std::int16_t const member : members) assigned.push_back(table.columns[static_cast<std::size_t>(member)]);
         if (before) transaction.lock_row(key, mvcc::lock_mode::no_key_update);  // before a trigger moves the snapshot
+        auto const as_found = before ? transaction.latest(key) : std::nullopt;
         events->begin_rows(*table.stored,
                            !before ? event::insert
                            : after ? event::update
                                    : event::erase,
                            members.empty() ? table.columns : assigned);
+        if (before && transaction.latest(key) != as_found)
+            throw exec::changed_by_routine(after ? "updated" : "deleted");
         schema::row_reference const old_row = before ? before->row() : schema::row_reference{};
         if (!after) return events->before_row(*table.stored, key, &old_row, nullptr);
         bool goes_on = false;

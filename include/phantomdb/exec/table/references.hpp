@@ -6,6 +6,7 @@
 
 #include <phantomdb/base/cancellation.hpp>
 #include <phantomdb/exec/table/writer.hpp>
+#include <phantomdb/value/modifier.hpp>
 
 namespace phantomdb::exec {
 
@@ -236,6 +237,7 @@ inline void table_writer::run_parent(pending_check const& check, schema::table_l
         }
         std::vector<datum> next_values = values;
         std::vector<std::uint8_t> next_nulls = nulls;
+        arena memory;
         std::vector<value> defaults;  // keep their text alive
         defaults.reserve(key.columns.size());
         for (std::size_t i = 0; i < key.columns.size(); ++i) {
@@ -253,6 +255,7 @@ inline void table_writer::run_parent(pending_check const& check, schema::table_l
                     throw error(errc::numeric_value_out_of_range,
                                 std::string(facts(child_type).name) + " out of range");
                 }
+                if (!next.null) next.value = apply_modifier(next.value, child.table->columns[to].type, memory);
             } else if (action == set_default) {
                 if (!with_.default_of) {
                     throw error(errc::feature_not_supported,
@@ -264,7 +267,6 @@ inline void table_writer::run_parent(pending_check const& check, schema::table_l
             next_values[to] = next.value;
             next_nulls[to] = next.null;
         }
-        arena memory;
         proposed_row const proposed{next_values, next_nulls, memory};
         if (events && !events->before_row(child, row_key, &before, &proposed)) continue;
         if (with_.apply_rules) with_.apply_rules(child, next_values, next_nulls, memory);

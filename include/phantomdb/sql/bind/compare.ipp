@@ -154,17 +154,20 @@ node binding::between_node(ast e) {
     std::string_view kind = e.text("kind");
     bool symmetric = kind.ends_with("_SYM"), negative = kind.starts_with("AEXPR_NOT");
     int position = static_cast<int>(e.location() + 1);
-    node value = expression(e["lexpr"]);
     ast_list bounds = e["rexpr"].list("items");
-    node low = expression(bounds[0]);
-    auto pair = [&](node from, node to) {
-        std::string_view first = negative ? "<" : ">=", second = negative ? ">" : "<=";
-        std::vector<node> sides{operation(first, value, from, e.location()),
-                                operation(second, value, to, e.location())};
+    bool const of_rows = is_row(e["lexpr"]) && is_row(bounds[0]) && is_row(bounds[1]);
+    auto const operand = [&](ast side) { return of_rows ? row_of(side) : std::vector<node>{expression(side)}; };
+    std::vector<node> const value = operand(e["lexpr"]), low = operand(bounds[0]);
+    auto const against = [&](std::string_view symbol, std::vector<node> const& edge) {
+        return of_rows ? row_comparison(symbol, value, edge, e.location())
+                       : operation(symbol, value[0], edge[0], e.location());
+    };
+    auto pair = [&](std::vector<node> const& from, std::vector<node> const& to) {
+        std::vector<node> sides{against(negative ? "<" : ">=", from), against(negative ? ">" : "<=", to)};
         return logical(negative ? expression_kind::logical_or : expression_kind::logical_and, std::move(sides),
                        position);
     };
-    node high = expression(bounds[1]);
+    auto const high = operand(bounds[1]);
     node straight = pair(low, high);
     if (!symmetric) return straight;
     std::vector<node> sides{straight, pair(high, low)};

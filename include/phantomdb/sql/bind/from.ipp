@@ -305,6 +305,11 @@ binding::from_item binding::from_view(std::shared_ptr<schema::view_descriptor co
         }
     }
     views_in_progress_.pop_back();
+    if (made.items[0].columns.size() != view->columns.size() && view->query.find(").*") != std::string::npos) {
+        throw error(errc::feature_not_supported,
+                    "the query of view \"" + view->name + "\" no longer returns its columns")
+            .with_hint("Drop it and create it again.");
+    }
     for (std::size_t i = 0; i < made.items[0].columns.size() && i < view->columns.size(); ++i) {
         made.items[0].columns[i].name = view->columns[i].name;
     }

@@ -70,6 +70,13 @@ void fill_materialized(session_core& session, schema::table_descriptor const& ta
     source.script = parse(session.catalog().view(table.filled_by)->query);
     source.parsed = source.script.statements().front();
     source.is_definition = true;
+    bind_context context = session.binding();
+    context.names.role = 0;
+    if (sql::bind(source.node(), source.text(), context).columns.size() != table.columns.size()) {
+        throw error(errc::feature_not_supported,
+                    "the query of materialized view \"" + table.name + "\" no longer returns its columns")
+            .with_hint("Drop it and create it again.");
+    }
     for (auto const& column : table.columns) source.assigned_to.push_back(column.type);
     auto const layout = session.layouts.of(session.catalog().table(table.id));
     exec::table_writer writer(session.writing());

@@ -8,6 +8,7 @@
 #include <phantomdb/sql/bind/settled_text.hpp>
 #include <phantomdb/sql/define/domain.hpp>
 #include <phantomdb/sql/parse/ast_walk.hpp>
+#include <phantomdb/sql/parse/source_text.hpp>
 #include <phantomdb/sql/routine/define.hpp>
 #include <phantomdb/sql/routine/program.hpp>
 
@@ -162,15 +163,17 @@ bool misses_field_of(session_core& session, calling_text const& piece, parsed_sc
     return false;
 }
 
-/// Whether `absent_field` gives its name to a column of a select list.
-bool names_an_output(parsed_script const& trial) {
-    bool found = false;
+/// Where the entry of a select list begins that has its name from `absent_field`; 0 where none has.
+std::size_t named_output(parsed_script const& trial) {
+    std::size_t place = 0;
     walk(trial.statements().front().node, [&](std::string_view kind, boost::json::value const& fields) {
         if (kind != "ResTarget" || ast(&fields).has("name")) return;
-        ast const shown = ast(&fields)["val"];
-        found |= shown.is("A_Indirection") && shown.list("indirection").back().text("sval") == absent_field;
+        ast shown = ast(&fields)["val"];
+        while (shown.is("TypeCast") || shown.is("CollateClause")) shown = shown["arg"];
+        if (shown.is("A_Indirection") && shown.list("indirection").back().text("sval") == absent_field)
+            place = place_of(ast(&fields));
     });
-    return found;
+    return place;
 }
 
 }  // namespace
@@ -193,11 +196,13 @@ void rename_field_in_texts(session_core& session, schema::object_id type, std::s
             parsed_script const trial =
                 parse(std::string(query).replace(field.begin, field.text.size(), quote_name(absent_field)));
             if (!misses_field_of(session, piece, trial, type)) continue;
-            bool const keeps_name =
-                piece.owner.kind == object_kind::view && names_an_output(trial) && !token_reader(reader).next().is(')');
             has_renamed = true;
-            edits.replace(field.begin, field.text.size(),
-                          quote_name(to) + (keeps_name ? " AS " + quote_name(from) : ""));
+            edits.replace(field.begin, field.text.size(), quote_name(to));
+            std::size_t const output = piece.owner.kind == object_kind::view ? named_output(trial) : 0;
+            if (output == 0) continue;
+            std::string_view const entry =
+                clause_text(query, output, {"from", "where", "order", "limit", "union", "except", "intersect"});
+            edits.insert(output + entry.size(), " AS " + quote_name(from));
         }
         piece.text = edits.apply(query, piece.before.size(), piece.before.size() + piece.text.size());
     };

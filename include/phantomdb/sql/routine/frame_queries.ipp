@@ -87,14 +87,14 @@ bool consists_of(bound_statement const& bound, query::relation_kind kind) {
 void require_nestable(session_core& session, ast node) {
     if (node.is("TransactionStmt"))
         throw error(errc::feature_not_supported, "unsupported transaction command in PL/pgSQL");
-    std::string const alone = node.flag("is_vacuumcmd")              ? "VACUUM"
-                              : node.is("CreatedbStmt")              ? "CREATE DATABASE"
-                              : node.is("DropdbStmt")                ? "DROP DATABASE"
-                              : node.is("AlterSystemStmt")           ? "ALTER SYSTEM"
-                              : node.text("target") == "DISCARD_ALL" ? "DISCARD ALL"
-                              : !node.flag("concurrent")             ? ""
-                              : node.is("IndexStmt")                 ? "CREATE INDEX CONCURRENTLY"
-                                                                     : "DROP INDEX CONCURRENTLY";
+    std::string const alone = node.flag("is_vacuumcmd")                                   ? "VACUUM"
+                              : node.is("CreatedbStmt")                                   ? "CREATE DATABASE"
+                              : node.is("DropdbStmt")                                     ? "DROP DATABASE"
+                              : node.is("AlterSystemStmt")                                ? "ALTER SYSTEM"
+                              : node.text("target") == "DISCARD_ALL"                      ? "DISCARD ALL"
+                              : !node.flag("concurrent") || node.is("RefreshMatViewStmt") ? ""
+                              : node.is("IndexStmt")                                      ? "CREATE INDEX CONCURRENTLY"
+                                                                                          : "DROP INDEX CONCURRENTLY";
     if (!alone.empty()) throw error(errc::active_sql_transaction, alone + " cannot be executed from a function");
     if (session.routines.acts_as_definer && node.text("kind") == "VAR_RESET_ALL")  // it would reach the role
         throw error(errc::feature_not_supported, "RESET ALL is not supported within a security-definer function");
