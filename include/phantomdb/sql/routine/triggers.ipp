@@ -24,8 +24,6 @@
 
 namespace phantomdb::sql::pl {
 
-namespace {
-
 using schema::trigger_event;
 
 /// One trigger for one change. Borrows everything.
@@ -153,6 +151,8 @@ private:
     std::vector<datum> values_[2];
     std::vector<std::uint8_t> nulls_[2];
 };
+
+namespace {
 
 bool waits_for_commit(session_core const& session, schema::object_id table, schema::trigger_descriptor const& trigger) {
     if (!trigger.deferrable) return false;
