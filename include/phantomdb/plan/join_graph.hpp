@@ -38,6 +38,7 @@ struct join_edge {
     leaf_set sides[2] = {0, 0};
     /// Where both sides are columns and it has no owner: their numbers in `join_graph::columns`.
     node columns[2] = {none, none};
+    leaf_set subquery_side = 0;  ///< the one of `sides` whose key has a subquery
 
     constexpr bool is_key(leaf_set a, leaf_set b) const {
         return keys[0] != none && ((is_within(sides[0], a) && is_within(sides[1], b)) ||
@@ -180,6 +181,7 @@ private:
         if (!hashable(q.expressions[a].type.id, q.expressions[b].type.id)) return;
         edge.keys[0] = a;
         edge.keys[1] = b;
+        edge.subquery_side = has_subquery(q, a) ? edge.sides[0] : has_subquery(q, b) ? edge.sides[1] : 0;
         node const x = without_relabels(q, a), y = without_relabels(q, b);
         if (q.expressions[x].kind != expression_kind::column || q.expressions[y].kind != expression_kind::column)
             return;

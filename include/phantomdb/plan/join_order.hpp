@@ -98,6 +98,7 @@ private:
         bool has_key = false;
         bool only_keys = true;
         double other_share = 1, other_cost = 0;  ///< of the edges that are no keys
+        double key_cost = 0;                     ///< of subqueries in keys, for all rows of their side
     };
 
     constexpr node find(leaf_set set) const {
@@ -199,6 +200,8 @@ private:
             if (!graph_.is_due(edge, a, b)) continue;
             if (edge.is_key(a, b) && (!is_attached || edge.owner != 0)) {
                 edges.has_key = true;
+                if (edge.subquery_side != 0)
+                    edges.key_cost += edge_costs_[i] * entries_[is_within(edge.subquery_side, a) ? left : right].rows;
             } else {
                 edges.only_keys = false;
                 edges.other_share *= sizes_.share(i);
@@ -223,8 +226,13 @@ private:
         // `before` is spent before the left side starts, `during` as its rows come.
         auto const stream = [&](join_method method, double before, double during, leaf_set bound_by) {
             auto const over = [&](join_choice const& input) {
-                return join_choice{method,   input.startup + before, input.cost + before + during, left.set, right.set,
-                                   bound_by, input.risk + risk};
+                return join_choice{method,
+                                   input.startup + before,
+                                   input.cost + before + during + edges.key_cost,
+                                   left.set,
+                                   right.set,
+                                   bound_by,
+                                   input.risk + risk};
             };
             keep(both.cheapest, over(left.cheapest), 1);
             if (left.driven.method != join_method::absent) keep(both.driven, over(left.driven), options_.wanted_share);
@@ -246,7 +254,7 @@ private:
 
         double const hashing = (left.rows * (costs::hashed_row + costs::joined_row) + right.rows * costs::probed_row) *
                                costs::cache_penalty(left.rows);
-        double const mirrored = left.cheapest.cost + right.cheapest.cost + hashing + pairing;
+        double const mirrored = left.cheapest.cost + right.cheapest.cost + hashing + pairing + edges.key_cost;
         keep(both.cheapest,
              {join_method::mirrored_hash, mirrored, mirrored, left.set, right.set, 0, left.cheapest.risk + risk}, 1);
         if (kind != join_kind::semi || !edges.only_keys) return;
