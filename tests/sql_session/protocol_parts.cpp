@@ -230,7 +230,8 @@ TEST_CASE("the catalog can be asked as PostgreSQL's") {
     CHECK(
         s.rows(
             "select conname, pg_get_constraintdef(oid) from pg_constraint where conrelid = 't'::regclass order by 1") ==
-        "positive,CHECK ((c > 0))|t_p_fkey,FOREIGN KEY (p) REFERENCES p(id) ON DELETE CASCADE|t_pkey,PRIMARY KEY (a)");
+        "positive,CHECK ((c > (0)::numeric))|t_p_fkey,FOREIGN KEY (p) REFERENCES p(id) ON DELETE "
+        "CASCADE|t_pkey,PRIMARY KEY (a)");
     CHECK(s.rows("select column_name, data_type, is_nullable from information_schema.columns where table_name = 't' "
                  "order by "
                  "ordinal_position") == "a,integer,NO|b,character varying,NO|c,numeric,YES|p,integer,YES");

@@ -292,7 +292,8 @@ TEST_CASE("rules can call every function that gives one value") {
     }
 }
 
-TEST_CASE("a typed write does not pass a trigger by") {
+TEST_CASE("a typed write without SQL does not pass a trigger by") {
+    without_sql const alone;
     temporary_folder const folder;
     auto const directory = pdb::data_directory::open((folder.path() / "data").string());
     pdb::database<odd_club> typed(directory, {.synchronous_commit = false});

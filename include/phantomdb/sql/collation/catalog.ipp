@@ -29,10 +29,12 @@ std::optional<collation_place> find_collation(name_space const& names, ddl::writ
     for (auto const& [id, home] : names.catalog->schemas()) {
         if (home->database == names.database && (is_stored || !written.schema.empty())) path.push_back(id);
     }
+    path.push_back(schema::pg_catalog_id);
     for (schema::object_id id : path) {
         auto const home = names.catalog->schema(id);
-        if (!home || (!written.schema.empty() && home->name != written.schema)) continue;
-        bool const is_system = id == schema::pg_catalog_id;
+        bool const is_system = id == schema::pg_catalog_id;  // which the catalog of a program may lack
+        if (!home && !is_system) continue;
+        if (!written.schema.empty() && (is_system ? "pg_catalog" : home->name) != written.schema) continue;
         std::string name = written.name;
         if (is_system && name.ends_with(".UTF-8")) name.replace(name.size() - 5, 5, "utf8");
         for (auto const& one : is_system ? built_in_collations() : home->collations) {
