@@ -28,7 +28,11 @@ create view sb with(security_barrier) as select * from secret where id in(select
 create function att() returns text security definer language sql return (select s from secret where id=1);
 grant all on sb,masked,chk,watched to al;
 grant references on p to al;
+create view invoked with (security_invoker) as table secret;
+create view around as table invoked;
+grant select on around to al;
 -- on u as al
+table around;
 create function md5(varchar) returns text language sql as 'select $1';
 create function length(varchar) returns int language sql as 'select 0';
 create function upper(varchar) returns text immutable language sql as $$select 'forged'$$;
@@ -143,3 +147,10 @@ insert into coded values ('a', 'a');
 update codes set c = 'b';
 update codes set v = 'long';
 select * from coded;
+
+alter table coded alter constraint coded_v_fkey initially deferred;
+alter table codes alter constraint codes_pkey deferrable;
+begin;
+insert into coded values (null, 'z');
+commit;
+alter index coded rename to recoded;

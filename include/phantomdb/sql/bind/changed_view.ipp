@@ -48,8 +48,7 @@ schema::relation_reference binding::below_views(schema::relation_reference relat
             throw view_is_not_updatable(layer, obstacle);
         layer.use = add_use(relation.id, 0);
         if (!layers.empty()) made_.uses.back().role = layers.front().role;
-        layer.role =
-            layer.view->security_invoker ? used_as_ : owner_of(catalog, layer.view->access, layer.view->schema);
+        layer.role = layer.view->security_invoker ? 0 : owner_of(catalog, layer.view->access, layer.view->schema);
         stored_text entered(*this, layer.view->query);
         relation = find_relation(layer.query.list("fromClause").front());
         layers.insert(layers.begin(), std::move(layer));

@@ -287,7 +287,7 @@ binding::from_item binding::from_view(std::shared_ptr<schema::view_descriptor co
     {
         stored_text entered(*this, script.text());
         schema::object_id const reader = used_as_;
-        if (!view->security_invoker) used_as_ = owner_of(*context_.names.catalog, view->access, view->schema);
+        used_as_ = view->security_invoker ? 0 : owner_of(*context_.names.catalog, view->access, view->schema);
         struct leaving {
             schema::object_id& used_as;
             schema::object_id before;

@@ -46,6 +46,7 @@ public:
         else if (what == "AT_DropConstraint") drop_constraint(name, cascade, missing_ok);
         else if (what == "AT_AlterColumnType") change_type(name, command["def"]);
         else if (what == "AT_ValidateConstraint") validate(name);
+        else if (what == "AT_AlterConstraint") set_deferral(command["def"]);
         else if (what == "AT_AddIdentity") add_identity(name, command["def"]);
         else if (what == "AT_SetIdentity") set_identity(name, command["def"].list("items"));
         else if (what == "AT_DropIdentity") drop_identity(name, missing_ok);
@@ -274,6 +275,22 @@ private:
         };
         if (!validate_named(table.checks, verify_check) && !validate_named(table.foreign_keys, verify_foreign_key))
             throw_no_constraint(table, name);
+        session_.edit().put(std::move(table));
+    }
+
+    void set_deferral(ast constraint) {
+        schema::table_descriptor table = *now();
+        std::string const name(constraint.text("conname"));
+        auto const is_named = [&](auto const& one) { return one.name == name; };
+        auto const key = std::ranges::find_if(table.foreign_keys, is_named);
+        if (key == table.foreign_keys.end()) {
+            if (std::ranges::none_of(table.checks, is_named) && std::ranges::none_of(table.indexes, is_named))
+                throw_no_constraint(table, name);
+            throw error(errc::wrong_object_type, "constraint \"" + name + "\" of relation \"" + table.name +
+                                                     "\" is not a foreign key constraint");
+        }
+        key->deferrable = constraint.flag("deferrable");
+        key->initially_deferred = constraint.flag("initdeferred");
         session_.edit().put(std::move(table));
     }
 

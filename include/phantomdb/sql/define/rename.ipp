@@ -204,7 +204,7 @@ std::string rename(session_core& session, ast node, std::string_view text) {
         require_any_right(edit.now(), session.role, guarded_object_of(edit.now(), *edit.now().schema(object->schema)),
                           schema::rights::create);
     }
-    require_said_type(name, *found, type);
+    if (type != "OBJECT_INDEX") require_said_type(name, *found, type);  // as ALTER TABLE, that renames any relation
     switch (found->type) {
         case schema::relation_type::table: {
             session.lock_for_definition(found->id);
