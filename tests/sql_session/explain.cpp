@@ -119,8 +119,10 @@ struct shop : stage {
 
     /// The rows that all scans of tables looked at.
     std::int64_t rows_read(std::string const& query) {
+        boost::json::parse_options deep;
+        deep.max_depth = 100;
         return rows_read(
-            boost::json::parse(rows("explain (analyze, format json) " + query)).at(0).at("Plan").as_object());
+            boost::json::parse(rows("explain (analyze, format json) " + query), {}, deep).at(0).at("Plan").as_object());
     }
 
 private:
