@@ -68,7 +68,7 @@ alter table late add unique using index late_b;
 update late set b = 3 - b;
 insert into late values (1, 5, 5);
 select * from late where b = 1;
-select conname, contype, condeferrable, condeferred, pg_get_constraintdef(oid), pg_get_indexdef(conindid), indisprimary, indimmediate
+select conname, contype, condeferrable, condeferred, pg_get_constraintdef(oid), replace(pg_get_indexdef(conindid), 'lsm', 'btree'), indisprimary, indimmediate
     from pg_constraint join pg_index on indexrelid = conindid where connamespace = 'public'::regnamespace order by 1;
 alter table late drop constraint late_pkey;
 alter table late add primary key using index late_b;
