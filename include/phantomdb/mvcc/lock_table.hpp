@@ -76,6 +76,7 @@ private:
     std::vector<step> held_;      // in the order in which they were taken
     entry* waits_for_ = nullptr;  // set while queued
     lock_mode wanted_{};
+    std::chrono::system_clock::time_point waits_since_;
     std::uint64_t search_ = 0;  // the last deadlock search that came by
     std::uint64_t thread_ = 0;  // that has taken its last lock, or waits
     std::condition_variable granted_;
@@ -101,7 +102,7 @@ public:
     /// A transaction may go on in another thread than the one that began it: it gets this long to do so.
     static constexpr std::chrono::milliseconds own_thread_patience{1000};
 
-    explicit lock_table(describe_key describe = {}) : describe_(std::move(describe)) {}
+    explicit lock_table(describe_key namer = {}) : describe_(std::move(namer)) {}
     lock_table(lock_table const&) = delete;
     lock_table& operator=(lock_table const&) = delete;
 
@@ -128,8 +129,9 @@ public:
         }
         e.queue.insert(upgrade ? e.queue.begin() : e.queue.end(), &owner);
         owner.waits_for_ = &e;
-        ++waiting_;
+        waiters_.push_back(&owner);
         owner.wanted_ = mode;
+        owner.waits_since_ = std::chrono::system_clock::now();
         owner.thread_ = thread_number();
         try {
             std::string cycle;
@@ -193,8 +195,53 @@ public:
     /// Transactions that wait now.
     std::size_t waiting() const {
         std::lock_guard const hold(mutex_);
-        return waiting_;
+        return waiters_.size();
     }
+
+    /// A request that is queued, and the transactions it has to wait for.
+    struct queued_request {
+        struct blocker {
+            std::uint64_t transaction;
+            lock_mode mode;
+            bool is_granted;  ///< false: queued earlier
+        };
+        std::uint64_t transaction;
+        std::string key;
+        lock_mode mode;
+        std::chrono::system_clock::time_point since;
+        std::vector<blocker> blockers;
+    };
+    /// All of them, oldest first. Locks that nobody waits for are not visited.
+    std::vector<queued_request> waits() const {
+        std::lock_guard const hold(mutex_);
+        std::vector<queued_request> requests;
+        for (lock_owner const* waiter : waiters_) {
+            entry const& e = *waiter->waits_for_;
+            requests.push_back({waiter->id_, std::string(e.key), waiter->wanted_, waiter->waits_since_, {}});
+            auto& blockers = requests.back().blockers;
+            for (auto const& h : e.holders) {
+                if (h.owner != waiter && conflicts(h.mode, waiter->wanted_))
+                    blockers.push_back({h.owner->id_, h.mode, true});
+            }
+            for (lock_owner const* earlier : e.queue) {
+                if (earlier == waiter) break;
+                if (conflicts(earlier->wanted_, waiter->wanted_))
+                    blockers.push_back({earlier->id_, earlier->wanted_, false});
+            }
+        }
+        return requests;
+    }
+    /// Calls `visit(transaction, key, mode)` for each lock that is held. Nobody locks anything meanwhile: O(locks held).
+    template <class Visit>
+    void for_each_held(Visit visit) const {
+        std::lock_guard const hold(mutex_);
+        for (auto const& [key, e] : entries_) {
+            for (auto const& h : e.holders) visit(h.owner->id_, e.key, h.mode);
+        }
+    }
+    /// `key` as errors name it.
+    std::string describe(std::string_view key) const { return name(key); }
+
     /// Deadlocks found so far.
     std::uint64_t deadlocks() const {
         std::lock_guard const hold(mutex_);
@@ -228,6 +275,7 @@ private:
             grow(owner.held_, owner.held_.size() + 1);
             grow(e.holders, e.holders.size() + e.queue.size() + 1);
             if (has_to_wait) grow(e.queue, e.queue.size() + 1);
+            if (has_to_wait) grow(waiters_, waiters_.size() + 1);
         } catch (...) {
             drop_if_unused(e);
             throw;
@@ -272,7 +320,7 @@ private:
             if (blocked_by_holder(e, next, next.wanted_)) return;
             grant(e, next, next.wanted_);
             next.waits_for_ = nullptr;
-            --waiting_;
+            std::erase(waiters_, &next);
             e.queue.erase(e.queue.begin());
             next.granted_.notify_one();
         }
@@ -282,7 +330,7 @@ private:
         entry& e = *owner.waits_for_;
         std::erase(e.queue, &owner);
         owner.waits_for_ = nullptr;
-        --waiting_;
+        std::erase(waiters_, &owner);
         grant_queued(e);
         drop_if_unused(e);
     }
@@ -383,7 +431,7 @@ private:
     describe_key describe_;
     mutable std::mutex mutex_;
     std::unordered_map<std::string, entry, hash, std::equal_to<>> entries_;
-    std::size_t waiting_ = 0;
+    std::vector<lock_owner*> waiters_;
     std::uint64_t deadlocks_ = 0;
     std::uint64_t search_ = 0;  // number of the deadlock search under way
 };
