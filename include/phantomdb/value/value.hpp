@@ -30,6 +30,9 @@ public:
 
     /// The raw datum; text borrows from this object. Undefined for NULL.
     datum raw() const { return physical_of(type_.id) == physical::text ? datum{std::string_view{text_}} : raw_; }
+    /// For types that are held as an integer, where the rest of a datum would only cost time.
+    std::int64_t raw_integer() const { return raw_.i; }
+    void assign_integer(type_id to, std::int64_t number) { type_ = {to}, null_ = false, raw_.i = number; }
     nullable_datum get() const { return null_ ? nullable_datum{} : nullable_datum{raw()}; }
 
 private:

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <phantomdb/exec/table/row_program.hpp>
+#include <phantomdb/sql/routine/integer_expression.hpp>
 #include <phantomdb/sql/routine/program.hpp>
 
 #include <algorithm>
@@ -87,7 +88,8 @@ public:
     std::vector<parameter_source> sources;  ///< by parameter
     row_shape columns;                      ///< of its last result
     std::uint64_t catalog_version = 0, settings_version = 0;
-    std::optional<exec::row_program> simple;  ///< of one value that needs no tables: computed without a plan
+    std::optional<exec::row_program> simple;     ///< of one value that needs no tables: computed without a plan
+    std::optional<integer_expression> integers;  ///< the same, over scalar variables
     sql_type simple_type{};
     bool is_plain_insert = false;  ///< `insert_values` takes it
     std::string cursor;            ///< the value of the variable behind WHERE CURRENT OF

@@ -99,6 +99,8 @@ private:
     nullable_datum parameter(bound_text::parameter_source source) const;
     typed_datum evaluate(sql_text& text);
     nullable_datum evaluate_as(sql_text& text, type_id type) { return converted(evaluate(text), {type}); }
+    /// Computes `text` if it is bound as an `integer_expression` of this type and meets no NULL; else null.
+    integer_expression const* run_integers(sql_text& text, type_id wanted);
     bool holds(sql_text& condition);
     void begin_statement();
     /// Keeps `most` rows. A query that only reads stops there, unless `most` is 0.

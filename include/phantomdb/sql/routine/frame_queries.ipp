@@ -191,7 +191,11 @@ std::shared_ptr<bound_text> frame::bind_anew(sql_text& text) {
         next->is_plain_insert =
             consists_of(query, query::relation_kind::insert) && query.columns.empty() && !node.has("withClause");
         if (query.columns.size() == 1 && !node.has("fromClause") && consists_of(query, query::relation_kind::project)) {
-            next->simple = exec::row_program::of(code_over_parameters(query.query.view()));
+            schema::expression_code const steps = code_over_parameters(query.query.view());
+            next->simple = exec::row_program::of(steps);
+            if (next->simple &&
+                std::ranges::all_of(next->sources, [](auto source) { return source.field == bound_text::scalar; }))
+                next->integers = integer_expression::of(steps);
             next->simple_type = query.columns[0].type;
         }
     } catch (error& wrong) {
@@ -233,7 +237,20 @@ typed_datum frame::evaluate(sql_text& text) {
     return kept(answer.columns->front().type, answer.rows.size() == 0 ? nullable_datum{} : answer.rows.at(0, 0));
 }
 
+integer_expression const* frame::run_integers(sql_text& text, type_id wanted) {
+    bound_text* const known = text.bound.get();
+    if (!known || !known->integers || known->simple_type.id != wanted ||
+        known->catalog_version != session_.catalog().version() ||
+        known->settings_version != session_.settings.binding_version())
+        return nullptr;
+    auto const source = [&](std::size_t number) -> value const& {
+        return slots_[known->sources[number].variable].scalar;
+    };
+    return known->integers->run(source) ? &*known->integers : nullptr;
+}
+
 bool frame::holds(sql_text& condition) {
+    if (auto const* const quick = run_integers(condition, type_id::boolean)) return quick->result() != 0;
     nullable_datum const truth = evaluate_as(condition, type_id::boolean);
     return !truth.null && truth.value.i != 0;
 }

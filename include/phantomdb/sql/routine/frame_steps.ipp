@@ -132,7 +132,7 @@ frame::outcome frame::for_range(step const& now) {
     if (by <= 0) throw error(errc::invalid_parameter_value, "BY value of FOR loop must be greater than zero");
     return iterate(now, [&] {
         if (now.flag ? at < last : at > last) return false;
-        slots_[now.into[0].variable].scalar.assign({type_id::int4}, datum{at});
+        slots_[now.into[0].variable].scalar.assign_integer(type_id::int4, at);
         at += now.flag ? -by : by;
         return true;
     });

@@ -168,6 +168,10 @@ std::size_t frame::chosen_record(sql_text const& text) const {
 
 void frame::assign_expression(destination const& to, sql_text& text) {
     if (!text.records.empty() && is_record(to)) return assign_record(to.variable, slots_[chosen_record(text)].record);
+    if (auto const& declared = code_.variables[to.variable].declared; declared.domain == 0 && !declared.is_row()) {
+        if (auto const* const quick = run_integers(text, declared.type.id))
+            return slots_[to.variable].scalar.assign_integer(declared.type.id, quick->result());
+    }
     assign(to, evaluate(text));
 }
 
