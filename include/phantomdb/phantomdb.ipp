@@ -11,6 +11,7 @@
 #include <phantomdb/codec/array_key.ipp>
 #include <phantomdb/codec/document_key.ipp>
 #include <phantomdb/codec/record_key.ipp>
+#include <phantomdb/database/archive/archive.ipp>
 #include <phantomdb/database/backup.ipp>
 #include <phantomdb/database/catalog/name_space.ipp>
 #include <phantomdb/database/catalog/object_lookup.ipp>

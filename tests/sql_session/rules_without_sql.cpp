@@ -105,6 +105,9 @@ std::string sample_call(pdb::function_id id) {
         {"phantom.transaction_id", "phantom.transaction_id() = phantom.transaction_id()"},
         {"phantom.transaction_status", "phantom.transaction_status(phantom.transaction_id())"},
         {"phantomdb_backup", "phantomdb_backup(current_setting('data_directory') || '.backup') > 0"}};
+    if (id == pdb::function_id::phantomdb_backup_since)
+        return "phantomdb_backup(current_setting('data_directory') || '.changes', current_setting('data_directory') || "
+               "'.backup') > 0";
     auto const& function = pdb::signature_of(id);
     if (auto const entry = special.find(function.name); entry != special.end()) return entry->second;
     std::string call = std::string(function.name) + "(";

@@ -1,6 +1,7 @@
 /// phantomd: serves a data directory to PostgreSQL clients.
 #include <phantomdb/base/config.hpp>
 #include <phantomdb/cluster/options.hpp>
+#include <phantomdb/database/archive/archive.hpp>
 #include <phantomdb/database/configuration.hpp>
 #include <phantomdb/env/address.hpp>
 #include <phantomdb/server/background_log.hpp>
@@ -38,7 +39,8 @@ using server::log_level;
 
 struct command_line {
     std::filesystem::path data, port_file, tls_certificate, tls_key;
-    std::string backup, restore, check;
+    std::string backup, restore, check, since, archive, until;
+    bool ends_archiving = false;
     server::listener_options listening;
     std::optional<std::vector<std::string>> listen;  ///< what is not said here is in the configuration
     std::optional<std::size_t> max_connections;
@@ -91,6 +93,17 @@ void describe(CLI::App& app, command_line& line) {
                                   "don't serve: write the data directory to this file, which must not exist");
     auto* restore = app.add_option("--restore", line.restore, "don't serve: make the data directory from this backup");
     auto* check = app.add_option("--check", line.check, "don't serve: check everything in this data directory");
+    auto const not_empty = [](std::string const& said) { return said.empty() ? "must not be empty" : ""; };
+    app.add_option("--since", line.since, "write only what has changed since this earlier backup")->needs(backup);
+    auto* archived =
+        app.add_option("--archive", line.archive,
+                       "copy all commits to this folder, from now on; with --restore: apply those that it has");
+    archived->check(not_empty)->excludes(backup)->excludes(check);
+    app.add_flag("--no-archive", line.ends_archiving, "stop copying commits to an archive")
+        ->excludes(archived, backup, restore, check);
+    app.add_option("--until", line.until, "leave out commits after this time, as in '2026-03-01 14:30+01'")
+        ->check(not_empty)
+        ->needs(restore, archived);
     backup->excludes(restore);
     check->excludes(backup)->excludes(restore);
     app.add_option_function<std::vector<std::string>>(
@@ -359,10 +372,11 @@ int main(int argument_count, char* arguments[]) {
         std::cerr << "phantomd: --data is required\nRun with --help for more information.\n";
         return 1;
     }
-    if (!line.backup.empty()) return backup(line.data, line.backup);
-    if (!line.restore.empty()) return restore(line.restore, line.data);
+    if (!line.backup.empty()) return backup(line.data, line.backup, line.since);
+    if (!line.restore.empty()) return restore(line.restore, line.data, line.archive, line.until);
     server::event_log log(line.format, line.level);
     try {
+        if (line.ends_archiving || !line.archive.empty()) log_archive::choose(line.data, line.archive);
         return serve(line, log);
     } catch (error const& failure) {
         log.write(log_level::error, "failed",

@@ -2,6 +2,8 @@
 
 #include <phantomdb/base/error.hpp>
 #include <phantomdb/sql/maintenance.hpp>
+#include <phantomdb/value/named_time_zone.hpp>
+#include <phantomdb/value/temporal_text.hpp>
 
 #include <unistd.h>
 
@@ -83,23 +85,40 @@ int guarded(int failed, std::string_view hint_where_open, Work&& work) {
 void tell_done(std::string_view what, sql::backup_facts const& facts) {
     std::cerr << what << ": " << facts.entries << " entries, " << facts.bytes << " bytes, up to LSN " << facts.lsn
               << '\n';
+    if (!facts.reached.empty()) std::cerr << "the last commit is of " << facts.reached << '\n';
+}
+
+recovery_target target_of(std::string const& archive, std::string const& until) {
+    if (until.empty()) return {archive};
+    format_settings formats;
+    formats.find_zone = &find_named_time_zone;
+    std::int64_t const at = parse_timestamptz(until, -1, formats);
+    // A guessed zone would restore another hour without a word.
+    formats.zone = find_fixed_time_zone("UTC+1");
+    if (at != parse_timestamptz(until, -1, formats) || at < unix_epoch_microseconds ||
+        at > INT64_MAX + unix_epoch_microseconds) {
+        throw error(errc::invalid_parameter_value, "--until needs a time with its zone")
+            .with_hint("Write it as '2026-03-01 14:30:00+01' or '2026-03-01 14:30 Europe/Oslo'.");
+    }
+    return {archive, std::chrono::sys_days{} + std::chrono::microseconds(at - unix_epoch_microseconds)};
 }
 
 }  // namespace
 
-int backup(std::filesystem::path const& data, std::string const& file) {
+int backup(std::filesystem::path const& data, std::string const& file, std::string const& since) {
     return guarded(1, "A server that runs writes a backup itself: psql -c \"select phantomdb_backup('/path/file')\"",
                    [&](progress_line& progress) {
-                       auto const facts = sql::backup_directory(data, file, progress.reporter());
+                       auto const facts = sql::backup_directory(data, file, progress.reporter(), since);
                        progress.clear();
                        tell_done("backup written and verified", facts);
                        return 0;
                    });
 }
 
-int restore(std::string const& file, std::filesystem::path const& data) {
+int restore(std::string const& file, std::filesystem::path const& data, std::string const& archive,
+            std::string const& until) {
     return guarded(1, "", [&](progress_line& progress) {
-        auto const facts = sql::restore_directory(file, data, progress.reporter());
+        auto const facts = sql::restore_directory(file, data, progress.reporter(), target_of(archive, until));
         progress.clear();
         tell_done("restored and verified", facts);
         return 0;

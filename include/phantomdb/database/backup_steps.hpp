@@ -2,7 +2,7 @@
 #pragma once
 
 #include <phantomdb/database/backup.hpp>
-#include <phantomdb/storage/image.hpp>
+#include <phantomdb/storage/image_chain.hpp>
 
 #include <string>
 #include <string_view>
@@ -16,6 +16,12 @@ inline storage::image_progress progress_of_step(step_progress const& progress, s
 
 inline bool same_content(storage::image_facts const& a, storage::image_facts const& b) {
     return a.lsn == b.lsn && a.entries == b.entries && a.checksum == b.checksum;
+}
+
+/// Reads a backup with all that it rests on.
+inline storage::image_facts verify_backup(env::posix& environment, std::string const& file,
+                                          storage::image_progress const& progress) {
+    return storage::image_chain(environment, file).read_entries([](std::string_view, std::string_view) {}, progress);
 }
 
 inline void refuse_existing(env::posix& environment, std::string const& file) {

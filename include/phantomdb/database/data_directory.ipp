@@ -1,6 +1,7 @@
 /// @file Defines what database/data_directory.hpp declares.
 #pragma once
 
+#include <phantomdb/database/archive/archive.hpp>
 #include <phantomdb/database/directory_engine.hpp>
 #include <phantomdb/storage/forgetful_log.hpp>
 
@@ -86,7 +87,7 @@ std::shared_ptr<data_directory> data_directory::share(std::string const& directo
 
 std::shared_ptr<data_directory> data_directory::open(std::string const& directory) {
     return share(directory, [&] {
-        auto parts = std::make_unique<engine>(mvcc::local_shard::open(directory));
+        auto parts = std::make_unique<engine>(mvcc::local_shard::open(directory, log_archive::as_chosen(directory)));
         parts->directory = directory;
         return std::make_unique<data_directory>(std::move(parts));
     });

@@ -16,6 +16,7 @@ enum class background_task : std::uint8_t {
     log_sync,     ///< of commits that did not wait for it
     maintenance,  ///< of the store: merging, and moving what it would rather have elsewhere
     engine_move,  ///< giving up, at opening, a move that a crash has interrupted
+    archive,      ///< copying the log there
 };
 
 constexpr std::string_view name_of(background_task task) {
@@ -24,6 +25,7 @@ constexpr std::string_view name_of(background_task task) {
         case background_task::log_sync: return "log sync";
         case background_task::maintenance: return "maintenance";
         case background_task::engine_move: return "engine move";
+        case background_task::archive: return "archive";
     }
     return "";
 }

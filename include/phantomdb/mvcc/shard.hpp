@@ -341,9 +341,12 @@ private:
         std::string const place = env::join(directory_, "log");
         if constexpr (has_any_log) {
             using local = storage::local_kind<storage::local_log<Environment>>;
-            log_ = std::make_unique<Log>(options_.open_log ? options_.open_log(store_.applied())
-                                                           : std::make_unique<local>(environment_, place, options_.log,
-                                                                                     store_.applied(), apply_record));
+            std::unique_ptr<storage::log_kind> log =
+                options_.open_log
+                    ? options_.open_log(store_.applied())
+                    : std::make_unique<local>(environment_, place, options_.log, store_.applied(), apply_record);
+            if (options_.wrap_log && !options_.open_log) log = options_.wrap_log(std::move(log));
+            log_ = std::make_unique<Log>(std::move(log));
             if constexpr (requires { store_.whole_from(); }) {
                 // The rest comes from the group; but nobody is to see a store whose engines are of two moments.
                 if (log_->applies() && store_.applied() < store_.whole_from())

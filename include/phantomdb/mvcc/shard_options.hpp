@@ -40,6 +40,8 @@ struct shard_options {
     /// Gives the log, once the directory is locked and the store is open, which has applied so far. Empty: one of this machine.
     std::function<std::unique_ptr<storage::log_kind>(storage::lsn_type applied)> open_log{};
     foreign_listener around_foreign{};
+    /// Puts something around the log of this machine once it was replayed.
+    std::function<std::unique_ptr<storage::log_kind>(std::unique_ptr<storage::log_kind>)> wrap_log{};
 };
 
 /// Counted since the shard was opened.

@@ -114,6 +114,7 @@
     X(remove_node, "phantom.remove_node", (int8), void_, volatile_)                            \
     X(transfer_leadership, "phantom.transfer_leadership", (int8), void_, volatile_)            \
     X(phantomdb_backup, "phantomdb_backup", (text), int8, volatile_)                           \
+    X(phantomdb_backup_since, "phantomdb_backup", (text, text), int8, volatile_)               \
     X(pg_relation_size_fork, "pg_relation_size", (regclass, text), int8, volatile_)            \
     X(pg_stat_reset, "pg_stat_reset", (), void_, volatile_)                                    \
     X(pg_stat_reset_table, "pg_stat_reset_single_table_counters", (oid), void_, volatile_)     \

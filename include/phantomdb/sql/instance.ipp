@@ -1,4 +1,5 @@
 #include <phantomdb/cluster/replica.hpp>
+#include <phantomdb/database/archive/archive.hpp>
 #include <phantomdb/env/machine_memory.hpp>
 #include <phantomdb/env/memory_gauge.hpp>
 #include <phantomdb/mvcc/store_services.hpp>
@@ -124,6 +125,9 @@ exec::stored_catalog& instance::shared_state::open_catalog(instance_options cons
 std::unique_ptr<cluster::replica> instance::shared_state::replica_of(std::string const& directory,
                                                                      instance_options const& options) const {
     if (!options.replica) return nullptr;
+    if (!log_archive::folder_of(directory).empty())
+        throw error(errc::feature_not_supported, "the log of a cluster cannot be archived")
+            .with_hint("Start with --no-archive.");
     cluster::replica_options made = *options.replica;
     made.directory = directory;
     made.tick = std::chrono::milliseconds(
@@ -149,7 +153,7 @@ std::unique_ptr<mvcc::local_shard>& instance::shared_state::open_shard(std::stri
             replicated->around_foreign(changes, apply);
         };
     }
-    engine.use(mvcc::local_shard::open(std::move(directory), std::move(how)));
+    engine.use(mvcc::local_shard::open(directory, log_archive::as_chosen(directory, std::move(how))));
     return engine.shard;
 }
 

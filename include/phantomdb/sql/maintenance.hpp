@@ -6,6 +6,7 @@
 #include <phantomdb/database/backup.hpp>
 #include <phantomdb/exec/table/stored_catalog.hpp>
 #include <phantomdb/mvcc/local_shard.hpp>
+#include <phantomdb/sql/recovery_target.hpp>
 
 #include <cstdint>
 #include <filesystem>
@@ -19,13 +20,13 @@ namespace phantomdb::sql {
 /// undefined_file (58P01) where there is no database, lock_file_exists, object_not_in_prerequisite_state (55000) where a node waits for
 /// an image.
 backup_facts backup_directory(std::filesystem::path const& directory, std::string const& file,
-                              step_progress const& progress = {});
+                              step_progress const& progress = {}, std::string const& since = {});
 
 /// Makes `directory`, which does not exist or is empty, from a backup. It is built beside, or in it where it exists (with
 /// ".restoring" in its name), compared with the backup, opened, and then renamed: on error nothing is left. Throws duplicate_file where there is something
 /// in `directory`, data_corrupted where the backup is damaged, feature_not_supported for another format, disk_full, io_error.
 backup_facts restore_directory(std::string const& file, std::filesystem::path const& directory,
-                               step_progress const& progress = {});
+                               step_progress const& progress = {}, recovery_target const& target = {});
 
 struct check_report {
     /// `object` is a file with an offset, a table, an index …

@@ -1,4 +1,6 @@
 #include <phantomdb/cluster/resting_log.hpp>
+#include <phantomdb/database/archive/archive.hpp>
+#include <phantomdb/database/archive/replay.hpp>
 #include <phantomdb/database/backup_steps.hpp>
 #include <phantomdb/exec/table/consistency.hpp>
 #include <phantomdb/exec/table/sql_transaction.hpp>
@@ -29,7 +31,8 @@ void require_database(env::posix& environment, std::string const& directory) {
 /// A database that nobody has open. That of a node is what the node knows to be committed; it stays on its own disk as it is.
 std::unique_ptr<mvcc::local_shard> open_at_rest(env::posix& environment, std::string const& directory) {
     auto how = by_hand();
-    if (!cluster::is_node(environment, directory)) return mvcc::local_shard::open(directory, std::move(how));
+    if (!cluster::is_node(environment, directory))
+        return mvcc::local_shard::open(directory, log_archive::as_chosen(directory, std::move(how)));
     storage::lsn_type applied = 0;
     how.open_log = [&](storage::lsn_type from) {
         applied = from;
@@ -105,7 +108,7 @@ void move_up(env::posix& environment, building_site const& site, std::string con
 void load(env::posix& environment, std::string const& file, std::string const& into, step_progress const& progress) {
     constexpr std::size_t batch_bytes = std::size_t{1} << 20, between_checkpoints = std::size_t{64} << 20;
     storage::database_store store(environment, into, {});
-    storage::image_reader<env::posix> reader(environment, file);
+    storage::image_chain<env::posix> reader(environment, file);
     storage::write_batch batch;
     std::size_t since_checkpoint = 0;
     auto const apply = [&] {
@@ -131,16 +134,18 @@ void load(env::posix& environment, std::string const& file, std::string const& i
 }  // namespace
 
 backup_facts backup_directory(std::filesystem::path const& directory, std::string const& file,
-                              step_progress const& progress) {
+                              step_progress const& progress, std::string const& since) {
     env::posix environment;
     require_database(environment, directory.string());
     refuse_existing(environment, file);
     auto const shard = open_at_rest(environment, directory.string());
-    return write_backup(*shard, file, progress);
+    return write_backup(*shard, file, progress, since);
 }
 
 backup_facts restore_directory(std::string const& file, std::filesystem::path const& directory,
-                               step_progress const& progress) {
+                               step_progress const& progress, recovery_target const& recovery) {
+    if (recovery.until && recovery.archive.empty())
+        throw error(errc::invalid_parameter_value, "a restore to a time needs an archive");
     env::posix environment;
     std::string target = directory.string();
     while (target.size() > 1 && target.back() == '/') target.pop_back();
@@ -150,7 +155,12 @@ backup_facts restore_directory(std::string const& file, std::filesystem::path co
         throw error(errc::duplicate_file, "directory \"" + target + "\" is not empty")
             .with_hint("A backup is restored to a directory that does not exist or is empty.");
     }
-    auto const facts = storage::verify_image(environment, file, progress_of_step(progress, "checking the backup"));
+    auto const facts = verify_backup(environment, file, progress_of_step(progress, "checking the backup"));
+    backup_facts restored{facts.lsn, facts.entries, facts.bytes};
+    std::optional<log_archive::replay> later;
+    if (!recovery.archive.empty())
+        later.emplace(recovery.archive.string(), facts, recovery.until,
+                      progress_of_step(progress, "checking the archive"));
     building_site site(environment, inside ? env::join(target, site_name) : target + site_name);
     load(environment, file, site.in("store"), progress);
     {
@@ -162,7 +172,13 @@ backup_facts restore_directory(std::string const& file, std::filesystem::path co
                              std::to_string(facts.entries) + ".");
         }
     }
-    storage::begin_log(environment, site.in("log"), facts.lsn);
+    if (later) {
+        storage::database_store store(environment, site.in("store"), {});
+        later->apply_to(store, progress_of_step(progress, "replaying the archive"));
+        restored.lsn = later->lsn();
+        restored.reached = log_archive::text_of(later->reached());
+    }
+    storage::begin_log(environment, site.in("log"), restored.lsn);
     {
         auto const shard = mvcc::local_shard::open(site.path(), by_hand());
         exec::stored_catalog const catalog([&] { return shard->begin(); });
@@ -170,12 +186,12 @@ backup_facts restore_directory(std::string const& file, std::filesystem::path co
     }
     if (inside) {
         move_up(environment, site, target);
-        return {facts.lsn, facts.entries, facts.bytes};
+        return restored;
     }
     environment.rename(site.path(), target);
     site.keep();
     environment.sync_directory(env::parent(target));
-    return {facts.lsn, facts.entries, facts.bytes};
+    return restored;
 }
 
 namespace {

@@ -3,6 +3,7 @@
 
 #include <phantomdb/database/database.hpp>
 #include <phantomdb/sql/instance.hpp>
+#include <phantomdb/sql/recovery_target.hpp>
 
 #include <cstdint>
 #include <filesystem>
@@ -22,6 +23,18 @@ void backup(sql::instance const& data, std::filesystem::path const& file, upkeep
 
 /// Makes `directory`, which does not exist or is empty, from a backup. On error nothing is left. 58P02, XX001, 53100, 58030.
 void restore(std::filesystem::path const& file, std::filesystem::path const& directory,
+             upkeep_progress const& progress = {});
+
+/// As `backup`, but only what differs from the earlier backup `since`, which `restore` will need, too. 58P01, 54000.
+void backup_changes(sql::instance const& data, std::filesystem::path const& file, std::filesystem::path const& since,
+                    upkeep_progress const& progress = {});
+
+/// Has every program that opens `directory` copy its commits to `folder`; an empty one ends that. Call it before opening.
+/// F0001 while the directory is open, 58P02 if `folder` holds something else, 0A000 for a node of a cluster.
+void archive_log(std::filesystem::path const& directory, std::filesystem::path const& folder);
+
+/// As `restore`, and then applies the commits of an archive. 22023 for a time out of reach, 55000 for another backup's archive.
+void recover(std::filesystem::path const& file, std::filesystem::path const& directory, recovery_target const& target,
              upkeep_progress const& progress = {});
 
 struct damage {

@@ -1,3 +1,4 @@
+#include <phantomdb/database/archive/archive.hpp>
 #include <phantomdb/sql/instance_state.hpp>
 #include <phantomdb/sql/maintenance.hpp>
 #include <phantomdb/sql/upkeep.hpp>
@@ -11,6 +12,20 @@ void backup(sql::instance const& data, std::filesystem::path const& file, upkeep
 void restore(std::filesystem::path const& file, std::filesystem::path const& directory,
              upkeep_progress const& progress) {
     sql::restore_directory(file.string(), directory, progress);
+}
+
+void backup_changes(sql::instance const& data, std::filesystem::path const& file, std::filesystem::path const& since,
+                    upkeep_progress const& progress) {
+    sql::write_backup(*data.shared().shard, file.string(), progress, since.string());
+}
+
+void archive_log(std::filesystem::path const& directory, std::filesystem::path const& folder) {
+    log_archive::choose(directory.string(), folder.string());
+}
+
+void recover(std::filesystem::path const& file, std::filesystem::path const& directory, recovery_target const& target,
+             upkeep_progress const& progress) {
+    sql::restore_directory(file.string(), directory, progress, target);
 }
 
 std::vector<damage> check(sql::instance const& data, upkeep_progress const& progress) {

@@ -13,6 +13,14 @@ namespace phantomdb::storage {
 /// Gets the records of a log in order; what it gets is borrowed.
 using log_reader = std::function<void(lsn_type, std::string_view)>;
 
+/// Of a log that is copied to an archive; else zeros.
+struct archive_statistics {
+    std::uint64_t copies = 0, failures = 0;
+    lsn_type lsn = 0;                                 ///< the archive has everything up to here
+    std::uint64_t segment = 0;                        ///< number of its newest file
+    std::int64_t copied_at_us = 0, failed_at_us = 0;  ///< since 1970
+};
+
 /// What a log has done since it was opened.
 struct log_statistics {
     std::uint64_t records = 0;  ///< appended
@@ -21,6 +29,7 @@ struct log_statistics {
     std::uint64_t bytes = 0;              ///< in the log now, what a restart would read
     std::uint64_t segments_made = 0;      ///< files made afresh, which grow as they are written
     std::uint64_t segments_recycled = 0;  ///< files that held records which are not needed any more
+    archive_statistics archive{};
 };
 
 /// A sequence of records, each with a position greater than the one before (positions of refused records are never used again).

@@ -40,14 +40,14 @@ using image_progress = std::function<void(std::uint64_t done, std::uint64_t tota
 
 namespace detail {
 
-inline constexpr std::uint32_t image_format = 1;
+inline constexpr std::uint32_t image_format = 1, increment_format = 2;  // image_chain.hpp
 inline constexpr std::string_view image_magic = "PhantomI";
 inline constexpr std::size_t image_header_bytes = 32;
 inline constexpr std::size_t image_block_bytes = 256 * 1024;
 
-inline std::string image_header(lsn_type lsn) {
+inline std::string image_header(lsn_type lsn, std::uint32_t format = image_format) {
     std::string header(image_magic);
-    codec::append_fixed(header, image_format);
+    codec::append_fixed(header, format);
     codec::append_fixed(header, std::uint32_t{0});
     codec::append_fixed(header, lsn);
     codec::append_fixed(header, std::uint32_t{0});
@@ -61,33 +61,92 @@ inline std::uint32_t image_end_checksum(std::uint32_t content, std::uint64_t cou
     return codec::crc32c(number, content);
 }
 
+/// Cuts entries into blocks, and calls `use(block, checksum)` with each.
+template <class Use>
+class image_blocks {
+public:
+    image_blocks(std::string_view header, Use& use) : use_(use) { facts.checksum = codec::crc32c(header); }
+
+    /// Returns true if a block was completed.
+    bool add(std::string_view key, std::string_view value) {
+        codec::append_bytes(block_, key);
+        codec::append_bytes(block_, value);
+        ++facts.entries;
+        return block_.size() >= image_block_bytes && (finish(), true);
+    }
+    image_facts finish() {
+        if (block_.empty()) return facts;
+        facts.checksum = codec::crc32c(block_, facts.checksum);
+        use_(std::string_view(block_), facts.checksum);
+        block_.clear();
+        return facts;
+    }
+
+    image_facts facts;
+
+private:
+    Use& use_;
+    std::string block_;
+};
+
 /// Calls `use(block)` with the entries of a snapshot as an image has them, cut into blocks; gives their facts (no `bytes`).
 template <store_snapshot Snapshot, class Use>
 image_facts for_each_image_block(Snapshot const& snapshot, image_progress const& progress, Use&& use) {
-    image_facts facts;
+    image_blocks blocks(image_header(snapshot.lsn()), use);
+    image_facts& facts = blocks.facts;
     facts.lsn = snapshot.lsn();
-    facts.checksum = codec::crc32c(image_header(facts.lsn));
     std::uint64_t const expected = progress ? snapshot.count({}, {}) : 0;
-    std::string block;
-    auto const hand_over = [&] {
-        facts.checksum = codec::crc32c(block, facts.checksum);
-        use(std::string_view(block), facts.checksum);
-        block.clear();
-        if (progress) progress(facts.entries, std::max(facts.entries, expected));
-    };
     std::vector<slice> entries(512);
     auto cursor = snapshot.cursor();
     cursor.seek({});
     while (std::size_t const n = cursor.next_chunk(entries, {})) {
         for (std::size_t i = 0; i < n; ++i) {
-            codec::append_bytes(block, entries[i].key);
-            codec::append_bytes(block, entries[i].value);
-            ++facts.entries;
-            if (block.size() >= image_block_bytes) hand_over();
+            if (blocks.add(entries[i].key, entries[i].value) && progress)
+                progress(facts.entries, std::max(facts.entries, expected));
         }
     }
-    if (!block.empty()) hand_over();
+    blocks.finish();
     if (progress) progress(facts.entries, facts.entries);
+    return facts;
+}
+
+template <env::environment Environment, class Blocks>
+image_facts write_image_file(Environment& environment, std::string const& path, std::string_view header,
+                             Blocks&& for_each_block) {
+    std::string const unfinished = path + ".unfinished";
+    image_facts facts;
+    try {
+        auto file = environment.open(unfinished, env::open_mode::create);
+        std::uint64_t offset = 0;
+        auto const write = [&](std::string_view bytes) {
+            file.write_at(offset, bytes);
+            offset += bytes.size();
+        };
+        write(header);
+        std::string frame;
+        facts = for_each_block([&](std::string_view block, std::uint32_t checksum) {
+            frame.clear();
+            codec::append_fixed(frame, static_cast<std::uint32_t>(block.size()));
+            codec::append_fixed(frame, checksum);
+            write(frame);
+            write(block);
+        });
+        std::string end;
+        codec::append_fixed(end, std::uint32_t{0});
+        codec::append_fixed(end, image_end_checksum(facts.checksum, facts.entries));
+        codec::append_fixed(end, facts.entries);
+        write(end);
+        file.sync();
+        facts.bytes = offset;
+        environment.rename(unfinished, path);
+    } catch (...) {
+        try {
+            environment.remove(unfinished);
+        } catch (error const&) {  // the first failure is the one to tell
+        }
+        throw;
+    }
+    environment.sync_directory(env::parent(path));
     return facts;
 }
 
@@ -105,41 +164,8 @@ image_facts facts_of_snapshot(Snapshot const& snapshot, image_progress const& pr
 template <env::environment Environment, store_snapshot Snapshot>
 image_facts write_image(Environment& environment, std::string const& path, Snapshot const& snapshot,
                         image_progress const& progress = {}) {
-    std::string const unfinished = path + ".unfinished";
-    image_facts facts;
-    try {
-        auto file = environment.open(unfinished, env::open_mode::create);
-        std::uint64_t offset = 0;
-        auto const write = [&](std::string_view bytes) {
-            file.write_at(offset, bytes);
-            offset += bytes.size();
-        };
-        write(detail::image_header(snapshot.lsn()));
-        std::string frame;
-        facts = detail::for_each_image_block(snapshot, progress, [&](std::string_view block, std::uint32_t checksum) {
-            frame.clear();
-            codec::append_fixed(frame, static_cast<std::uint32_t>(block.size()));
-            codec::append_fixed(frame, checksum);
-            write(frame);
-            write(block);
-        });
-        std::string end;
-        codec::append_fixed(end, std::uint32_t{0});
-        codec::append_fixed(end, detail::image_end_checksum(facts.checksum, facts.entries));
-        codec::append_fixed(end, facts.entries);
-        write(end);
-        file.sync();
-        facts.bytes = offset;
-        environment.rename(unfinished, path);
-    } catch (...) {
-        try {
-            environment.remove(unfinished);
-        } catch (error const&) {  // the first failure is the one to tell
-        }
-        throw;
-    }
-    environment.sync_directory(env::parent(path));
-    return facts;
+    return detail::write_image_file(environment, path, detail::image_header(snapshot.lsn()),
+                                    [&](auto&& use) { return detail::for_each_image_block(snapshot, progress, use); });
 }
 
 /// Reads one image. Not thread-safe.
@@ -148,7 +174,7 @@ class image_reader {
 public:
     /// Throws io_error where there is no such file, data_corrupted where its header is damaged or another file's,
     /// feature_not_supported for a format of another version.
-    image_reader(Environment& environment, std::string path)
+    image_reader(Environment& environment, std::string path, std::uint32_t other_format = detail::image_format)
         : path_(std::move(path)), file_(environment.open(path_, env::open_mode::read)), size_(file_.size()) {
         std::string const header(read(detail::image_header_bytes));
         if (!header.starts_with(detail::image_magic)) {
@@ -158,7 +184,8 @@ public:
             codec::crc32c(std::string_view(header).substr(0, 28)))
             throw_damaged();
         std::uint32_t const format = codec::load_fixed<std::uint32_t>(header.data() + 8);
-        if (format != detail::image_format) {
+        is_increment_ = format == detail::increment_format;
+        if (format != detail::image_format && format != other_format) {
             throw error(errc::feature_not_supported, "image file \"" + path_ + "\" has format " +
                                                          std::to_string(format) +
                                                          ", which this version of PhantomDB does not know");
@@ -169,42 +196,52 @@ public:
     }
 
     lsn_type lsn() const { return facts_.lsn; }
+    bool is_increment() const { return is_increment_; }
+    /// Of what was read so far; `bytes` of the whole file.
+    image_facts const& facts() const { return facts_; }
+    std::uint64_t offset() const { return offset_; }
+
+    /// The next entry, borrowed until the next call. False at the end, once. Throws as `read_entries`.
+    bool next(slice& entry) {
+        if (block_.empty() && !read_block()) return false;
+        if (!codec::take_bytes(block_, entry.key) || !codec::take_bytes(block_, entry.value)) throw_damaged();
+        if (facts_.entries > 0 && entry.key <= last_key_) throw_damaged();
+        last_key_ = entry.key;
+        ++facts_.entries;
+        return true;
+    }
 
     /// Calls `use(key, value)` with every entry in rising order of the keys; what it gets is borrowed for the call, and was
     /// checked. That nothing is missing is known only at the end. Progress is counted in bytes. Once.
     /// Throws data_corrupted where the file is damaged, io_error, and what `use` and `progress` throw.
     template <class Use>
     image_facts read_entries(Use&& use, image_progress const& progress = {}) {
-        std::string last;
-        for (;;) {
-            std::string_view const frame = read(8);
-            std::uint32_t const length = codec::load_fixed<std::uint32_t>(frame.data());
-            std::uint32_t const checksum = codec::load_fixed<std::uint32_t>(frame.data() + 4);
-            if (length == 0) {
-                std::uint64_t const count = codec::load_fixed<std::uint64_t>(read(8).data());
-                if (count != facts_.entries || checksum != detail::image_end_checksum(facts_.checksum, count))
-                    throw_damaged();
-                if (offset_ != size_) throw_damaged();
-                if (progress) progress(size_, size_);
-                return facts_;
-            }
-            std::string_view block = read(length);
-            facts_.checksum = codec::crc32c(block, facts_.checksum);
-            if (facts_.checksum != checksum) throw_damaged();
-            while (!block.empty()) {
-                std::string_view key;
-                std::string_view value;
-                if (!codec::take_bytes(block, key) || !codec::take_bytes(block, value)) throw_damaged();
-                if (facts_.entries > 0 && key <= last) throw_damaged();
-                last = key;
-                ++facts_.entries;
-                use(key, value);
-            }
-            if (progress) progress(offset_, size_);
+        for (slice entry; next(entry);) {
+            use(entry.key, entry.value);
+            if (progress && block_.empty()) progress(offset_, size_);
         }
+        if (progress) progress(size_, size_);
+        return facts_;
     }
 
 private:
+    bool read_block() {
+        std::string_view const frame = read(8);
+        std::uint32_t const length = codec::load_fixed<std::uint32_t>(frame.data());
+        std::uint32_t const checksum = codec::load_fixed<std::uint32_t>(frame.data() + 4);
+        if (length == 0) {
+            std::uint64_t const count = codec::load_fixed<std::uint64_t>(read(8).data());
+            if (count != facts_.entries || checksum != detail::image_end_checksum(facts_.checksum, count))
+                throw_damaged();
+            if (offset_ != size_) throw_damaged();
+            return false;
+        }
+        block_ = read(length);
+        facts_.checksum = codec::crc32c(block_, facts_.checksum);
+        if (facts_.checksum != checksum) throw_damaged();
+        return true;
+    }
+
     std::string_view read(std::size_t size) {
         if (size > size_ - offset_) throw_damaged();
         bytes_.resize(size);
@@ -222,7 +259,9 @@ private:
     std::string path_;
     typename Environment::file_type file_;
     std::uint64_t size_, offset_ = 0;
-    std::string bytes_;
+    std::string bytes_, last_key_;
+    std::string_view block_;  // what is left of it, in `bytes_`
+    bool is_increment_ = false;
     image_facts facts_;
 };
 

@@ -103,15 +103,7 @@ public:
         }
         rotate_next_ = false;
         group& into = pending_.back();
-        char header[detail::record_header_bytes]{};
-        codec::store_fixed(header, static_cast<std::uint32_t>(payload.size()));
-        codec::store_fixed(header + 8, ++last_);
-        codec::store_fixed(header + 16, durable_);
-        codec::store_fixed(header + 24, static_cast<std::uint64_t>(identity_));
-        codec::store_fixed(header + 4, detail::record_checksum(header, checksum));
-        into.bytes.append(header, sizeof header);
-        into.bytes.append(payload);
-        into.bytes.resize(detail::padded(into.bytes.size()), '\0');
+        detail::append_record(into.bytes, identity_, ++last_, durable_, payload, checksum);
         into.last = kept_ = last_;
         end_.offset += size;
         ++statistics_.records;

@@ -86,6 +86,20 @@ inline std::uint32_t record_checksum(char const* header, std::uint32_t payload_c
     return codec::crc32c({header + 8, record_header_bytes - 8}, length);
 }
 
+/// Appends a record with its padding. Takes no memory if `out` has the capacity.
+inline void append_record(std::string& out, segment_identity identity, lsn_type lsn, lsn_type synced,
+                          std::string_view payload, std::uint32_t payload_checksum) {
+    char header[record_header_bytes]{};
+    codec::store_fixed(header, static_cast<std::uint32_t>(payload.size()));
+    codec::store_fixed(header + 8, lsn);
+    codec::store_fixed(header + 16, synced);
+    codec::store_fixed(header + 24, static_cast<std::uint64_t>(identity));
+    codec::store_fixed(header + 4, record_checksum(header, payload_checksum));
+    out.append(header, sizeof header);
+    out.append(payload);
+    out.resize(padded(out.size()), '\0');
+}
+
 /// The record at the front of `bytes`, if there is a sound one of this segment.
 inline std::optional<log_record> parse_record(std::string_view bytes, segment_identity identity) {
     if (bytes.size() < record_header_bytes) return std::nullopt;

@@ -34,6 +34,7 @@ public:
                 return number(database_size(database->id));
             }
             case function_id::phantomdb_backup: return number(backup(std::string(text(0))));
+            case function_id::phantomdb_backup_since: return number(backup(std::string(text(0)), std::string(text(1))));
             default: return std::nullopt;
         }
     }
@@ -86,16 +87,17 @@ private:
 
     // ---- the data directory ----
 
-    std::int64_t backup(std::string const& file) {
+    std::int64_t backup(std::string const& file, std::string since = {}) {
         require_superuser("write a backup");
         if (!file.starts_with('/')) {
             throw error(errc::invalid_name,
                         "a backup is written to an absolute path on the server, not to \"" + file + "\"");
         }
+        if (!since.empty() && !since.starts_with('/')) since = env::join(env::parent(file), since);
         std::unique_lock const alone(caller_.backup_mutex(), std::try_to_lock);
         if (!alone) throw error(errc::object_in_use, "another session is writing a backup");
         auto const progress = [&](std::string_view, std::uint64_t, std::uint64_t) { caller_.check_interrupts(); };
-        return static_cast<std::int64_t>(write_backup(*caller_.directory().shard, file, progress).bytes);
+        return static_cast<std::int64_t>(write_backup(*caller_.directory().shard, file, progress, since).bytes);
     }
 };
 
