@@ -171,7 +171,7 @@ inline std::vector<setting_definition> const& setting_definitions() {
         {"session_replication_role", choice, superuser, "origin", empty, "origin,replica,local", false, 0, 0, "Client Connection Defaults / Statement Behavior", "Which triggers fire. Foreign keys are checked all the same."},
         {"shared_buffers", integer, postmaster, "32768", "8kB", empty, false, 16, 1073741823, "Resource Usage / Memory", "Sets the memory for pages and blocks read from files."},
         {"shared_preload_libraries", text, internal, "", empty, empty, false, 0, 0, "Client Connection Defaults / Shared Library Preloading", "Always empty: there are no libraries to load."},
-        {"standard_conforming_strings", choice, user, "on", empty, "on", true, 0, 0, "Version and Platform Compatibility / Previous PostgreSQL Versions", "Causes '...' strings to treat backslashes literally."},
+        {"standard_conforming_strings", boolean, user, "on", empty, empty, true, 0, 0, "Version and Platform Compatibility / Previous PostgreSQL Versions", "Causes '...' strings to treat backslashes literally."},
         {"statement_timeout", integer, user, "0", "ms", empty, false, 0, INT32_MAX, "Client Connection Defaults / Statement Behavior", "Sets the maximum allowed duration of any statement."},
         {"superuser_reserved_connections", integer, postmaster, "3", empty, empty, false, 0, 262143, "Connections and Authentication / Connection Settings", "Sets the number of connection slots reserved for superusers."},
         {"synchronize_seqscans", boolean, user, "on", empty, empty, false, 0, 0, "Version and Platform Compatibility / Previous PostgreSQL Versions", pointless},

@@ -145,6 +145,7 @@ public:
         std::int64_t log_min_duration_ms = -1;
         logged_statements log_statement = logged_statements::nothing;
         bool synchronous_commit = true;
+        bool standard_strings = true;
         bool reads_locally = false;  ///< phantomdb.read_consistency
         std::int64_t cluster_timeout_ms = 5000;
         bool default_read_only = false, default_deferrable = false;

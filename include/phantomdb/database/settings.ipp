@@ -600,6 +600,8 @@ void session_settings::apply(std::string const& key, held const& what) {
         active_.default_deferrable = now == "on";
     } else if (key == "default_transaction_isolation") {
         active_.default_isolation = now;
+    } else if (key == "standard_conforming_strings") {
+        active_.standard_strings = now == "on";
     } else if (key == "plan_cache_mode") {
         active_.caches_statements = now != "force_custom_plan";
     } else if (key == "client_min_messages") {

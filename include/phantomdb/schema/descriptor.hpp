@@ -351,6 +351,9 @@ struct database_descriptor {
     std::vector<stored_setting> settings{};
     collation_descriptor collation{};
     std::vector<extension_descriptor> extensions{};  ///< empty: those of a new database
+    bool is_template = false;  ///< any role that creates databases may copy it, and none may drop it
+    bool allows_connections = true;
+    std::int32_t connection_limit = -1;  ///< sessions at a time; -1: any number
 };
 
 /// That a role belongs to another one. Kept with the member.

@@ -2,6 +2,7 @@
 
 #include <phantomdb/env/memory_gauge.hpp>
 #include <phantomdb/server/conversation.hpp>
+#include <phantomdb/sql/copy/recoding.hpp>
 #include <phantomdb/value/binary_io.hpp>
 #include <phantomdb/value/text_io.hpp>
 #include <phantomdb/value/utf8.hpp>
@@ -229,9 +230,11 @@ value conversation::read_parameter(std::size_t index, sql_type type) {
     bool text_is_sound = false;
     try {
         std::string_view bytes = given.bytes;
-        if (!binary || (session_.client_encoding() != nullptr && is_text_on_the_wire(type.id))) {
+        if (!binary) {
             bytes = heard(bytes);
-            text_is_sound = !binary;
+            text_is_sound = true;
+        } else if (auto const* const encoding = session_.client_encoding()) {
+            bytes = heard_ = sql::recoding::from_client(type.id, bytes, *encoding, session_.formats());
         }
         if (binary) return value(type, parse_binary(type, bytes, values_, session_.formats()));
         return value(type, parse_text(type, bytes, values_, session_.formats()));
@@ -253,7 +256,7 @@ void conversation::describe(std::string_view body) {
     };
     if (wanted.kind == 'S') {
         auto const statement = find_statement(wanted.name);
-        replies.parameter_description(session_.parameters(*statement));  // they stay, also where the columns cannot
+        replies.parameter_description(session_.parameter_oids(*statement));  // they stay, also where the columns cannot
         auto const description = session_.describe(*statement);
         describe_rows(description.returns_rows, description.columns, all_text);
     } else {

@@ -69,6 +69,7 @@ public:
     /// What the client reads; null: UTF-8.
     void speak(text_encoding const* encoding) { encoding_ = encoding; }
     bool converts() const { return encoding_ != nullptr; }
+    text_encoding const& client_encoding() const { return *encoding_; }  ///< only if `converts`
     /// Puts what was written as UTF-8 from `place` on into the client's encoding. 22P05 where that has no such character.
     void convert_from(std::size_t place) {
         std::string const converted = encoding_->encode(std::string_view(bytes_).substr(place));
@@ -103,7 +104,7 @@ public:
     void ready(sql::transaction_status status);
 
     void command_complete(std::string_view tag);
-    void parameter_description(std::vector<sql_type> const& types);
+    void parameter_description(std::vector<std::uint32_t> const& types);
     /// `formats` as in a Bind message; empty for text.
     void row_description(std::vector<sql::result_column> const& columns, std::vector<std::int16_t> const& formats);
     void copy_start(sql::copy_request const& request);

@@ -82,10 +82,10 @@ void reply_buffer::command_complete(std::string_view tag) {
     end(start);
 }
 
-void reply_buffer::parameter_description(std::vector<sql_type> const& types) {
+void reply_buffer::parameter_description(std::vector<std::uint32_t> const& types) {
     auto const start = begin('t');
     int16(static_cast<int>(types.size()));
-    for (auto const& type : types) int32(oid_of(type));
+    for (auto const& type : types) int32(type);
     end(start);
 }
 

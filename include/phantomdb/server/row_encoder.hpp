@@ -3,13 +3,11 @@
 
 #include <phantomdb/server/message.hpp>
 #include <phantomdb/server/reply.hpp>
-#include <phantomdb/sql/copy/binary.hpp>
+#include <phantomdb/sql/copy/recoding.hpp>
 #include <phantomdb/value/binary_io.hpp>
 #include <phantomdb/value/text_io.hpp>
 
 namespace phantomdb::server {
-
-using sql::is_text_on_the_wire;
 
 /// Writes row `row` of `block` behind what is in `replies`. `columns` and `formats` are the statement's (see `bind_message`).
 /// One pass, no allocation beyond the buffer's growth. Writes nothing if it throws.
@@ -30,7 +28,11 @@ inline void encode_row(reply_buffer& replies, std::vector<sql::result_column> co
             bool const binary = bind_message::format_of(formats, i) == 1;
             if (binary) append_binary(replies.target(), columns[i].type, cell, settings);
             else append_text(replies.target(), columns[i].type, cell, settings);
-            if (replies.converts() && (!binary || is_text_on_the_wire(type))) replies.convert_from(field);
+            if (replies.converts()) {
+                if (binary)
+                    sql::recoding::for_client(replies.target(), field, type, replies.client_encoding(), settings);
+                else replies.convert_from(field);
+            }
             replies.close_field(field);
         }
     } catch (...) {

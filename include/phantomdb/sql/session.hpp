@@ -154,6 +154,8 @@ public:
     std::shared_ptr<prepared_statement const> prepare(std::string_view text, std::span<sql_type const> parameter_types);
     /// The types of its parameters, which stay.
     std::vector<sql_type> const& parameters(prepared_statement const& statement) const;
+    /// The same as clients are told: a domain where `parameters` has its base type.
+    std::vector<std::uint32_t> parameter_oids(prepared_statement const& statement) const;
     /// As of now: re-bound first if the catalog moved.
     statement_description describe(prepared_statement const& statement);
 

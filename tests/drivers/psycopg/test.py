@@ -3,6 +3,7 @@ import concurrent.futures
 import datetime as dt
 import decimal
 import os
+import pathlib
 import socket
 import unittest
 import uuid
@@ -70,6 +71,68 @@ class Driver(unittest.TestCase):
         connection = psycopg.connect(autocommit=True, **options)
         self.addCleanup(connection.close)
         return connection
+
+    def test_template(self):
+        run = self.connection.execute
+        run("create database model")
+        with self.connect(dbname="model") as model:
+            model.execute(pathlib.Path(__file__).with_name("template.sql").read_text(encoding="utf-8"))
+        run("create database twin template model")
+        with self.connect(dbname="model") as model:
+            expected = model.execute("select exercise()").fetchall()
+        run("drop database model")
+        run("create database triplet template twin")
+        for name in ("twin", "triplet"):
+            with self.connect(dbname=name) as copy:
+                self.assertEqual(copy.execute("select exercise()").fetchall(), expected)
+                self.assertRaises(errors.DependentObjectsStillExist, copy.execute, "drop type shop.mood")
+                if "PhantomDB" in run("select version()").fetchone()[0]:
+                    self.assertEqual(copy.execute("select * from phantomdb_check()").fetchall(), [])
+            run(f"drop database {name}")
+
+    def test_closed_database(self):
+        run = self.connection.execute
+        run("create role visitor login")
+        run("create database closed allow_connections false connection limit 1")
+        self.assertRaisesRegex(psycopg.OperationalError, "not currently accepting", self.connect, dbname="closed")
+        run("alter database closed allow_connections true")
+        visitor = {"dbname": "closed", "user": "visitor"}
+        self.connect(**visitor)
+        self.assertRaisesRegex(psycopg.OperationalError, "too many connections for database", self.connect, **visitor)
+        self.connect(dbname="closed")
+
+    def test_parameters_of_domains(self):
+        self.connection.execute("create domain age as int; create table aged (a age, b int)")
+        age = self.connection.execute("select 'age'::regtype::oid").fetchone()[0]
+        self.connection.pgconn.prepare(b"", b"insert into aged values ($1, $2::age + $3)")
+        description = self.connection.pgconn.describe_prepared(b"")
+        self.assertEqual([description.param_type(i) for i in range(3)], [age, age, 23])
+
+    def test_client_encoding_within_binary_forms(self):
+        self.connection.execute("create type accent as enum ('à'); create type spelling as (mark accent, words text[], raw bytea)")
+        run = self.connect(client_encoding="latin1").pgconn.exec_params
+        text = r'(à,"{é,NULL}","\\xff")'.encode("latin1")
+        binary = run(b"select $1::spelling", [text], result_format=1).get_value(0, 0)
+        for byte in b"\xe0\xe9\xff":
+            self.assertIn(bytes([0, 0, 0, 1, byte]), binary)
+        self.assertEqual(run(b"select $1::spelling", [binary], param_formats=[1]).get_value(0, 0), text)
+        for size in range(1, len(binary)):
+            self.assertEqual(run(b"select $1::spelling", [binary[:size]], param_formats=[1]).status, psycopg.pq.ExecStatus.FATAL_ERROR)
+
+    def test_backslashes_that_escape(self):
+        run = self.connection.execute
+        self.assertEqual(run(r"select 'a\tb'").fetchone(), (r"a\tb",))
+        run("set standard_conforming_strings = off")
+        self.assertEqual(run(r"select 'a\tb'").fetchone(), ("a\tb",))
+        row = run(r"""select 'it\'s', 'x''\\', text'\101', n'\102', b'1'::int, $$\n$$, /* ' */ e'\'', 'a'
+            '\'', %s""", ("\\n",)).fetchone()
+        self.assertEqual(row, ("it's", "x'\\", "A", "B", 1, r"\n", "'", "a'", r"\n"))
+        run(r"create function tab() returns text language sql as $$ select '\t' $$")
+        run(r"do $$ declare t text; begin execute $q$ select '\t' $q$ into t; assert t = tab() and t = '\t' and t = chr(9); end $$")
+
+    def test_plan_as_json(self):
+        plan = self.connection.execute("explain (format json) select typname from pg_type where typlen > %s", (2,)).fetchone()[0]
+        self.assertEqual(plan[0]["Plan"]["Relation Name"], "pg_type")
 
     def test_notifications(self):
         sender = self.connect()

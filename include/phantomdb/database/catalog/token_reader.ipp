@@ -26,7 +26,7 @@ token token_reader::next() {
     for (;;) {
         while (i < t.size() && (t[i] == ' ' || (t[i] >= '\t' && t[i] <= '\r'))) ++i;
         if (t.substr(i, 2) == "--") {
-            i = std::min(t.size(), t.find('\n', i));
+            i = std::min(t.size(), t.find_first_of("\n\r", i));
         } else if (t.substr(i, 2) == "/*") {
             int depth = 1;
             for (i += 2; i < t.size() && depth > 0; ++i) {

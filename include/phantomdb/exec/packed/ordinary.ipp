@@ -1,6 +1,7 @@
 /// @file Defines functions on ordinary types that SQL alone has.
 #pragma once
 
+#include <phantomdb/exec/packed/document_assignment.hpp>
 #include <phantomdb/exec/packed/registry.hpp>
 #include <phantomdb/value/array.hpp>
 #include <phantomdb/value/hash.hpp>
@@ -143,6 +144,14 @@ void add_ordinary(registry& all) {
     all.add<registry::nonstrict>("jsonb_set_lax", {jsonb, texts, jsonb}, jsonb, set_laxly);
     all.add<registry::nonstrict>("jsonb_set_lax", {jsonb, texts, jsonb, truth}, jsonb, set_laxly);
     all.add<registry::nonstrict>("jsonb_set_lax", {jsonb, texts, jsonb, truth, text}, jsonb, set_laxly);
+    // The last argument is the document that takes the place of NULL.
+    all.add<registry::nonstrict>("phantom_assign", {jsonb, texts, jsonb, jsonb}, jsonb, [](call in) {
+        auto const document = [&](std::size_t i) {
+            return in.is_null(i) ? document_view() : document_view(in.bytes(i));
+        };
+        if (in.is_null(1)) throw error(null_refused, "path must not be null");
+        return document_assignment(array_value(in.bytes(1)), document(2)).apply(document(in.is_null(0) ? 3 : 0));
+    });
     auto const parts = [](call in) { return parts_of_identifier(in); };
     all.add("parse_ident", {text}, texts, parts);
     all.add("parse_ident", {text, truth}, texts, parts);

@@ -89,7 +89,10 @@ public:
     }
     /// Has a sequence that `transaction` adds go on behind `last`.
     static void begin_behind(sql_transaction& transaction, schema::object_id id, std::int64_t last) {
-        transaction.put(key(id), codec::pack(sequence_state{last, true}));
+        begin_with(transaction, id, {last, true});
+    }
+    static void begin_with(sql_transaction& transaction, schema::object_id id, sequence_state state) {
+        transaction.put(key(id), codec::pack(state));
     }
     void make_durable(sql_transaction& transaction, schema::object_id id) {
         auto found = of(id, nullptr);

@@ -167,7 +167,8 @@ public:
 
     // --- for those who change it
 
-    schema::object_id new_id() { return next_id_.fetch_add(1); }
+    /// The first of `count` ids in a row.
+    schema::object_id new_id(schema::object_id count = 1) { return next_id_.fetch_add(count); }
     std::uint64_t new_version() { return next_version_.fetch_add(1); }
 
     /// Writes the records of the objects that changed since `before` into the transaction, with those that tell the store
@@ -267,6 +268,7 @@ private:
             schema::database_descriptor database;
             database.id = one.id;
             database.name = one.name;
+            database.is_template = database.name == "template1";
             edit.put(database);
             schema::schema_descriptor home;
             home.id = one.schema;

@@ -150,16 +150,7 @@ node binding::with_part(node before, ast_list steps, node value, ast assignment)
         throw at(error(errc::feature_not_supported, "hstore allows only one subscript"), location);
     std::vector<node> operands{before, value};
     bool const slices = add_subscripts(steps, whole.id, operands, location);
-    sql_type const wanted = slices ? whole : element_of(whole);
-    sql_type const given = expr(value).type;
-    operands[1] = coerce(value, wanted, coercion::assignment);
-    if (operands[1] == none) {
-        throw at(error(errc::datatype_mismatch, "subscripted assignment to \"" + std::string(assignment.text("name")) +
-                                                    "\" requires type " + shown(wanted) +
-                                                    " but expression is of type " + shown(given))
-                     .with_hint("You will need to rewrite or cast the expression."),
-                 assignment);
-    }
+    operands[1] = assigned_element(value, slices ? whole : element_of(whole), assignment);
     node const made = function_call(slices ? function_id::array_with_slice : function_id::array_with_element,
                                     std::move(operands), location);
     expr(made).type = whole;

@@ -19,6 +19,7 @@
 #include <functional>
 #include <memory>
 #include <optional>
+#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -42,7 +43,8 @@ struct bind_context {
     /// Types of $1, $2, …; `unknown` is inferred. With `infer_parameters` there may be more in the statement than here.
     std::vector<sql_type> parameters;
     bool infer_parameters = false;
-    variable_names* variables = nullptr;  ///< of the routine that the statement stands in
+    std::span<nullable_datum const> values{};  ///< of `parameters`, for one run; usually empty
+    variable_names* variables = nullptr;       ///< of the routine that the statement stands in
     /// Types of the columns that the result of a SELECT is assigned to: its values are converted as INSERT would. Empty: as they are.
     std::vector<sql_type> assigned_to;
     bool keep_unknown = false;   ///< a result column that is a constant in quotes stays of type unknown
@@ -105,6 +107,10 @@ struct bound_statement {
     /// False where a literal was read by the clock ('now', 'today'). Literals are read under `bind_context::formats` in any
     /// case: whoever keeps the statement binds it again after those changed.
     bool cacheable = true;
+    /// The domains that parameters were inferred from, by their place in `parameters`, which has the base types.
+    std::vector<std::pair<std::size_t, schema::object_id>> parameter_domains;
+    /// Parameters choose the index of ON CONFLICT: to run, the statement is bound again with `bind_context::values`.
+    bool needs_values = false;
     std::vector<row_key> row_keys;
     std::optional<error> refusal;                 ///< raised when the statement is run
     std::vector<literal_source> literal_sources;  ///< by literal

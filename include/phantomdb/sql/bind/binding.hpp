@@ -100,6 +100,7 @@ private:
     schema::object_id used_as_ = 0;   ///< whose rights count: 0, or the owner of the view that is being bound
     int query_depth_ = 0;
     bool notes_reads_ = true;  ///< false while stored expressions are bound: they read what nobody has asked for
+    bool inlines_parameters_ = false;  ///< true in the target of ON CONFLICT
     scope* scope_ = nullptr;
     std::vector<std::shared_ptr<common_table>> changing_tables_;
     std::vector<std::shared_ptr<common_table>> common_tables_;
@@ -276,7 +277,9 @@ private:
     void add_conjuncts(node e, std::vector<node>& into) const;
     node constant_node(ast e);
     node parameter_reference(ast e);
+    void note_parameter_domain(node e, schema::object_id domain);
     node cast_node(ast e);
+    node pseudo_cast(ast e);
     node in_domain(node value, schema::type_descriptor const& domain, std::int64_t location);
     node boolean_node(ast e);
     node case_node(ast e);
@@ -287,7 +290,8 @@ private:
     node value_function(ast e);
     node collate_node(ast e);
     node indirection_node(ast e);
-    node subscript(ast e);
+    node subscript(ast e) { return subscript(expression(e)); }
+    node subscript(node value);
     node subscripted(node value, ast_list steps);
     node logical(query::expression_kind kind, std::vector<node> operands, int position);
     node negated(node e, int position);
@@ -445,6 +449,8 @@ private:
     // bind_column_part
     sql_type type_of_part(sql_type whole, ast item) const;
     node replace_part(node before, ast_list steps, node value, ast item);
+    node assigned_element(node value, sql_type wanted, ast item);
+    node with_document_part(node before, ast_list steps, node value, ast item);
     void refuse_default_part(ast item, ast value) const;
     node updated_part(node before, ast item);
     node insert_parts(ast statement, shared_table const& table, std::vector<std::size_t> const& columns,

@@ -57,6 +57,7 @@ std::size_t binding::assigned_column(ast item, schema::table_descriptor const& t
 node binding::assigned(schema::table_descriptor const& table, std::size_t column, node value) {
     auto const& into = table.columns[column];
     sql_type const given = expr(value).type;
+    note_parameter_domain(value, into.domain);
     if (node made = coerce(value, into.type, coercion::assignment); made != none) return made;
     throw at(error(errc::datatype_mismatch, "column \"" + into.name + "\" is of type " + shown(into.type) +
                                                 " but expression is of type " + shown(given))

@@ -12,16 +12,13 @@ sql_type binding::type_of_part(sql_type whole, ast item) const {
     std::string name(item.text("name"));
     for (ast_list steps = item.list("indirection"); !steps.empty();) {
         if (ast_list const indices = leading_subscripts(steps); !indices.empty()) {
-            if (whole.id == type_id::jsonb)
-                throw at(error(errc::feature_not_supported, "assignment to a part of a jsonb value is not supported"),
-                         item);
             if (whole.id == type_id::hstore && indices.size() == steps.size()) return {type_id::text};
-            if (!is_array(whole.id)) {
+            if (!is_array(whole.id) && whole.id != type_id::jsonb) {
                 throw at(error(errc::datatype_mismatch,
                                "cannot subscript type " + shown(whole) + " because it does not support subscripting"),
                          item);
             }
-            if (std::ranges::none_of(indices, [](ast step) { return step.flag("is_slice"); }))
+            if (is_array(whole.id) && std::ranges::none_of(indices, [](ast step) { return step.flag("is_slice"); }))
                 whole = element_of(whole);
             steps = steps.after(indices.size());
             continue;
@@ -52,6 +49,7 @@ node binding::replace_part(node before, ast_list steps, node value, ast item) {
     if (ast_list const indices = leading_subscripts(steps); !indices.empty()) {
         if (indices.size() < steps.size())
             value = replace_part(subscripted(before, indices), steps.after(indices.size()), value, item);
+        if (type(before) == type_id::jsonb) return with_document_part(before, indices, value, item);
         return with_part(before, indices, value, item);
     }
     auto const shape = shape_of(expr(before).type);
@@ -70,6 +68,33 @@ node binding::replace_part(node before, ast_list steps, node value, ast item) {
         fields.back() = in_domain_of(field, typed);
     }
     return record_of(*shape, std::move(fields), -1);
+}
+
+/// `value` as the element or slice that an assignment to subscripts wants.
+node binding::assigned_element(node value, sql_type wanted, ast item) {
+    if (node const typed = coerce(value, wanted, coercion::assignment); typed != none) return typed;
+    throw at(error(errc::datatype_mismatch, "subscripted assignment to \"" + std::string(item.text("name")) +
+                                                "\" requires type " + shown(wanted) + " but expression is of type " +
+                                                shown_type(value))
+                 .with_hint("You will need to rewrite or cast the expression."),
+             item);
+}
+
+node binding::with_document_part(node before, ast_list steps, node value, ast item) {
+    sql_type const document{type_id::jsonb};
+    std::vector<node> path;
+    std::string_view empty = "{}";  // what NULL becomes, by the type of the first subscript
+    for (ast step : steps) {
+        if (step.flag("is_slice"))
+            throw at(error(errc::datatype_mismatch, "jsonb subscript does not support slices"), step["uidx"]);
+        node const key = expression(step["uidx"]);
+        if (path.empty() && is_integer(type(key))) empty = "[]";
+        path.push_back(subscript(key));
+    }
+    return call("phantom_assign",
+                {before, function_call(function_id::array_of_elements, std::move(path), -1),
+                 assigned_element(value, document, item), add_text_literal({type_id::unknown}, empty, -1)},
+                -1);
 }
 
 void binding::refuse_default_part(ast item, ast value) const {

@@ -18,12 +18,16 @@ node binding::conflict_index(ast infer, node change, shared_table const& table, 
         throw error(errc::undefined_object,
                     "constraint \"" + std::string(name) + "\" for table \"" + table->name + "\" does not exist");
     }
+    bool has_parameters = false;
     auto const bound_code = [&](ast written) {
         scope_item const row = through_views(row_item(table, alias, change), nullptr);
         scope_entry const place(*this);
         add_items({row});
         std::size_t const first_literal = made_.literal_sources.size();
+        inlines_parameters_ = true;
         node const bound = expression(written, clause::where);
+        inlines_parameters_ = false;
+        has_parameters |= contains(bound, [&](node e) { return expr(e).kind == query::expression_kind::parameter; });
         for (literal_source& literal : std::span(made_.literal_sources).subspan(first_literal)) literal.decides = true;
         return code_over_source(q_.view(), bound, row.source);
     };
@@ -73,6 +77,12 @@ node binding::conflict_index(ast infer, node change, shared_table const& table, 
             best = static_cast<node>(i);
     }
     if (best != none) return best;
+    auto const stand_in =
+        std::ranges::find_if(indexes, [](auto const& index) { return index.unique && !index.deferrable; });
+    if (has_parameters && !context_.variables && context_.values.empty() && stand_in != indexes.end()) {
+        made_.needs_values = true;
+        return static_cast<node>(stand_in - indexes.begin());
+    }
     throw error(errc::invalid_column_reference,
                 "there is no unique or exclusion constraint matching the ON CONFLICT specification");
 }

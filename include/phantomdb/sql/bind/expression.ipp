@@ -106,6 +106,11 @@ node binding::parameter_reference(ast e) {
         throw at(error(errc::undefined_parameter, "there is no parameter $" + std::to_string(number)), e);
     }
     if (static_cast<std::size_t>(number) > known.size()) known.resize(static_cast<std::size_t>(number));
+    if (auto const place = static_cast<std::size_t>(number - 1);
+        inlines_parameters_ && place < context_.values.size()) {
+        nullable_datum const& given = context_.values[place];
+        return given.null ? add_null(known[place], e.location()) : add_literal(known[place], given.value, e.location());
+    }
     query::expression made;
     made.kind = expression_kind::parameter;
     made.detail = static_cast<node>(number - 1);
@@ -114,7 +119,27 @@ node binding::parameter_reference(ast e) {
     return q_.add(made);
 }
 
+/// Where `e` is converted to a domain: a parameter that had no type is of that domain for clients.
+void binding::note_parameter_domain(node e, schema::object_id domain) {
+    if (domain != 0 && expr(e).kind == expression_kind::parameter && type(e) == type_id::unknown)
+        made_.parameter_domains.emplace_back(static_cast<std::size_t>(expr(e).detail), domain);
+}
+
+/// A cast to `void`, or to a polymorphic type, which leaves the value its own type. None for other casts.
+node binding::pseudo_cast(ast e) {
+    ast_list const names = e["typeName"].list("names");
+    std::string_view const name = names.back().text("sval");
+    if (name != "void" && name != "anyarray" && name != "anyelement" && name != "anynonarray") return none;
+    if (e["typeName"].has("arrayBounds") || (names.size() > 1 && names.front().text("sval") != "pg_catalog"))
+        return none;
+    node const operand = expression(e["arg"]);
+    if (name == "void") return must_coerce(operand, {type_id::void_}, coercion::explicit_, e.location());
+    if (name == "anyelement" || is_array(type(operand)) == (name == "anyarray")) return operand;
+    throw at(error(errc::cannot_coerce, "cannot cast type " + shown_type(operand) + " to " + std::string(name)), e);
+}
+
 node binding::cast_node(ast e) {
+    if (node const same = pseudo_cast(e); same != none) return same;
     ast type_name = e["typeName"];
     ast operand = e["arg"];
     sql_type to = type_of(type_name, text_, &context_.names);
@@ -122,7 +147,10 @@ node binding::cast_node(ast e) {
     // PostgreSQL points at the type where it is written as `type 'literal'`, and at the operand otherwise.
     std::int64_t location = e.location() >= 0 ? e.location() : type_name.location();
     node made = must_coerce(value, to, coercion::explicit_, location);
-    if (auto const domain = domain_of(type_name, context_.names)) return in_domain(made, *domain, location);
+    if (auto const domain = domain_of(type_name, context_.names)) {
+        note_parameter_domain(value, domain->id);
+        return in_domain(made, *domain, location);
+    }
     if (made == value && expr(value).kind != expression_kind::column) return made;
     if (expr(made).kind == expression_kind::cast && expr(made).position == 0)
         expr(made).position = static_cast<node>(location + 1);
@@ -356,8 +384,7 @@ node binding::collate_node(ast e) {
 }
 
 /// One subscript of jsonb, as text.
-node binding::subscript(ast e) {
-    node value = expression(e);
+node binding::subscript(node value) {
     type_id const given = type(value);
     if (given == type_id::int4 || given == type_id::int2)
         return must_coerce(value, {type_id::text}, coercion::explicit_);

@@ -22,11 +22,6 @@ namespace phantomdb::sql {
 inline constexpr std::string_view binary_copy_header{"PGCOPY\n\377\r\n\0\0\0\0\0\0\0\0\0", 19};
 inline constexpr std::string_view binary_copy_trailer = "\377\377";
 
-/// Whether the binary form of a type is text, and so in the client's encoding.
-constexpr bool is_text_on_the_wire(type_id type) {
-    return is_string(type) || type == type_id::json || type == type_id::jsonb;
-}
-
 /// `encoding` is the client's; null: UTF-8.
 void append_binary_copy_row(std::string& out, std::vector<result_column> const& columns, row_block const& block,
                             std::size_t row, format_settings const& settings, text_encoding const* encoding);

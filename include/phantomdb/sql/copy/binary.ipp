@@ -1,4 +1,5 @@
 #include <phantomdb/sql/copy/binary.hpp>
+#include <phantomdb/sql/copy/recoding.hpp>
 #include <phantomdb/value/binary_io.hpp>
 
 namespace phantomdb::sql {
@@ -12,8 +13,7 @@ void append_binary_copy_row(std::string& out, std::vector<result_column> const& 
         if (block.nulls[i] && block.nulls[i][row]) continue;
         std::size_t const begin = out.size();
         append_binary(out, columns[i].type, block.columns[i][row], settings);
-        if (encoding != nullptr && is_text_on_the_wire(columns[i].type.id))
-            out.replace(begin, std::string::npos, encoding->encode(std::string_view(out).substr(begin)));
+        if (encoding != nullptr) recoding::for_client(out, begin, columns[i].type.id, *encoding, settings);
         std::size_t const length = out.size() - begin;
         for (std::size_t byte = 0; byte < 4; ++byte) out[begin - 1 - byte] = static_cast<char>(length >> (8 * byte));
     }

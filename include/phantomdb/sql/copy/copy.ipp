@@ -4,6 +4,7 @@
 #include <phantomdb/sql/copy/binary.hpp>
 #include <phantomdb/sql/copy/condition.hpp>
 #include <phantomdb/sql/copy/format.hpp>
+#include <phantomdb/sql/copy/recoding.hpp>
 #include <phantomdb/sql/define/ddl.hpp>
 #include <phantomdb/sql/parse/source_text.hpp>
 #include <phantomdb/sql/parse/statement_option.hpp>
@@ -359,8 +360,8 @@ private:
     datum read(sql_type type, std::string_view field) {
         auto const& active = session_.settings.active();
         if (!is_binary_) return parse_text(type, field, memory_, active.formats);
-        if (active.client_encoding.conversion != nullptr && is_text_on_the_wire(type.id))
-            field = memory_.copy(active.client_encoding.conversion->decode(field));
+        if (auto const* const encoding = active.client_encoding.conversion)
+            field = memory_.copy(recoding::from_client(type.id, field, *encoding, active.formats));
         return parse_binary(type, field, memory_, active.formats);
     }
 

@@ -8,6 +8,8 @@
 #include <phantomdb/sql/define/ddl.hpp>
 #include <phantomdb/sql/define/domain.hpp>
 #include <phantomdb/sql/define/enumeration.hpp>
+#include <phantomdb/sql/define/nested_values.hpp>
+#include <phantomdb/sql/define/rows.hpp>
 #include <phantomdb/sql/parse/types.hpp>
 #include <phantomdb/sql/routine/define.hpp>
 
@@ -65,9 +67,7 @@ void create_composite(session_core& session, ast node, std::string_view text) {
     type.schema = place.id;
     type.schema_name = place.name;
     type.labels.name = name.name;
-    type.id = session.new_id();
-    session.new_id();  // of its array
-    session.new_id();  // of its entry in pg_class
+    type.id = session.shared.catalog.new_id(3);  // its own, of its array, of its entry in pg_class
     type.attributes.emplace();
     for (ast const definition : node.list("coldeflist")) {
         if (std::string const column(definition.text("colname")); find_attribute(type, column))
@@ -91,6 +91,26 @@ schema::type_descriptor composite_named(session_core& session, ast relation) {
     return *type;
 }
 
+void mark_attribute_dropped(session_core& session, schema::object_id type, std::string const& name) {
+    schema::type_descriptor next = *session.edit().now().type(type);
+    schema::column_descriptor* const attribute = find_attribute(next, name);
+    *attribute = {};
+    attribute->name = "........pg.dropped." + std::to_string(attribute - next.attributes->data() + 1) + "........";
+    attribute->dropped = true;
+    session.edit().put(std::move(next));
+    check_uses_of_fields(session, type);
+}
+
+/// Stored records know their fields by place, so the tables that hold any are written again.
+void drop_stored_attribute(session_core& session, schema::object_id type, std::string const& name) {
+    auto const tables = lock_tables_with_fields(session, type);
+    auto const fields = schema::describe_record(session.edit().now(), type)->fields;
+    auto const place = std::ranges::find(fields, name, &record_type::field::name) - fields.begin();
+    mark_attribute_dropped(session, type, name);
+    for (schema::object_id const id : tables)
+        rewrite(session, *session.edit().now().table(id), field_removal{type, static_cast<std::size_t>(place)});
+}
+
 void alter_attribute(session_core& session, schema::type_descriptor type, ast command, std::string_view text) {
     std::string_view const action = command.text("subtype");
     std::string const name(command.text("name"));
@@ -103,7 +123,7 @@ void alter_attribute(session_core& session, schema::type_descriptor type, ast co
         if (!command.flag("missing_ok")) throw error(errc::undefined_column, message);
         return session.note(severity::notice, sqlstate{"00000"}, message + ", skipping");
     } else if (action == "AT_DropColumn") {
-        return remove_attribute(session, type.id, name);
+        return drop_stored_attribute(session, type.id, name);
     } else {
         require_movable_fields(session, type.id);
         set_attribute_type(session, type.id, *attribute, command["def"], text);
@@ -128,13 +148,7 @@ void rename_attribute(session_core& session, ast node) {
 
 void remove_attribute(session_core& session, schema::object_id type, std::string const& name) {
     require_movable_fields(session, type);
-    schema::type_descriptor next = *session.edit().now().type(type);
-    schema::column_descriptor* const attribute = find_attribute(next, name);
-    *attribute = {};
-    attribute->name = "........pg.dropped." + std::to_string(attribute - next.attributes->data() + 1) + "........";
-    attribute->dropped = true;
-    session.edit().put(std::move(next));
-    check_uses_of_fields(session, type);
+    mark_attribute_dropped(session, type, name);
 }
 
 std::optional<std::string> define_composite(session_core& session, ast node, std::string_view text) {

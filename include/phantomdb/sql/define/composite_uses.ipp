@@ -43,6 +43,7 @@ public:
     struct user {
         std::string description, query;
         std::shared_ptr<schema::view_descriptor const> view;  ///< null for a rule
+        schema::object_id table = 0;                          ///< whose rule it is
     };
 
     field_users(session_core& session, schema::object_id type)
@@ -115,9 +116,11 @@ private:
             if (!is_here(table->schema)) continue;
             bool const sees_type = has_column_of_type(id);
             std::string const from = " FROM " + quote_name(table->schema_name) + "." + quote_name(table->name);
+            std::size_t const first = users.size();
             for (auto const& column : table->columns) add_default("table " + table->name, column, from, sees_type);
             for (auto const& check : table->checks)
                 add_rule("a constraint of table " + table->name, check.expression, from, sees_type);
+            for (user& rule : std::span(users).subspan(first)) rule.table = id;
         }
     }
     void add_rules_of_domains() {
@@ -148,7 +151,7 @@ error type_in_use(session_core& session, schema::object_id type, std::string con
 }  // namespace
 
 void require_storable(session_core& session, schema::column_descriptor const& column, schema::object_id owner) {
-    if (!holds_records(column.type.id)) return;
+    if (!holds_records(column.type.id) && column.type.id != type_id::void_) return;
     if (column.type.modifier < 0) {
         throw error(errc::invalid_table_definition,
                     "column \"" + column.name + "\" has pseudo-type " + std::string(facts(column.type.id).name));
@@ -176,6 +179,22 @@ void require_movable_fields(session_core& session, schema::object_id type) {
         // Views are bound again after a change of a composite type, but not after that of a table.
         if (!user.view || schema::is_row_type(type)) throw type_in_use(session, type, user.description);
     }
+}
+
+std::vector<schema::object_id> lock_tables_with_fields(session_core& session, schema::object_id type) {
+    schema::catalog const& now = session.edit().now();
+    std::set<schema::object_id> tables;
+    field_users const search(session, type);
+    for (auto const& user : search.users) {
+        if (user.table != 0) tables.insert(user.table);
+        else if (!user.view) throw type_in_use(session, type, user.description);
+    }
+    auto const holds = [&](auto const& column) { return column_holds_type(now, column, type); };
+    for (auto const& [id, table] : now.tables()) {
+        if (table->populated && std::ranges::any_of(table->columns, holds)) tables.insert(id);
+    }
+    for (schema::object_id const id : tables) session.lock_for_definition(id);
+    return {tables.begin(), tables.end()};
 }
 
 void check_uses_of_fields(session_core& session, schema::object_id type) {

@@ -192,8 +192,6 @@ std::string with_column_written(std::string const& expression, std::string_view 
 
 // --- the rest (other.ipp, view.ipp, role.ipp)
 
-std::string create_database(session_core& session, ast node, std::string_view text);
-std::string drop_database(session_core& session, ast node);
 std::string create_schema(session_core& session, prepared_statement const& prepared);
 std::string create_sequence(session_core& session, ast node, std::string_view text);
 std::string alter_sequence(session_core& session, ast node, std::string_view text);

@@ -1,5 +1,6 @@
 #include <phantomdb/sql/bind/collations.hpp>
 #include <phantomdb/sql/define/composite.hpp>
+#include <phantomdb/sql/define/database.hpp>
 #include <phantomdb/sql/define/ddl.hpp>
 #include <phantomdb/sql/define/domain.hpp>
 #include <phantomdb/sql/define/enumeration.hpp>
@@ -47,6 +48,7 @@ std::optional<std::string> define(session_core& session, prepared_statement cons
     if (kind == "CreateDomainStmt") return create_domain(session, node, text);
     if (kind == "AlterDomainStmt") return alter_domain(session, node, text);
     if (kind == "CreatedbStmt") return create_database(session, node, text);
+    if (kind == "AlterDatabaseStmt") return alter_database(session, node, text);
     if (kind == "DropdbStmt") return drop_database(session, node);
     if (kind == "CommentStmt") return comment_on(session, node, text);
     if (kind == "CreateRoleStmt") return create_role(session, node, text);

@@ -154,6 +154,9 @@ schema::expression_code code_over_value(session_core& session, std::string const
 
 std::optional<schema::table_descriptor> with_codes(session_core& session, schema::table_descriptor const& table) {
     if (table.checks.empty() && std::ranges::none_of(table.columns, needs_code)) return std::nullopt;
+    // Names mean something else in another database. The copy of a template comes with its codes.
+    auto const home = session.edit().now().schema(table.schema);
+    if (home && home->database != session.database) return std::nullopt;
     bind_context context = session.binding();
     context.is_definition = true;
     context.names.warn = nullptr;

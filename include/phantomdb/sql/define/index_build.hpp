@@ -46,31 +46,36 @@ class index_build {
 public:
     /// `rows`: about how many entries there will be. `is_new`: this transaction has written nothing under the index's id.
     index_build(session_core& session, schema::index_descriptor const& index, std::uint64_t rows, bool is_new)
+        : index_build(session, index.id, index.method, is_new && rows >= many) {}
+    /// For the keys of any new object, those of a table too.
+    index_build(session_core& session, schema::object_id object, schema::engine method, bool commits_ahead)
         : session_(session) {
         // At the higher levels the transaction itself would not see what was committed since its snapshot.
-        if (!is_new || rows < many || session.level != mvcc::isolation::read_committed) {
+        if (!commits_ahead || session.level != mvcc::isolation::read_committed) {
             writer_.emplace(session.writing(*session.transaction));
             return;
         }
         if (session.unfinished.empty()) erase_unfinished(session.shared);
-        session.unfinished.push_back(index.id);
+        session.unfinished.push_back(object);
         {
             std::lock_guard const hold(session.shared.building_mutex);
-            session.shared.building.insert(index.id);
+            session.shared.building.insert(object);
         }
-        session.transaction->erase(exec::unfinished_index_key(index.id));
+        session.transaction->erase(exec::unfinished_index_key(object));
         begin_part();
-        part_->put(exec::unfinished_index_key(index.id), {});
-        if (index.method != schema::engine::btree)
-            part_->put(codec::engine_record_key(index.id), codec::engine_record_value(index.method));
+        part_->put(exec::unfinished_index_key(object), {});
+        if (method != schema::engine::btree)
+            part_->put(codec::engine_record_key(object), codec::engine_record_value(method));
     }
 
     void add(schema::table_layout const& layout, std::size_t index, std::string_view row_key,
              schema::row_reference row) {
-        bytes_ += writer_->add_index_entry(layout, index, row_key, row);
-        if (!part_ || bytes_ < bytes_at_once) return;
-        end_part();
-        begin_part();
+        count(writer_->add_index_entry(layout, index, row_key, row));
+    }
+    /// Adds an entry as it is, without a check for duplicates.
+    void put(std::string_view key, std::string_view bytes) {
+        (part_ ? *part_ : *session_.transaction).put(key, bytes);
+        count(key.size() + bytes.size());
     }
     void finish() {
         if (!part_) return;
@@ -82,6 +87,12 @@ private:
     static constexpr std::uint64_t many = 100'000;
     static constexpr std::size_t bytes_at_once = std::size_t{2} << 20;  // a commit cannot be cancelled
 
+    void count(std::size_t bytes) {
+        bytes_ += bytes;
+        if (!part_ || bytes_ < bytes_at_once) return;
+        end_part();
+        begin_part();
+    }
     void begin_part() {
         mvcc::transaction_options how;
         how.synchronous = false;  // the log is in order: the commit that names the index makes all of it durable

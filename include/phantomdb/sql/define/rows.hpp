@@ -21,13 +21,15 @@ void verify_references_to(session_core& session, schema::table_descriptor const&
 void verify_not_null(session_core& session, schema::table_descriptor const& table, std::size_t column);
 /// Removes every key that begins with this id, in one record of the log. For who has the lock for definitions on it.
 void erase_all(session_core& session, schema::object_id id);
+/// Gives what is written in place of a value; new bytes go to the arena.
+using value_change = std::function<nullable_datum(sql_type, nullable_datum const&, arena&)>;
 /// Writes every row and index entry anew from what `query`, run over the table as it was, gives for each of its columns, converted
 /// as INSERT would. 23505 "could not create unique index".
 /// The entries' keys are in the newest form.
 void rewrite(session_core& session, schema::table_descriptor const& before, schema::table_descriptor const& after,
-             std::string const& query);
+             std::string const& query, value_change const& change = {});
 /// The same for the rows as they are.
-void rewrite(session_core& session, schema::table_descriptor const& table);
+void rewrite(session_core& session, schema::table_descriptor const& table, value_change const& change = {});
 /// Writes every key that begins with this id again, as it is: what takes an object to another engine where the store
 /// does not do it by itself. `progress` is told of keys done and of about how many there are.
 void write_again(session_core& session, schema::object_id id, mvcc::move_progress const& progress);

@@ -186,7 +186,7 @@ void each_row_of(session_core& session, prepared_statement const& source, std::s
 }
 
 void rewrite(session_core& session, schema::table_descriptor const& before, schema::table_descriptor const& after,
-             std::string const& query) {
+             std::string const& query, value_change const& change) {
     require_newest_rows(session, before.id);
     // The new rows are made first: writing them while reading would mix the two.
     exec::tuple_store rows([&] {
@@ -201,11 +201,14 @@ void rewrite(session_core& session, schema::table_descriptor const& before, sche
     std::vector<sql_type> types;
     for (std::size_t i : living) types.push_back(after.columns[i].type);
     std::vector<nullable_datum> cells(after.columns.size());
+    arena memory;
     session.query(
         query,
         [&](std::span<nullable_datum const> row) {
-            for (std::size_t i = 0; i < living.size(); ++i) cells[living[i]] = row[i];
+            for (std::size_t i = 0; i < living.size(); ++i)
+                cells[living[i]] = change ? change(after.columns[living[i]].type, row[i], memory) : row[i];
             rows.push(cells);
+            memory.reset();
         },
         std::move(types));
     erase_all(session, before.id);
@@ -248,12 +251,12 @@ void rewrite(session_core& session, schema::table_descriptor const& before, sche
     writer.finish();
 }
 
-void rewrite(session_core& session, schema::table_descriptor const& table) {
+void rewrite(session_core& session, schema::table_descriptor const& table, value_change const& change) {
     std::string columns;
     for (auto const& column : table.columns) {
         if (!column.dropped) columns += (columns.empty() ? "" : ", ") + quote_name(column.name);
     }
-    rewrite(session, table, table, "SELECT " + columns + " FROM " + written(table));
+    rewrite(session, table, table, "SELECT " + columns + " FROM " + written(table), change);
 }
 
 }  // namespace phantomdb::sql::ddl

@@ -21,7 +21,9 @@ std::int32_t length_modifier(std::string_view shown, std::vector<std::int64_t> c
     };
     if (given.size() != 1) throw wrong("invalid type modifier");
     if (given[0] < 1) throw wrong("length for type " + std::string(shown) + " must be at least 1");
-    if (given[0] > 10485760) throw wrong("length for type " + std::string(shown) + " cannot exceed 10485760");
+    std::int64_t const longest = shown.ends_with("bit") ? 8 * 10485760 : 10485760;
+    if (given[0] > longest)
+        throw wrong("length for type " + std::string(shown) + " cannot exceed " + std::to_string(longest));
     return static_cast<std::int32_t>(given[0]);
 }
 

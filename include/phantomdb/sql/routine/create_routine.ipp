@@ -4,6 +4,7 @@
 #include <phantomdb/database/catalog/quoting.hpp>
 #include <phantomdb/database/catalog/routine_text.hpp>
 #include <phantomdb/schema/object_uses.hpp>
+#include <phantomdb/sql/parse/escaped_strings.hpp>
 #include <phantomdb/sql/parse/source_text.hpp>
 #include <phantomdb/sql/routine/define.hpp>
 #include <phantomdb/sql/routine/frame.hpp>
@@ -250,6 +251,8 @@ void apply_routine_options(session_core& session, schema::routine_descriptor& en
         if (name != "set" && !said.insert(name).second)
             throw error(errc::syntax_error, "conflicting or redundant options").at(position);
         if (name == "set") apply_routine_setting(session, entry, argument, text);
+        else if (name == "as" && !session.settings.active().standard_strings)
+            entry.body = with_escaped_strings(argument.list("items").front().text("sval"));
         else if (name == "as") entry.body = argument.list("items").front().text("sval");
         else if (name == "language") entry.language = word;
         else if (name == "security") entry.security_definer = argument.flag("boolval");

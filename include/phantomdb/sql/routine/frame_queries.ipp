@@ -4,6 +4,7 @@
 #include <phantomdb/database/catalog/routine_text.hpp>
 #include <phantomdb/sql/define/expression_code.hpp>
 #include <phantomdb/sql/instance_state.hpp>
+#include <phantomdb/sql/parse/escaped_strings.hpp>
 #include <phantomdb/sql/routine/frame.hpp>
 #include <phantomdb/sql/routine/triggers.hpp>
 #include <phantomdb/sql/session/compiled_query.hpp>
@@ -309,7 +310,8 @@ query_result frame::run_dynamic(step const& now, std::size_t most) {
     }
     query_result answer;
     try {
-        parsed_script const script = parse(*text);
+        parsed_script const script =
+            parse(session_.settings.active().standard_strings ? *text : with_escaped_strings(*text));
         for (statement const& part : script.statements()) {
             if (part.node.is("TransactionStmt"))
                 throw error(errc::feature_not_supported, "EXECUTE of transaction commands is not implemented");

@@ -1,6 +1,7 @@
 /// @file Defines what sql/routine/invoke.hpp declares, and how a call enters and leaves its routine.
 #pragma once
 
+#include <phantomdb/sql/parse/escaped_strings.hpp>
 #include <phantomdb/sql/routine/frame.hpp>
 #include <phantomdb/sql/routine/invoke.hpp>
 #include <phantomdb/sql/session/compiled_query.hpp>
@@ -163,6 +164,7 @@ std::string run_do(session_core& session, ast node) {
     entry->result = {{type_id::void_}};
     for (ast option : node.list("args"))
         (option.text("defname") == "as" ? entry->body : entry->language) = option["arg"].text("sval");
+    if (!session.settings.active().standard_strings) entry->body = with_escaped_strings(entry->body);
     if (entry->language == "sql")
         throw error(errc::feature_not_supported, "language \"sql\" does not support inline code execution");
     if (entry->language != "plpgsql")

@@ -184,6 +184,7 @@ std::optional<exec::sql_view> committed_rows(session_core const& session, schema
 
 void prepared_statement::promise(compiled_query const& made) {
     given_types = made.bound.parameters;
+    parameter_domains = made.bound.parameter_domains;
     infer_parameters = false;
     promised = made.bound.columns;
 }
@@ -222,6 +223,17 @@ std::shared_ptr<compiled_query const> compile(session_core& session, prepared_st
     add_plan(session, *made, constants);
     prepared.compiled = made;
     return made;
+}
+
+std::shared_ptr<compiled_query const> compile_for_values(session_core& session, prepared_statement const& prepared,
+                                                         compiled_query const& model, parameter_values parameters) {
+    auto query = std::make_shared<compiled_query>();
+    bind_context context = session.binding();
+    context.parameters = model.bound.parameters;
+    context.values = parameters;
+    query->bound = sql::bind(prepared.node(), prepared.text(), context);
+    add_plan(session, *query, parameters);
+    return query;
 }
 
 std::shared_ptr<compiled_query const> fit_plan(session_core& session, prepared_statement const& prepared,

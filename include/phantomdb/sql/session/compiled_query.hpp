@@ -48,6 +48,10 @@ struct compiled_query {
     bool returns_rows() const { return !bound.columns.empty() || bound.tag == "SELECT"; }
 };
 
+/// For one run of a statement with `bound_statement::needs_values`, for which `compile` gave `model`.
+std::shared_ptr<compiled_query const> compile_for_values(session_core& session, prepared_statement const& prepared,
+                                                         compiled_query const& model, parameter_values parameters);
+
 /// The plan for these parameters: `query`, which `compile` gave, if no share that it relies on is off by `stale_factor`; else another of the
 /// statement's plans, or a new one. Once there are four, the nearest. `compile` gives the chosen plan from then on. Needs a transaction.
 std::shared_ptr<compiled_query const> fit_plan(session_core& session, prepared_statement const& prepared,

@@ -70,6 +70,7 @@ public:
     parsed_script script;
     std::optional<statement> parsed;    ///< nothing: an empty text
     std::vector<sql_type> given_types;  ///< of its parameters; all of them, once `session::prepare` is done
+    decltype(bound_statement::parameter_domains) parameter_domains;
     /// Serves for other texts too: compiled with the constants of its text turned into parameters (literal_slots.hpp).
     bool literals_apart = false;
     mutable std::shared_ptr<compiled_query const> compiled;  ///< null for utility statements
@@ -418,6 +419,8 @@ std::string run_alter_system(session_core& session, ast node, std::string_view t
 std::string run_vacuum(session_core& session, ast node, std::string_view text);
 /// 42601 unless an EXECUTE brings so many arguments.
 void require_arguments(ast execute, std::size_t wanted);
+/// Of the one column of an EXPLAIN.
+type_id type_of_plan(ast explain);
 std::string run_explain(session_core& session, prepared_statement const& prepared,
                         std::span<nullable_datum const> parameters, result_sink& sink);
 /// The statement that takes the parameters of EXPLAIN, DECLARE and CREATE TABLE AS; none for any other.
@@ -427,6 +430,6 @@ std::shared_ptr<prepared_statement const> inner_statement(prepared_statement con
 
 /// Sends rows of text: SHOW, EXPLAIN.
 void send_text_rows(result_sink& sink, std::vector<std::string> const& names,
-                    std::vector<std::vector<std::string>> const& rows);
+                    std::vector<std::vector<std::string>> const& rows, type_id type = type_id::text);
 
 }  // namespace phantomdb::sql

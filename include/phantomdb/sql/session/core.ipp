@@ -40,6 +40,10 @@ session_core::session_core(instance& where, session_options wanted)
     if (!described) throw error(errc::invalid_authorization, "role \"" + options.user + "\" does not exist");
     auto const* found = catalog().find_database(options.database);
     if (!found) throw error(errc::invalid_catalog_name, "database \"" + options.database + "\" does not exist");
+    if (!found->allows_connections) {
+        throw error(errc::object_not_in_prerequisite_state,
+                    "database \"" + options.database + "\" is not currently accepting connections");
+    }
     database = found->id;
     role = session_role = login_role = described->id;
     roles_set_.emplace(options.user, role);
@@ -77,6 +81,10 @@ session_core::session_core(instance& where, session_options wanted)
         if (there >= described->connection_limit)
             throw error(errc::too_many_connections, "too many connections for role \"" + described->name + "\"");
     }
+    auto const is_here = [&](auto const& one) { return one.second.database == options.database; };
+    if (found->connection_limit >= 0 && !described->superuser &&
+        std::ranges::count_if(shared.sessions, is_here) >= found->connection_limit)
+        throw error(errc::too_many_connections, "too many connections for database \"" + options.database + "\"");
     shared.usage.session_began(database);
     number = shared.next_session++;
     facts.process_id = number;

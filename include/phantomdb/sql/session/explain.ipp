@@ -30,6 +30,14 @@ public:
             relationship = subplan == "CTE: " ? "InitPlan" : "SubPlan";
             made["Subplan Name"] = subplan.substr(0, subplan.size() - 2);
         }
+        // PostgreSQL's scans compute their own output, and readers of plans look for the table in that node.
+        if (node.label == "Project" && node.children.size() == 1 && node.children[0].children.empty() &&
+            node.children[0].label.find(" Scan") != std::string::npos) {
+            made = write(node.children[0], relationship);
+            if (shown_.costs) made["Total Cost"] = static_cast<double>(node.cost), made["Plan Width"] = node.width;
+            for (auto const& [what, texts] : node.lists) made[what] = boost::json::array(texts.begin(), texts.end());
+            return made;
+        }
         write_type(made, label);
         if (!relationship.empty()) made["Parent Relationship"] = relationship;
         made["Parallel Aware"] = made["Async Capable"] = false;
@@ -115,6 +123,15 @@ struct discarding_sink final : result_sink {
 };
 
 }  // namespace
+
+type_id type_of_plan(ast explain) {
+    type_id type = type_id::text;
+    for (ast option : explain.list("options")) {
+        if (option.text("defname") == "format")
+            type = option["arg"].text("sval") == "json" ? type_id::json : type_id::text;
+    }
+    return type;
+}
 
 std::string run_explain(session_core& session, prepared_statement const& prepared,
                         std::span<nullable_datum const> parameters, result_sink& sink) {
@@ -215,7 +232,7 @@ std::string run_explain(session_core& session, prepared_statement const& prepare
         if (summary) top["Planning Time"] = planning;
         if (analyze) top["Execution Time"] = running;
         rows.push_back({explained_as(format, top)});
-        send_text_rows(sink, {"QUERY PLAN"}, rows);
+        send_text_rows(sink, {"QUERY PLAN"}, rows, type_of_plan(node));
         return "EXPLAIN";
     }
     if (buffers && touched.hits + touched.reads > 0) {

@@ -213,7 +213,11 @@ std::string run_compiled(session_core& session, prepared_statement const& prepar
     }
     // Counters are laid out for the plan that their owner has chosen.
     auto const fit_to_parameters = [&] {
-        if (!counters && query->assumptions.depend_on_execution())
+        if (query->bound.needs_values && counters)
+            throw error(errc::feature_not_supported,
+                        "EXPLAIN ANALYZE does not take parameters in the target of ON CONFLICT");
+        if (query->bound.needs_values) query = compile_for_values(session, prepared, *query, parameters);
+        else if (!counters && query->assumptions.depend_on_execution())
             query = fit_plan(session, prepared, query, parameters);
     };
     fit_to_parameters();

@@ -1,5 +1,6 @@
 #include <phantomdb/base/cancellation.hpp>
 #include <phantomdb/sql/define/expression_code.hpp>
+#include <phantomdb/sql/parse/escaped_strings.hpp>
 #include <phantomdb/sql/parse/statement_option.hpp>
 #include <phantomdb/sql/routine/lent_triggers.hpp>
 #include <phantomdb/sql/session/compiled_query.hpp>
@@ -232,6 +233,8 @@ void session::run(std::string_view script, result_sink& sink) {
     session_core& core = *state_;
     guarded(core, &sink, [&] {
         core.set_activity("active", script);
+        std::string escaped;
+        if (!core.settings.active().standard_strings) script = escaped = with_escaped_strings(script);
         auto const statements = statements_of(core, script);
         if (std::ranges::any_of(statements, [&](auto const& one) { return is_logged(core, *one); }))
             core.options.on_logged_statement(script);
@@ -259,6 +262,8 @@ std::shared_ptr<prepared_statement const> session::prepare(std::string_view text
     session_core& core = *state_;
     return guarded(core, nullptr, [&] {
         auto const alarm = core.limit_time();
+        std::string escaped;
+        if (!core.settings.active().standard_strings) text = escaped = with_escaped_strings(text);
         bool const caches = core.settings.active().caches_statements && core.block != block_state::failed &&
                             text.size() <= statement_cache::longest_text;
         auto const cached = [&]() -> auto& {
@@ -379,6 +384,13 @@ std::shared_ptr<portal> session::bind(std::shared_ptr<prepared_statement const> 
 
 std::vector<sql_type> const& session::parameters(prepared_statement const& statement) const {
     return statement.given_types;
+}
+
+std::vector<std::uint32_t> session::parameter_oids(prepared_statement const& statement) const {
+    std::vector<std::uint32_t> oids;
+    for (sql_type const& type : statement.given_types) oids.push_back(oid_of(type));
+    for (auto const& [place, domain] : statement.parameter_domains) oids[place] = domain;
+    return oids;
 }
 
 std::vector<result_column> const& session::columns(portal const& bound) {

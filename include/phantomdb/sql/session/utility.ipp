@@ -14,9 +14,9 @@
 namespace phantomdb::sql {
 
 void send_text_rows(result_sink& sink, std::vector<std::string> const& names,
-                    std::vector<std::vector<std::string>> const& rows) {
+                    std::vector<std::vector<std::string>> const& rows, type_id type) {
     std::vector<result_column> columns;
-    for (auto const& name : names) columns.push_back({name, {type_id::text, -1}, 0, 0});
+    for (auto const& name : names) columns.push_back({name, {type, -1}, 0, 0});
     sink.begin_rows(columns);
     std::vector<std::vector<datum>> cells(names.size());
     std::vector<std::uint8_t> no_nulls(rows.size(), 0);
@@ -478,7 +478,7 @@ std::optional<std::vector<result_column>> utility_columns(session_core& session,
         return std::vector{text_column(std::string(node.text("name")))};
     }
     if (node.is("CallStmt")) return pl::call_columns(session, prepared);
-    if (node.is("ExplainStmt")) return std::vector{text_column("QUERY PLAN")};
+    if (node.is("ExplainStmt")) return std::vector{result_column{"QUERY PLAN", {type_of_plan(node), -1}, 0, 0}};
     if (node.is("FetchStmt") && !node.flag("ismove")) {
         auto const found = session.portals.find(node.text("portalname"));
         if (found != session.portals.end() && found->second->columns)

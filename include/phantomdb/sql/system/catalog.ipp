@@ -355,9 +355,9 @@ void fill_database(system_rows& rows) {
         guarded_object const object = guarded_object_of(rows.catalog, *one);
         auto const& order = one->collation;
         std::string const locale = order.of_icu || order.locale.empty() ? "C" : order.locale;
-        rows.add(id, one->name, object.owner, 6, order.of_icu ? "i" : "c", one->name == "template1", true, -1, 1663,
-                 locale, locale, order.of_icu ? std::optional(order.locale) : std::nullopt, nullptr,
-                 rows.privileges_of(object));
+        rows.add(id, one->name, object.owner, 6, order.of_icu ? "i" : "c", one->is_template, one->allows_connections,
+                 one->connection_limit, 1663, locale, locale, order.of_icu ? std::optional(order.locale) : std::nullopt,
+                 nullptr, rows.privileges_of(object));
     }
 }
 

@@ -1,0 +1,25 @@
+-- Templates and the options of databases. What a copy holds is tested in tests/drivers/psycopg.
+create role copier createdb;
+create database pattern connection limit 3;
+create database wrong template nowhere;
+create database wrong connection limit -2;
+set role copier;
+create database cutout template pattern;
+alter database pattern is_template true;
+reset role;
+alter database pattern with is_template true allow_connections false;
+set role copier;
+create database cutout template pattern;
+reset role;
+select datname, datistemplate, datallowconn, datconnlimit, datdba::regrole from pg_database where datname in ('pattern', 'cutout', 'template1') order by 1;
+drop database pattern;
+alter database nowhere is_template true;
+alter database pattern colour = 1;
+alter database pattern connection limit 'many';
+alter database pattern set tablespace nowhere;
+do $$ begin execute format('alter database %I allow_connections false', current_database()); end $$;
+alter database pattern is_template false connection limit -1;
+select datistemplate, datconnlimit from pg_database where datname = 'pattern';
+drop database pattern;
+drop database cutout;
+drop role copier;

@@ -1,0 +1,21 @@
+-- Attributes of composite types are dropped from the values that tables hold.
+create type address as (street text, floor int, town text);
+create type person as (name text, homes address[]);
+create table letters (id serial primary key, goal address unique, sender person, stamp int default 1 + 1, check ((goal).town <> ''));
+create index on letters (((goal).town));
+create view towns as select (goal).town from letters;
+insert into letters (goal, sender) values ('(High,1,Bath)', ('Ann', array[('Low', 2, 'York')::address, null])), (null, null);
+begin;
+alter type address drop attribute street;
+select * from letters;
+rollback;
+select * from letters;
+alter type address drop attribute floor, add attribute floor bigint;
+select to_json(l) from letters l order by id;
+select * from towns;
+select id from letters where (goal).town = 'Bath';
+insert into letters (goal) values ('(High,Bath,)');
+insert into letters (goal) values ('(High,"",3)');
+insert into letters (goal) values ('(Side,Hull,3)');
+alter type address drop attribute street, drop attribute floor;
+select * from letters;

@@ -1,0 +1,2 @@
+#include <phantomdb/sql/define/database.ipp>
+#include <phantomdb/sql/define/database_copy.ipp>
