@@ -10,6 +10,7 @@
 #include <phantomdb/base/object_list.ipp>
 #include <phantomdb/codec/array_key.ipp>
 #include <phantomdb/codec/document_key.ipp>
+#include <phantomdb/codec/numeric_key.ipp>
 #include <phantomdb/codec/record_key.ipp>
 #include <phantomdb/database/backup.ipp>
 #include <phantomdb/database/catalog/name_space.ipp>
@@ -52,6 +53,7 @@
 #include <phantomdb/exec/packed/points.ipp>
 #include <phantomdb/exec/packed/quantities.ipp>
 #include <phantomdb/exec/packed/ranges.ipp>
+#include <phantomdb/exec/packed/row_version.ipp>
 #include <phantomdb/exec/packed/text_search.ipp>
 #include <phantomdb/exec/packed/trigrams.ipp>
 #include <phantomdb/exec/regex/alphabet.ipp>
@@ -78,6 +80,9 @@
 #include <phantomdb/schema/implied_types.ipp>
 #include <phantomdb/value/array_forms.ipp>
 #include <phantomdb/value/document_builder.ipp>
+#include <phantomdb/value/exact_arithmetic.ipp>
+#include <phantomdb/value/exact_digits.ipp>
+#include <phantomdb/value/exact_powers.ipp>
 #include <phantomdb/value/named_time_zone.ipp>
 #include <phantomdb/value/numeric.ipp>
 #include <phantomdb/value/packed.ipp>

@@ -12,6 +12,9 @@ create extension "uuid-ossp" with schema shop;
 
 create type shop.state as enum ('new', 'paid', 'it''s gone');
 create type mood as enum ('sad', 'fine');
+create type shop.letters as range (subtype = text, collation = "C", multirange_type_name = shelves);
+create table aisle (names shop.letters default shop.letters('a', 'm'), spare shelves, atoms numeric(60, 2));
+insert into aisle (spare, atoms) values ('{[x,"y z")}', 1e50);
 alter type shop.state owner to keeper;
 revoke usage on type shop.state from public;
 grant usage on type shop.state to reader with grant option;

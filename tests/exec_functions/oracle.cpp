@@ -251,22 +251,10 @@ std::string written(function_signature const& row, std::vector<argument> const& 
     return "pg_catalog.\"" + name + "\"(" + list + ")";
 }
 
-bool has_more_digits_than_numeric(std::optional<std::string> const& text) {
-    if (!text) return false;
-    std::size_t digits = 0;
-    for (char c : *text) digits += c >= '0' && c <= '9';
-    return digits > 35;
-}
-
 /// What the design leaves out, and nothing else.
 bool is_known_difference(function_signature const& row, outcome const& theirs, outcome const& ours) {
-    // Numerics have 35 digits: longer ones are rounded, or overflow.
-    if (row.result == type_id::numeric && has_more_digits_than_numeric(theirs.text)) return true;
-    if (ours.sqlstate == "22003" && ours.message == "value overflows numeric format") return true;
-    // Corners of templates: PostgreSQL rounds 9.9999e4 to 10.00e+04, and pads NaN by chance.
-    if (row.name == "to_char" && theirs.text &&
-        (theirs.text->find("10.00e") != std::string::npos || theirs.text->find("NaN") != std::string::npos))
-        return true;
+    // Corners of templates: PostgreSQL pads NaN by chance.
+    if (row.name == "to_char" && theirs.text && theirs.text->find("NaN") != std::string::npos) return true;
     // Some releases of PostgreSQL 15 let a template with V wrap around; others refuse it, as we do.
     if (row.name == "to_char" && ours.sqlstate == "22003" && ours.message.ends_with("out of range")) return true;
     // PostgreSQL 15 answers garbage where 64 bits overflow here.

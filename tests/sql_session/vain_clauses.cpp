@@ -41,7 +41,7 @@ TEST_CASE("a clause without an effect answers with a warning") {
              {"create sequence many cache 20", "CACHE has no effect"},
              {"create index on t using brin (b)", "an index using brin speeds nothing up: only its definition is kept"},
              {"create index concurrently on t (c)", "who writes rows of the table waits all the same (CONCURRENTLY)"},
-             {"create table n(a numeric(38, 18))", "NUMERIC(38) holds 35 digits"},
+             {"create type n as range (subtype = float8, subtype_diff = float8mi)", "subtype_diff has no effect"},
              {"explain verbose select 1", "EXPLAIN option VERBOSE has no effect"},
              {"create database c lc_ctype 'tr_TR.UTF-8'",
               "letters change their case as Unicode says, not as locale \"tr_TR.UTF-8\" does"},

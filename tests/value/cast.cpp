@@ -16,8 +16,6 @@ TEST_CASE("every cast answers as PostgreSQL's does") {
                 std::string text = test::random_text(random, random.one_in(2) && is_string(from) ? to : from);
                 bool to_time = to == type_id::time && text.find("infinity") != std::string::npos;
                 if (to_time) continue;  // NULL there; documented
-                bool too_long = to == type_id::numeric && text.find('e') != std::string::npos;
-                if (too_long) continue;  // more than 35 digits
                 bool half_a_letter = from == type_id::char_ && to == type_id::bpchar && text.starts_with("é");
                 if (half_a_letter) continue;  // PostgreSQL gives what is no UTF-8
                 pairs.add(test::quoted(text) + "::" + test::sql_name(from) + "::" + test::sql_name(to), outcome([&] {

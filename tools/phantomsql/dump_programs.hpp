@@ -36,9 +36,10 @@ inline std::string compound_types() {
            "format_type(x.typbasetype, x.typtypmod), " +
            collate_clause("x.typcollation", "x.typbasetype") +
            ", ' DEFAULT (' || x.typdefault || ')', CASE WHEN x.typnotnull THEN ' NOT NULL' END) "
-           "WHEN 'r' THEN format('CREATE TYPE %I.%I AS RANGE (subtype = %s, multirange_type_name = %s);', nspname, "
+           "WHEN 'r' THEN format('CREATE TYPE %I.%I AS RANGE (subtype = %s, multirange_type_name = %s%s);', nspname, "
            "x.typname, "
-           "format_type(rngsubtype, NULL), format_type(rngmultitypid, NULL)) "
+           "format_type(rngsubtype, NULL), format_type(rngmultitypid, NULL), CASE WHEN rngcollation > 100 THEN ', "
+           "collation = \"C\"' END) "
            "ELSE format('CREATE TYPE %I.%I AS (%s);', nspname, x.typname, (SELECT string_agg(format('%I %s', attname, "
            "format_type(atttypid, atttypmod)), ', ' ORDER BY attnum) FROM pg_attribute WHERE attrelid = x.typrelid AND "
            "attnum > 0 AND NOT attisdropped)) END FROM pg_type x JOIN pg_namespace n ON n.oid = x.typnamespace "

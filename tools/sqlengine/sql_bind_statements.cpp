@@ -4,6 +4,7 @@
 #include <phantomdb/sql/bind/current_of.ipp>
 #include <phantomdb/sql/bind/insert.ipp>
 #include <phantomdb/sql/bind/merge.ipp>
+#include <phantomdb/sql/bind/range_call.ipp>
 #include <phantomdb/sql/bind/sample.ipp>
 #include <phantomdb/sql/bind/statement.ipp>
 #include <phantomdb/sql/bind/system_columns.ipp>

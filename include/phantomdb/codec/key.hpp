@@ -9,7 +9,8 @@
 ///     real, double precision                 IEEE bits big-endian; positive: sign flipped, negative: all flipped.
 ///                                            -0 is written as 0, every NaN as one NaN above infinity
 ///     numeric                                01 -inf · 02 negative · 03 zero · 04 positive · 05 inf · 06 NaN; then for 02 and
-///                                            04: exponent + 64, pairs of digits + 1, ended by 00 (02: all inverted)
+///                                            04: exponent + 64, pairs of digits + 1, ended by 00 (02: all inverted). An exponent
+///                                            beyond 02 … FD is 01 or FE, and exponent + 500000 as three such pairs
 ///     text, bytea, json                      bytes with 00 written as 00 FF, ended by 00 01 (char(n) without trailing blanks)
 ///     jsonb                                  the same of the bytes that codec/document_key.hpp makes of the document; of the
 ///                                            document's own bytes under `documents_by_bytes`
@@ -98,40 +99,8 @@ inline void append_text_key(std::string& out, std::string_view text) {
     out.append("\x00\x01", 2);
 }
 
-inline void append_numeric_key(std::string& out, numeric value) {
-    if (value.is_nan()) return out.push_back('\x06');
-    int128 const coefficient = value.coefficient();
-    bool const negative = coefficient < 0;
-    if (!value.is_finite()) return out.push_back(negative ? '\x01' : '\x05');
-    if (coefficient == 0) return out.push_back('\x03');
-
-    // Digits from the least significant, without trailing zeros: 0.d1d2d3… × 10^exponent.
-    __extension__ using uint128 = unsigned __int128;
-    uint128 rest = negative ? -static_cast<uint128>(coefficient) : static_cast<uint128>(coefficient);
-    char digits[40];
-    int count = 0;
-    int trailing = 0;
-    bool seen = false;
-    while (rest != 0) {
-        int const digit = static_cast<int>(rest % 10);
-        rest /= 10;
-        if (!seen && digit == 0) {
-            ++trailing;
-            continue;
-        }
-        seen = true;
-        digits[count++] = static_cast<char>(digit);
-    }
-    int const exponent = count + trailing - value.scale();
-    char const invert = negative ? '\xff' : '\x00';
-    out.push_back(negative ? '\x02' : '\x04');
-    out.push_back(static_cast<char>(static_cast<char>(exponent + 64) ^ invert));
-    for (int i = count - 1; i >= 0; i -= 2) {
-        int const pair = digits[i] * 10 + (i > 0 ? digits[i - 1] : 0);
-        out.push_back(static_cast<char>(static_cast<char>(pair + 1) ^ invert));
-    }
-    out.push_back(invert);
-}
+/// Defined in codec/numeric_key.ipp.
+void append_numeric_key(std::string& out, numeric value);
 
 inline void append_interval_key(std::string& out, interval value) {
     int128 const day = int128{86'400} * 1'000'000;

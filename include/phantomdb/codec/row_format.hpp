@@ -6,6 +6,7 @@
 ///     fixed part          the fixed-width columns in order, `facts(type).width` bytes each, little-endian, zero where NULL
 ///     u32 × variable columns   where the column's bytes end, counted from the start of the tail
 ///     tail                the bytes of the variable columns
+///     digits              of the long numerics in the fixed part (value/datum.hpp), in order
 ///
 /// Columns are only ever added at the end of a table, so a row written earlier is *short*: it has fewer columns than
 /// the layout, and reading beyond them gives the default the caller passes. All offsets follow from the types of the
@@ -60,7 +61,7 @@ namespace detail {
 constexpr std::size_t bitmap_bytes(std::size_t columns) { return (columns + 7) / 8; }
 
 /// How a type lies in the fixed part.
-enum class lane : std::uint8_t { boolean, int2, int4, int8, oid, float4, float8, wide, variable };
+enum class lane : std::uint8_t { boolean, int2, int4, int8, oid, float4, float8, number, wide, variable };
 
 constexpr lane lane_of(type_id type) {
     if (is_object_id(type)) return lane::oid;
@@ -69,6 +70,7 @@ constexpr lane lane_of(type_id type) {
         case type_id::int2: return lane::int2;
         case type_id::float4: return lane::float4;
         case type_id::float8: return lane::float8;
+        case type_id::numeric: return lane::number;
         default: break;
     }
     switch (facts(type).width) {
@@ -95,6 +97,8 @@ datum load(char const* at) {
         return double{std::bit_cast<float>(load_fixed<std::uint32_t>(at))};
     } else if constexpr (L == lane::float8) {
         return std::bit_cast<double>(load_fixed<std::uint64_t>(at));
+    } else if constexpr (L == lane::number) {
+        return phantomdb::detail::load_numeric(at);
     } else {
         static_assert(L == lane::wide);
         static_assert(std::endian::native == std::endian::little, "16-byte values are stored as they lie in memory");
@@ -113,6 +117,7 @@ inline void store(char* at, lane into, datum const& value) {
         case lane::int8: store_fixed(at, static_cast<std::uint64_t>(value.i)); break;
         case lane::float4: store_fixed(at, std::bit_cast<std::uint32_t>(static_cast<float>(value.d))); break;
         case lane::float8: store_fixed(at, std::bit_cast<std::uint64_t>(value.d)); break;
+        case lane::number:
         case lane::wide: std::memcpy(at, static_cast<void const*>(&value), sizeof value); break;
         case lane::variable: break;
     }
@@ -129,6 +134,7 @@ decltype(auto) with_lane(lane which, F&& f) {
         case lane::oid: return f.template operator()<lane::oid>();
         case lane::float4: return f.template operator()<lane::float4>();
         case lane::float8: return f.template operator()<lane::float8>();
+        case lane::number: return f.template operator()<lane::number>();
         case lane::wide: return f.template operator()<lane::wide>();
         case lane::variable: break;
     }
@@ -190,8 +196,10 @@ public:
         std::size_t const ends = ends_offset(columns);
         std::size_t const tail = tail_offset(columns);
         std::size_t tail_bytes = 0;
+        bool has_long = false;
         for (std::size_t i = 0; i < columns; ++i) {
             if (places_[i].width == 0 && !is_null(nulls, i)) tail_bytes += values[i].t.size();
+            if (is_long_number(values, nulls, i)) tail_bytes += values[i].n.digit_count(), has_long = true;
         }
         if (tail + tail_bytes > max_value_bytes) {
             throw error(errc::program_limit_exceeded, "row is too large")
@@ -220,6 +228,11 @@ public:
                 if (!null) end += static_cast<std::uint32_t>(values[i].t.size());
                 store_fixed(row + ends + 4 * std::size_t{place.variable_before}, end);
             }
+        }
+        for (std::size_t i = 0; has_long && i < columns; ++i) {
+            if (!is_long_number(values, nulls, i)) continue;
+            phantomdb::detail::link_digits(fixed + places_[i].fixed_before, row + tail + end);
+            end += static_cast<std::uint32_t>(values[i].n.digits().copy(row + tail + end, values[i].n.digit_count()));
         }
     }
 
@@ -271,11 +284,23 @@ public:
             if (next < end) return false;
             end = next;
         }
-        return tail_offset(columns) + end == row.size();
+        end += tail_offset(columns);
+        for (std::size_t i = 0; i < columns; ++i) {
+            if (places_[i].type != type_id::numeric) continue;
+            std::size_t const at = row_prefix_bytes + detail::bitmap_bytes(columns) + places_[i].fixed_before;
+            numeric const number = phantomdb::detail::stored_numeric(row.data() + at);
+            if (!number.is_long()) continue;
+            if (at + number.address() != end) return false;
+            end += number.digit_count();
+        }
+        return end == row.size();
     }
 
 private:
     static bool is_null(std::uint8_t const* nulls, std::size_t i) { return nulls != nullptr && nulls[i] != 0; }
+    bool is_long_number(datum const* values, std::uint8_t const* nulls, std::size_t i) const {
+        return places_[i].type == type_id::numeric && !is_null(nulls, i) && values[i].n.is_long();
+    }
 
     template <class RowAt>
     void decode_full(std::size_t count, RowAt const& row_at, column_target const& target) const {

@@ -70,6 +70,7 @@ private:
     std::uint32_t find(type_id type, std::string_view name) const override { return objects().find(type, name); }
     void append(std::string& out, type_id type, std::uint32_t id) const override { objects().append(out, type, id); }
     enum_type const* find_enum(std::uint32_t id) const override;
+    type_id find_subtype(std::uint32_t id) const override { return schema::describe_subtype(catalog(), id); }
     std::shared_ptr<record_type const> find_record(std::uint32_t id) const override {
         return schema::describe_record(catalog(), id);
     }

@@ -58,8 +58,7 @@ public:
     void set(std::size_t column, value const& given) {
         nulls_[column] = given.is_null();
         if (given.is_null()) return;
-        bool const is_text = physical_of(given.type().id) == physical::text;
-        values_[column] = is_text ? datum{memory_.copy(given.raw().t)} : given.raw();
+        values_[column] = kept_in(memory_, given.type().id, given.raw());
     }
     /// Calls `rules(values, nulls, memory)`, which may change the row.
     template <class Rules>

@@ -368,7 +368,7 @@ consteval auto freeze(Build build) {
     return frozen;
 }
 
-/// Packs a datum (text aside: set `characters` from `add_text`) into a literal.
+/// Packs a datum (borrowed bytes aside: set `characters` from `add_text`) into a literal.
 constexpr literal literal_of(sql_type type, datum raw) {
     literal made;
     made.type = type;
@@ -377,7 +377,7 @@ constexpr literal literal_of(sql_type type, datum raw) {
         case physical::integer: made.low = static_cast<std::uint64_t>(raw.i); break;
         case physical::floating: made.low = std::bit_cast<std::uint64_t>(raw.d); break;
         case physical::numeric: {
-            auto bits = static_cast<uint128>(raw.n.bits);
+            auto bits = static_cast<uint128>((raw.n.is_long() ? raw.n.with_address(0) : raw.n).bits);
             made.low = static_cast<std::uint64_t>(bits);
             made.high = static_cast<std::uint64_t>(bits >> 64);
             break;
@@ -403,8 +403,10 @@ constexpr datum datum_of(query_view const& q, literal const& l) {
     switch (physical_of(l.type.id)) {
         case physical::integer: return datum{static_cast<std::int64_t>(l.low)};
         case physical::floating: return datum{std::bit_cast<double>(l.low)};
-        case physical::numeric:
-            return datum{numeric::from_bits(static_cast<int128>((static_cast<uint128>(l.high) << 64) | l.low))};
+        case physical::numeric: {
+            auto const number = numeric::from_bits(static_cast<int128>((static_cast<uint128>(l.high) << 64) | l.low));
+            return datum{number.is_long() ? number.with_digits(q.name(l.characters).data()) : number};
+        }
         case physical::interval:
             return datum{interval{static_cast<std::int64_t>(l.low), static_cast<std::int32_t>(l.high & 0xffffffffu),
                                   static_cast<std::int32_t>(l.high >> 32)}};

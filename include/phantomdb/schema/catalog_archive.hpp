@@ -175,12 +175,17 @@ void serialize(Archive& a, schema::domain_descriptor& d, unsigned) {
     a & d.over & d.value & d.checks;
 }
 template <class Archive>
+void serialize(Archive& a, schema::range_descriptor& r, unsigned) {
+    a & r.subtype & r.collation & r.is_multirange;
+}
+template <class Archive>
 void serialize(Archive& a, schema::type_descriptor& t, unsigned version) {
     a & t.id & t.schema & t.schema_name & t.labels.name & t.labels.labels & t.comment;
     if (version >= 1) a & t.domain;
     if (version >= 2) a & t.access.owner;
     if (version >= 3) a & t.access.kept & t.access.grants;
     if (version >= 4) a & t.attributes;
+    if (version >= 5) a & t.range;
 }
 template <class Archive>
 void serialize(Archive& a, schema::schema_descriptor& s, unsigned version) {
@@ -232,7 +237,7 @@ BOOST_CLASS_VERSION(phantomdb::schema::index_key, 1)
 BOOST_CLASS_VERSION(phantomdb::schema::check_descriptor, 4)
 BOOST_CLASS_VERSION(phantomdb::schema::foreign_key_descriptor, 2)
 BOOST_CLASS_VERSION(phantomdb::schema::table_descriptor, 3)
-BOOST_CLASS_VERSION(phantomdb::schema::type_descriptor, 4)
+BOOST_CLASS_VERSION(phantomdb::schema::type_descriptor, 5)
 BOOST_CLASS_VERSION(phantomdb::schema::view_descriptor, 2)
 BOOST_CLASS_VERSION(phantomdb::schema::sequence_descriptor, 2)
 BOOST_CLASS_VERSION(phantomdb::schema::schema_descriptor, 2)

@@ -26,6 +26,7 @@ public:
         auto const found = catalog_.type(id);
         return found ? &found->labels : nullptr;
     }
+    type_id find_subtype(std::uint32_t id) const override { return describe_subtype(catalog_, id); }
     std::shared_ptr<record_type const> find_record(std::uint32_t id) const override {
         return describe_record(catalog_, id);
     }

@@ -172,15 +172,16 @@ struct column_type<numeric> {
     static constexpr bool storable = true;
     static constexpr sql_type sql{type_id::numeric, -1};
     static constexpr datum to_datum(numeric value, std::string*) { return datum{value}; }
-    static constexpr numeric from_datum(datum raw) { return raw.n; }
+    static constexpr numeric from_datum(datum raw) { return shortened(raw.n); }
 };
 template <int P, int S>
 struct column_type<decimal<P, S>> {
     static constexpr bool storable = true;
     static constexpr sql_type sql = numeric_type(P, S);
     static constexpr datum to_datum(decimal<P, S> value, std::string*) { return datum{static_cast<numeric>(value)}; }
-    static constexpr decimal<P, S> from_datum(datum raw) { return decimal<P, S>(raw.n); }
+    static constexpr decimal<P, S> from_datum(datum raw) { return decimal<P, S>(shortened(raw.n)); }
 };
+
 template <>
 struct column_type<interval> {
     static constexpr bool storable = true;
@@ -223,7 +224,9 @@ constexpr nullable_datum to_nullable(T const& value, std::string* memory) {
 template <class T>
 constexpr T from_nullable(nullable_datum cell) {
     if (cell.null) return T{};
-    return column_type<plain_type<T>>::from_datum(cell.value);
+    if constexpr (column_type<plain_type<T>>::sql.id == type_id::numeric)
+        return column_type<plain_type<T>>::from_datum(shortened(cell.value.n));
+    else return column_type<plain_type<T>>::from_datum(cell.value);
 }
 
 namespace detail {

@@ -29,6 +29,9 @@ std::shared_ptr<type_descriptor const> element_domain(catalog const& in, object_
 /// How values of a type are held.
 sql_type value_type_of(type_descriptor const& type);
 
+/// As `object_names::find_subtype`.
+type_id describe_subtype(catalog const& in, object_id id);
+
 /// The living attributes of a composite type or row type; null for other ids.
 std::shared_ptr<record_type const> describe_record(catalog const& in, object_id id);
 

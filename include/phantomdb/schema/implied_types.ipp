@@ -42,8 +42,16 @@ std::shared_ptr<type_descriptor const> describe_type(catalog const& in, object_i
     return array;
 }
 
+type_id describe_subtype(catalog const& in, object_id id) {
+    auto const type = in.type(id);
+    return type && type->range ? type->range->subtype : type_id::unknown;
+}
+
 sql_type value_type_of(type_descriptor const& type) {
     if (type.domain) return type.domain->value.type;
+    if (type.range)
+        return {type.range->is_multirange ? type_id::user_multirange : type_id::user_range,
+                static_cast<std::int32_t>(type.id)};
     return {type.attributes ? type_id::record : type_id::enumeration, static_cast<std::int32_t>(type.id)};
 }
 

@@ -56,11 +56,9 @@ struct sql_rows::content {
     }
     void append(sql::row_block const& block) {
         for (std::size_t c = 0; c < columns.size(); ++c) {
-            bool const is_text = physical_of(columns[c].type.id) == physical::text;
             for (std::size_t r = 0; r < block.rows; ++r) {
                 bool const null = block.nulls[c][r] != 0;
-                datum const one = null ? datum{} : block.columns[c][r];
-                values[c].push_back(is_text && !null ? datum{text.copy(one.t)} : one);
+                values[c].push_back(null ? datum{} : kept_in(text, columns[c].type.id, block.columns[c][r]));
                 nulls[c].push_back(null);
             }
         }

@@ -4,7 +4,7 @@
 ///     shape          1 byte: the number of dimensions, 0 for an empty array; 128 is added where an element is NULL
 ///     dimensions     for each its length and its first subscript, 4 bytes each
 ///     null bits      only where an element is NULL: a bit an element
-///     elements       of fixed width: `facts(type).width` bytes each, zeros for NULL
+///     elements       of fixed width: `facts(type).width` bytes each, zeros for NULL; then the digits of long numerics
 ///                    of other types: the end of each in what follows, 4 bytes each; then their bytes
 ///
 /// Numbers are little-endian. Elements of several dimensions lie row by row. The same bytes are in rows on disk.
@@ -59,6 +59,7 @@ inline datum load_element(type_id type, char const* at) {
             }
         case physical::floating:
             return type == type_id::float4 ? double{element_bytes<float>(at)} : element_bytes<double>(at);
+        case physical::numeric: return load_numeric(at);
         default: {
             datum value;
             std::memcpy(static_cast<void*>(&value), at, sizeof value);
@@ -67,6 +68,12 @@ inline datum load_element(type_id type, char const* at) {
     }
 }
 
+/// The bytes that `append_element` writes.
+inline std::size_t element_size(type_id type, datum const& value) {
+    return facts(type).width + (type == type_id::numeric && value.n.is_long() ? value.n.digit_count() : 0);
+}
+
+/// A value of a type of fixed width. A long numeric is followed by its digits.
 template <class Bytes>
 void append_element(Bytes& out, type_id type, datum const& value) {
     auto append = [&](void const* from, std::size_t size) {
@@ -76,6 +83,10 @@ void append_element(Bytes& out, type_id type, datum const& value) {
     if (type == type_id::float4) {
         auto const narrow = static_cast<float>(value.d);
         append(&narrow, sizeof narrow);
+    } else if (type == type_id::numeric && value.n.is_long()) {
+        numeric const head = value.n.with_address(sizeof head);
+        append(&head, sizeof head);
+        append(value.n.digits().data(), value.n.digit_count());
     } else {
         append(&value, facts(type).width);
     }
@@ -141,6 +152,7 @@ public:
         has_nulls_ = has_nulls_ || value.null;
         if (std::size_t const width = facts(element_).width; width != 0) {
             if (value.null) bytes_.resize(bytes_.size() + width);
+            else if (element_ == type_id::numeric && value.value.n.is_long()) add_long_number(value.value.n);
             else detail::append_element(bytes_, element_, value.value);
             return;
         }
@@ -176,20 +188,26 @@ public:
         }
         for (std::uint32_t end : ends_) number(end);
         out.append(bytes_.data(), bytes_.size());
+        if (has_long_numbers_) append_digits(out);
         return out;
     }
 
 private:
+    // In value/array_forms.ipp.
+    void add_long_number(numeric n);
+    /// `out` ends with the elements.
+    void append_digits(std::string& out) const;
+
     [[noreturn]] static void throw_too_large() {
         throw error(errc::program_limit_exceeded,
                     "array size exceeds the maximum allowed (" + std::to_string(max_array_elements) + ")");
     }
 
     type_id element_;
-    bool has_nulls_ = false;
+    bool has_nulls_ = false, has_long_numbers_ = false;
     std::vector<std::uint8_t> nulls_;
     std::vector<std::uint32_t> ends_;
-    std::vector<char> bytes_;
+    std::vector<char> bytes_, digits_;
 };
 
 /// An array of one dimension from plain integers: what the catalog shows of columns.

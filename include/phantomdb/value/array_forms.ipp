@@ -444,4 +444,23 @@ std::string_view apply_array_modifier(std::string_view array, sql_type type, are
     return memory.copy(made.take(all.shape()));
 }
 
+void array_builder::add_long_number(numeric n) {
+    if (digits_.size() + n.digit_count() > UINT32_MAX / 4) throw_too_large();
+    auto const* const head = reinterpret_cast<char const*>(&n);
+    bytes_.insert(bytes_.end(), head, head + sizeof n);
+    digits_.insert(digits_.end(), n.digits().begin(), n.digits().end());
+    has_long_numbers_ = true;
+}
+
+void array_builder::append_digits(std::string& out) const {
+    std::size_t const end = out.size();
+    out.append(digits_.data(), digits_.size());
+    for (std::size_t at = end - bytes_.size(), next = end; at < end; at += sizeof(numeric)) {
+        numeric const n = detail::stored_numeric(out.data() + at);
+        if (!n.is_long()) continue;
+        detail::link_digits(out.data() + at, out.data() + next);
+        next += n.digit_count();
+    }
+}
+
 }  // namespace phantomdb

@@ -56,35 +56,25 @@ inline void append_binary_numeric(std::string& out, numeric n) {
         append_big_endian(out, static_cast<std::uint16_t>(scale));
     };
     if (n.is_nan()) return header(0, 0, numeric_sign::nan, 0);
-    bool negative = n.coefficient() < 0;
+    bool negative = n.is_negative();
     if (!n.is_finite()) return header(0, 0, negative ? numeric_sign::minus_infinity : numeric_sign::infinity, 0);
-    // Digits from the last: first the fraction, filled up to whole groups of four, then the rest.
-    std::uint16_t digits[24];
-    std::size_t begin = 24;
-    int scale = n.scale();
-    uint128 rest = magnitude(n.coefficient());
-    int groups_of_fraction = (scale + 3) / 4, partial = scale % 4;
-    if (partial != 0) {
-        auto last = static_cast<unsigned>(rest % power_of_ten(partial));
-        digits[--begin] = static_cast<std::uint16_t>(last * static_cast<unsigned>(power_of_ten(4 - partial)));
-        rest /= power_of_ten(partial);
+    // Filled up to whole groups of four on both sides of the point.
+    int const scale = n.scale();
+    std::string digits = exact::digits_of(n);
+    if (digits.empty()) return header(0, 0, numeric_sign::positive, scale);
+    digits.append(static_cast<std::size_t>(-scale & 3), '0');
+    digits.insert(digits.begin(), -digits.size() & 3, '0');
+    std::size_t const count = digits.find_last_not_of('0') / 4 + 1;
+    header(count, static_cast<int>(digits.size() / 4) - (scale + 3) / 4 - 1,
+           negative ? numeric_sign::negative : numeric_sign::positive, scale);
+    for (std::size_t i = 0; i < count; ++i) {
+        int group = 0;
+        for (char digit : std::string_view(digits).substr(4 * i, 4)) group = group * 10 + (digit - '0');
+        append_big_endian(out, static_cast<std::uint16_t>(group));
     }
-    while (rest != 0) {
-        digits[--begin] = static_cast<std::uint16_t>(rest % 10000);
-        rest /= 10000;
-    }
-    std::size_t end = 24;
-    int weight = static_cast<int>(end - begin) - groups_of_fraction - 1;
-    while (begin < end && digits[begin] == 0) {
-        ++begin;
-        --weight;
-    }
-    while (end > begin && digits[end - 1] == 0) --end;
-    header(end - begin, begin == end ? 0 : weight, negative ? numeric_sign::negative : numeric_sign::positive, scale);
-    for (; begin < end; ++begin) append_big_endian(out, digits[begin]);
 }
 
-inline numeric take_binary_numeric(std::string_view& bytes) {
+inline numeric take_binary_numeric(std::string_view& bytes, arena& memory) {
     auto count = take_big_endian<std::uint16_t>(bytes);
     auto weight = static_cast<std::int16_t>(take_big_endian<std::uint16_t>(bytes));
     auto sign = take_big_endian<std::uint16_t>(bytes);
@@ -99,16 +89,15 @@ inline numeric take_binary_numeric(std::string_view& bytes) {
         case numeric_sign::minus_infinity: bytes = {}; return numeric_minus_infinity;
         default: throw_bad_binary("invalid sign in external \"numeric\" value");
     }
-    std::string text(sign == numeric_sign::negative ? "-0" : "0");
+    std::string digits;
     for (std::size_t i = 0; i < count; ++i) {
         auto digit = take_big_endian<std::uint16_t>(bytes);
         if (digit > 9999) throw_bad_binary("invalid digit in external \"numeric\" value");
-        char group[8];
-        text.append(group, static_cast<std::size_t>(std::snprintf(group, sizeof group, "%04u", unsigned{digit})));
+        for (int unit : {1000, 100, 10, 1}) digits += static_cast<char>('0' + digit / unit % 10);
     }
-    text += "e" + std::to_string(4 * (weight + 1 - static_cast<int>(count)));
-    numeric n = parse_numeric(text);
-    return n.scale() > scale ? trunc(n, scale) : round(n, scale);
+    int const shown = 4 * (weight + 1) + scale;  // digits beyond the scale are cut
+    digits.resize(shown > 0 ? static_cast<std::size_t>(shown) : 0, '0');
+    return exact::from_digits(sign == numeric_sign::negative, digits, scale, memory);
 }
 
 }  // namespace detail
@@ -185,7 +174,7 @@ inline datum parse_binary(sql_type type, std::string_view bytes, arena& memory, 
             value.d = static_cast<double>(std::bit_cast<float>(take_big_endian<std::uint32_t>(bytes)));
             break;
         case type_id::float8: value.d = std::bit_cast<double>(take_big_endian<std::uint64_t>(bytes)); break;
-        case type_id::numeric: value.n = detail::take_binary_numeric(bytes); break;
+        case type_id::numeric: value.n = detail::take_binary_numeric(bytes, memory); break;
         case type_id::date:
             value.i = static_cast<std::int32_t>(take_big_endian<std::uint32_t>(bytes));
             if (is_finite_date(value.i) && !is_valid_date(value.i)) throw_date_out_of_range();
@@ -240,7 +229,7 @@ inline datum parse_binary(sql_type type, std::string_view bytes, arena& memory, 
         case type_id::int2vector:
         case type_id::oidvector: return parse_array_binary(type, bytes, memory, settings);
         default:
-            if (is_packed(type.id)) return parse_packed_binary(type, bytes, memory);
+            if (is_packed(type.id)) return parse_packed_binary(type, bytes, memory, settings);
             if (is_array(type.id)) return parse_array_binary(type, bytes, memory, settings);
             break;
     }

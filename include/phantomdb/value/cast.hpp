@@ -44,7 +44,7 @@ inline double narrow_to_float4(double value) {
     return static_cast<double>(narrowed);
 }
 
-inline datum cast_number(datum value, type_id from, type_id to) {
+inline datum cast_number(datum value, type_id from, type_id to, arena& memory) {
     if (is_object_reference(from)) from = type_id::oid;
     if (is_object_reference(to)) to = type_id::oid;
     switch (to) {
@@ -59,7 +59,8 @@ inline datum cast_number(datum value, type_id from, type_id to) {
             if (to == type_id::oid && from != type_id::int8) return std::int64_t{static_cast<std::uint32_t>(value.i)};
             return narrow(value.i, to);
         case type_id::numeric:
-            if (physical_of(from) == physical::floating) return to_numeric(value.d, from == type_id::float4);
+            if (physical_of(from) == physical::floating)
+                return exact::from_float(value.d, from == type_id::float4, memory);
             return to_numeric(value.i);
         case type_id::float4:
             if (from == type_id::float8) return narrow_to_float4(value.d);
@@ -67,7 +68,8 @@ inline datum cast_number(datum value, type_id from, type_id to) {
                 return value.n.is_finite() ? parse_float4(to_text(value.n)) : to_double(value.n);
             return static_cast<double>(static_cast<float>(value.i));
         default:
-            if (from == type_id::numeric) return to_double(value.n);
+            if (from == type_id::numeric)
+                return value.n.is_long() ? parse_float8(to_text(value.n)) : to_double(value.n);
             return from == type_id::float4 ? value.d : static_cast<double>(value.i);
     }
 }
@@ -81,14 +83,8 @@ inline datum cast_document(document_view document, type_id to, arena& memory) {
                     "cannot cast jsonb " + std::string(kind) + " to type " + std::string(facts(to).name));
     }
     if (to == type_id::boolean) return std::int64_t{document.as_boolean()};
-    if (to == type_id::numeric) return document.as_numeric();
-    if (document.kind() == document_kind::long_number) {
-        auto digits = document.as_string();
-        if (to == type_id::float4) return parse_float4(digits);
-        if (to == type_id::float8) return parse_float8(digits);
-        if (digits.substr(0, digits.find('.')).size() > 20) throw_integer_out_of_range(to);
-    }
-    return cast_number(document.as_numeric(), type_id::numeric, to);
+    numeric const number = document.as_numeric(memory);
+    return to == type_id::numeric ? number : cast_number(number, type_id::numeric, to, memory);
 }
 
 inline datum cast_temporal(datum value, type_id from, type_id to, format_settings const& settings) {
@@ -148,7 +144,7 @@ inline datum cast(datum value, sql_type from, sql_type to, arena& memory, format
     }
     if (is_packed(from.id) || is_packed(to.id)) return modified(cast_packed(value, from.id, to, memory, settings));
     if (facts(from.id).category == 'N' && facts(to.id).category == 'N') {
-        return modified(detail::cast_number(value, from.id, to.id));
+        return modified(detail::cast_number(value, from.id, to.id, memory));
     }
     if (from.id == type_id::boolean) return value;
     if (from.id == type_id::char_) return std::int64_t{value.t.empty() ? '\0' : static_cast<signed char>(value.t[0])};

@@ -193,10 +193,9 @@ inline std::uint64_t hash_of(document_view document) {
         if (auto point = digits.find('.'); point != std::string::npos) {
             digits.erase(std::max(digits.find_last_not_of('0') + 1, point));
             if (digits.ends_with('.')) digits.pop_back();
-            std::size_t scale = digits.size() > point ? digits.size() - point - 1 : 0;
-            bool fits = scale <= numeric::max_scale && digits.size() <= 36;
-            if (fits) return hash_of(parse_numeric(digits));
         }
+        constexpr std::size_t short_text_max = numeric::max_scale + 3;  // with sign, point and one more digit
+        if (arena memory; digits.size() <= short_text_max) return hash_of(exact::parse(digits, memory));
         return hash_of(std::string_view(digits));
     }
     if (document.is_number()) return hash_of(document.as_numeric());

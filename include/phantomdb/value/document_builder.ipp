@@ -31,6 +31,10 @@ void document_builder::number(std::int64_t value) {
 }
 
 void document_builder::number(numeric value) {
+    if (value.is_long()) {
+        begin_value();
+        return sized(document_kind::long_number, to_text(value));
+    }
     int128 coefficient = value.coefficient();
     if (value.scale() == 0 && coefficient == static_cast<std::int64_t>(coefficient)) {
         return number(static_cast<std::int64_t>(coefficient));

@@ -17,6 +17,7 @@
 
 #include <phantomdb/base/cancellation.hpp>
 #include <phantomdb/base/error.hpp>
+#include <phantomdb/value/exact.hpp>
 #include <phantomdb/value/numeric_text.hpp>
 
 #include <charconv>
@@ -82,6 +83,10 @@ public:
             case document_kind::numeric: return wide_number();
             default: return parse_numeric(as_string());
         }
+    }
+    /// With all digits, which a long numeric borrows from `memory`.
+    numeric as_numeric(arena& memory) const {
+        return kind() == document_kind::long_number ? exact::parse(as_string(), memory) : as_numeric();
     }
     void append_number(std::string& out) const {
         switch (kind()) {

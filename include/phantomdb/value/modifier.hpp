@@ -4,6 +4,7 @@
 #include <phantomdb/base/arena.hpp>
 #include <phantomdb/base/error.hpp>
 #include <phantomdb/value/array_forms.hpp>
+#include <phantomdb/value/exact.hpp>
 #include <phantomdb/value/interval_fields.hpp>
 #include <phantomdb/value/numeric.hpp>
 #include <phantomdb/value/packed.hpp>
@@ -75,7 +76,7 @@ inline std::string_view fit_length(std::string_view text, sql_type type, arena& 
 inline datum apply_modifier(datum value, sql_type type, arena& memory, overlong policy = overlong::refuse) {
     if (type.modifier < 0) return value;
     switch (type.id) {
-        case type_id::numeric: return apply_modifier(value.n, type);
+        case type_id::numeric: return exact::apply_modifier(value.n, type, memory);
         case type_id::varchar:
         case type_id::bpchar: return detail::fit_length(value.t, type, memory, policy);
         case type_id::time:

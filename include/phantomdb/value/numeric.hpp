@@ -4,6 +4,8 @@
 /// sixteen significant digits for quotients and roots. A result that needs more than the 119 bits of a coefficient
 /// (35 digits always fit) or more than 35 fractional digits is rounded, half away from zero, to the fractional digits that
 /// do fit; only when its integer digits alone are too many, 22003 is raised.
+///
+/// Signs, order, hash, `normalized`, `division_scale` and `to_integer` also take long numerics. For all else SQL uses value/exact.hpp.
 #pragma once
 
 #include <phantomdb/base/error.hpp>
@@ -107,6 +109,7 @@ constexpr numeric fit(int128 value, int scale) {
 
 /// Sign of a number that isn't NaN: -1, 0 or 1.
 constexpr int sign_of(numeric n) {
+    if (n.is_long() && n.digit_count() == 0) return 0;
     int128 c = n.coefficient();
     return (c > 0) - (c < 0);
 }
@@ -116,7 +119,18 @@ struct base_10000 {
     int weight = 0;
     int first_digit = 0;
 };
+
+// For long numerics, in value/exact_digits.ipp.
+base_10000 leading_digit_of_long(numeric n);
+/// The order of the magnitudes of two finite numbers that are not zero.
+std::strong_ordering compare_long_sizes(numeric a, numeric b);
+numeric normalize_long(numeric n);
+std::uint64_t hash_of_long(numeric n);
+/// Rounded to a whole number; the greatest short one stands for those of 35 digits and more.
+numeric saturate_long(numeric n);
+
 constexpr base_10000 leading_digit(numeric n) {
+    if (n.is_long()) return leading_digit_of_long(n);
     uint128 size = magnitude(n.coefficient());
     if (size == 0) return {};
     int exponent = digit_count(size) - 1 - n.scale();
@@ -136,11 +150,27 @@ constexpr bool rescale(numeric n, int scale, int128& coefficient) {
 
 /// Whether a number is finite, with a coefficient of 56 bits and at most 17 fractional digits: prices and quantities are. Sums and products of
 /// two such numbers always fit.
-constexpr bool is_small(numeric n) { return n.bits == static_cast<std::int64_t>(n.bits) && n.scale() <= 17; }
+constexpr bool is_small(numeric n) { return n.bits == static_cast<std::int64_t>(n.bits) && n.tag() <= 17; }
 /// The coefficient of a small number at a scale of at most 17.
 constexpr int128 small_at(numeric n, int scale) {
     return int128{static_cast<std::int64_t>(n.coefficient())} *
-           static_cast<std::int64_t>(power_of_ten(scale - n.scale()));
+           static_cast<std::int64_t>(power_of_ten(scale - n.tag()));
+}
+constexpr numeric small_product(numeric a, numeric b) {
+    return numeric::from(
+        int128{static_cast<std::int64_t>(a.coefficient())} * static_cast<std::int64_t>(b.coefficient()),
+        a.tag() + b.tag());
+}
+
+/// The sums that take a few instructions. Returns false for others, and leaves `sum` alone.
+[[gnu::always_inline]] constexpr bool try_quick_sum(numeric a, numeric b, numeric& sum) {
+    if (a.tag() == b.tag() && a.is_short()) {
+        int128 const coefficient = a.coefficient() + b.coefficient();
+        if (magnitude(coefficient) <= max_coefficient) return sum = numeric::from(coefficient, a.tag()), true;
+    }
+    if (!is_small(a) || !is_small(b)) return false;
+    int const scale = a.tag() > b.tag() ? a.tag() : b.tag();
+    return sum = numeric::from(small_at(a, scale) + small_at(b, scale), scale), true;
 }
 
 /// A sum of any two numbers.
@@ -191,30 +221,24 @@ constexpr numeric::numeric(Integer whole) : numeric(from(static_cast<int128>(who
 /// A numeric from a whole number; exact.
 constexpr numeric to_numeric(std::int64_t value) { return numeric::from(value); }
 
-constexpr numeric operator-(numeric n) { return n.is_nan() ? n : numeric::from(-n.coefficient(), n.scale()); }
-constexpr numeric abs(numeric n) { return n.coefficient() < 0 ? -n : n; }
+constexpr numeric operator-(numeric n) {
+    if (n.is_long()) [[unlikely]]
+        return n.digit_count() == 0 ? n : numeric::from_bits(n.bits ^ numeric::long_sign_bits);
+    return numeric::from(-n.coefficient(), n.tag());
+}
+constexpr numeric abs(numeric n) { return n.is_negative() ? -n : n; }
 
 /// -1, 0 or 1; NaN for NaN.
 constexpr numeric sign(numeric n) { return n.is_nan() ? n : numeric::from(detail::sign_of(n)); }
 
 constexpr numeric operator+(numeric a, numeric b) {
-    if (a.scale() == b.scale() && a.is_finite()) {
-        int128 const sum = a.coefficient() + b.coefficient();
-        if (detail::magnitude(sum) <= detail::max_coefficient) return numeric::from(sum, a.scale());
-    }
-    if (!detail::is_small(a) || !detail::is_small(b))
-        return std::is_constant_evaluated() ? detail::slow_sum(a, b) : detail::compiled_sum(a, b);
-    int const scale = a.scale() > b.scale() ? a.scale() : b.scale();
-    return numeric::from(detail::small_at(a, scale) + detail::small_at(b, scale), scale);
+    if (numeric sum; detail::try_quick_sum(a, b, sum)) return sum;
+    return std::is_constant_evaluated() ? detail::slow_sum(a, b) : detail::compiled_sum(a, b);
 }
 constexpr numeric operator-(numeric a, numeric b) { return a + -b; }
 
 constexpr numeric operator*(numeric a, numeric b) {
-    if (detail::is_small(a) && detail::is_small(b)) {
-        return numeric::from(
-            int128{static_cast<std::int64_t>(a.coefficient())} * static_cast<std::int64_t>(b.coefficient()),
-            a.scale() + b.scale());
-    }
+    if (detail::is_small(a) && detail::is_small(b)) return detail::small_product(a, b);
     return std::is_constant_evaluated() ? detail::slow_product(a, b) : detail::compiled_product(a, b);
 }
 
@@ -250,13 +274,13 @@ constexpr numeric quotient(numeric a, numeric b, int scale) {
 }  // namespace detail
 
 /// The scale PostgreSQL gives `a / b`: at least sixteen significant digits, never less than either operand's scale.
-constexpr int division_scale(numeric a, numeric b) {
+constexpr int division_scale(numeric a, numeric b, int most = numeric::max_scale) {
     auto left = detail::leading_digit(a), right = detail::leading_digit(b);
     int weight = left.weight - right.weight - (left.first_digit <= right.first_digit ? 1 : 0);
     int scale = detail::min_significant_digits - weight * 4;
     if (scale < a.scale()) scale = a.scale();
     if (scale < b.scale()) scale = b.scale();
-    return scale > numeric::max_scale ? numeric::max_scale : scale < 0 ? 0 : scale;
+    return scale > most ? most : scale < 0 ? 0 : scale;
 }
 
 /// Throws 22012 when `b` is zero.
@@ -294,7 +318,7 @@ constexpr numeric whole_quotient(numeric a, numeric b) {
 
 /// Orders by value: 1.5 equals 1.50; NaN equals NaN and is above everything, infinity included.
 constexpr std::strong_ordering compare(numeric a, numeric b) {
-    if (a.scale() == b.scale() && a.is_finite()) return a.coefficient() <=> b.coefficient();
+    if (a.tag() == b.tag() && a.is_short()) return a.coefficient() <=> b.coefficient();
     if (detail::is_small(a) && detail::is_small(b)) return detail::small_at(a, 17) <=> detail::small_at(b, 17);
     if (a.is_nan() || b.is_nan()) return a.is_nan() <=> b.is_nan();
     int left_sign = detail::sign_of(a), right_sign = detail::sign_of(b);
@@ -302,6 +326,8 @@ constexpr std::strong_ordering compare(numeric a, numeric b) {
     if (!a.is_finite() || !b.is_finite()) {
         return (a.is_finite() ? 0 : left_sign) <=> (b.is_finite() ? 0 : right_sign);
     }
+    if (a.is_long() || b.is_long())
+        return left_sign > 0 ? detail::compare_long_sizes(a, b) : detail::compare_long_sizes(b, a);
     int scale = a.scale() > b.scale() ? a.scale() : b.scale();
     int128 x = 0, y = 0;
     if (detail::rescale(a, scale, x) && detail::rescale(b, scale, y)) return x <=> y;
@@ -333,7 +359,7 @@ constexpr Number& operator/=(Number& a, numeric b) {
 
 /// The same value with as few fractional digits as it needs: 1.50 becomes 1.5.
 constexpr numeric normalized(numeric n) {
-    if (!n.is_finite()) return n;
+    if (!n.is_short()) return n.is_long() ? detail::normalize_long(n) : n;
     auto strip = [scale = n.scale()](auto coefficient) mutable {
         for (; scale > 0 && coefficient % 10 == 0; --scale) coefficient /= 10;
         return numeric::from(coefficient, scale);
@@ -345,7 +371,9 @@ constexpr numeric normalized(numeric n) {
 
 /// Equal for numbers equal by value.
 constexpr std::uint64_t hash_of(numeric n) {
-    int128 bits = normalized(n).bits;
+    n = normalized(n);
+    if (n.is_long()) return detail::hash_of_long(n);
+    int128 const bits = n.bits;
     std::uint64_t hash = (static_cast<std::uint64_t>(bits) ^ 0x9e3779b97f4a7c15u) * 0xff51afd7ed558ccdu;
     hash = (std::rotl(hash, 31) ^ static_cast<std::uint64_t>(static_cast<uint128>(bits) >> 64)) * 0xc4ceb9fe1a85ec53u;
     return hash ^ (hash >> 29);
@@ -428,6 +456,11 @@ constexpr numeric apply_modifier(numeric n, sql_type type) {
     return rounded;
 }
 
+namespace detail {
+/// Of a finite number, for callers that check a range of up to 64 bits.
+constexpr int128 nearest_whole(numeric n) { return (n.is_long() ? saturate_long(n) : round(n)).coefficient(); }
+}  // namespace detail
+
 /// Rounds half away from zero to a whole number of the type (int2, int4, int8 or oid).
 /// Throws 22003 outside its range, 0A000 for NaN and the infinities.
 constexpr std::int64_t to_integer(numeric n, type_id type = type_id::int8) {
@@ -435,7 +468,7 @@ constexpr std::int64_t to_integer(numeric n, type_id type = type_id::int8) {
         throw error(errc::feature_not_supported, std::string("cannot convert ") + (n.is_nan() ? "NaN" : "infinity") +
                                                      " to " + std::string(facts(type).name));
     }
-    int128 whole = round(n).coefficient();
+    int128 const whole = detail::nearest_whole(n);
     int bits = facts(type).size * 8 - 1;
     int128 limit = int128{1} << bits;
     if (type == type_id::oid ? whole < 0 || whole >= 2 * limit : whole < -limit || whole >= limit) {

@@ -15,8 +15,18 @@
 
 namespace phantomdb {
 
+namespace detail {
+void append_long_text(std::string& out, numeric n);  // value/exact_digits.ipp
+
+[[noreturn]] inline void invalid_numeric(std::string_view text) {
+    throw error(errc::invalid_text_representation,
+                "invalid input syntax for type numeric: \"" + std::string(text) + "\"");
+}
+}  // namespace detail
+
 /// Appends the number as PostgreSQL prints it: all digits of its scale, no exponent.
 inline void append_text(std::string& out, numeric n) {
+    if (n.is_long()) return detail::append_long_text(out, n);
     if (n.is_nan()) {
         out += "NaN";
         return;
@@ -139,23 +149,22 @@ constexpr std::optional<numeric> read_numeric(std::string_view text) {
 /// Throws 22P02 where the text isn't a number and 22003 where it has too many integer digits.
 constexpr numeric parse_numeric(std::string_view text) {
     if (auto n = detail::read_numeric(text)) return *n;
-    throw error(errc::invalid_text_representation,
-                "invalid input syntax for type numeric: \"" + std::string(text) + "\"");
+    detail::invalid_numeric(text);
 }
 
 /// The nearest double.
 inline double to_double(numeric n) {
     if (n.is_nan()) return std::numeric_limits<double>::quiet_NaN();
     if (!n.is_finite()) return n.coefficient() < 0 ? -HUGE_VAL : HUGE_VAL;
-    constexpr std::int64_t exact = std::int64_t{1} << 53;
+    constexpr std::int64_t most = std::int64_t{1} << 53;
     int128 coefficient = n.coefficient();
-    if (coefficient >= -exact && coefficient <= exact && n.scale() <= 22) {
+    if (coefficient >= -most && coefficient <= most && n.tag() <= 22) {
         // Both operands are exact doubles, so the one rounding of the division is the correct one.
         return static_cast<double>(static_cast<std::int64_t>(coefficient)) /
                static_cast<double>(detail::power_of_ten(n.scale()));
     }
     std::string text = to_text(n);
-    double result = 0;
+    double result = abs(n) < 1 ? 0 : n.is_negative() ? -HUGE_VAL : HUGE_VAL;  // stays where no double is near
     std::from_chars(text.data(), text.data() + text.size(), result);
     return result;
 }

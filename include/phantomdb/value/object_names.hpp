@@ -52,6 +52,8 @@ public:
     virtual enum_type const* find_enum(std::uint32_t) const { return nullptr; }
     /// The composite type or row type with this object id, null where there is none.
     virtual std::shared_ptr<record_type const> find_record(std::uint32_t) const { return nullptr; }
+    /// The subtype of the range or multirange of CREATE TYPE with this object id; `unknown` where there is none.
+    virtual type_id find_subtype(std::uint32_t) const { return type_id::unknown; }
     /// How values of the type with this object id are held; `unknown` where there is none.
     virtual sql_type find_type(std::uint32_t) const { return {}; }
     /// Throws 23502 or 23514 unless the value is one of the domain with this object id.

@@ -17,7 +17,7 @@ namespace phantomdb {
 struct format_settings;  // format_settings.hpp
 
 datum parse_packed_text(sql_type type, std::string_view text, arena& memory, format_settings const& settings);
-datum parse_packed_binary(sql_type type, std::string_view bytes, arena& memory);
+datum parse_packed_binary(sql_type type, std::string_view bytes, arena& memory, format_settings const& settings);
 void append_packed_text(std::string& out, type_id type, datum value, format_settings const& settings);
 void append_packed_binary(std::string& out, type_id type, datum value);
 
@@ -29,6 +29,8 @@ std::strong_ordering compare_packed(type_id type, std::string_view a, std::strin
 datum apply_packed_modifier(datum value, sql_type type, arena& memory, bool is_explicit);
 /// A cast from or to a packed type; neither type is a string. The caller applies the modifier.
 datum cast_packed(datum value, type_id from, sql_type to, arena& memory, format_settings const& settings);
+/// Whether CREATE TYPE can make a range over the type.
+bool can_bound_range(type_id type);
 /// An inet cast to a string: unlike its output, this always shows the length of the mask.
 std::string_view inet_as_text(std::string_view value, arena& memory);
 

@@ -61,6 +61,12 @@ std::string_view bytes_of_datum(type_id type, datum from, std::string& room) {
     return room = bytes_of(static_cast<uint128>(from.i), static_cast<std::size_t>(facts(type).size));
 }
 
+type_id subtype_in_catalog(sql_type range, format_settings const& settings) {
+    type_id const subtype = settings.names ? settings.names->find_subtype(oid_of(range)) : type_id::unknown;
+    if (subtype != type_id::unknown) return subtype;
+    throw error(errc::undefined_object, "type with OID " + std::to_string(oid_of(range)) + " does not exist");
+}
+
 std::string_view key_in(std::string& room, type_id type, std::string_view stored) {
     auto const key = forms_of(type).key;
     if (key == nullptr) return stored;
@@ -74,10 +80,15 @@ std::string_view key_in(std::string& room, type_id type, std::string_view stored
 
 datum parse_packed_text(sql_type type, std::string_view text, arena& memory, format_settings const& settings) {
     check_utf8(text);
+    if (is_user_range(type.id))
+        return memory.copy(
+            packed::range_reader(type.id, packed::subtype_in_catalog(type, settings), text, settings).read());
     return packed::datum_of_bytes(type, packed::forms_of(type.id).read(type.id, text, settings), memory);
 }
 
-datum parse_packed_binary(sql_type type, std::string_view bytes, arena& memory) {
+datum parse_packed_binary(sql_type type, std::string_view bytes, arena& memory, format_settings const& settings) {
+    if (is_user_range(type.id))
+        return memory.copy(packed::receive_range_over(type.id, packed::subtype_in_catalog(type, settings), bytes));
     if (auto const receive = packed::forms_of(type.id).receive)
         return packed::datum_of_bytes(type, receive(type.id, bytes), memory);
     if (std::ssize(bytes) != facts(type.id).size) detail::throw_bad_binary();
@@ -131,12 +142,21 @@ datum cast_packed(datum value, type_id from, sql_type to, arena& memory, format_
         case type_id::int4:
         case type_id::int8: return packed::integer_of_bits(value.t, to.id);
         case type_id::xid: return std::int64_t{packed::number_of<std::uint32_t>(value.t)};
-        case type_id::money: return to_integer((from == type_id::numeric ? value.n : numeric(value.i)) * numeric(100));
+        case type_id::money:
+            return to_integer(exact::multiply(from == type_id::numeric ? value.n : numeric(value.i), 100, memory));
         case type_id::numeric: return numeric::from(value.i, 2);
         case type_id::hstore: return memory.copy(packed::hstore_of_array(array_value(value.t)));
         case type_id::json: return memory.copy(to_text(document_view(value.t)));
         default: return value;  // oid, inet, varbit, jsonb and the multiranges have the bytes of what is cast to them
     }
+}
+
+/// Those that `append_bound_key` orders, and whose text needs no catalog.
+bool can_bound_range(type_id type) {
+    if (!is_comparable(type) || is_array(type) || is_catalog_type(type) || is_object_reference(type) ||
+        is_extension_type(type))
+        return false;
+    return is_packed(type) ? packed::forms_of(type).key == nullptr : type != type_id::jsonb && type != type_id::unknown;
 }
 
 std::string_view inet_as_text(std::string_view value, arena& memory) {

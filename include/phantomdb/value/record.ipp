@@ -78,7 +78,7 @@ void record_builder::add(sql_type type, nullable_datum const& cell) {
     bytes_ += static_cast<char>(type.id == type_id::unknown ? type_id::text : type.id);
     append_record_word(bytes_, static_cast<std::uint32_t>(type.modifier));
     if (cell.null) return append_record_word(bytes_, UINT32_MAX);
-    std::size_t const size = width != 0 ? width : cell.value.t.size();
+    std::size_t const size = width != 0 ? detail::element_size(type.id, cell.value) : cell.value.t.size();
     if (bytes_.size() + size > UINT32_MAX / 4) throw error(errc::program_limit_exceeded, "row is too big");
     append_record_word(bytes_, size);
     if (width != 0) detail::append_element(bytes_, type.id, cell.value);

@@ -206,7 +206,7 @@ inline datum parse_text(sql_type type, std::string_view text, arena& memory, for
         case type_id::int4:
         case type_id::int8:
         case type_id::oid: return detail::parse_integer(type.id, text);
-        case type_id::numeric: return apply_modifier(parse_numeric(text), type);
+        case type_id::numeric: return exact::apply_modifier(exact::parse(text, memory), type, memory);
         case type_id::float4: return parse_float4(text);
         case type_id::float8: return parse_float8(text);
         case type_id::unknown:

@@ -80,9 +80,12 @@ enum class type_id : std::uint8_t {
     citext,
     point,
     tsvector,
+    // All that CREATE TYPE … AS RANGE makes; which one, the modifier says.
+    user_range,
+    user_multirange,
 };
 /// Types with a name of their own; each may have an array, see `array_of`.
-inline constexpr int type_count = static_cast<int>(type_id::tsvector) + 1;
+inline constexpr int type_count = static_cast<int>(type_id::user_multirange) + 1;
 
 /// The array of a type has the type's number and this bit. Between the two lie pseudo-types (query/function.hpp).
 inline constexpr unsigned array_bit = 0x80;
@@ -190,6 +193,8 @@ inline constexpr type_facts type_table[type_count] = {
     {"citext", "citext", 16372, 16373, -1, 'S', physical::text, 0},
     {"point", "point", 600, 1017, 16, 'G', physical::text, 0},
     {"tsvector", "tsvector", 3614, 3643, -1, 'U', physical::text, 0},
+    {"anyrange", "anyrange", 3831, 0, -1, 'R', physical::text, 0},
+    {"anymultirange", "anymultirange", 4537, 0, -1, 'R', physical::text, 0},
 };
 
 namespace detail {
@@ -251,16 +256,29 @@ constexpr type_id element_of(type_id id) {
     return is_array(id) ? static_cast<type_id>(static_cast<unsigned>(id) & ~array_bit) : type_id::unknown;
 }
 constexpr sql_type element_of(sql_type type) { return {element_of(type.id), type.modifier}; }
+/// A range or multirange of CREATE TYPE.
+constexpr bool is_user_range(type_id id) { return id == type_id::user_range || id == type_id::user_multirange; }
 /// Whether values of the type can be: arrays of arrays, for one, are arrays of more dimensions.
 constexpr bool is_known_type(type_id id) {
     return (static_cast<unsigned>(id) & ~array_bit) < static_cast<unsigned>(type_count) &&
-           (static_cast<unsigned>(id) < array_bit || facts(id).oid != 0 || id == array_of(type_id::enumeration));
+           (static_cast<unsigned>(id) < array_bit || facts(id).oid != 0 || id == array_of(type_id::enumeration) ||
+            is_user_range(element_of(id)));
 }
 /// Whether values of the type are records, or arrays of them.
 constexpr bool holds_records(type_id id) { return id == type_id::record || id == array_of(type_id::record); }
-/// Whether the modifier says which type it is: enumerations, records, and arrays of them.
+/// Whether the modifier says which type it is: enumerations, records, users' ranges, and arrays of them.
 constexpr bool is_catalog_type(type_id id) {
-    return id == type_id::enumeration || id == array_of(type_id::enumeration) || holds_records(id);
+    return id == type_id::enumeration || id == array_of(type_id::enumeration) || holds_records(id) ||
+           is_user_range(id) || is_user_range(element_of(id));
+}
+/// From the object id of a user's range to that of its multirange.
+inline constexpr int multirange_distance = 2;
+/// The type of kind `wanted` that was made together with the catalog type `type`: its array or element, its range or multirange.
+constexpr sql_type relative_of(sql_type type, type_id wanted) {
+    auto const distance = [](type_id id) {
+        return array_of(id) == array_of(type_id::user_multirange) ? multirange_distance : 0;
+    };
+    return {wanted, type.modifier - distance(type.id) + distance(wanted)};
 }
 /// PostgreSQL's object id of the type. The array of an enumeration has the id behind that of the enumeration.
 constexpr std::uint32_t oid_of(sql_type type) {
@@ -268,18 +286,24 @@ constexpr std::uint32_t oid_of(sql_type type) {
     return static_cast<std::uint32_t>(type.modifier) + (is_array(type.id) ? 1 : 0);
 }
 /// Whether all that is done with values of the type is behind packed.hpp.
-constexpr bool is_packed(type_id id) { return id >= type_id::int4range && id <= type_id::tsvector; }
-constexpr bool is_range(type_id id) { return id >= type_id::int4range && id <= type_id::tstzrange; }
-constexpr bool is_multirange(type_id id) { return id >= type_id::int4multirange && id <= type_id::tstzmultirange; }
-/// The type of the bounds of a range or multirange; any other type itself.
+constexpr bool is_packed(type_id id) { return id >= type_id::int4range && id <= type_id::user_multirange; }
+constexpr bool is_range(type_id id) {
+    return (id >= type_id::int4range && id <= type_id::tstzrange) || id == type_id::user_range;
+}
+constexpr bool is_multirange(type_id id) {
+    return (id >= type_id::int4multirange && id <= type_id::tstzmultirange) || id == type_id::user_multirange;
+}
+/// The type of the bounds of a built-in range or multirange; any other type itself.
 constexpr type_id subtype_of(type_id id) {
     constexpr type_id subtypes[] = {type_id::int4, type_id::int8,      type_id::numeric,
                                     type_id::date, type_id::timestamp, type_id::timestamptz};
-    return is_range(id) || is_multirange(id)
+    return (is_range(id) || is_multirange(id)) && !is_user_range(id)
                ? subtypes[(static_cast<int>(id) - static_cast<int>(type_id::int4range)) % 6]
                : id;
 }
-constexpr type_id multirange_of(type_id range) { return static_cast<type_id>(static_cast<int>(range) + 6); }
+constexpr type_id multirange_of(type_id range) {
+    return range == type_id::user_range ? type_id::user_multirange : static_cast<type_id>(static_cast<int>(range) + 6);
+}
 /// Types that PostgreSQL has in extensions. A user's type of the same name hides them.
 constexpr bool is_extension_type(type_id id) { return id == type_id::hstore || id == type_id::citext; }
 constexpr bool is_integer(type_id id) { return id == type_id::int2 || id == type_id::int4 || id == type_id::int8; }

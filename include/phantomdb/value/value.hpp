@@ -1,6 +1,7 @@
 /// @file Defines `value`, a SQL value that knows its type and owns its bytes.
 #pragma once
 
+#include <phantomdb/value/borrowed.hpp>
 #include <phantomdb/value/datum.hpp>
 #include <phantomdb/value/type.hpp>
 
@@ -15,21 +16,21 @@ public:
     value() = default;
     explicit value(sql_type type) : type_(type) {}
     value(sql_type type, datum raw) : type_(type), null_(false), raw_(raw) {
-        if (physical_of(type.id) == physical::text) text_.assign(raw.t);
+        if (borrows_bytes(type.id, raw)) text_.assign(borrowed_bytes(type.id, raw));
     }
     value(sql_type type, std::string text) : type_(type), null_(false), text_(std::move(text)) {}
 
     /// Keeps the memory of its text. `cell` may borrow from this object.
     void assign(sql_type to, nullable_datum const& cell) {
         type_ = to, null_ = cell.null, raw_ = cell.value;
-        if (!null_ && physical_of(to.id) == physical::text) text_.assign(cell.value.t);
+        if (!null_ && borrows_bytes(to.id, raw_)) text_.assign(borrowed_bytes(to.id, raw_));
     }
 
     sql_type type() const { return type_; }
     bool is_null() const { return null_; }
 
     /// The raw datum; text borrows from this object. Undefined for NULL.
-    datum raw() const { return physical_of(type_.id) == physical::text ? datum{std::string_view{text_}} : raw_; }
+    datum raw() const { return borrows_bytes(type_.id, raw_) ? with_bytes(type_.id, raw_, text_) : raw_; }
     nullable_datum get() const { return null_ ? nullable_datum{} : nullable_datum{raw()}; }
 
 private:

@@ -49,6 +49,8 @@ class Driver(unittest.TestCase):
         forms = [("int4range", "[1,)", "12 00000004 00000001"), ("daterange", "empty", "01"),
                  ("int8multirange", "{(,2)}", "00000001 0000000d 08 00000008 0000000000000002"),
                  ("numrange", "(,1]", "0c 0000000a 0001 0000 0000 0000 0001"),
+                 ("numeric", "-1" + "0" * 40, "0001 000a 4000 0000 0001"), ("numeric", "0." + "0" * 40 + "5", "0001 fff5 0000 0029 1388"),
+                 ("letters", '["",b]', "06 00000000 00000001 62"), ("letters_multirange", "{(,b)}", "00000001 00000006 08 00000001 62"),
                  ("inet", "::1/64", "03400010" + "00" * 15 + "01"), ("cidr", "10.0.0.0/8", "02080104 0a000000"),
                  ("macaddr", "01:02:03:04:05:06", "010203040506"), ("timetz", "00:00:01+01", "00000000000f4240 fffff1f0"),
                  ("varbit", "101", "00000003 a0"), ("xid", "4294967295", "ffffffff"), ("tid", "(1,2)", "00000001 0002"),
@@ -56,6 +58,7 @@ class Driver(unittest.TestCase):
                  ("tsvector", "'a':1A,2 'b'", "00000002 6100 0002 c001 0002 6200 0000"),
                  ("hstore", '"a"=>NULL', "00000001 00000001 61 ffffffff"), ("citext", "Ä", "c384")]
         run = self.connection.pgconn.exec_params
+        run(b'create type letters as range (subtype = text, collation = "C")', [])
         for extension in (b"hstore", b"citext"):
             run(b"create extension if not exists " + extension, [])
         for name, text, digits in forms:

@@ -33,7 +33,7 @@ std::optional<type_id> find_type(std::string_view name) {
         std::unordered_map<std::string_view, type_id> made;
         for (int i = 0; i < type_count; ++i) {
             auto const type = static_cast<type_id>(i);
-            if (type == type_id::enumeration) continue;  // each has a name of its own
+            if (type == type_id::enumeration || is_user_range(type)) continue;  // each has a name of its own
             if (is_extension_type(type)) continue;
             made.emplace(facts(type).pg_name, type);
             if (is_known_type(array_of(type))) made.emplace(facts(array_of(type)).pg_name, array_of(type));

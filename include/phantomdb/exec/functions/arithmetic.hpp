@@ -4,7 +4,7 @@
 #pragma once
 
 #include <phantomdb/exec/functions/kernel.hpp>
-#include <phantomdb/value/numeric.hpp>
+#include <phantomdb/value/exact.hpp>
 
 #include <cmath>
 #include <limits>
@@ -146,11 +146,19 @@ PHANTOMDB_MIXED_FLOATS(float8_float4, double)
 #undef PHANTOMDB_FLOATS
 #undef PHANTOMDB_MIXED_FLOATS
 
-inline numeric numeric_add(numeric a, numeric b) { return a + b; }
-inline numeric numeric_subtract(numeric a, numeric b) { return a - b; }
-inline numeric numeric_multiply(numeric a, numeric b) { return a * b; }
-inline numeric numeric_divide(numeric a, numeric b) { return a / b; }
-inline numeric numeric_modulo(numeric a, numeric b) { return a % b; }
+inline numeric numeric_add(call_context& context, numeric a, numeric b) { return exact::add(a, b, context.memory); }
+inline numeric numeric_subtract(call_context& context, numeric a, numeric b) {
+    return exact::add(a, -b, context.memory);
+}
+inline numeric numeric_multiply(call_context& context, numeric a, numeric b) {
+    return exact::multiply(a, b, context.memory);
+}
+inline numeric numeric_divide(call_context& context, numeric a, numeric b) {
+    return exact::divide(a, b, context.memory);
+}
+inline numeric numeric_modulo(call_context& context, numeric a, numeric b) {
+    return exact::modulo(a, b, context.memory);
+}
 inline numeric numeric_negate(numeric a) { return -a; }
 inline numeric numeric_plus(numeric a) { return a; }
 inline numeric numeric_abs(numeric a) { return phantomdb::abs(a); }

@@ -4,6 +4,7 @@
 #include <phantomdb/exec/functions/aggregate.hpp>
 #include <phantomdb/exec/functions/comparison.hpp>
 #include <phantomdb/value/array_forms.hpp>
+#include <phantomdb/value/exact.hpp>
 
 #include <cstring>
 #include <memory>
@@ -53,6 +54,26 @@ struct extreme<std::string_view, Before> {
     }
     static std::optional<std::string_view> finish(call_context& context, state const& s) {
         return s.some ? std::optional{context.memory.copy(s.view())} : std::nullopt;
+    }
+};
+
+/// The same for numerics, whose digits the state must own.
+template <auto Before>
+struct extreme<numeric, Before> {
+    struct state {
+        exact::accumulator best;
+        bool some = false;
+    };
+    static void add(state& s, numeric value) {
+        if (s.some && !Before(value, s.best.get())) return;
+        s.best.set(value);
+        s.some = true;
+    }
+    static void merge(state& into, state const& from) {
+        if (from.some) add(into, from.best.get());
+    }
+    static std::optional<numeric> finish(call_context& context, state const& s) {
+        return s.some ? std::optional{s.best.copy_to(context.memory)} : std::nullopt;
     }
 };
 

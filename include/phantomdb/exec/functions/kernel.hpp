@@ -145,7 +145,10 @@ struct row_loop {
                                                                            column_reader{kernel_input{}}};
         auto one = [&](std::size_t row) {
             if constexpr (Context) {
-                if (row % rows_between_looks == 0) context.check_cancelled();  // one row may take a millisecond
+                // One row may take a millisecond. Arithmetic of numerics is quick, or looks by itself.
+                constexpr bool is_arithmetic =
+                    sizeof...(Parameters) > 0 && (... && std::is_same_v<Parameters, numeric>);
+                if (!is_arithmetic && row % rows_between_looks == 0) context.check_cancelled();
                 put(work, row, Function(context, in[I].template get<Parameters>(row)...));
             } else put(work, row, Function(in[I].template get<Parameters>(row)...));
         };

@@ -183,16 +183,22 @@ inline nullable_datum setseed(call_context& context, double seed) {
     return datum{std::string_view{}};
 }
 
-inline numeric numeric_floor(numeric n) { return phantomdb::floor(n); }
-inline numeric numeric_ceil(numeric n) { return phantomdb::ceil(n); }
+inline numeric numeric_floor(call_context& context, numeric n) { return exact::floor(n, context.memory); }
+inline numeric numeric_ceil(call_context& context, numeric n) { return exact::ceil(n, context.memory); }
 inline constexpr auto numeric_ceiling = &numeric_ceil;
-inline numeric numeric_round(numeric n) { return phantomdb::round(n); }
-inline numeric numeric_round_to(numeric n, std::int32_t digits) { return phantomdb::round(n, digits); }
-inline numeric numeric_trunc(numeric n) { return phantomdb::trunc(n); }
-inline numeric numeric_trunc_to(numeric n, std::int32_t digits) { return phantomdb::trunc(n, digits); }
+inline numeric numeric_round(call_context& context, numeric n) { return exact::round(n, 0, context.memory); }
+inline numeric numeric_round_to(call_context& context, numeric n, std::int32_t digits) {
+    return exact::round(n, digits, context.memory);
+}
+inline numeric numeric_trunc(call_context& context, numeric n) { return exact::trunc(n, 0, context.memory); }
+inline numeric numeric_trunc_to(call_context& context, numeric n, std::int32_t digits) {
+    return exact::trunc(n, digits, context.memory);
+}
 inline numeric numeric_sign(numeric n) { return phantomdb::sign(n); }
-inline numeric numeric_sqrt(numeric n) { return phantomdb::sqrt(n); }
-inline numeric numeric_div(numeric a, numeric b) { return whole_quotient(a, b); }
+inline numeric numeric_sqrt(call_context& context, numeric n) { return exact::sqrt(n, context.memory); }
+inline numeric numeric_div(call_context& context, numeric a, numeric b) {
+    return exact::whole_quotient(a, b, context.memory);
+}
 
 /// Fractional digits; NULL for NaN and the infinities.
 inline std::optional<std::int32_t> numeric_scale(numeric n) {
@@ -203,28 +209,9 @@ inline numeric numeric_trim_scale(numeric n) { return normalized(n); }
 
 inline constexpr auto int4_gcd = &detail::gcd<std::int32_t>, int8_gcd = &detail::gcd<std::int64_t>;
 inline constexpr auto int4_lcm = &detail::lcm<std::int32_t>, int8_lcm = &detail::lcm<std::int64_t>;
-inline numeric numeric_gcd(numeric a, numeric b) {
-    if (!a.is_finite() || !b.is_finite()) return numeric_nan;
-    int scale = std::max(a.scale(), b.scale());
-    while (compare(b, numeric{}) != 0) a = std::exchange(b, a % b);
-    return phantomdb::round(phantomdb::abs(a), scale);
-}
-inline numeric numeric_lcm(numeric a, numeric b) {
-    if (!a.is_finite() || !b.is_finite()) return numeric_nan;
-    int scale = std::max(a.scale(), b.scale());
-    numeric zero = numeric::from(0, scale);
-    if (compare(a, zero) == 0 || compare(b, zero) == 0) return zero;
-    return phantomdb::round(phantomdb::abs(whole_quotient(a, numeric_gcd(a, b)) * b), scale);
-}
-
-inline numeric factorial(std::int64_t n) {
-    if (n < 0) {
-        throw error(errc::numeric_value_out_of_range, "factorial of a negative number is undefined");
-    }
-    numeric product = numeric::from(1);
-    for (std::int64_t i = 2; i <= n; ++i) product = product * to_numeric(i);
-    return product;
-}
+inline numeric numeric_gcd(call_context& context, numeric a, numeric b) { return exact::gcd(a, b, context.memory); }
+inline numeric numeric_lcm(call_context& context, numeric a, numeric b) { return exact::lcm(a, b, context.memory); }
+inline numeric factorial(call_context& context, std::int64_t n) { return exact::factorial(n, context.memory); }
 
 namespace detail {
 [[noreturn]] inline void invalid_bucket(char const* message) { throw error(sqlstate{"2201G"}, message); }
@@ -257,7 +244,9 @@ inline std::int64_t numeric_width_bucket(numeric x, numeric low, numeric high, s
     if (compare(low, high) > 0) x = -x, low = -low, high = -high;
     if (compare(x, low) < 0) return 0;
     if (compare(x, high) >= 0) return detail::checked_bucket(buckets + 1);
-    return to_integer(phantomdb::floor((x - low) * to_numeric(buckets) / (high - low))) + 1;
+    arena memory;
+    numeric const scaled = exact::multiply(exact::add(x, -low, memory), buckets, memory);
+    return to_integer(exact::whole_quotient(scaled, exact::add(high, -low, memory), memory)) + 1;
 }
 
 }  // namespace phantomdb::exec::functions

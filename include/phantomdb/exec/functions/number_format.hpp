@@ -51,7 +51,7 @@ public:
     }
 
     /// The number that `text` is under this template. Throws 22P02 where there is none and 22003 where it has too many digits.
-    numeric read_number(std::string_view text) const;
+    numeric read_number(std::string_view text, arena& memory) const;
 
 private:
     class reader;
@@ -366,14 +366,14 @@ class number_template::reader {
 public:
     reader(number_template const& form, std::string_view text) : form_(form), text_(text) {}
 
-    numeric read() {
+    numeric read(arena& memory) {
         for (auto const& one : form_.items_) {
             if (at_end()) break;
             take(one);
         }
         if (!digits_.empty() && digits_.back() == '.') digits_.pop_back();
-        numeric const value = parse_numeric(std::string(1, sign_) + digits_);
-        return apply_modifier(value, numeric_type(form_.digits_before_point() + behind_, behind_));
+        numeric const value = exact::parse(std::string(1, sign_) + digits_, memory);
+        return exact::apply_modifier(value, numeric_type(form_.digits_before_point() + behind_, behind_), memory);
     }
 
 private:
@@ -452,15 +452,15 @@ private:
     bool point_ = false;
 };
 
-inline numeric number_template::read_number(std::string_view text) const {
+inline numeric number_template::read_number(std::string_view text, arena& memory) const {
     if (roman_) throw error(errc::feature_not_supported, "\"RN\" not supported for input");
     if (scientific_) throw error(errc::feature_not_supported, "\"EEEE\" not supported for input");
-    numeric const value = reader(*this, text).read();
+    numeric const value = reader(*this, text).read(memory);
     if (!multiplies_) return value;
     // PostgreSQL multiplies by 10 ^ -n, which has sixteen digits at least behind its point.
-    int const scale = std::max(16, multiply_);
-    if (scale > numeric::max_scale) phantomdb::detail::numeric_overflow();
-    return value * numeric::from(static_cast<int128>(phantomdb::detail::power_of_ten(scale - multiply_)), scale);
+    numeric const factor =
+        exact::round(exact::from_digits(false, "1", multiply_, memory), std::max(16, multiply_), memory);
+    return exact::multiply(value, factor, memory);
 }
 
 inline std::string roman_number(std::int64_t value, bool lower, bool fill) {
@@ -485,25 +485,28 @@ inline std::string roman_number(std::int64_t value, bool lower, bool fill) {
 
 /// `printf`'s e notation of decimal digits: one in front of the point, two at least in the exponent.
 inline std::string scientific(numeric n, int digits) {
-    char text[80];
-    std::snprintf(text, sizeof text, "%.*e", digits, to_double(phantomdb::abs(n)));
-    return text;
+    arena memory;
+    int const exponent = n == 0 ? 0 : exact::exponent_of(n) - 1;
+    std::string const lead = exact::digits_of(n).substr(0, static_cast<std::size_t>(digits) + 2);
+    numeric const mantissa = exact::from_digits(false, lead, std::ssize(lead) - 1, memory);
+    char ending[16];
+    std::snprintf(ending, sizeof ending, "e%+03d", exponent);
+    return to_text(exact::round(mantissa, digits, memory)) + ending;
 }
 
 inline std::string print_numeric(numeric value, std::string_view form_text) {
     number_template form(form_text);
     if (form.is_roman()) return roman_number(to_integer(value, type_id::int4), form.roman_lower_, form.fills());
-    bool negative = value.coefficient() < 0 && !value.is_nan();
+    bool negative = value.is_negative();
     if (form.is_scientific()) {
         if (!value.is_finite()) return form.unprintable();
         return (negative ? "-" : " ") + scientific(value, form.digits_behind_point());
     }
-    if (form.shift() > 0 && value.is_finite()) {
-        value = value * numeric::from(static_cast<int128>(phantomdb::detail::power_of_ten(std::min(form.shift(), 35))));
-    }
-    numeric rounded = phantomdb::round(value, form.digits_behind_point());
+    arena memory;
+    if (form.shift() > 0) value = exact::multiply(value, exact::from_digits(false, "1", -form.shift(), memory), memory);
+    numeric rounded = exact::round(value, form.digits_behind_point(), memory);
     std::string number = to_text(phantomdb::abs(rounded));
-    negative = rounded.coefficient() < 0;
+    negative = rounded.is_negative();
     return form.print(negative, number);
 }
 
@@ -554,9 +557,9 @@ inline std::string_view float8_to_char(call_context& context, double value, std:
 inline std::string_view float4_to_char(call_context& context, double value, std::string_view form) {
     return context.memory.copy(detail::print_double<6>(value, form));
 }
-inline std::optional<numeric> to_number(std::string_view text, std::string_view form) {
+inline std::optional<numeric> to_number(call_context& context, std::string_view text, std::string_view form) {
     if (form.empty()) return std::nullopt;
-    return detail::number_template(form).read_number(text);
+    return detail::number_template(form).read_number(text, context.memory);
 }
 
 }  // namespace phantomdb::exec::functions

@@ -98,18 +98,20 @@ struct integer_average : integer_total {
 
 struct numeric_total {
     struct state {
-        numeric sum;
+        exact::accumulator sum;
         std::int64_t count = 0;
     };
-    static void add(state& s, numeric value) { s.sum = s.sum + value, ++s.count; }
-    static void merge(state& into, state const& from) { into.sum = into.sum + from.sum, into.count += from.count; }
+    static void add(state& s, numeric value) { s.sum.add(value), ++s.count; }
+    static void merge(state& into, state const& from) { into.sum.add(from.sum.get()), into.count += from.count; }
 };
 struct numeric_sum : numeric_total {
-    static std::optional<numeric> finish(state const& s) { return s.count ? std::optional{s.sum} : std::nullopt; }
+    static std::optional<numeric> finish(call_context& context, state const& s) {
+        return s.count ? std::optional{s.sum.copy_to(context.memory)} : std::nullopt;
+    }
 };
 struct numeric_average : numeric_total {
-    static std::optional<numeric> finish(state const& s) {
-        return s.count ? std::optional{s.sum / to_numeric(s.count)} : std::nullopt;
+    static std::optional<numeric> finish(call_context& context, state const& s) {
+        return s.count ? std::optional{exact::divide(s.sum.get(), s.count, context.memory)} : std::nullopt;
     }
 };
 
@@ -195,55 +197,28 @@ struct float_spread : float_moments {
     }
 };
 
-/// Spread of exact numbers: (N Σx² - (Σx)²) / (N (N-1)), computed exactly while 120 bits allow.
-/// Where they don't, the moments kept beside as doubles answer with fifteen digits.
+/// Spread of exact numbers: (N Σx² - (Σx)²) / (N (N-1)).
 template <spread Kind>
 struct exact_spread {
     struct state {
-        numeric sum, squares;
+        exact::accumulator sum, squares;
         std::int64_t count = 0;
-        bool exact = true;
-        float_moments::state rough;
     };
     static void add(state& s, numeric value) {
+        arena memory;
+        s.sum.add(value);
+        s.squares.add(exact::multiply(value, value, memory));
         ++s.count;
-        float_moments::add(s.rough, to_double(value));
-        widen(s, value, [&] { return value * value; });
     }
     static void merge(state& into, state const& from) {
+        into.sum.add(from.sum.get());
+        into.squares.add(from.squares.get());
         into.count += from.count;
-        into.exact = into.exact && from.exact;
-        float_moments::merge(into.rough, from.rough);
-        widen(into, from.sum, [&] { return from.squares; });
     }
-    static std::optional<numeric> finish(state const& s) {
+    static std::optional<numeric> finish(call_context& context, state const& s) {
         if (s.count <= is_sample(Kind)) return std::nullopt;
-        if (!s.sum.is_finite()) return numeric_nan;
-        auto rough = [&] { return to_numeric(*float_spread<Kind>::finish(s.rough)); };
-        if (!s.exact) return rough();
-        try {
-            numeric count = to_numeric(s.count);
-            numeric numerator = count * s.squares - s.sum * s.sum;
-            if (compare(numerator, numeric{}) <= 0) return numeric{};
-            numeric divisor = count * to_numeric(s.count - is_sample(Kind));
-            numeric variance = numerator / divisor;
-            return is_root(Kind) ? phantomdb::round(phantomdb::sqrt(variance), division_scale(numerator, divisor))
-                                 : variance;
-        } catch (error const&) {
-            return rough();
-        }
-    }
-
-private:
-    template <class Square>
-    static void widen(state& s, numeric value, Square square) {
-        if (!s.exact) return;
-        try {
-            s.sum = s.sum + value;
-            s.squares = s.squares + square();
-        } catch (error const&) {
-            s.exact = false;
-        }
+        return exact::spread(s.sum.get(), s.squares.get(), s.count, s.count - is_sample(Kind), is_root(Kind),
+                             context.memory);
     }
 };
 template <spread Kind>

@@ -8,6 +8,7 @@
 #include <phantomdb/exec/functions/row_function.hpp>
 #include <phantomdb/exec/system_services.hpp>
 #include <phantomdb/value/array.hpp>
+#include <phantomdb/value/exact.hpp>
 #include <phantomdb/value/format_settings.hpp>
 #include <phantomdb/value/interval.hpp>
 
@@ -39,11 +40,12 @@ void numeric_series(call_context&, call_arguments const& in, row_emitter const& 
         throw error(errc::invalid_parameter_value,
                     std::string(names[i]) + " value cannot be " + (in[i].value.n.is_nan() ? "NaN" : "infinity"));
     }
-    numeric value = in[0].value.n, last = in[1].value.n, step = Stepped ? in[2].value.n : numeric::from(1);
+    numeric const last = in[1].value.n, step = Stepped ? in[2].value.n : numeric::from(1);
     auto direction = compare(step, numeric{});
     if (direction == 0) zero_step();
-    for (; direction > 0 ? compare(value, last) <= 0 : compare(value, last) >= 0; value = value + step) {
-        if (!emit_one(emit, datum{value})) return;
+    exact::accumulator next;
+    for (next.set(in[0].value.n); direction > 0 ? next.get() <= last : next.get() >= last; next.add(step)) {
+        if (!emit_one(emit, datum{next.get()})) return;
     }
 }
 

@@ -104,11 +104,14 @@ struct insert_rows {
     expression_row values;  ///< one per column of the table
     row_rules rules;
     conflict_rule conflict;
+    bool marks_updates = false;  ///< rows end with one more column, which is NULL unless DO UPDATE made them
 
     template <class Sink>
     flow_signal run(dynamic_context& context, Sink&& sink) {
         table_writer& writer = context.shared.writer;
-        chunk_builder out(rules.types);
+        std::vector<sql_type> types = rules.types;
+        if (marks_updates) types.push_back({type_id::bytea});
+        chunk_builder out(std::move(types));
         std::size_t width = rules.types.size();
         row_copy row;
         std::unordered_set<std::string> touched;
@@ -124,6 +127,7 @@ struct insert_rows {
                     if (auto rival = writer.find_conflict(*layout, row.reference(), conflict.index)) {
                         if (conflict.action == query::conflict_action::update) {
                             if (!resolve(context, *rival, row, out, touched)) continue;
+                            if (marks_updates) out.put(width, datum{std::string_view()});
                             finish_row(context, out);
                         } else {
                             writer.transaction().require_visible(rival->row_key);
@@ -133,6 +137,7 @@ struct insert_rows {
                 }
                 std::string_view key = writer.insert(*layout, row.reference());
                 if (conflict.action == query::conflict_action::update) touched.emplace(key);
+                if (marks_updates) out.put(width, {});
                 finish_row(context, out);
             }
             // Rows in `out` borrow text from this unit.

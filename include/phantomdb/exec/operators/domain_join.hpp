@@ -3,6 +3,8 @@
 
 #include <phantomdb/exec/operators/common.hpp>
 
+#include <set>
+#include <string>
 #include <vector>
 
 namespace phantomdb::exec {
@@ -23,15 +25,21 @@ struct domain_join {
         for (std::size_t i = 0; i + 1 < domain_types.size(); ++i) raw_types.push_back({raw_type(domain_types[i].id)});
         group_table<datum_keys> numbers{datum_keys(raw_types)};
         std::vector<nullable_datum> cells;
+        std::set<std::string> long_digits;  // gives equal long numerics equal bytes
         left.run(context, [&](chunk& unit) {
             keys.prepare(context, unit);
             chunk_flow::for_each(unit, [&](chunk_row const& row) {
                 nullable_datum number;
                 if (is_true_at(keys.inputs()[0], row.number)) {
                     auto const values = keys.get(row.number).subspan(1);
-                    auto const [place, is_new] = numbers.insert(values);
-                    number = datum{std::int64_t{place}};
                     cells.assign(values.begin(), values.end());
+                    for (std::size_t i = 0; i < cells.size(); ++i) {
+                        datum& cell = cells[i].value;
+                        if (domain_types[i].id == type_id::numeric && !cells[i].null && cell.n.is_long())
+                            cell = cell.n.with_digits(long_digits.emplace(cell.n.digits()).first->data());
+                    }
+                    auto const [place, is_new] = numbers.insert(std::span<nullable_datum const>(cells));
+                    number = datum{std::int64_t{place}};
                     cells.push_back(number);
                     if (is_new) domain.push(cells);
                 }

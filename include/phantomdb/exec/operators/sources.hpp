@@ -70,8 +70,7 @@ struct function_rows {
         auto emit = [&](std::span<nullable_datum const> columns) {
             for (std::size_t i = 0; i < columns.size() && i < types.size(); ++i) {
                 nullable_datum cell = columns[i];
-                if (!cell.null && physical_of(types[i].id) == physical::text)
-                    cell.value = datum{memory.copy(cell.value.t)};
+                if (!cell.null) cell.value = kept_in(memory, types[i].id, cell.value);
                 out.put(i, cell);
             }
             if (ordinality) out.put(types.size() - 1, datum{++number});

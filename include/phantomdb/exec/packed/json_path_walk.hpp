@@ -78,7 +78,7 @@ private:
         for (path_item const& item : collect(node.operands[0], at)) {
             if (!item.document.is_number())
                 fail("2203B", "operand of unary jsonpath operator " + node.text + " is not a numeric value");
-            if (!follow(node.steps, node.text == "-" ? item_of(-item.document.as_numeric()) : item, at, out))
+            if (!follow(node.steps, node.text == "-" ? item_of(-item.document.as_numeric(memory_)) : item, at, out))
                 return false;
         }
         return true;
@@ -104,12 +104,18 @@ private:
         auto only = [&](std::vector<path_item> const& items, std::string const& side) {
             if (items.size() != 1 || !items[0].document.is_number())
                 fail("22038", side + " operand of jsonpath operator " + node.text + " is not a single numeric value");
-            return items[0].document.as_numeric();
+            return items[0].document.as_numeric(memory_);
         };
         numeric const a = only(left, "left"), b = only(right, "right");
         char const symbol = node.text[0];
-        if ((symbol == '/' || symbol == '%') && b.coefficient() == 0) fail(errc::division_by_zero, "division by zero");
-        return symbol == '+' ? a + b : symbol == '-' ? a - b : symbol == '*' ? a * b : symbol == '/' ? a / b : a % b;
+        if ((symbol == '/' || symbol == '%') && b == 0) fail(errc::division_by_zero, "division by zero");
+        switch (symbol) {
+            case '+': return exact::add(a, b, memory_);
+            case '-': return exact::add(a, -b, memory_);
+            case '*': return exact::multiply(a, b, memory_);
+            case '/': return exact::divide(a, b, memory_);
+            default: return exact::modulo(a, b, memory_);
+        }
     }
 
     // ---- steps ----
@@ -165,7 +171,7 @@ private:
             auto const items = collect(node, at, false);
             if (items.size() != 1 || !items[0].document.is_number())
                 fail("22033", "jsonpath array subscript is not a single numeric value");
-            int128 const whole = trunc(items[0].document.as_numeric()).coefficient();
+            int128 const whole = detail::nearest_whole(exact::trunc(items[0].document.as_numeric(memory_), 0, memory_));
             if (whole != static_cast<std::int32_t>(whole))
                 fail("22033", "jsonpath array subscript is out of integer range");
             return static_cast<std::int64_t>(whole);
@@ -211,8 +217,10 @@ private:
             return out(double_of(item));
         }
         require(item.document.is_number(), "22036", "a numeric value");
-        numeric const number = item.document.as_numeric();
-        return out(item_of(method.text == "abs" ? abs(number) : method.text == "floor" ? floor(number) : ceil(number)));
+        numeric const number = item.document.as_numeric(memory_);
+        return out(item_of(method.text == "abs"     ? abs(number)
+                           : method.text == "floor" ? exact::floor(number, memory_)
+                                                    : exact::ceil(number, memory_)));
     }
     bool key_values(document_view object, sink out) {
         std::int64_t const id = object_ids_.try_emplace(object.bytes().data(), std::ssize(object_ids_)).first->second;

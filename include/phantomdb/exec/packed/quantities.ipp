@@ -111,7 +111,7 @@ numeric lsn_at(call in, std::size_t i) { return number_of(in.bytes(i)); }
 std::string lsn_of(numeric position, char const* if_nan) {
     if (!position.is_finite())
         throw error(errc::feature_not_supported, position.is_nan() ? if_nan : "cannot convert infinity to pg_lsn");
-    int128 const whole = round(position).coefficient();
+    int128 const whole = detail::nearest_whole(position);
     if (whole < 0 || whole > UINT64_MAX) throw error(errc::invalid_parameter_value, "pg_lsn out of range");
     return bytes_of(static_cast<uint128>(whole), 8);
 }
@@ -123,10 +123,12 @@ void add_positions(registry& all) {
         all.add_extremes<type_id::bytea>(type);
     }
     all.add("- pg_wal_lsn_diff", {lsn, lsn}, type_id::numeric, [](call in) { return lsn_at(in, 0) - lsn_at(in, 1); });
-    all.add_pair("+", "+", lsn, type_id::numeric, lsn,
-                 [](call in) { return lsn_of(lsn_at(in, 0) + in[1].n, "cannot add NaN to pg_lsn"); });
-    all.add("-", {lsn, type_id::numeric}, lsn,
-            [](call in) { return lsn_of(lsn_at(in, 0) - in[1].n, "cannot subtract NaN from pg_lsn"); });
+    all.add_pair("+", "+", lsn, type_id::numeric, lsn, [](call in) {
+        return lsn_of(exact::add(lsn_at(in, 0), in[1].n, in.context.memory), "cannot add NaN to pg_lsn");
+    });
+    all.add("-", {lsn, type_id::numeric}, lsn, [](call in) {
+        return lsn_of(exact::add(lsn_at(in, 0), -in[1].n, in.context.memory), "cannot subtract NaN from pg_lsn");
+    });
     auto const same_id = [](call in) { return static_cast<std::uint32_t>(in.integer(0) ^ in.integer(1)) == 0; };
     all.add("=", {type_id::cid, type_id::cid}, boolean, same_id);
     for (type_id other : {xid, type_id::int4}) {

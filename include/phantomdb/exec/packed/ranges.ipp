@@ -10,7 +10,7 @@ namespace {
 
 range_set set_at(call in, std::size_t i) { return range_set(in.bytes(i)); }
 
-range_set construct_range(type_id subtype, call in) {
+range_set construct_range(type_id range, type_id subtype, call in) {
     if (in.size() > 2 && in.is_null(2))
         throw error(errc::data_exception, "range constructor flags argument must not be null");
     std::string_view const flags = in.size() > 2 ? in.bytes(2) : "[)";
@@ -22,7 +22,7 @@ range_set construct_range(type_id subtype, call in) {
     if (!in.is_null(0)) span.lower = {flags[0] == '[' ? edge::before : edge::after, in[0]};
     if (!in.is_null(1)) span.upper = {flags[1] == ']' ? edge::after : edge::before, in[1]};
     range_set set(subtype);
-    set.add(span);
+    set.add(span, range);
     return set;
 }
 
@@ -84,9 +84,9 @@ void unnest_multirange(exec::call_context&, exec::call_arguments const& in, exec
     }
 }
 
-void add_range_operations(registry& all, type_id range) {
+void add_range_operations(registry& all, type_id range, type_id element) {
     constexpr range_end lower = range_end::lower, upper = range_end::upper;
-    type_id const multirange = multirange_of(range), element = subtype_of(range), boolean = type_id::boolean;
+    type_id const multirange = multirange_of(range), boolean = type_id::boolean;
     for (type_id type : {range, multirange}) {
         all.add_comparisons<type_id::int4range>(type);
         all.add("lower", {type}, element, [](call in) { return bound_value(in, lower); });
@@ -120,22 +120,34 @@ void add_range_operations(registry& all, type_id range) {
     all.add("-", {multirange, multirange}, multirange, [](call in) { return set_at(in, 0).without(set_at(in, 1)); });
     all.add("range_merge", {range, range}, range, [](call in) { return set_at(in, 0).united(set_at(in, 1)).hull(); });
     all.add("range_merge", {multirange}, range, [](call in) { return set_at(in, 0).hull(); });
-    for (std::string_view name : {std::string_view("multirange"), facts(multirange).name})
-        all.add(name, {range}, multirange, [](call in) { return in[0]; });
+    all.add("multirange", {range}, multirange, [](call in) { return in[0]; });
     all.add_set("unnest", {multirange}, range, unnest_multirange);
 }
 
 template <type_id Range>
 void add_range_type(registry& all) {
     type_id const element = subtype_of(Range), multirange = multirange_of(Range);
-    auto const of_bounds = [](call in) { return construct_range(subtype_of(Range), in); };
+    auto const of_bounds = [](call in) { return construct_range(Range, subtype_of(Range), in); };
     all.add<registry::nonstrict>(facts(Range).name, {element, element}, Range, of_bounds);
     all.add<registry::nonstrict>(facts(Range).name, {element, element, type_id::text}, Range, of_bounds);
     auto const of_ranges = [](call in) { return construct_multirange(subtype_of(Range), in); };
     all.add(facts(multirange).name, {}, multirange, of_ranges);
     all.add<registry::nonstrict | function_signature::variadic>(facts(multirange).name, {Range, Range}, multirange,
                                                                 of_ranges);
-    add_range_operations(all, Range);
+    all.add(facts(multirange).name, {Range}, multirange, [](call in) { return in[0]; });
+    add_range_operations(all, Range, element);
+}
+
+/// The binder gives `any_element` the subtype, and turns calls of constructors into these (sql/bind/range_call.ipp).
+void add_user_ranges(registry& all) {
+    constexpr type_id range = type_id::user_range;
+    // The last argument only tells the type.
+    all.add<registry::nonstrict>("phantom_range", {any_element, any_element, type_id::text, range}, range,
+                                 [](call in) { return construct_range(range, in.arguments.type(0).id, in); });
+    all.add<registry::nonstrict | function_signature::variadic>(
+        "phantom_multirange", {range}, type_id::user_multirange,
+        [](call in) { return construct_multirange(in.is_null(0) ? type_id::unknown : set_at(in, 0).subtype, in); });
+    add_range_operations(all, range, any_element);
 }
 
 }  // namespace
@@ -147,6 +159,7 @@ void add_ranges(registry& all) {
     add_range_type<type_id::daterange>(all);
     add_range_type<type_id::tsrange>(all);
     add_range_type<type_id::tstzrange>(all);
+    add_user_ranges(all);
 }
 
 }  // namespace phantomdb::packed

@@ -111,12 +111,9 @@ inline std::vector<std::pair<std::string, std::string>> table_writer::referring(
         datum value = parent_row.values[from];
         if (parent_type == type_id::numeric && is_integer(child_type)) {
             // The child's whole number, if the parent's key is one.
-            if (!value.n.is_finite()) return found;
-            int128 whole = value.n.coefficient();
-            for (int s = value.n.scale(); s > 0; --s) {
-                if (whole % 10 != 0) return found;
-                whole /= 10;
-            }
+            numeric const number = normalized(value.n);
+            if (!number.is_short() || number.scale() != 0) return found;
+            int128 const whole = number.coefficient();
             if (whole > INT64_MAX || whole < INT64_MIN) return found;
             value = datum{static_cast<std::int64_t>(whole)};
             parent_type = type_id::int8;

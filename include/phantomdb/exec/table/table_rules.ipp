@@ -27,8 +27,7 @@ void table_rules::apply(call_context& call, std::vector<datum>& values, std::vec
     for (std::size_t i = 0; i < columns_.size(); ++i) {
         if (table_->columns[i].dropped || table_->columns[i].generated != schema::generation::always_stored) continue;
         nullable_datum made = columns_[i]->run(call, {values.data(), nulls.data()});
-        if (!made.null && physical_of(table_->columns[i].type.id) == physical::text)
-            made.value = datum{call.memory.copy(made.value.t)};
+        if (!made.null) made.value = kept_in(call.memory, table_->columns[i].type.id, made.value);
         values[i] = made.value;
         nulls[i] = made.null;
     }

@@ -4,6 +4,7 @@
 #include <phantomdb/base/arena.hpp>
 #include <phantomdb/base/config.hpp>
 #include <phantomdb/exec/functions/kernel.hpp>
+#include <phantomdb/value/borrowed.hpp>
 
 #include <cstdint>
 #include <cstring>
@@ -69,7 +70,7 @@ public:
     std::size_t size() const { return size_; }
     bool full() const { return size_ == chunk_capacity; }
     std::size_t width() const { return types_.size(); }
-    bool is_textual(std::size_t column) const { return physical_of(types_[column].id) == physical::text; }
+    type_id type(std::size_t column) const { return types_[column].id; }
 
     void put(std::size_t column, nullable_datum cell) {
         buffers_[column].values()[size_] = cell.value;
@@ -120,8 +121,7 @@ public:
         char* to = place(size_);
         for (std::size_t i = 0; i < types_.size(); ++i, to += cell_bytes) {
             nullable_datum cell = cell_of(i);
-            if (!cell.null && physical_of(types_[i].id) == physical::text)
-                cell.value = datum{memory_.copy(cell.value.t)};
+            if (!cell.null) cell.value = kept_in(memory_, types_[i].id, cell.value);
             std::memcpy(to, &cell.value, sizeof(datum));
             to[sizeof(datum)] = cell.null;
         }

@@ -67,9 +67,9 @@ public:
         for (std::size_t i = left_width_; i < out_.width(); ++i) {
             nullable_datum cell = right.at(i - left_width_);
             if constexpr (is_borrowed<Right>) {
-                if (!cell.null && out_.is_textual(i)) {
-                    cell.value = datum{texts_.copy(cell.value.t)};
-                    text_bytes_ += cell.value.t.size();
+                if (!cell.null && borrows_bytes(out_.type(i), cell.value)) {
+                    cell.value = kept_in(texts_, out_.type(i), cell.value);
+                    text_bytes_ += borrowed_bytes(out_.type(i), cell.value).size();
                 }
             }
             out_.put(i, cell);

@@ -43,7 +43,7 @@ private:
         std::vector<datum> made;
         auto const add = [&](nullable_datum const& one) {
             if (one.null) return;
-            made.push_back(physical_of(column_) == physical::text ? datum{kept_.copy(one.value.t)} : one.value);
+            made.push_back(kept_in(kept_, column_, one.value));
         };
         chunk row;
         row.count = 1;

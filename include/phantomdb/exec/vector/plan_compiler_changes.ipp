@@ -61,7 +61,11 @@ compiled plan_compiler::changing(node number) {
                 }
             }
             made.child = std::move(child.run);
-            return {erase_type(std::move(made), number), columns_of_source(r.source)};
+            output_layout written = columns_of_source(r.source);
+            auto const key_column = static_cast<node>(written.types.size());
+            made.marks_updates = needed_[static_cast<std::size_t>(r.source)].contains(key_column);
+            if (made.marks_updates) written.add(r.source, key_column, {type_id::bytea});
+            return {erase_type(std::move(made), number), std::move(written)};
         }
         case operator_kind::update: {
             update_rows made;

@@ -95,7 +95,7 @@ private:
             }
             if (unit.count == 0) return flow_signal::more;
             found = unit.at(0, unit.row(0));
-            if (!found.null && physical_of(type_.id) == physical::text) found.value = datum{keep.copy(found.value.t)};
+            if (!found.null) found.value = kept_in(keep, type_.id, found.value);
             return flow_signal::more;
         });
         return found;

@@ -133,6 +133,8 @@ private:
     std::string shown(sql_type of) const;  ///< a type, for messages
     std::string shown_type(node e) const { return shown(expr(e).type); }
     sql_type meant_by(type_id wanted, std::span<node const> values) const;
+    type_id subtype_in_call(function_signature const& signature, std::span<node const> operands) const;
+    node range_constructor(ast e, std::vector<std::string_view> const& parts, std::vector<node> const& operands);
     std::int64_t location_of(node e) const;      ///< leftmost byte of an expression, -1 unknown
     static std::int64_t location_of_ast(ast e);  ///< the same of one that is not bound
 

@@ -42,6 +42,7 @@ node binding::call_node(ast e) {
     if (node const called = routine_call(e, operands); called != none) return called;
     if (node const called = built_in_notation(e, operands); called != none) return called;
     if (node const inlined = inline_call(e, names, operands); inlined != none) return inlined;
+    if (node const range = range_constructor(e, names, operands); range != none) return range;
     if (names.size() > 1 && names[names.size() - 2] == "phantom") {
         own = "phantom." + std::string(name);
         name = own;
@@ -122,7 +123,7 @@ sql_type binding::meant_by(type_id wanted, std::span<node const> values) const {
     if (!is_catalog_type(wanted)) return {wanted, -1};
     if (holds_records(wanted)) return common_record_type(wanted, values);
     for (node value : values) {
-        if (is_catalog_type(type(value))) return {wanted, expr(value).type.modifier};
+        if (is_catalog_type(type(value))) return relative_of(expr(value).type, wanted);
     }
     return {wanted, -1};
 }
@@ -133,6 +134,8 @@ sql_type binding::coerce_arguments(function_signature const& signature, std::vec
     for (node operand : operands) given.push_back(type(operand));
     query::generic_types generics = query::match_generics(signature, given).types;
     if (generics.compatible == type_id::unknown) generics.compatible = type_id::text;
+    if (type_id const subtype = subtype_in_call(signature, operands); subtype != type_id::unknown)
+        generics.element = subtype;
     auto meant = [&](type_id declared) {
         if (declared == type_id::record) return sql_type{declared};
         type_id const found = generics(declared);

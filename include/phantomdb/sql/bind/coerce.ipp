@@ -15,7 +15,7 @@ using query::expression_kind;
 
 node binding::add_literal(sql_type type, datum raw, std::int64_t location) {
     query::literal constant = query::literal_of(type, raw);
-    if (physical_of(type.id) == physical::text) constant.characters = q_.add_text(raw.t);
+    if (borrows_bytes(type.id, raw)) constant.characters = q_.add_text(borrowed_bytes(type.id, raw));
     query::expression made;
     made.kind = expression_kind::literal;
     made.type = type;
@@ -78,7 +78,7 @@ node binding::written_number(node e) {
     return q_.add(made);
 }
 
-/// A written number as a float. A numeric in between would lose digits, and small numbers whole.
+/// A written number as a float. It is read from its text, without a long numeric in between.
 node binding::float_literal(node written, type_id to) {
     std::int64_t const location = expr(written).position - 1;
     std::string const text(q_.view().name(q_.literals[static_cast<std::size_t>(expr(written).detail)].characters));
@@ -103,9 +103,8 @@ node binding::folded_cast(node e, sql_type to, bool explicit_cast) {
                  (is_object_id(from.id) && is_object_id(to.id));
     if (!plain) return none;
     arena memory;
-    std::string text(q_.view().name(constant.characters));
-    datum raw =
-        physical_of(from.id) == physical::text ? datum{std::string_view(text)} : query::datum_of(q_.view(), constant);
+    value const held(from, query::datum_of(q_.view(), constant));  // adding a literal moves the text of the others
+    datum const raw = held.raw();
     try {
         auto context = explicit_cast ? cast_context::explicit_only : cast_context::assignment;
         node made = add_literal(to, cast(raw, from, to, memory, *context_.formats, context), location);
@@ -137,7 +136,9 @@ node binding::unfolded_cast(node e, sql_type to, bool explicit_cast) {
 }
 
 bool asks_the_clock(std::string_view text, type_id to) {
-    if (facts(subtype_of(is_array(to) ? element_of(to) : to)).category != 'D' && !holds_records(to)) return false;
+    if (facts(subtype_of(is_array(to) ? element_of(to) : to)).category != 'D' && !holds_records(to) &&
+        !is_user_range(to))
+        return false;
     std::string lower(text);
     for (char& c : lower) c = c >= 'A' && c <= 'Z' ? static_cast<char>(c + 32) : c;
     for (std::string_view word : {"now", "today", "tomorrow", "yesterday"}) {
@@ -192,7 +193,7 @@ node binding::coerce(node e, sql_type to, coercion how) {
         return make_cast(e, to, how == coercion::explicit_);
     }
     if (from.id == to.id && holds_records(to.id)) return coerce_record(e, to, how);
-    if (is_catalog_type(from.id) && is_catalog_type(to.id) && from.modifier != to.modifier) return none;
+    if (is_catalog_type(from.id) && is_catalog_type(to.id) && relative_of(from, to.id) != to) return none;
     if (from.id == to.id)
         return to.modifier < 0 || to.modifier == from.modifier ? e : make_cast(e, to, how == coercion::explicit_);
     cast_context allowed = castable(from.id, to.id);

@@ -117,7 +117,7 @@ node binding::operation(std::string_view symbol, node left, node right, std::int
     }
     bool const other_enumeration = operands.size() == 2 && is_catalog_type(types[0]) && is_catalog_type(types[1]) &&
                                    !holds_records(types[0]) &&
-                                   expr(operands[0]).type.modifier != expr(operands[1]).type.modifier;
+                                   relative_of(expr(operands[0]).type, types[1]) != expr(operands[1]).type;
     if (!found || other_enumeration) no_such_operator(symbol, left, right, location);
     return function_call(found.id, std::move(operands), location);
 }

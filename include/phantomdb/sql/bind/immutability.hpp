@@ -13,7 +13,7 @@ namespace phantomdb::sql {
 
 inline bool cast_is_immutable(type_id from, type_id to) {
     auto is_temporal = [](type_id type) {
-        return facts(subtype_of(type)).category == 'D' || facts(type).category == 'T';
+        return facts(subtype_of(type)).category == 'D' || facts(type).category == 'T' || is_user_range(type);
     };
     if (is_array(from) && is_array(to)) return cast_is_immutable(element_of(from), element_of(to));
     if (from == to) return true;

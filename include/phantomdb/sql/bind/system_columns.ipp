@@ -1,4 +1,4 @@
-/// @file Implements the system columns of tables: `tableoid` is a constant, `ctid` is made of the row's key.
+/// @file Implements the system columns of tables: `tableoid` is a constant, `ctid` is made of the row's key, `xmin` of its values.
 #pragma once
 
 #include <phantomdb/database/catalog/system_view.hpp>
@@ -16,15 +16,19 @@ node binding::system_column(scope& from, scope_item const* only, std::string_vie
     std::string const quoted = "\"" + std::string(name) + "\"";
     scope_item const* item = nullptr;
     for (scope_item const& each : from.items) {
-        if (!each.table || (each.lateral_only && !(from.lateral_active && each.lateral_allowed))) continue;
+        // Some system tables are computed by a view.
+        bool const has_it =
+            each.table || (name == "xmin" && each.stored_as != 0 && each.stored_as < schema::first_user_id);
+        if (!has_it || (each.lateral_only && !(from.lateral_active && each.lateral_allowed))) continue;
         if (only != nullptr ? &each != only : !each.shown) continue;
         if (item) throw at(error(errc::ambiguous_column, "column reference " + quoted + " is ambiguous"), reference);
         item = &each;
     }
-    if (item == nullptr || is_shown_as_view(item->table->id)) return none;
-    schema::table_descriptor const& table = *item->table;
-    query::source const source = q_.sources[static_cast<std::size_t>(item->source)];
-    bool const has_key = table.id >= schema::first_user_id && source.relation != none &&
+    if (item == nullptr) return none;
+    schema::object_id const id = item->table ? item->table->id : item->stored_as;
+    if (is_shown_as_view(id)) return none;
+    query::source const source = item->table ? q_.sources[static_cast<std::size_t>(item->source)] : query::source();
+    bool const has_key = id >= schema::first_user_id && source.relation != none &&
                          rel(source.relation).kind == query::relation_kind::table;
     std::int64_t const location = reference.location();
     auto const row_key = [&] {
@@ -34,20 +38,36 @@ node binding::system_column(scope& from, scope_item const* only, std::string_vie
                                         .column = source.columns.count,
                                         .position = static_cast<node>(location + 1)});
     };
-    if (name == "tableoid") {
-        node const id = add_literal({type_id::oid}, datum{std::int64_t{table.id}}, location);
-        if (!item->completed) return id;
-        node const witness = has_key ? row_key() : refer(item->columns.front(), reference);
+    auto const where_there_is = [&](node witness, node result, node otherwise) {
         node const is_there = q_.add(query::expression{
             .kind = kind::is_not_null, .type = {type_id::boolean}, .arguments = q_.add_list({witness})});
         return q_.add(query::expression{.kind = kind::case_when,
-                                        .type = {type_id::oid},
-                                        .arguments = q_.add_list({is_there, id, add_null({type_id::oid})})});
+                                        .type = expr(result).type,
+                                        .arguments = q_.add_list({is_there, result, otherwise})});
+    };
+    auto const unless_absent = [&](node result) {
+        if (!item->completed) return result;
+        return where_there_is(has_key ? row_key() : refer(item->columns.front(), reference), result,
+                              add_null(expr(result).type));
+    };
+    if (name == "tableoid") return unless_absent(add_literal({type_id::oid}, datum{std::int64_t{id}}, location));
+    if (name == "xmin") {
+        std::vector<node> cells{add_null({type_id::int4})};  // a table may have no columns
+        for (scope_column const& column : item->columns) cells.push_back(refer(column, reference));
+        return unless_absent(call("phantom_row_version", std::move(cells), location));
     }
-    // Rows do not record who wrote them, and a made-up xmin would defeat the optimistic locks that read it.
+    if (name == "xmax") {
+        node const zero = add_literal({type_id::xid}, datum{std::int64_t{0}}, location);
+        bool const is_upsert = source.relation != none && rel(source.relation).source == item->source &&
+                               rel(source.relation).conflict == query::conflict_action::update;
+        // An insert gives a row key for the rows that it has updated, and for no others.
+        return is_upsert ? where_there_is(row_key(), add_literal({type_id::xid}, datum{std::int64_t{1}}, -1), zero)
+                         : unless_absent(zero);
+    }
     if (name != "ctid" || !has_key)
         throw at(error(errc::feature_not_supported, "system column " + quoted + " is not supported here"), reference);
     if (relation_use* const use = use_of(item->source)) use->rights |= schema::rights::select;
+    schema::table_descriptor const& table = *item->table;
     auto const* const primary = table.primary_key();
     bool is_signed = false;
     if (primary != nullptr) {

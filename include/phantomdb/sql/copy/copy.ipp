@@ -369,9 +369,8 @@ private:
             auto const column = static_cast<std::size_t>(columns_[i]);
             value const computed = session_.default_of(*table_, column);
             nullable_datum const cell = computed.get();
-            bool const borrows = !cell.null && physical_of(computed.type().id) == physical::text;
             nulls_[column] = cell.null;
-            values_[column] = borrows ? datum{memory_.copy(cell.value.t)} : cell.value;
+            values_[column] = cell.null ? datum{} : kept_in(memory_, computed.type().id, cell.value);
         }
         return condition_->holds({values_.data(), nulls_.data()});
     }

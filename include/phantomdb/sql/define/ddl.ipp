@@ -5,6 +5,7 @@
 #include <phantomdb/sql/define/enumeration.hpp>
 #include <phantomdb/sql/define/extensions.hpp>
 #include <phantomdb/sql/define/materialized_view.hpp>
+#include <phantomdb/sql/define/range_type.hpp>
 #include <phantomdb/sql/define/statistics.hpp>
 #include <phantomdb/sql/define/vain_statements.hpp>
 #include <phantomdb/sql/routine/define.hpp>
@@ -43,6 +44,7 @@ std::optional<std::string> define(session_core& session, prepared_statement cons
     if (kind == "CreateSeqStmt") return create_sequence(session, node, text);
     if (kind == "AlterSeqStmt") return alter_sequence(session, node, text);
     if (kind == "CreateEnumStmt") return create_enum(session, node, text);
+    if (kind == "CreateRangeStmt") return create_range(session, node, text);
     if (kind == "AlterEnumStmt") return alter_enum(session, node);
     if (kind == "CreateDomainStmt") return create_domain(session, node, text);
     if (kind == "AlterDomainStmt") return alter_domain(session, node, text);

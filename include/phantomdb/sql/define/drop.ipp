@@ -175,6 +175,10 @@ bool dropping::goes_unasked(dropped_object const& object) const {
     switch (object.kind) {
         case object_kind::sequence:
             return going_whole_.contains(session_.edit().now().sequence(object.id)->owner_table);
+        case object_kind::type: {
+            auto const& range = session_.edit().now().type(object.id)->range;
+            return range && range->is_multirange;
+        }
         case object_kind::collation: return false;  // kept with its schema, but in it as a table is
         case object_kind::column_default:
             if (going_.contains({object_kind::column, object.id, object.name})) return true;
@@ -245,6 +249,12 @@ void dropping::remove(dropped_object const& object) {
     schema::catalog_edit& edit = session_.edit();
     switch (object.kind) {
         case object_kind::table: return remove_table(object.id);
+        case object_kind::type:
+            if (auto const type = edit.now().type(object.id)) {  // unless it went with its range or multirange
+                if (type->range) edit.erase(schema::record_kind::type, type->range->partner_of(object.id));
+                edit.erase(schema::record_kind::type, object.id);
+            }
+            return;
         case object_kind::sequence:
             if (!edit.now().sequence(object.id)) return;  // went with its table
             return edit.erase(schema::record_kind::sequence, object.id);
@@ -457,6 +467,13 @@ std::string drop(session_core& session, ast node, std::string_view) {
                 auto const found = type_named(session, object.list("names"), true);
                 if (only_domains && !found->domain)
                     throw error(errc::wrong_object_type, "\"" + found->labels.name + "\" is not a domain");
+                if (found->range && found->range->is_multirange) {
+                    name_space const names = session.names();
+                    throw error(errc::dependent_objects_still_exist,
+                                "cannot drop type " + shown_name(names, *found) + " because type " +
+                                    shown_name(names, *names.catalog->type(found->range->partner_of(found->id))) +
+                                    " requires it");
+                }
                 plan.target({object_kind::type, found->id, {}});
             } catch (error const& missing) {
                 if (!missing_ok ||

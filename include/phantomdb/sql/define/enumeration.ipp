@@ -7,6 +7,7 @@
 #include <phantomdb/sql/define/ddl.hpp>
 #include <phantomdb/sql/define/domain.hpp>
 #include <phantomdb/sql/define/enumeration.hpp>
+#include <phantomdb/sql/define/range_type.hpp>
 #include <phantomdb/sql/index/definition.hpp>
 #include <phantomdb/sql/parse/ast_walk.hpp>
 #include <phantomdb/sql/parse/source_text.hpp>
@@ -234,7 +235,7 @@ std::string create_enum(session_core& session, ast node, std::string_view text) 
 
 std::string alter_enum(session_core& session, ast node) {
     schema::type_descriptor next = *type_named(session, node.list("typeName"));
-    if (next.domain || next.attributes)
+    if (next.domain || next.attributes || next.range)
         throw error(errc::wrong_object_type, "\"" + next.labels.name + "\" is not an enum");
     auto& labels = next.labels.labels;
     auto const place_of = [&](std::string const& label) {
@@ -277,7 +278,7 @@ std::string with_type_renamed(name_space const& names, schema::type_descriptor c
     parsed_script const script = parse(text);
     text_edits edits;
     walk(script.statements().front().node, [&](std::string_view kind, boost::json::value const& fields) {
-        auto const parts = kind == "typeName" ? ast(&fields).names("names") : std::vector<std::string_view>();
+        auto const parts = possible_type_name(from, kind, ast(&fields));
         if (parts.empty() || parts.back() != from.labels.name || ast(&fields).location() < 0) return;
         std::string_view const schema = parts.size() > 1 ? parts[parts.size() - 2] : std::string_view();
         bool const is_meant = schema.empty() ? !find_type(parts.back()) : schema == from.schema_name;

@@ -3,6 +3,7 @@
 #include <phantomdb/sql/bind/settled_text.hpp>
 #include <phantomdb/sql/define/ddl.hpp>
 #include <phantomdb/sql/define/enumeration.hpp>
+#include <phantomdb/sql/define/range_type.hpp>
 #include <phantomdb/sql/parse/ast_walk.hpp>
 #include <phantomdb/sql/parse/source_text.hpp>
 #include <phantomdb/sql/parse/types.hpp>
@@ -157,6 +158,10 @@ void settle_types(session_core& session, ast tree, std::string_view text, text_e
     walk(tree, [&](std::string_view kind, boost::json::value const& fields) {
         if (kind == "CollateClause") return settle_collation(names, ast(&fields), text, edits);
         ast const type(&fields);
+        if (kind == "FuncCall" && type.list("funcname").size() == 1 && type.location() >= 0) {
+            if (auto const range = find_constructed_range(names, type.names("funcname")))
+                edits.insert(static_cast<std::size_t>(type.location()), quote_name(range->schema_name) + ".");
+        }
         auto const parts = kind == "typeName" ? type.names("names") : std::vector<std::string_view>();
         if (parts.size() != 1 || type.location() < 0 || find_type(parts[0])) return;
         bool const is_array = parts[0].starts_with('_') && !find_made_type(names, {}, parts[0]);

@@ -7,6 +7,7 @@
 #include <phantomdb/schema/implied_types.hpp>
 #include <phantomdb/schema/object_uses.hpp>
 #include <phantomdb/sql/define/object_parts.hpp>
+#include <phantomdb/sql/define/range_type.hpp>
 #include <phantomdb/sql/parse/ast_walk.hpp>
 #include <phantomdb/sql/parse/parser.hpp>
 
@@ -107,6 +108,7 @@ void object_parts::add_parts(schema::sequence_descriptor const& sequence) {
 void object_parts::add_parts(schema::type_descriptor const& type) {
     dropped_object const self{object_kind::type, type.id, {}};
     add({self, {type.schema}});
+    if (type.range) add({self, {type.range->partner_of(type.id)}});
     if (type.attributes) {
         for (auto const& attribute : *type.attributes) {
             if (!attribute.dropped) add({{object_kind::attribute, type.id, attribute.name}, uses_of_column(attribute)});
@@ -159,8 +161,7 @@ bool names_type(object_part const& part, schema::type_descriptor const& type) {
     bool found = false;
     parsed_script const query = parse(part.is_query ? part.text : "SELECT (" + part.text + "\n)");
     walk(query.statements().front().node, [&](std::string_view field, boost::json::value const& written) {
-        if (field != "typeName") return;
-        auto const names = ast(&written).names("names");
+        auto const names = possible_type_name(type, field, ast(&written));
         found |= names.size() > 1 && names.back() == name && names[names.size() - 2] == type.schema_name;
     });
     return found;

@@ -53,6 +53,7 @@ inline bool is_same_constant(term a, term b) {
     if (!a->constant || !b->constant) return !a->constant && !b->constant;
     datum const x = a->constant->get().value, y = b->constant->get().value;
     if (physical_of(a->type.id) == physical::text) return x.t == y.t;
+    if (a->type.id == type_id::numeric) return x.n == y.n && x.n.scale() == y.n.scale();
     return query::literal_of(a->type, x) == query::literal_of(a->type, y);
 }
 

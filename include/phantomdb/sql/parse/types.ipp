@@ -38,7 +38,7 @@ std::int64_t kept_precision(std::int64_t given, std::string const& shown, std::s
     return 6;
 }
 
-std::int32_t numeric_modifier(std::vector<std::int64_t> const& given, int position, name_space const* names) {
+std::int32_t numeric_modifier(std::vector<std::int64_t> const& given, int position) {
     auto wrong = [&](std::string message) -> error {
         return error(errc::invalid_parameter_value, std::move(message)).at(position);
     };
@@ -50,8 +50,6 @@ std::int32_t numeric_modifier(std::vector<std::int64_t> const& given, int positi
     if (scale < -1000 || scale > 1000) {
         throw wrong("NUMERIC scale " + std::to_string(scale) + " must be between -1000 and 1000");
     }
-    constexpr std::int64_t always_fit = 35;  // value/numeric.hpp
-    if (precision > always_fit) warn(names, "NUMERIC(" + std::to_string(precision) + ") holds 35 digits");
     return numeric_type(static_cast<int>(precision), static_cast<int>(scale)).modifier;
 }
 
@@ -136,7 +134,7 @@ sql_type read_type(ast type_name, std::string_view text, int position, name_spac
         case type_id::timetz:
             made.modifier = fraction_modifier(given, "TIME", " WITH TIME ZONE", position, others);
             break;
-        case type_id::numeric: made.modifier = numeric_modifier(given, position, others); break;
+        case type_id::numeric: made.modifier = numeric_modifier(given, position); break;
         case type_id::time: made.modifier = fraction_modifier(given, "TIME", "", position, others); break;
         case type_id::timestamp: made.modifier = fraction_modifier(given, "TIMESTAMP", "", position, others); break;
         case type_id::timestamptz:

@@ -211,7 +211,7 @@ nullable_datum frame::parameter(bound_text::parameter_source source) const {
 typed_datum frame::evaluate(sql_text& text) {
     auto const known = bound(text);
     auto const kept = [&](sql_type type, nullable_datum cell) {
-        if (!cell.null && physical_of(type.id) == physical::text) cell.value = datum{memory_.copy(cell.value.t)};
+        if (!cell.null) cell.value = kept_in(memory_, type.id, cell.value);
         return typed_datum{type, cell};
     };
     if (known->simple) {

@@ -151,8 +151,7 @@ nullable_datum call_function(session_core& session, std::span<nullable_datum con
     call.pass(arguments.subspan(1));
     call->run();
     nullable_datum result = call->returned_value();
-    if (!result.null && physical_of(call->scalar(program::result).type().id) == physical::text)
-        result.value = datum{memory.copy(result.value.t)};
+    if (!result.null) result.value = kept_in(memory, call->scalar(program::result).type().id, result.value);
     return result;
 }
 

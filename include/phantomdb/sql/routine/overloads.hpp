@@ -98,6 +98,7 @@ inline bool fit_argument(sql_type given, schema::declared_type const& wanted, ca
     if (wanted.is_generic_array()) given = element_of(given);
     if (wanted.is_generic_range()) {
         if (wanted.pseudo == pseudo_type::anyrange ? !is_range(given.id) : !is_multirange(given.id)) return false;
+        if (is_user_range(given.id)) return false;  // a call site knows ranges by their subtypes
         given = {subtype_of(given.id)};
     }
     sql_type& known = wanted.is_compatible() ? site.compatible : site.element;

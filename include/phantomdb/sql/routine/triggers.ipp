@@ -76,8 +76,7 @@ struct trigger_firing {
         for (std::size_t c = 0, field = 0; c < table.columns.size(); ++c) {
             if (table.columns[c].dropped) continue;
             nullable_datum const cell = row.fields[field++].get();
-            bool const is_text = !cell.null && physical_of(table.columns[c].type.id) == physical::text;
-            changed->values[c] = is_text ? datum{changed->memory.copy(cell.value.t)} : cell.value;
+            changed->values[c] = cell.null ? datum{} : kept_in(changed->memory, table.columns[c].type.id, cell.value);
             changed->nulls[c] = cell.null;
         }
         return true;

@@ -26,6 +26,7 @@ public:
     std::uint32_t find(type_id type, std::string_view name) const override;
     void append(std::string& out, type_id type, std::uint32_t id) const override;
     enum_type const* find_enum(std::uint32_t id) const override;
+    type_id find_subtype(std::uint32_t id) const override;
     std::shared_ptr<record_type const> find_record(std::uint32_t id) const override;
     sql_type find_type(std::uint32_t id) const override;
     void require_domain(std::uint32_t id, nullable_datum const& cell) const override;

@@ -63,6 +63,11 @@ std::shared_ptr<record_type const> catalog_names::find_record(std::uint32_t id) 
     return records_.find(session_.transaction ? *session_.names().catalog : *session_.shared.catalog.current(), id);
 }
 
+type_id catalog_names::find_subtype(std::uint32_t id) const {
+    return schema::describe_subtype(
+        session_.transaction ? *session_.names().catalog : *session_.shared.catalog.current(), id);
+}
+
 sql_type catalog_names::find_type(std::uint32_t id) const {
     return type_with_oid(session_.transaction ? *session_.names().catalog : *session_.shared.catalog.current(), id)
         .value_or(sql_type{});

@@ -56,12 +56,9 @@ bool row_forwarder::take(exec::chunk const& unit) {
 void kept_rows::append(row_block const& block, std::vector<result_column> const& columns) {
     for (std::size_t c = 0; c < columns_; ++c) {
         column& into = cells_[c];
-        bool textual = physical_of(columns[c].type.id) == physical::text;
         for (std::size_t i = 0; i < block.rows; ++i) {
             bool null = block.nulls[c][i] != 0;
-            datum value = null ? datum{} : block.columns[c][i];
-            if (textual && !null) value = datum{text_.copy(value.t)};
-            into.values.push_back(value);
+            into.values.push_back(null ? datum{} : kept_in(text_, columns[c].type.id, block.columns[c][i]));
             into.nulls.push_back(null);
         }
     }
@@ -418,8 +415,7 @@ void session_core::apply_rules(schema::table_layout const& layout, std::vector<d
                 std::size_t const i = generated[k];
                 nulls[i] = made[k].null;
                 values[i] = made[k].value;
-                if (!made[k].null && physical_of(table.columns[i].type.id) == physical::text)
-                    values[i] = datum{memory.copy(made[k].value.t)};
+                if (!made[k].null) values[i] = kept_in(memory, table.columns[i].type.id, made[k].value);
             }
         });
     }

@@ -181,7 +181,7 @@ private:
             for (key_column const& key : keys_) {
                 type_id const type = rows.columns[key.position].type.id;
                 nullable_datum cell = rows.at(key.position, rows.row(i));
-                if (!cell.null && physical_of(type) == physical::text) cell.value = datum{texts_.copy(cell.value.t)};
+                if (!cell.null) cell.value = kept_in(texts_, type, cell.value);
                 values_.push_back({cell, exec::with_cell(exec::first_key_hash, type, cell)});
             }
         }

@@ -32,7 +32,7 @@ bool is_recent(session_core const& session, table_sample const& sample, schema::
 
 std::size_t memory_of(table_sample const& sample) {
     auto const text_bytes = [](value const& cell) {
-        return physical_of(cell.type().id) == physical::text ? cell.raw().t.size() : 0;
+        return borrows_bytes(cell.type().id, cell.raw()) ? borrowed_bytes(cell.type().id, cell.raw()).size() : 0;
     };
     std::size_t bytes = sizeof sample;
     for (sampled_row const& row : sample.kept.rows) bytes += sizeof row + row.bytes.size();

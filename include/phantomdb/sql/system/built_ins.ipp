@@ -47,7 +47,7 @@ void fill_built_in_casts(system_rows& rows) {
     for (int pair = 0; pair < type_count * type_count; ++pair) {
         auto const from = static_cast<type_id>(pair / type_count), to = static_cast<type_id>(pair % type_count);
         cast_context const how = castable(from, to);
-        if (from == to || from == type_id::unknown || how == cast_context::none) continue;
+        if (from == to || from == type_id::unknown || is_user_range(from) || how == cast_context::none) continue;
         if (is_string(from) != is_string(to) && how != cast_context::implicit) continue;
         char const* const letter = how == cast_context::implicit ? "i" : how == cast_context::assignment ? "a" : "e";
         rows.add(++id, facts(from).oid, facts(to).oid, 0, letter, "f");

@@ -204,9 +204,11 @@ void fill_type(system_rows& rows) {
             add_domain(rows, *type);
             continue;
         }
-        rows.add(id, type->labels.name, type->schema, owner_of(rows.catalog, *type), 4, true, "e", "E", false, true,
-                 ",", 0, 0, id + 1, value_function_of("enum", "in"), value_function_of("enum", "out"), false, 0, -1, 0,
-                 0, nullptr, rows.privileges_of(guarded_object_of(rows.catalog, *type)));
+        std::string const family = !type->range ? "enum" : type->range->is_multirange ? "multirange" : "range";
+        rows.add(id, type->labels.name, type->schema, owner_of(rows.catalog, *type), type->range ? -1 : 4, !type->range,
+                 family.substr(0, 1), type->range ? "R" : "E", false, true, ",", 0, 0, id + 1,
+                 value_function_of(family, "in"), value_function_of(family, "out"), false, 0, -1, 0, 0, nullptr,
+                 rows.privileges_of(guarded_object_of(rows.catalog, *type)));
         rows.add(id + 1, "_" + type->labels.name, type->schema, owner_of(rows.catalog, *type), -1, false, "b", "A",
                  false, true, ",", 0, id, 0, value_function_of("array", "in"), value_function_of("array", "out"), false,
                  0, -1, 0, 0, nullptr, nullptr);

@@ -29,7 +29,9 @@ void add_used_name(expression_uses& uses, name_space const& names, std::vector<s
             for (auto const& [id, entry] : names.catalog->all<schema::routine_descriptor>()) {
                 if (entry->schema == home->id && entry->name == parts.back()) add(schema::pg_proc_id, id);
             }
-        } else if (auto const type = find_made_type(names, home->name, parts.back())) add(schema::pg_type_id, type->id);
+        }
+        if (auto const type = find_made_type(names, home->name, parts.back()); type && (is_type || type->range))
+            add(schema::pg_type_id, type->id);
     }
     if (auto const extension = extension_with(parts.back()); !is_made && !extension.empty())
         uses.extensions.emplace(extension);

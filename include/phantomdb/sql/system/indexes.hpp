@@ -6,6 +6,7 @@
 #include <phantomdb/sql/bind/collations.hpp>
 #include <phantomdb/sql/index/definition.hpp>
 #include <phantomdb/sql/system/definition_text.hpp>
+#include <phantomdb/sql/system/range_types.hpp>
 #include <phantomdb/sql/system/rows.hpp>
 #include <phantomdb/value/array.hpp>
 
@@ -52,9 +53,13 @@ inline std::string operator_class_name(schema::table_descriptor const& table, sc
     return std::string(facts(type == type_id::varchar ? type_id::text : type).pg_name) + "_ops";
 }
 
-/// The operator classes that indexes use.
+/// The operator classes that indexes and ranges use.
 inline void fill_opclass(system_rows& rows) {
     std::set<schema::object_id> seen;
+    each_user_range(rows, [&](schema::object_id, schema::range_descriptor const& range, schema::object_id order) {
+        if (seen.insert(order).second)
+            rows.add(order, btree_method_id, range.operator_class(), schema::pg_catalog_id, true);
+    });
     rows.each_table([&](schema::table_descriptor const& table) {
         for (auto const& index : table.indexes) {
             schema::object_id const method = method_of_index(table, index).id;

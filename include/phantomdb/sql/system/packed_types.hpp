@@ -2,6 +2,7 @@
 #pragma once
 
 #include <phantomdb/database/catalog/function_ids.hpp>
+#include <phantomdb/sql/system/range_types.hpp>
 #include <phantomdb/sql/system/rows.hpp>
 
 #include <utility>
@@ -21,6 +22,9 @@ inline void fill_range(system_rows& rows) {
     for (auto const& [type, operator_class] : operator_classes) {
         rows.add(facts(type).oid, facts(subtype_of(type)).oid, facts(multirange_of(type)).oid, 0, operator_class, 0, 0);
     }
+    each_user_range(rows, [&](schema::object_id id, schema::range_descriptor const& range, schema::object_id order) {
+        rows.add(id, facts(range.subtype).oid, range.partner_of(id), range.collation, order, 0, 0);
+    });
 }
 
 /// Calls `visit(object id, signature, prokind)` for the packed functions and aggregates.

@@ -2,7 +2,7 @@
 ///
 ///     subtype   1 byte: `type_id`
 ///     spans     ascending, none empty, none touching another; for each the lower bound, then the upper:
-///               1 byte `edge`; unless that is infinite, the value as an element of an array has it
+///               1 byte `edge`; unless that is infinite, the value as `append_element` writes it, or its size in 4 bytes and its bytes
 #pragma once
 
 #include <phantomdb/base/cancellation.hpp>
@@ -27,6 +27,7 @@ struct range_span {
     range_bound lower{}, upper{edge::after_all};
 };
 
+/// Bounds borrow from the bytes or datums that the set was made of.
 struct range_set {
     type_id subtype;
     std::vector<range_span> spans;
@@ -37,8 +38,13 @@ struct range_set {
         auto next = [&] {
             range_bound bound{static_cast<edge>(stored[at++])};
             if (!bound.is_finite()) return bound;
-            bound.at = detail::load_element(subtype, stored.data() + at);
-            at += facts(subtype).width;
+            if (facts(subtype).width == 0) {
+                bound.at = stored.substr(at + 4, detail::element_bytes<std::uint32_t>(stored.data() + at));
+                at += 4 + bound.at.t.size();
+            } else {
+                bound.at = detail::load_element(subtype, stored.data() + at);
+                at += detail::element_size(subtype, bound.at);
+            }
             return bound;
         };
         while (at < stored.size()) spans.push_back({next(), next()});
@@ -48,7 +54,13 @@ struct range_set {
         for (range_span const& span : spans) {
             for (range_bound const& bound : {span.lower, span.upper}) {
                 out += static_cast<char>(bound.side);
-                if (bound.is_finite()) detail::append_element(out, subtype, bound.at);
+                if (!bound.is_finite()) continue;
+                if (facts(subtype).width == 0) {
+                    detail::append_element(out, type_id::int4, std::int64_t{std::ssize(bound.at.t)});
+                    out += bound.at.t;
+                } else {
+                    detail::append_element(out, subtype, bound.at);
+                }
             }
         }
         return out;
@@ -66,13 +78,13 @@ struct range_set {
         return a.side <=> b.side;
     }
 
-    /// Adds a span as a user wrote it; one of integers or dates becomes `[a,b)`. Throws 22000 where it runs backwards.
-    void add(range_span span) {
+    /// Adds a span as a user wrote it for `type`; a built-in one of integers or dates becomes `[a,b)`. Throws 22000 where it runs backwards.
+    void add(range_span span, type_id type) {
         if (span.lower.is_finite() && span.upper.is_finite() && compare(subtype, span.lower.at, span.upper.at) > 0)
             throw error(errc::data_exception, "range lower bound must be less than or equal to range upper bound");
         if (order(span.lower, span.upper) >= 0) return;
         for (range_bound* bound : {&span.lower, &span.upper}) {
-            if (bound->side != edge::after) continue;
+            if (bound->side != edge::after || is_user_range(type)) continue;
             if (is_integer(subtype)) {
                 if (bound->at.i == INT64_MAX) detail::throw_integer_out_of_range(subtype);
                 *bound = {edge::before, detail::narrow(bound->at.i + 1, subtype)};

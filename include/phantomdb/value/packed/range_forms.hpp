@@ -10,8 +10,8 @@ namespace phantomdb::packed {
 
 class range_reader {
 public:
-    range_reader(type_id type, std::string_view text, format_settings const& settings)
-        : is_multi_(is_multirange(type)), whole_(text), rest_(text), settings_(settings), set_(subtype_of(type)) {}
+    range_reader(type_id type, type_id subtype, std::string_view text, format_settings const& settings)
+        : type_(type), is_multi_(is_multirange(type)), whole_(text), rest_(text), settings_(settings), set_(subtype) {}
 
     std::string read() {
         if (!is_multi_) {
@@ -59,15 +59,14 @@ private:
         bool const with_upper = take(rest_, "]");
         if (!with_upper && !take(rest_, ")")) fail("Too many commas.");
         if (!is_multi_) require_end("Junk after right parenthesis or bracket.");
-        arena memory;
         range_span span;
         if (lower)
             span.lower = {with_lower ? edge::before : edge::after,
-                          parse_text({set_.subtype}, *lower, memory, settings_)};
+                          parse_text({set_.subtype}, memory_.copy(*lower), memory_, settings_)};
         if (upper)
             span.upper = {with_upper ? edge::after : edge::before,
-                          parse_text({set_.subtype}, *upper, memory, settings_)};
-        set_.add(span);
+                          parse_text({set_.subtype}, memory_.copy(*upper), memory_, settings_)};
+        set_.add(span, type_);
     }
 
     /// Without quotes and backslashes; nothing for an infinite bound.
@@ -87,14 +86,16 @@ private:
         return text;
     }
 
+    type_id type_;
     bool is_multi_;
     std::string_view whole_, rest_;
     format_settings const& settings_;
+    arena memory_;
     range_set set_;
 };
 
 inline std::string read_range(type_id type, std::string_view text, format_settings const& settings) {
-    return range_reader(type, text, settings).read();
+    return range_reader(type, subtype_of(type), text, settings).read();
 }
 
 inline void print_range(std::string& out, type_id type, std::string_view stored, format_settings const& settings) {
@@ -102,7 +103,10 @@ inline void print_range(std::string& out, type_id type, std::string_view stored,
     auto print = [&](range_bound const& bound) {
         if (!bound.is_finite()) return;
         std::string const text = to_text({set.subtype}, bound.at, settings);
-        out += text.find(' ') == std::string::npos ? text : in_quotes(text);
+        bool const is_quoted = text.empty() || text.find_first_of("\"\\()[], \t\n\v\f\r") != std::string::npos;
+        if (is_quoted) out += '"';
+        for (char c : text) out.append(c == '"' || c == '\\' ? 2 : 1, c);
+        if (is_quoted) out += '"';
     };
     if (is_multirange(type)) out += '{';
     else if (set.empty()) out += "empty";
@@ -122,8 +126,8 @@ namespace range_flag {
 inline constexpr unsigned empty = 1, with_lower = 2, with_upper = 4, no_lower = 8, no_upper = 16;
 }
 
-inline std::string receive_range(type_id type, std::string_view bytes) {
-    range_set set(subtype_of(type));
+inline std::string receive_range_over(type_id type, type_id subtype, std::string_view bytes) {
+    range_set set(subtype);
     arena memory;
     auto receive = [&](std::string_view one) {
         unsigned const flags = take_big_endian<std::uint8_t>(one);
@@ -134,7 +138,7 @@ inline std::string receive_range(type_id type, std::string_view bytes) {
                 span.lower = {flags & range_flag::with_lower ? edge::before : edge::after, next()};
             if (!(flags & range_flag::no_upper))
                 span.upper = {flags & range_flag::with_upper ? edge::after : edge::before, next()};
-            set.add(span);
+            set.add(span, type);
         }
         if (!one.empty()) throw_bad_binary();
     };
@@ -145,6 +149,10 @@ inline std::string receive_range(type_id type, std::string_view bytes) {
         if (!bytes.empty()) throw_bad_binary();
     }
     return set.normalize().bytes();
+}
+
+inline std::string receive_range(type_id type, std::string_view bytes) {
+    return receive_range_over(type, subtype_of(type), bytes);
 }
 
 inline void send_range(std::string& out, type_id type, std::string_view stored) {
@@ -171,12 +179,34 @@ inline void send_range(std::string& out, type_id type, std::string_view stored) 
 /// A byte for -infinity, negative, not negative, infinity or NaN. Then, inverted if negative: the number of digits before the
 /// point in four bytes, the number as text without trailing zeros, and 00.
 inline void append_bound_key(std::string& out, numeric number) {
-    bool const negative = number.coefficient() < 0;
+    bool const negative = number.is_negative();
     if (!number.is_finite()) return out.push_back(number.is_nan() ? '\5' : negative ? '\1' : '\4');
     out += negative ? '\2' : '\3';
     std::string const digits = to_text(normalized(abs(number)));
     for (char c : bytes_of(std::min(digits.find('.'), digits.size()), 4) + digits + '\0')
         out += negative ? static_cast<char>(~c) : c;
+}
+
+/// Bytes that sort as the value does, and do not begin those of another value.
+inline void append_bound_key(std::string& out, type_id type, datum at) {
+    switch (physical_of(type)) {
+        case physical::integer: return append_big_endian(out, static_cast<std::uint64_t>(at.i) ^ sign_bit);
+        case physical::numeric: return append_bound_key(out, at.n);
+        case physical::floating: {
+            auto const bits = std::bit_cast<std::uint64_t>(at.d);
+            return append_big_endian(out, std::isnan(at.d) ? UINT64_MAX : at.d < 0 ? ~bits : bits | sign_bit);
+        }
+        case physical::interval:
+            out += bytes_of(static_cast<uint128>(normalized_microseconds(at.v)) ^ (uint128{1} << 127), 16);
+            return;
+        case physical::uuid: out.append(reinterpret_cast<char const*>(at.u.octets), sizeof at.u.octets); return;
+        case physical::text:
+            for (char c : type == type_id::bpchar ? without_trailing_blanks(at.t) : at.t) {
+                out += c;
+                if (c == '\0') out += '\xff';
+            }
+            out.append("\0\1", 2);
+    }
 }
 
 /// For each bound its `edge` if it is infinite; else 01, its value and its `edge`.
@@ -186,8 +216,7 @@ inline void range_key(std::string& out, std::string_view stored) {
         for (range_bound const& bound : {span.lower, span.upper}) {
             if (bound.is_finite()) {
                 out += '\1';
-                if (set.subtype == type_id::numeric) append_bound_key(out, bound.at.n);
-                else append_big_endian(out, static_cast<std::uint64_t>(bound.at.i) ^ sign_bit);
+                append_bound_key(out, set.subtype, bound.at);
             }
             out += static_cast<char>(bound.side);
         }
