@@ -79,7 +79,11 @@ private:
     }
     /// The ids behind that of a type are its array's and, for a composite type, its entry's in pg_class.
     void number(schema::type_descriptor const& type) {
-        schema::object_id const count = type.attributes ? 3 : 2, first = session_.shared.catalog.new_id(count);
+        if (type.range && type.range->is_multirange) return;  // numbered with its range
+        schema::object_id const count = type.range        ? 2 * multirange_distance
+                                        : type.attributes ? 3
+                                                          : 2,
+                                first = session_.shared.catalog.new_id(count);
         for (schema::object_id i = 0; i < count; ++i) ids_.add(type.id + i, first + i);
     }
 
