@@ -1,0 +1,66 @@
+/// @file Defines `file_import`: from the bytes of a CSV or JSON file to a table. Start here; docs/design/shell.md has the reasons.
+///
+///     file_import file(bytes, options);                 // reads all rows; show file.layout() to the user
+///     run(file.create_table("people"));
+///     run(file.copy_statement("people"));               // and feed it with file.next_rows(piece)
+#pragma once
+
+#include <phantomdb/sql/import/options.hpp>
+
+#include <cstddef>
+#include <memory>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace phantomdb::sql {
+
+struct import_column {
+    std::string name;     ///< in the table, unquoted: `unit_price`
+    std::string heading;  ///< in the file: `Unit Price`; empty without a header
+    std::string type;     ///< as SQL writes it
+};
+
+/// What was found in a file.
+struct import_layout {
+    std::string summary;  ///< "CSV, windows-1252, separated by semicolons, header in line 3"
+    std::vector<import_column> columns;
+    std::size_t rows = 0;
+    std::vector<std::vector<std::optional<std::string>>> first_rows;  ///< up to five, as they will be loaded
+    std::vector<std::string> notes;  ///< every guess, skipped line and changed value: the user has to see these
+};
+
+/// Touches no database and no file. For one thread at a time.
+class file_import {
+public:
+    /// Finds encoding, layout and types from all of `bytes`, which have to outlive this. Throws `error` (22P04, 22021) where the file is
+    /// damaged or can be read in two ways: the message names line and value, the hint the option that decides.
+    /// For a table that exists, `existing` has its columns (name, and type as `format_type` writes it): headings are matched with them
+    /// (42703 for one that is not there), and values are read as their types ask.
+    explicit file_import(std::string_view bytes, import_options const& options = {}, std::vector<import_column> const& existing = {});
+    ~file_import();
+    file_import(file_import&&) noexcept;
+    file_import& operator=(file_import&&) noexcept;
+
+    import_layout const& layout() const;
+
+    /// `table` is SQL, and is put in as it is: `people`, `shop."Order"`.
+    std::string create_table(std::string_view table) const;
+    std::string copy_statement(std::string_view table) const;
+
+    /// Replaces `piece` with the next rows for `copy_statement`, about 64 KB. False when all were given.
+    bool next_rows(std::string& piece);
+
+    /// The line of the file in which a row begins, both from 1: errors of COPY count rows. Reads the file again. 0: no such row.
+    std::size_t line_of_row(std::size_t row) const;
+
+private:
+    struct state;
+    std::unique_ptr<state> state_;
+};
+
+/// A table's name for a file's, as SQL: `exports/Sales 2024.CSV` gives `sales_2024`.
+std::string import_table_name(std::string_view file_name);
+
+}  // namespace phantomdb::sql

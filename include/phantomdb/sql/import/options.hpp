@@ -1,0 +1,36 @@
+/// @file Defines `import_options`: what a user says about a file, in the place of what would be detected.
+#pragma once
+
+#include <cstddef>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace phantomdb::sql {
+
+enum class import_format { csv, json };  ///< csv has any separator; json includes JSON lines
+enum class import_date_order { day_first, month_first, year_first };
+
+/// What is empty is detected.
+struct import_options {
+    std::optional<import_format> format;     ///< format=csv|json
+    std::string encoding;                    ///< encoding=NAME, any that ICU knows
+    std::optional<char> separator;           ///< separator=CHARACTER|comma|semicolon|tab|space|none; '\0' is none
+    std::optional<char> quote;               ///< quote=CHARACTER|none; '\0' is none
+    bool backslash_escapes = false;          ///< escape=backslash: \" within quotes
+    std::optional<std::size_t> skip;         ///< skip=N: lines above the table
+    std::optional<std::size_t> footer;       ///< footer=N: rows below the table
+    std::optional<std::size_t> header;       ///< header=yes|no|N: rows of column names
+    std::optional<char> decimal;             ///< decimal=point|comma
+    std::optional<import_date_order> dates;  ///< dates=dmy|mdy|ymd
+    std::optional<std::string> null;         ///< null=TEXT: stands for NULL in all columns
+    std::vector<std::string> text;           ///< text=COLUMN,…: these stay text; * is all
+    bool pad = false;                        ///< pad=yes: short rows end in NULLs
+    std::optional<std::string> rows;         ///< rows=KEY: the member of a JSON object that holds the rows; empty: the object is the row
+
+    /// Takes one `name=value`, as above and as hints of errors write it. Throws 22023 with what is allowed.
+    void set(std::string_view assignment);
+};
+
+}  // namespace phantomdb::sql
