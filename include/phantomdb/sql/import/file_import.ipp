@@ -1,0 +1,227 @@
+#pragma once
+
+#include <phantomdb/base/error.hpp>
+#include <phantomdb/exec/functions/bytes.hpp>
+#include <phantomdb/sql/import/column_profile.hpp>
+#include <phantomdb/sql/import/file_import.hpp>
+
+#include <algorithm>
+#include <set>
+
+namespace phantomdb::sql {
+namespace importing {
+namespace {
+
+row_source rows_of_text(std::string_view text, import_options const& options, note_list& notes) {
+    std::string_view const body = without_blanks(text);
+    if (body.empty()) refuse_file("the file is empty", "");
+    bool const looks_like_json =
+        body[0] == '{' || body[0] == '[' || (body[0] == '/' && (body.back() == '}' || body.back() == ']'));
+    bool const is_json =
+        options.format ? options.format == import_format::json : looks_like_json && !options.separator && !options.skip;
+    return is_json ? json_rows(text, options, notes) : csv_rows(text, options, notes);
+}
+
+std::vector<import_column> new_columns(std::vector<std::string> const& headings, note_list& notes) {
+    std::set<std::string> taken{"tableoid", "ctid", "xmin", "xmax", "cmin", "cmax"};
+    std::vector<import_column> columns;
+    for (std::string const& heading : headings) {
+        std::string stem = plain_name(heading);
+        if (stem.empty()) stem = "column" + std::to_string(columns.size() + 1);
+        std::string name = stem;
+        for (int number = 2; !taken.insert(name).second; ++number) name = stem + "_" + std::to_string(number);
+        if (name != stem)
+            notes.push_back("the name " + cited(stem) + " is taken, so column " + std::to_string(columns.size() + 1) +
+                            " is called " + cited(name));
+        columns.push_back({name, heading, {}});
+    }
+    return columns;
+}
+
+/// By heading, or by position in a file without any. A column that is not in the table keeps an empty type.
+void match_columns(std::vector<import_column>& columns, std::vector<import_column> const& existing, bool has_header) {
+    std::vector<bool> is_taken(existing.size());
+    auto const match = [&](auto const& belong_together) {
+        for (std::size_t c = 0; c < columns.size(); ++c) {
+            for (std::size_t e = 0; e < existing.size() && columns[c].type.empty(); ++e) {
+                if (is_taken[e] || !belong_together(c, e)) continue;
+                is_taken[e] = true;
+                columns[c].name = existing[e].name;
+                columns[c].type = existing[e].type;
+            }
+        }
+    };
+    if (!has_header) return match([](std::size_t c, std::size_t e) { return c == e; });
+    auto const letters_of = [](std::string const& name) {
+        std::string letters = plain_name(name);
+        std::erase(letters, '_');
+        return letters;
+    };
+    // The surest matches first: a quoted name as it is, then the name that a new table would get, then `FirstName` for `first_name`.
+    match([&](std::size_t c, std::size_t e) {
+        return columns[c].heading == existing[e].name && columns[c].heading != plain_name(columns[c].heading);
+    });
+    match([&](std::size_t c, std::size_t e) { return columns[c].name == existing[e].name; });
+    match([&](std::size_t c, std::size_t e) { return letters_of(columns[c].heading) == letters_of(existing[e].name); });
+}
+
+void keep_as_text(std::vector<import_column>& columns, std::string const& name) {
+    bool is_known = false;
+    for (import_column& column : columns) {
+        if (name != "*" && name != column.name && name != column.heading) continue;
+        column.type = "text";
+        is_known = true;
+    }
+    if (!is_known)
+        throw error(errc::undefined_column, "the file has no column " + cited(name)).with_hint("Check text=COLUMN.");
+}
+
+void compare_with_table(import_layout& layout, std::vector<import_column> const& existing) {
+    auto const has = [](std::vector<import_column> const& columns, std::string const& name) {
+        return std::any_of(columns.begin(), columns.end(),
+                           [&](import_column const& column) { return column.name == name; });
+    };
+    for (import_column const& column : layout.columns) {
+        if (has(existing, column.name)) continue;
+        throw error(errc::undefined_column,
+                    "the table has no column for " + cited(column.heading.empty() ? column.name : column.heading))
+            .with_hint(
+                "Add the column, or name a new table. header=no loads by position, and skip=1 with it leaves out a "
+                "header.");
+    }
+    for (import_column const& column : existing) {
+        if (!has(layout.columns, column.name))
+            layout.notes.push_back("column " + cited(column.name) + " is not in the file and gets its default");
+    }
+}
+
+void append_for_copy(std::string& piece, std::string_view value) {
+    for (char const c : value) {
+        switch (c) {
+            case '\\': piece += "\\\\"; break;
+            case '\t': piece += "\\t"; break;
+            case '\n': piece += "\\n"; break;
+            case '\r': piece += "\\r"; break;
+            default: piece += c;
+        }
+    }
+}
+
+}  // namespace
+}  // namespace importing
+
+struct file_import::state {
+    import_layout layout;
+    importing::file_text text;
+    importing::row_source source;
+    importing::row_reader unsent = source.from_start;
+    std::vector<importing::column_profile> profiles;  ///< one a field
+    std::vector<std::size_t> loaded;                  ///< the field of each column of the layout
+
+    state(std::string_view bytes, import_options const& options)
+        : text(bytes, options.encoding, layout.notes),
+          source(importing::rows_of_text(text.view(), options, layout.notes)) {}
+
+    void find_columns(import_options const& options, std::vector<import_column> const& existing) {
+        bool const has_header = std::any_of(source.headings.begin(), source.headings.end(),
+                                            [](std::string const& heading) { return !heading.empty(); });
+        std::vector<import_column> columns = importing::new_columns(source.headings, layout.notes);
+        importing::match_columns(columns, existing, has_header);
+        for (std::string const& name : options.text) importing::keep_as_text(columns, name);
+        for (import_column const& column : columns) profiles.emplace_back(column.name, column.type, options);
+        importing::file_row row;
+        for (auto reader = source.from_start; reader(row); ++layout.rows) {
+            for (std::size_t f = 0; f < profiles.size(); ++f) profiles[f].add(row.fields[f], row.line);
+        }
+        for (std::size_t f = 0; f < profiles.size(); ++f) {
+            bool const is_margin = has_header || (f > 0 && f + 1 == profiles.size() && f >= existing.size());
+            if (is_margin && columns[f].heading.empty() && profiles[f].is_empty()) continue;
+            if (has_header && columns[f].heading.empty())
+                layout.notes.push_back("column " + importing::cited(columns[f].name) + " has no heading");
+            loaded.push_back(f);
+            layout.columns.push_back(columns[f]);
+        }
+        if (loaded.empty()) importing::refuse_file("the file has no rows with values", "");
+        if (loaded.size() > importing::most_file_columns)
+            importing::refuse_file("the file has more columns than a table can have", "");
+        if (!existing.empty()) importing::compare_with_table(layout, existing);
+    }
+
+    void find_types() {
+        std::set<importing::value_reading> proven;
+        for (auto const& profile : profiles) {
+            if (auto const reading = profile.proven()) proven.insert(*reading);
+        }
+        for (std::size_t c = 0; c < loaded.size(); ++c)
+            layout.columns[c].type = profiles[loaded[c]].decide(proven, source.separator, layout.notes);
+    }
+
+    void describe() {
+        layout.summary = source.format + ", " + text.encoding() + (source.details.empty() ? "" : ", ") + source.details;
+        if (layout.rows == 0) layout.notes.push_back("the file has no rows below its header");
+        importing::file_row row;
+        for (auto reader = source.from_start; layout.first_rows.size() < 5 && reader(row);) {
+            auto& values = layout.first_rows.emplace_back();
+            for (std::size_t const f : loaded) values.push_back(profiles[f].convert(row.fields[f]));
+        }
+    }
+};
+
+file_import::file_import(std::string_view bytes, import_options const& options,
+                         std::vector<import_column> const& existing)
+    : state_(std::make_unique<state>(bytes, options)) {
+    state_->find_columns(options, existing);
+    state_->find_types();
+    state_->describe();
+}
+
+file_import::~file_import() = default;
+file_import::file_import(file_import&&) noexcept = default;
+file_import& file_import::operator=(file_import&&) noexcept = default;
+
+import_layout const& file_import::layout() const { return state_->layout; }
+
+std::string file_import::create_table(std::string_view table) const {
+    std::string list;
+    for (import_column const& column : layout().columns)
+        list += (list.empty() ? "\n    " : ",\n    ") + exec::functions::detail::quoted_identifier(column.name) + " " +
+                column.type;
+    return "CREATE TABLE " + std::string(table) + " (" + list + "\n)";
+}
+
+std::string file_import::copy_statement(std::string_view table) const {
+    std::string list;
+    for (import_column const& column : layout().columns)
+        list += (list.empty() ? "" : ", ") + exec::functions::detail::quoted_identifier(column.name);
+    return "COPY " + std::string(table) + " (" + list + ") FROM STDIN (ENCODING 'UTF8')";
+}
+
+bool file_import::next_rows(std::string& piece) {
+    piece.clear();
+    for (importing::file_row row; piece.size() < 65536 && state_->unsent(row);) {
+        for (std::size_t const f : state_->loaded) {
+            if (auto const value = state_->profiles[f].convert(row.fields[f]))
+                importing::append_for_copy(piece, *value);
+            else piece += "\\N";
+            piece += '\t';
+        }
+        piece.back() = '\n';
+    }
+    return !piece.empty();
+}
+
+std::size_t file_import::line_of_row(std::size_t row) const {
+    importing::file_row current;
+    for (auto reader = state_->source.from_start; row > 0; --row) {
+        if (!reader(current)) return 0;
+    }
+    return current.line;
+}
+
+std::string import_table_name(std::string_view file_name) {
+    file_name.remove_prefix(file_name.find_last_of("/\\") + 1);
+    std::string const name = importing::plain_name(file_name.substr(0, file_name.rfind('.')));
+    return exec::functions::detail::quoted_identifier(name.empty() ? "imported" : name);
+}
+
+}  // namespace phantomdb::sql
