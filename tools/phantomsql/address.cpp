@@ -118,7 +118,7 @@ std::string hint_for(address const& refused) {
     if (refused.is_server || !fs::is_regular_file(refused.where, ignored)) return {};
     std::string const begin = "This is a file. Name a database first: phantomsql shop.phantom ";
     if (fs::path(refused.where).extension() == ".sql") return begin + "-f " + refused.where;
-    return begin + "-c \"\\copy TABLE from '" + refused.where + "' csv header\"";
+    return "This is a file, and a database is a directory. phantomd --restore makes one of a backup.";
 }
 
 bool is_in_use(std::string const& directory) {

@@ -2,6 +2,8 @@
 
 #include "describe.hpp"
 
+#include "queries.hpp"
+
 namespace phantomsql {
 namespace {
 
@@ -28,6 +30,11 @@ std::string like_of(std::string const& pattern) {
 constexpr char const* kind_word =
     "CASE c.relkind WHEN 'r' THEN 'table' WHEN 'v' THEN 'view' WHEN 'm' THEN 'materialized view' WHEN 'i' THEN 'index' "
     "WHEN 'S' THEN 'sequence' WHEN 'p' THEN 'partitioned table' ELSE c.relkind::text END";
+
+/// Without a pattern, all that is in the user's schemas `n`.
+std::string matches_or_own(std::string const& pattern, std::string const& name_column) {
+    return pattern.empty() ? users_schema : pattern_condition(pattern, "n.nspname", name_column);
+}
 
 }  // namespace
 
@@ -122,6 +129,89 @@ listing list_privileges(std::string const& pattern) {
         "FROM pg_catalog.pg_class c JOIN pg_catalog.pg_namespace n ON n.oid = c.relnamespace "
         "WHERE c.relkind IN ('r','v','m','S','f','p') AND " +
             where + " ORDER BY 1, 2"};
+}
+
+listing list_functions(std::string const& pattern) {
+    return {"List of functions", R"(
+        SELECT n.nspname AS "Schema", p.proname AS "Name", pg_catalog.pg_get_function_result(p.oid) AS "Result data type",
+               pg_catalog.pg_get_function_arguments(p.oid) AS "Argument data types",
+               CASE p.prokind WHEN 'a' THEN 'agg' WHEN 'w' THEN 'window' WHEN 'p' THEN 'proc' ELSE 'func' END AS "Type"
+        FROM pg_catalog.pg_proc p JOIN pg_catalog.pg_namespace n ON n.oid = p.pronamespace
+        WHERE )" + matches_or_own(pattern, "p.proname") +
+                                     " ORDER BY 1, 2, 4"};
+}
+
+listing list_types(std::string const& pattern) {
+    return {"List of data types", R"(
+        SELECT n.nspname AS "Schema", pg_catalog.format_type(t.oid, NULL) AS "Name",
+               (SELECT pg_catalog.string_agg(e.enumlabel::text, ', ' ORDER BY e.enumsortorder)
+                FROM pg_catalog.pg_enum e WHERE e.enumtypid = t.oid) AS "Elements",
+               pg_catalog.obj_description(t.oid, 'pg_type') AS "Description"
+        FROM pg_catalog.pg_type t JOIN pg_catalog.pg_namespace n ON n.oid = t.typnamespace
+        LEFT JOIN pg_catalog.pg_class c ON c.oid = t.typrelid
+        WHERE (c.oid IS NULL OR c.relkind = 'c') AND (t.typcategory <> 'A' OR t.typtype = 'd')
+        AND )" + matches_or_own(pattern, "t.typname") +
+                                      " ORDER BY 1, 2"};
+}
+
+listing list_domains(std::string const& pattern) {
+    return {"List of domains", R"(
+        SELECT n.nspname AS "Schema", t.typname AS "Name", pg_catalog.format_type(t.typbasetype, t.typtypmod) AS "Type",
+               CASE WHEN t.typnotnull THEN 'not null' END AS "Nullable", t.typdefault AS "Default",
+               (SELECT pg_catalog.string_agg(pg_catalog.pg_get_constraintdef(k.oid), ' ' ORDER BY k.conname)
+                FROM pg_catalog.pg_constraint k WHERE k.contypid = t.oid) AS "Check"
+        FROM pg_catalog.pg_type t JOIN pg_catalog.pg_namespace n ON n.oid = t.typnamespace
+        WHERE t.typtype = 'd' AND )" +
+                                   matches_or_own(pattern, "t.typname") + " ORDER BY 1, 2"};
+}
+
+listing list_extensions(std::string const& pattern) {
+    return {"List of installed extensions", R"(
+        SELECT e.extname AS "Name", e.extversion AS "Version", n.nspname AS "Schema",
+               pg_catalog.obj_description(e.oid, 'pg_extension') AS "Description"
+        FROM pg_catalog.pg_extension e JOIN pg_catalog.pg_namespace n ON n.oid = e.extnamespace
+        WHERE )" + pattern_condition(pattern.empty() ? "*" : pattern, "", "e.extname") +
+                                                " ORDER BY 1"};
+}
+
+listing list_comments(std::string const& pattern) {
+    return {"Object descriptions", std::string(R"(
+        SELECT n.nspname AS "Schema", o.name || coalesce('.' || a.attname, '') AS "Name",
+               CASE WHEN d.objsubid > 0 THEN 'column' ELSE o.kind END AS "Object", d.description AS "Description"
+        FROM (SELECT c.oid, 'pg_class'::regclass, c.relnamespace, c.relname, )") +
+                                       kind_word + R"( FROM pg_catalog.pg_class c
+              UNION ALL SELECT oid, 'pg_proc'::regclass, pronamespace, proname, 'function' FROM pg_catalog.pg_proc
+              UNION ALL SELECT oid, 'pg_type'::regclass, typnamespace, typname, 'type' FROM pg_catalog.pg_type
+              UNION ALL SELECT oid, 'pg_constraint'::regclass, connamespace, conname, 'constraint' FROM pg_catalog.pg_constraint
+              UNION ALL SELECT t.oid, 'pg_trigger'::regclass, c.relnamespace, t.tgname, 'trigger'
+                        FROM pg_catalog.pg_trigger t JOIN pg_catalog.pg_class c ON c.oid = t.tgrelid) o (id, class, space, name, kind)
+        JOIN pg_catalog.pg_description d ON d.objoid = o.id AND d.classoid = o.class::oid
+        JOIN pg_catalog.pg_namespace n ON n.oid = o.space
+        LEFT JOIN pg_catalog.pg_attribute a ON a.attrelid = o.id AND a.attnum = d.objsubid
+        WHERE )" + matches_or_own(pattern, "o.name") +
+                                       " ORDER BY 1, 2, 3"};
+}
+
+std::string view_definition(std::string const& name) {
+    return R"sql(
+        SELECT CASE relkind WHEN 'v' THEN 'CREATE OR REPLACE VIEW ' ELSE 'CREATE MATERIALIZED VIEW ' END || oid::regclass::text
+               || coalesce(' WITH (' || pg_catalog.array_to_string(reloptions, ', ') || ')', '')
+               || E' AS\n' || pg_catalog.pg_get_viewdef(oid, true)
+        FROM pg_catalog.pg_class WHERE relkind IN ('v', 'm') AND oid = pg_catalog.to_regclass()sql" +
+           quoted(name) + ")";
+}
+
+std::string function_definition(std::string const& name) {
+    if (name.ends_with(')')) return "SELECT pg_catalog.pg_get_functiondef(" + quoted(name) + "::regprocedure::oid)";
+    return "SELECT pg_catalog.pg_get_functiondef(p.oid) FROM pg_catalog.pg_proc p JOIN pg_catalog.pg_namespace n ON "
+           "n.oid = p.pronamespace WHERE p.prokind <> 'a' AND " +
+           pattern_condition(name, "n.nspname", "p.proname") +
+           (name.find('.') == name.npos ? " AND pg_catalog.pg_function_is_visible(p.oid)" : "") + " ORDER BY p.oid";
+}
+
+std::string triggers_of(std::string const& oid) {
+    return "SELECT pg_catalog.pg_get_triggerdef(oid) FROM pg_catalog.pg_trigger WHERE NOT tgisinternal AND tgrelid = " +
+           oid + " ORDER BY tgname";
 }
 
 std::string find_relations(std::string const& pattern) {

@@ -25,12 +25,23 @@ listing list_roles();
 /// Of tables, views and sequences.
 listing list_privileges(std::string const& pattern);
 
+listing list_functions(std::string const& pattern);
+listing list_types(std::string const& pattern);
+listing list_domains(std::string const& pattern);
+listing list_extensions(std::string const& pattern);
+listing list_comments(std::string const& pattern);
+
+/// The statements that make them again, one a row. A function may have the types of its arguments behind its name.
+std::string view_definition(std::string const& name);
+std::string function_definition(std::string const& name);
+
 /// The parts of \d NAME for one relation, by its oid.
 std::string find_relations(std::string const& pattern);
 std::string columns_of(std::string const& oid);
 std::string indexes_of(std::string const& oid);
 /// The access method of a table: "heap", "lsm", …
 std::string method_of(std::string const& oid);
+std::string triggers_of(std::string const& oid);
 std::string checks_of(std::string const& oid);
 std::string foreign_keys_of(std::string const& oid);
 std::string references_to(std::string const& oid);

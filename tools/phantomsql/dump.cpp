@@ -30,7 +30,7 @@ std::string known_extensions() {
 }
 
 /// One line a column, as it stands in CREATE TABLE.
-std::string columns_of(std::string const& table) {
+std::string column_list_of(std::string const& table) {
     return "SELECT format('%I %s', a.attname, format_type(a.atttypid, a.atttypmod)) || " +
            collate_clause("a.attcollation", "a.atttypid") +
            " || "
@@ -245,7 +245,7 @@ private:
             auto const add = [&](std::vector<cell> const& cells) {
                 lines += (lines.empty() ? "\n    " : ",\n    ") + cells[0].value_or("");
             };
-            query(from_, columns_of(one.oid), add);
+            query(from_, column_list_of(one.oid), add);
             query(from_,
                   "SELECT format('CONSTRAINT %I %s', conname, pg_get_constraintdef(oid)) FROM pg_constraint WHERE "
                   "conrelid = " +

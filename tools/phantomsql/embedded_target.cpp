@@ -1,5 +1,6 @@
 // An embedded data directory as a target: SQL runs in this process.
 
+#include "report_text.hpp"
 #include "target.hpp"
 
 #include <phantomdb/sql/instance.hpp>
@@ -11,21 +12,10 @@ namespace {
 
 namespace sql = phantomdb::sql;
 
-report report_of(phantomdb::error const& e) {
-    report made;
-    made.code = std::string(e.code.view());
-    made.message = e.message;
-    made.detail = e.detail;
-    made.hint = e.hint;
-    made.context = e.context;
-    made.position = e.position;
-    return made;
-}
-
 /// Passes what the session produces to a receiver, as text.
-class text_sink final : public sql::result_sink {
+class receiver_sink final : public sql::result_sink {
 public:
-    text_sink(sql::session const& session, receiver& to) : session_(session), to_(to) {}
+    receiver_sink(sql::session const& session, receiver& to) : session_(session), to_(to) {}
 
     void begin_rows(std::vector<sql::result_column> const& columns) override {
         columns_ = columns;
@@ -92,7 +82,7 @@ public:
           session_(*store_, options(database)) {}
 
     void run(std::string_view script, receiver& to) override {
-        text_sink sink(session_, to);
+        receiver_sink sink(session_, to);
         try {
             session_.run(script, sink);
         } catch (phantomdb::error const& e) {
@@ -102,7 +92,15 @@ public:
     void cancel() override { session_.cancel(); }
     char transaction_status() const override { return static_cast<char>(session_.status()); }
     std::string database() const override { return database_; }
+    std::vector<notification> take_notifications() override {
+        std::vector<notification> list;
+        for (auto const& one : session_.take_notifications()) list.push_back({one->sender, one->channel, one->payload});
+        return list;
+    }
+    bool needs_working_directory() const override { return !directory_.empty() && !directory_.starts_with('/'); }
     std::string description() const override {
+        if (directory_.empty())
+            return "You are using database \"" + database_ + "\" in memory; it ends with this shell.";
         return "You are using database \"" + database_ + "\" in the directory \"" + directory_ + "\".";
     }
     std::unique_ptr<target> reconnect(std::string const& database) const override {
@@ -134,6 +132,11 @@ std::unique_ptr<target> open_embedded(std::string const& directory, std::string 
     } catch (phantomdb::error const& e) {
         throw report_of(e);
     }
+}
+
+std::unique_ptr<target> open_in_memory() {
+    return std::make_unique<embedded_target>(std::make_shared<sql::instance>(sql::instance::in_memory()), "",
+                                             "postgres");
 }
 
 }  // namespace phantomsql

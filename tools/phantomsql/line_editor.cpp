@@ -2,11 +2,15 @@
 
 #include "line_editor.hpp"
 
+#include "text_width.hpp"
+#include "words.hpp"
+
 #include <poll.h>
 #include <sys/eventfd.h>
 #include <unistd.h>
 
-#include <cctype>
+#include <fcntl.h>
+#include <algorithm>
 #include <cerrno>
 #include <csignal>
 #include <cstdint>
@@ -20,7 +24,10 @@
 namespace phantomsql {
 namespace {
 
-std::function<std::vector<std::string>()> complete_from;
+constexpr int history_entries = 2000, news_interval_ms = 250;
+constexpr char saved_line_end = '\x01';  // the file has an entry a line, as psql's
+
+editor_hooks active_hooks;
 int const interrupts = ::eventfd(0, EFD_NONBLOCK | EFD_CLOEXEC);
 bool cut_short = false;
 
@@ -30,12 +37,20 @@ void on_interrupt(int) {
     [[maybe_unused]] auto const written = ::write(interrupts, &one, sizeof one);
 }
 
+void show_news() {
+    std::string const lines = active_hooks.news();
+    if (lines.empty()) return;
+    rl_clear_visible_line();
+    std::fputs(lines.c_str(), stdout);
+    rl_forced_update_display();
+}
+
 /// The next byte that is typed. An interrupt is looked at here alone, never amid readline's work: it leaves a search or a question
 /// first, as ^G does, and then ends the line with nothing in it.
 int next_byte(std::FILE* from) {
     for (;;) {
         pollfd waiting[]{{::fileno(from), POLLIN, 0}, {interrupts, POLLIN, 0}};
-        if (!cut_short && ::poll(waiting, 2, -1) < 0) {
+        if (!cut_short && ::poll(waiting, 2, news_interval_ms) < 0) {
             if (errno != EINTR) return EOF;
             rl_check_signals();  // the window has another size
             continue;
@@ -47,7 +62,10 @@ int next_byte(std::FILE* from) {
             rl_replace_line("", 0);
             return '\n';
         }
-        if (waiting[0].revents == 0) continue;
+        if (waiting[0].revents == 0) {
+            if (RL_ISSTATE(RL_STATE_READCMD)) show_news();
+            continue;
+        }
         unsigned char byte = 0;
         ssize_t const n = ::read(waiting[0].fd, &byte, 1);
         if (n == 1) return byte;
@@ -55,49 +73,79 @@ int next_byte(std::FILE* from) {
     }
 }
 
-char* next_match(char const* text, int again) {
-    static std::vector<std::string> matches;
-    static std::size_t at = 0;
-    if (again == 0) {
-        matches.clear();
-        at = 0;
-        std::string prefix(text);
-        bool upper = !prefix.empty() && std::isupper(static_cast<unsigned char>(prefix.back())) != 0;
-        auto offer = [&](std::string const& word, bool keyword) {
-            if (word.size() < prefix.size() || strncasecmp(word.c_str(), prefix.c_str(), prefix.size()) != 0) return;
-            std::string shown = word;
-            if (keyword && upper) {
-                for (char& c : shown) c = static_cast<char>(std::toupper(static_cast<unsigned char>(c)));
-            }
-            matches.push_back(shown);
-        };
-        for (auto const& word : complete_from()) offer(word, false);
-        for (auto const& word : sql_keywords()) offer(word, true);
-    }
-    return at < matches.size() ? strdup(matches[at++].c_str()) : nullptr;
+std::string common_beginning(std::vector<std::string> const& words) {
+    std::string const& first = words[0];
+    auto end = first.end();
+    for (std::string const& word : words) end = std::mismatch(first.begin(), end, word.begin(), word.end()).first;
+    while (end != first.begin() && end != first.end() && (*end & 0xc0) == 0x80) --end;
+    return {first.begin(), end};
 }
 
-char** completions(char const* text, int, int) {
-    rl_attempted_completion_over = 1;
-    return rl_completion_matches(text, next_match);
+void list_choices(std::vector<std::string> words) {
+    char no_prefix[] = "";
+    std::vector<char*> list{no_prefix};
+    std::size_t widest = 0;
+    for (std::string& word : words) {
+        word = on_one_line(word);
+        widest = std::max(widest, display_width(word));
+        list.push_back(word.data());
+    }
+    list.push_back(nullptr);
+    rl_display_match_list(list.data(), static_cast<int>(words.size()), static_cast<int>(widest));
+    rl_forced_update_display();
+}
+
+/// In the place of readline's completion, which has its own idea of where a word begins.
+int on_tab(int, int) {
+    std::string const line(rl_line_buffer, static_cast<std::size_t>(rl_end));
+    auto const cursor = static_cast<std::size_t>(rl_point);
+    if (trimmed(line.substr(0, cursor)).empty()) {
+        rl_insert_text("    ");
+        return 0;
+    }
+    line_choices const choices = active_hooks.complete(line, cursor);
+    if (choices.words.empty()) return rl_ding();
+    std::string text = common_beginning(choices.words);
+    if (choices.words.size() == 1) {
+        if (choices.adds_blank && cursor == line.size()) text += ' ';
+    } else if (text.size() <= cursor - choices.from) {
+        text = choices.favourite;
+    }
+    if (text.empty()) {
+        list_choices(choices.words);
+        return 0;
+    }
+    rl_delete_text(static_cast<int>(choices.from), rl_point);
+    rl_point = static_cast<int>(choices.from);
+    rl_insert_text(text.c_str());
+    return 0;
+}
+
+bool may_hold_password(std::string const& statement) {
+    std::string const text = lowered(statement);
+    return text.find_first_of("'$", text.find("password")) != text.npos;
 }
 
 }  // namespace
 
-line_editor::line_editor(std::string history_file, std::function<std::vector<std::string>()> words)
-    : history_file_(std::move(history_file)) {
-    complete_from = std::move(words);
+line_editor::line_editor(std::string history_file, editor_hooks hooks) : history_file_(std::move(history_file)) {
+    active_hooks = std::move(hooks);
     rl_readline_name = "phantomsql";
-    rl_attempted_completion_function = completions;
-    rl_completer_word_break_characters = const_cast<char*>(" \t\n\"'`@$><=;|&{(,)+-*/.");
+    rl_bind_key_in_map('\t', on_tab, emacs_standard_keymap);
+    rl_bind_key_in_map('\t', on_tab, vi_insertion_keymap);
+    rl_sort_completion_matches = 0;
     rl_catch_signals = 0;
     rl_getc_function = next_byte;
     if (!history_file_.empty()) read_history(history_file_.c_str());
-    stifle_history(2000);
+    stifle_history(history_entries);
+    for (int entry = 0; entry < history_length; ++entry) {
+        char* const text = history_list()[entry]->line;
+        std::replace(text, text + std::strlen(text), saved_line_end, '\n');
+    }
 }
 
 line_editor::~line_editor() {
-    if (!history_file_.empty()) write_history(history_file_.c_str());
+    if (!history_file_.empty()) history_truncate_file(history_file_.c_str(), history_entries);
 }
 
 std::optional<std::string> line_editor::read(std::string const& prompt) {
@@ -120,30 +168,22 @@ std::optional<std::string> line_editor::read(std::string const& prompt) {
 void line_editor::remember(std::string const& statement) {
     if (statement.empty()) return;
     HIST_ENTRY const* last = history_length > 0 ? history_get(history_base + history_length - 1) : nullptr;
-    if (last == nullptr || statement != last->line) add_history(statement.c_str());
+    if (last != nullptr && statement == last->line) return;
+    add_history(statement.c_str());
+    if (history_file_.empty() || may_hold_password(statement)) return;
+    // Appended, so that shells side by side keep each other's entries.
+    int const file = ::open(history_file_.c_str(), O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0600);
+    if (file < 0) return;
+    std::string entry = statement + '\n';
+    std::replace(entry.begin(), entry.end() - 1, '\n', saved_line_end);
+    [[maybe_unused]] auto const written = ::write(file, entry.data(), entry.size());
+    ::close(file);
 }
 
-std::vector<std::string> const& sql_keywords() {
-    static std::vector<std::string> const words{
-        "add",        "all",       "alter",     "analyze",   "and",          "any",
-        "as",         "asc",       "begin",     "between",   "by",           "cascade",
-        "case",       "cast",      "check",     "column",    "commit",       "conflict",
-        "constraint", "copy",      "create",    "cross",     "current_date", "current_timestamp",
-        "database",   "default",   "delete",    "desc",      "distinct",     "do",
-        "drop",       "else",      "end",       "except",    "exists",       "explain",
-        "false",      "fetch",     "filter",    "first",     "for",          "foreign",
-        "from",       "full",      "group",     "having",    "if",           "ilike",
-        "in",         "index",     "inner",     "insert",    "intersect",    "interval",
-        "into",       "is",        "join",      "key",       "last",         "lateral",
-        "left",       "like",      "limit",     "not",       "nothing",      "null",
-        "nulls",      "offset",    "on",        "or",        "order",        "outer",
-        "over",       "partition", "primary",   "recursive", "references",   "rename",
-        "reset",      "restrict",  "returning", "right",     "rollback",     "row",
-        "rows",       "savepoint", "schema",    "select",    "sequence",     "set",
-        "show",       "table",     "then",      "to",        "transaction",  "true",
-        "truncate",   "union",     "unique",    "update",    "using",        "vacuum",
-        "values",     "view",      "when",      "where",     "window",       "with"};
-    return words;
+std::string line_editor::history() {
+    std::string text;
+    for (int entry = 0; entry < history_length; ++entry) text.append(history_list()[entry]->line).append("\n");
+    return text;
 }
 
 }  // namespace phantomsql

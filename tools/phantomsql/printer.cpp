@@ -1,29 +1,14 @@
-// Results as a table, as CSV or as JSON.
-
 #include "printer.hpp"
 
-#include <boost/json.hpp>
+#include "words.hpp"
+
+#include <boost/json/serialize.hpp>
+#include <boost/json/string.hpp>
 
 #include <algorithm>
-#include <cwchar>
 
 namespace phantomsql {
 namespace {
-
-/// Decodes one UTF-8 character at `at` and moves behind it. Bad bytes stand for themselves.
-char32_t next_character(std::string_view text, std::size_t& at) {
-    auto byte = static_cast<unsigned char>(text[at++]);
-    int more = byte >= 0xf0 ? 3 : byte >= 0xe0 ? 2 : byte >= 0xc0 ? 1 : 0;
-    char32_t c = more == 3 ? byte & 0x07u : more == 2 ? byte & 0x0fu : more == 1 ? byte & 0x1fu : byte;
-    for (; more > 0 && at < text.size(); --more) c = c << 6 | (static_cast<unsigned char>(text[at++]) & 0x3fu);
-    return c;
-}
-
-std::string padded(std::string_view text, std::size_t width, bool right) {
-    std::size_t shown = display_width(text);
-    std::string blanks(width > shown ? width - shown : 0, ' ');
-    return right ? blanks + std::string(text) : std::string(text) + blanks;
-}
 
 /// JSON has no word for what is not a number, nor for what is infinite.
 bool is_json_number(std::string_view text) { return text.find_first_of("Ny") == text.npos; }
@@ -36,179 +21,137 @@ std::string csv_field(std::string_view text) {
     return quoted + "\"";
 }
 
-/// A column's name, on one line.
-std::string heading(std::string_view name) {
-    std::string made;
-    for (auto const& line : lines_of(name)) made += (made.empty() ? "" : " ") + line;
-    return made;
+std::string json_string(std::string const& text) { return boost::json::serialize(boost::json::string(text)); }
+
+/// Text that stays text in HTML and, with backslashes before Markdown's signs, in a cell of Markdown.
+std::string marked_up(std::string_view text, bool is_markdown) {
+    std::string escaped;
+    auto const lines = lines_of(text);
+    for (std::string const& line : lines) {
+        if (&line != lines.data()) escaped += "<br>";
+        for (std::size_t at = 0; at < line.size(); ++at) {
+            char const c = line[at];
+            auto const is_letter = [&](std::size_t place) {
+                return line[place] != '_' && is_variable_name({&line[place], 1});
+            };
+            bool const joins_words = c == '_' && at > 0 && is_letter(at - 1) && is_letter(at + 1);
+            if (is_markdown && !joins_words && std::string_view("\\|*_`[]~").find(c) != text.npos) escaped += '\\';
+            escaped += c == '&' ? "&amp;" : c == '<' ? "&lt;" : c == '>' ? "&gt;" : std::string_view(&c, 1);
+        }
+    }
+    return escaped;
 }
 
 }  // namespace
 
-std::vector<std::string> lines_of(std::string_view text) {
-    std::vector<std::string> lines(1);
-    for (std::size_t at = 0; at < text.size();) {
-        std::size_t const from = at;
-        char32_t const c = next_character(text, at);
-        std::string& line = lines.back();
-        char escaped[8];
-        if (c == '\n') lines.emplace_back();
-        else if (c == '\t') line.append(8 - display_width(line) % 8, ' ');
-        else if (c == '\r') line += "\\r";
-        else if (c < 0x20 || c == 0x7f) {
-            std::snprintf(escaped, sizeof escaped, "\\x%02X", static_cast<unsigned>(c));
-            line += escaped;
-        } else if (c >= 0x80 && c < 0xa0) {
-            std::snprintf(escaped, sizeof escaped, "\\u%04X", static_cast<unsigned>(c));
-            line += escaped;
-        } else {
-            line.append(text, from, at - from);
-        }
-    }
-    return lines;
+std::optional<output_format> find_format(std::string const& name) {
+    auto const entry = std::find(std::begin(format_names), std::end(format_names),
+                                 name == "aligned" ? "table"
+                                 : name == "md"    ? "markdown"
+                                                   : name);
+    if (entry == std::end(format_names)) return {};
+    return static_cast<output_format>(entry - format_names);
 }
 
-std::size_t display_width(std::string_view text) {
-    std::size_t width = 0;
-    for (std::size_t at = 0; at < text.size();) {
-        int columns = wcwidth(static_cast<wchar_t>(next_character(text, at)));
-        if (columns > 0) width += static_cast<std::size_t>(columns);
-    }
-    return width;
+output_format format_of_file(std::string const& name) {
+    std::size_t const point = name.rfind('.');
+    if (point == name.npos || name.starts_with('|')) return output_format::table;
+    return find_format(lowered(name.substr(point + 1))).value_or(output_format::table);
 }
 
-void printer::begin(std::vector<result_column> const& columns, std::string const& title) {
-    columns_ = columns;
-    title_ = title;
-    rows_.clear();
+std::string row_count_line(std::size_t rows) {
+    return "(" + std::to_string(rows) + (rows == 1 ? " row)\n" : " rows)\n");
+}
+
+std::string json_members(std::vector<result_column> const& columns, std::vector<cell> const& cells) {
+    std::string line;
+    for (std::size_t c = 0; c < cells.size(); ++c) {
+        line += (c == 0 ? "" : ", ") + json_string(columns[c].name) + ": ";
+        json_form const form = columns[c].in_json;
+        if (!cells[c]) line += "null";
+        else if (form == json_form::boolean) line += *cells[c] == "t" ? "true" : "false";
+        else if (form == json_form::json || (form == json_form::number && is_json_number(*cells[c]))) line += *cells[c];
+        else line += json_string(*cells[c]);
+    }
+    return line;
+}
+
+std::string printer::separated(std::vector<cell> const& cells) const {
+    bool const is_csv = options_.format == output_format::csv;
+    std::string line;
+    for (std::size_t c = 0; c < cells.size(); ++c) {
+        if (c > 0) line += is_csv ? "," : options_.field_separator.c_str();
+        if (!is_csv) line += cells[c].value_or(options_.null_text);
+        else if (cells[c]) line += csv_field(*cells[c]);
+    }
+    return line + "\n";
+}
+
+std::string printer::html_row(std::vector<cell> const& cells, std::string const& tag) const {
+    std::string line = "  <tr>";
+    for (std::size_t c = 0; c < cells.size(); ++c)
+        line += "<" + tag + (result_.columns[c].right_aligned ? " align=\"right\">" : ">") +
+                marked_up(cells[c].value_or(options_.null_text), false) + "</" + tag + ">";
+    return line + "</tr>\n";
+}
+
+void printer::begin(std::vector<result_column> const& columns) {
+    result_ = {columns, {}};
     count_ = 0;
-    if (options_.format == output_format::csv && !options_.tuples_only && !options_.expanded) {
-        std::string line;
-        for (std::size_t c = 0; c < columns_.size(); ++c) line += (c == 0 ? "" : ",") + csv_field(columns_[c].name);
-        write(line + "\n");
-    }
-    if (options_.format == output_format::json) write("[");
+    output_format const format = options_.format;
+    if (format == output_format::json) write_("[");
+    if (format == output_format::html) write_("<table>\n");
+    if (options_.tuples_only) return;
+    std::vector<cell> names;
+    for (auto const& column : columns) names.emplace_back(column.name);
+    if ((format == output_format::csv || format == output_format::unaligned) && !options_.expanded)
+        write_(separated(names));
+    if (format != output_format::html) return;
+    if (!options_.title.empty()) write_("  <caption>" + marked_up(options_.title, false) + "</caption>\n");
+    write_(html_row(names, "th"));
 }
 
 void printer::row(std::vector<cell> const& cells) {
     ++count_;
     switch (options_.format) {
-        case output_format::table: rows_.push_back(cells); return;
-        case output_format::csv: {
-            std::string line;
-            for (std::size_t c = 0; c < cells.size(); ++c) {
-                if (options_.expanded)
-                    line += csv_field(columns_[c].name) + "," + (cells[c] ? csv_field(*cells[c]) : "") + "\n";
-                else line += (c == 0 ? "" : ",") + (cells[c] ? csv_field(*cells[c]) : std::string());
-            }
-            write(options_.expanded ? line : line + "\n");
+        case output_format::csv:
+        case output_format::unaligned:
+            if (!options_.expanded) return write_(separated(cells));
+            for (std::size_t c = 0; c < cells.size(); ++c) write_(separated({result_.columns[c].name, cells[c]}));
             return;
-        }
-        case output_format::json: {
-            std::string line = count_ == 1 ? "\n  {" : ",\n  {";
-            for (std::size_t c = 0; c < cells.size(); ++c) {
-                line += (c == 0 ? "" : ", ") + boost::json::serialize(boost::json::string(columns_[c].name)) + ": ";
-                json_form const form = columns_[c].in_json;
-                if (!cells[c]) line += "null";
-                else if (form == json_form::boolean) line += *cells[c] == "t" ? "true" : "false";
-                else if (form == json_form::json || (form == json_form::number && is_json_number(*cells[c])))
-                    line += *cells[c];
-                else line += boost::json::serialize(boost::json::string(*cells[c]));
-            }
-            write(line + "}");
-            return;
-        }
+        case output_format::json:
+            return write_((count_ == 1 ? "\n  {" : ",\n  {") + json_members(result_.columns, cells) + "}");
+        case output_format::html: return write_(html_row(cells, "td"));
+        default: result_.rows.push_back(cells);
     }
 }
 
 void printer::end() {
-    if (options_.format == output_format::json) write(count_ == 0 ? "]\n" : "\n]\n");
-    if (options_.format == output_format::table) options_.expanded ? print_expanded() : print_table();
-    rows_.clear();
+    switch (options_.format) {
+        case output_format::table: return print_table(result_, options_, write_);
+        case output_format::chart: return print_chart(result_, options_, write_);
+        case output_format::markdown: return print_markdown();
+        case output_format::json: return write_(count_ == 0 ? "]\n" : "\n]\n");
+        case output_format::html: return write_("</table>\n");
+        case output_format::unaligned:
+            return write_(options_.count && !options_.tuples_only && !options_.expanded ? row_count_line(count_) : "");
+        case output_format::csv: return;
+    }
 }
 
-void printer::print_table() const {
-    std::vector<std::size_t> widths;
-    for (auto const& c : columns_) widths.push_back(display_width(heading(c.name)));
-    for (auto const& row : rows_) {
-        for (std::size_t c = 0; c < row.size(); ++c) {
-            for (auto const& line : lines_of(row[c] ? std::string_view(*row[c]) : options_.null_text)) {
-                widths[c] = std::max(widths[c], display_width(line));
-            }
-        }
+void printer::print_markdown() const {
+    std::vector<std::string> lines(result_.rows.size() + 2, "|");
+    for (std::size_t c = 0; c < result_.columns.size(); ++c) {
+        bool const right = result_.columns[c].right_aligned;
+        std::vector<std::string> texts{marked_up(result_.columns[c].name, true), {}};
+        for (auto const& cells : result_.rows) texts.push_back(marked_up(cells[c].value_or(options_.null_text), true));
+        std::size_t width = 3;
+        for (std::string const& text : texts) width = std::max(width, std::min<std::size_t>(display_width(text), 60));
+        texts[1] = std::string(width - 1, '-') + (right ? ':' : '-');
+        for (std::size_t r = 0; r < lines.size(); ++r) lines[r] += " " + padded(texts[r], width, right) + " |";
     }
-    if (!options_.tuples_only) {
-        if (!title_.empty()) {
-            std::size_t whole = columns_.empty() ? 0 : columns_.size() - 1;
-            for (std::size_t w : widths) whole += w + 2;
-            std::size_t shown = display_width(title_);
-            write(std::string(whole > shown ? (whole - shown) / 2 : 0, ' ') + title_ + "\n");
-        }
-        std::string names, rule;
-        for (std::size_t c = 0; c < columns_.size(); ++c) {
-            std::string const name = heading(columns_[c].name);
-            std::size_t blank = widths[c] - display_width(name);
-            names +=
-                (c == 0 ? " " : "| ") + std::string(blank / 2, ' ') + name + std::string(blank - blank / 2, ' ') + " ";
-            rule += (c == 0 ? "" : "+") + std::string(widths[c] + 2, '-');
-        }
-        write(names + "\n" + rule + "\n");
-    }
-    for (auto const& row : rows_) {
-        std::vector<std::vector<std::string>> cells;
-        std::size_t height = 1;
-        for (auto const& value : row) {
-            cells.push_back(lines_of(value ? std::string_view(*value) : options_.null_text));
-            height = std::max(height, cells.back().size());
-        }
-        for (std::size_t h = 0; h < height; ++h) {
-            std::string line;
-            for (std::size_t c = 0; c < cells.size(); ++c) {
-                bool last = c + 1 == cells.size();
-                std::string_view text = h < cells[c].size() ? cells[c][h] : std::string_view();
-                bool continues = h + 1 < cells[c].size();
-                std::string shown = padded(text, widths[c], columns_[c].right_aligned);
-                if (last && !continues && !columns_[c].right_aligned) shown = std::string(text);
-                line += (c == 0 ? " " : "| ") + shown;
-                if (continues) line += "+";
-                else if (!last) line += " ";
-            }
-            write(line + "\n");
-        }
-    }
-    if (!options_.tuples_only && options_.count)
-        write("(" + std::to_string(rows_.size()) + (rows_.size() == 1 ? " row)\n\n" : " rows)\n\n"));
-}
-
-void printer::print_expanded() const {
-    std::size_t names = 0, values = 0;
-    for (auto const& c : columns_) names = std::max(names, display_width(heading(c.name)));
-    for (auto const& row : rows_) {
-        for (auto const& value : row) {
-            for (auto const& line : lines_of(value ? std::string_view(*value) : options_.null_text)) {
-                values = std::max(values, display_width(line));
-            }
-        }
-    }
-    if (rows_.empty() && !options_.tuples_only) write("(0 rows)\n");
-    std::size_t number = 0;
-    for (auto const& row : rows_) {
-        if (!options_.tuples_only) {
-            std::string head = "-[ RECORD " + std::to_string(++number) + " ]";
-            std::size_t whole = names + 3 + values;
-            if (head.size() <= names + 1) head += std::string(names + 1 - head.size(), '-') + "+";
-            if (head.size() < whole) head += std::string(whole - head.size(), '-');
-            write(head + "\n");
-        }
-        for (std::size_t c = 0; c < row.size(); ++c) {
-            bool first = true;
-            for (auto const& line : lines_of(row[c] ? std::string_view(*row[c]) : options_.null_text)) {
-                write(padded(first ? heading(columns_[c].name) : std::string(), names, false) + " | " + line + "\n");
-                first = false;
-            }
-        }
-    }
-    write("\n");
+    for (std::size_t r = options_.tuples_only ? 2 : 0; r < lines.size(); ++r) write_(lines[r] + "\n");
+    write_("\n");
 }
 
 }  // namespace phantomsql

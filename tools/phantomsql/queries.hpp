@@ -30,6 +30,26 @@ inline void query(target& in, std::string const& text, row_sink const& row, text
     in.run(text, to);
 }
 
+inline std::vector<std::vector<cell>> fetch(target& from, std::string const& text) {
+    std::vector<std::vector<cell>> rows;
+    query(from, text, [&](std::vector<cell> const& cells) { rows.push_back(cells); });
+    return rows;
+}
+
+/// Runs `work` in a transaction, or under a savepoint of the user's: a failure leaves no trace, and the user's transaction goes on.
+inline void all_or_nothing(target& in, std::function<void()> const& work) {
+    bool const is_nested = in.transaction_status() != 'I';
+    query(in, is_nested ? "SAVEPOINT phantomsql" : "BEGIN", {});
+    try {
+        work();
+    } catch (...) {
+        if (in.transaction_status() != 'I')
+            query(in, is_nested ? "ROLLBACK TO phantomsql; RELEASE phantomsql" : "ROLLBACK", {});
+        throw;
+    }
+    query(in, is_nested ? "RELEASE phantomsql" : "COMMIT", {});
+}
+
 /// The condition that the schema `n` is not the system's.
 inline constexpr char const* users_schema =
     " n.nspname NOT LIKE 'pg\\_%' AND n.nspname NOT IN ('information_schema', 'phantom') ";

@@ -1,8 +1,10 @@
 // A server as a target, through libpq.
 
 #include "target.hpp"
+#include "words.hpp"
 
 #include <libpq-fe.h>
+#include <unistd.h>
 
 #include <cstdlib>
 
@@ -13,12 +15,6 @@ struct result_release {
     void operator()(PGresult* r) const { PQclear(r); }
 };
 using result = std::unique_ptr<PGresult, result_release>;
-
-std::string trimmed(char const* text) {
-    std::string made = text == nullptr ? "" : text;
-    while (!made.empty() && (made.back() == '\n' || made.back() == ' ')) made.pop_back();
-    return made;
-}
 
 report report_of(PGresult const* from) {
     auto field = [&](int code) {
@@ -48,15 +44,17 @@ bool is_number(Oid type) {
 
 class server_target final : public target {
 public:
-    explicit server_target(std::string url) : url_(std::move(url)) {
-        char const* keys[] = {"dbname", "fallback_application_name", "client_encoding", nullptr};
-        char const* values[] = {url_.c_str(), "phantomsql", "UTF8", nullptr};
-        adopt(PQconnectdbParams(keys, values, 1));
-    }
-    server_target(std::string url, std::string const& database) : url_(std::move(url)) {
-        char const* keys[] = {"dbname", "dbname", "fallback_application_name", "client_encoding", nullptr};
-        char const* values[] = {url_.c_str(), database.c_str(), "phantomsql", "UTF8", nullptr};
-        adopt(PQconnectdbParams(keys, values, 1));
+    /// An empty database or password leaves it to the URL. A password that is missing is asked for at a terminal.
+    server_target(std::string url, std::string const& database, std::string password)
+        : url_(std::move(url)), password_(std::move(password)) {
+        PGconn* attempt = log_in(database);
+        if (PQstatus(attempt) != CONNECTION_OK && PQconnectionNeedsPassword(attempt) != 0 && isatty(0) != 0) {
+            if (char const* const typed = getpass(("Password for user " + std::string(PQuser(attempt)) + ": ").c_str()))
+                password_ = typed;
+            PQfinish(attempt);
+            attempt = log_in(database);
+        }
+        adopt(attempt);
     }
     ~server_target() override {
         PQfreeCancel(cancel_);
@@ -113,10 +111,25 @@ public:
                "\" on host \"" + (host == nullptr ? "" : host) + "\" at port \"" + PQport(connection_) + "\".";
     }
     std::unique_ptr<target> reconnect(std::string const& database) const override {
-        return std::make_unique<server_target>(url_, database);
+        return std::make_unique<server_target>(url_, database, password_);
+    }
+    std::vector<notification> take_notifications() override {
+        receiver_ = nullptr;
+        PQconsumeInput(connection_);
+        std::vector<notification> list;
+        while (PGnotify* const one = PQnotifies(connection_)) {
+            list.push_back({one->be_pid, one->relname, one->extra});
+            PQfreemem(one);
+        }
+        return list;
     }
 
 private:
+    PGconn* log_in(std::string const& database) const {
+        char const* keys[] = {"dbname", "dbname", "password", "fallback_application_name", "client_encoding", nullptr};
+        char const* values[] = {url_.c_str(), database.c_str(), password_.c_str(), "phantomsql", "UTF8", nullptr};
+        return PQconnectdbParams(keys, values, 1);
+    }
     void adopt(PGconn* made) {
         connection_ = made;
         if (PQstatus(connection_) != CONNECTION_OK) {
@@ -133,6 +146,7 @@ private:
             [](void* self, PGresult const* said) {
                 auto* me = static_cast<server_target*>(self);
                 if (me->receiver_ != nullptr) me->receiver_->notice(report_of(said));
+                else me->last_words_ = report_of(said).message;
             },
             this);
     }
@@ -141,6 +155,7 @@ private:
         lost.severity = "FATAL";
         lost.code = "08006";
         lost.message = trimmed(PQerrorMessage(connection_));
+        lost.detail = last_words_;
         throw lost;
     }
     static void begin(PGresult const* r, receiver& to) {
@@ -187,7 +202,8 @@ private:
         }
     }
 
-    std::string url_;
+    std::string url_, password_;
+    std::string last_words_;  ///< what the server said between statements, as when it ended the session
     PGconn* connection_ = nullptr;
     PGcancel* cancel_ = nullptr;
     receiver* receiver_ = nullptr;
@@ -195,6 +211,8 @@ private:
 
 }  // namespace
 
-std::unique_ptr<target> connect_to_server(std::string const& url) { return std::make_unique<server_target>(url); }
+std::unique_ptr<target> connect_to_server(std::string const& url) {
+    return std::make_unique<server_target>(url, "", "");
+}
 
 }  // namespace phantomsql

@@ -1,75 +1,120 @@
-/// @file Defines `shell`: runs statements and backslash commands against a target and prints what comes back.
+/// @file Defines `shell`: runs statements and backslash commands against a target and prints what comes back. Start with `feed`;
+/// commands.cpp lists the commands.
 #pragma once
 
 #include "printer.hpp"
+#include "result_stream.hpp"
 #include "statement_splitter.hpp"
 #include "target.hpp"
+#include "words.hpp"
 
-#include <csignal>
+#include <atomic>
+#include <functional>
 #include <iosfwd>
 #include <memory>
 #include <string>
+#include <utility>
 #include <vector>
 
 namespace phantomsql {
 
 /// How a run ended, as a process exit status.
-enum class outcome : int { fine = 0, failed = 3, lost = 2 };
+enum class outcome : int { fine = 0, misused = 1, lost = 2, failed = 3, findings = 4 };
 
+/// Gives a variable another value until the end of a scope.
+template <class Value>
+class scoped_value {
+public:
+    scoped_value(Value& variable, Value value)
+        : variable_(variable), outer_(std::exchange(variable, std::move(value))) {}
+    ~scoped_value() { variable_ = std::move(outer_); }
+    scoped_value(scoped_value const&) = delete;
+    scoped_value& operator=(scoped_value const&) = delete;
+
+private:
+    Value& variable_;
+    Value outer_;
+};
+
+/// An open \if.
+struct script_branch {
+    enum class phase { running, searching, done };
+    phase state = phase::done;
+    bool has_else = false;
+};
+
+/// What belongs to one source of lines: the prompt, a file, a -c.
+struct input_state {
+    std::string name;  ///< of the file
+    std::size_t line_number = 0;
+    std::string source;                 ///< "file.sql:12: " before messages
+    std::istream* copy_rows = nullptr;  ///< where COPY … FROM STDIN reads: on in a script, the standard input with -c
+    bool is_interactive = false;
+    int depth = 0;
+    std::string buffer;  ///< the statement so far
+    statement_splitter splitter, skipping_splitter;
+    std::vector<script_branch> branches;
+
+    bool is_skipping() const { return !branches.empty() && branches.back().state != script_branch::phase::running; }
+};
+
+/// For one thread, but for `cancel`.
 class shell {
 public:
-    shell(std::unique_ptr<target> to, print_options options) : target_(std::move(to)), options_(std::move(options)) {}
+    shell(std::unique_ptr<target> to, print_options printing) : options(std::move(printing)) { connect(std::move(to)); }
 
     bool quiet = false;          ///< no command tags
     bool stop_on_error = false;  ///< a script ends at its first error (-v ON_ERROR_STOP=1)
     bool timing = false;
+    bool is_leaving = false;  ///< set by a command: this input ends
+    print_options options;
+    result_stream results;
+    variable_set variables;
+    input_state input;
+    std::string last_statement;
+    std::string restriction_key;                       ///< of \restrict
+    std::function<void(std::string const&)> remember;  ///< puts text into the history; may be empty
 
-    /// Takes one line of input: keeps it, or runs what it completes. False: the user wants to leave.
-    bool feed(std::string const& line, bool interactive);
-    /// At the end of input: runs what is left, if anything.
-    void finish();
+    /// Takes lines of input: keeps them, or runs what they complete. False: the input is to end here.
+    bool feed(std::string const& lines);
     /// A whole file, or text given with -c (in which backslash commands work too).
     bool run_file(std::string const& path);
     bool run_text(std::string const& text);
 
+    /// Runs a statement and prints its result, or passes it to `to`. Prints its error and gives false if it fails.
+    bool execute(std::string const& statement);
+    bool execute(std::string const& statement, receiver& to);
+    /// Prints the `report` or `command_error` that `work` throws, the latter behind `name`, and gives false then.
+    bool attempt(std::string const& name, std::function<void()> const& work);
+    void complain(std::string const& message);
+    void tell(report const& said, std::string const& statement = {});
+    /// The lines that tell of notifications which have come.
+    std::string take_notifications();
+
+    /// Throws `command_error` for a wrong name, or a wrong value of ON_ERROR_STOP or QUIET.
+    void set_variable(std::string const& name, cell const& value);
+    /// Takes the statement that was begun; without one, gives the last.
+    std::string take_statement();
     /// Forgets a statement that was begun (Ctrl-C).
     void abandon();
     std::string prompt() const;
     outcome result() const { return result_; }
+
     target& connection() { return *target_; }
-    /// Goes up whenever names may have changed: completion fetches them again.
-    unsigned generation() const { return generation_; }
+    void connect(std::unique_ptr<target> to);
+    /// From a signal handler.
+    void cancel() { cancel_target_.load()->cancel(); }
 
 private:
-    class output;
-
-    bool command(std::string const& line);
+    bool feed_line(std::string line);
     bool run_script(std::istream& in, std::string const& name);
-    bool run_stream(std::istream& in, std::string const& name, std::istream& data);
-    bool execute(std::string const& statement);
-    bool copy(std::string const& arguments);
-    void describe(std::string const& pattern, bool wide);
-    void describe_one(std::string const& oid, std::string const& title, char kind, bool wide);
-    void list(std::string const& title, std::string const& query);
-    std::vector<std::vector<cell>> fetch(std::string const& query);
-    void print(report const& failed, std::string const& statement) const;
-    void complain(std::string const& message);
-    void change_database(std::string const& name);
-    void help() const;
+    bool run_stream(std::istream& in, std::string const& name, std::istream& copy_rows);
+    void fail(report const& failure, std::string const& statement);
 
     std::unique_ptr<target> target_;
-    print_options options_;
-    statement_splitter splitter_;
-    std::string buffer_;             ///< the statement so far
-    std::istream* input_ = nullptr;  ///< where COPY … FROM STDIN reads: on in a script, the standard input with -c
-    std::string source_;             ///< "file.sql:12: " before messages from a script
-    std::size_t line_number_ = 0;
-    int depth_ = 0;
+    std::atomic<target*> cancel_target_ = nullptr;
     outcome result_ = outcome::fine;
-    unsigned generation_ = 0;
+    std::size_t failures_ = 0;
 };
-
-/// Writes an error the way psql does: message, the line with a caret under the place, detail, hint.
-std::string format_report(report const& said, std::string const& statement, bool colour);
 
 }  // namespace phantomsql

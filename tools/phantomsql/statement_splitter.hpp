@@ -1,26 +1,37 @@
 /// @file Defines `statement_splitter`: finds where statements end while lines come in.
 #pragma once
 
+#include <strings.h>
+
 #include <string>
 #include <string_view>
 
 namespace phantomsql {
 
 /// Follows SQL's quoting: '…', E'…\'', "…", $tag$…$tag$, -- and nested /* */ comments, parentheses. A semicolon outside of all of
-/// them ends a statement; a backslash there begins a command.
+/// them ends a statement; a backslash there begins a command, and a colon may begin a variable. A body in
+/// BEGIN ATOMIC … END holds its semicolons.
 class statement_splitter {
 public:
     /// What `scan` met.
-    enum class stop { end_of_input, semicolon, backslash };
+    enum class stop { end_of_input, semicolon, backslash, colon };
 
-    /// Goes on at `text[at]`; leaves `at` behind the semicolon, at the backslash, or at the end.
+    /// Goes on at `text[at]`; leaves `at` behind the semicolon, at the backslash or colon, or at the end.
     stop scan(std::string_view text, std::size_t& at) {
         for (; at < text.size(); ++at) {
             char c = text[at];
             char next = at + 1 < text.size() ? text[at + 1] : '\0';
             switch (state_) {
                 case state::plain:
-                    if (c == '\'') {
+                    if (static_cast<unsigned char>(c) > ' ' && c != '\\' && !(c == '-' && next == '-') &&
+                        !(c == '/' && next == '*'))
+                        has_text_ = true;
+                    if (is_word(c)) {
+                        pass_word(text, at);
+                    } else if (c == ':') {
+                        if (next != ':') return stop::colon;
+                        ++at;
+                    } else if (c == '\'') {
                         bool escapes = at > 0 && (text[at - 1] == 'E' || text[at - 1] == 'e') &&
                                        (at < 2 || !is_word(text[at - 2]));
                         state_ = escapes ? state::escape_string : state::string;
@@ -38,7 +49,7 @@ public:
                         ++parentheses_;
                     } else if (c == ')' && parentheses_ > 0) {
                         --parentheses_;
-                    } else if (c == ';' && parentheses_ == 0) {
+                    } else if (c == ';' && parentheses_ == 0 && blocks_ == 0) {
                         ++at;
                         return stop::semicolon;
                     } else if (c == '\\') {
@@ -49,7 +60,7 @@ public:
                     if (c == '\'') state_ = state::plain;  // '' reopens at once
                     break;
                 case state::escape_string:
-                    if (c == '\\') ++at;
+                    if (c == '\\' || (c == '\'' && next == '\'')) ++at;
                     else if (c == '\'') state_ = state::plain;
                     break;
                 case state::identifier:
@@ -80,6 +91,9 @@ public:
 
     void reset() { *this = {}; }
 
+    /// Whether nothing but blanks and whole comments has come.
+    bool is_blank() const { return !has_text_ && state_ == state::plain; }
+
     /// The character a continuation prompt shows: what is still open.
     char open() const {
         switch (state_) {
@@ -99,6 +113,17 @@ private:
         return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') || c == '_' ||
                (c & 0x80) != 0;
     }
+    /// Leaves `at` at its last letter.
+    void pass_word(std::string_view text, std::size_t& at) {
+        std::size_t const from = at;
+        while (at + 1 < text.size() && is_word(text[at + 1])) ++at;
+        auto const is = [&](std::string_view keyword) {
+            return at + 1 - from == keyword.size() && strncasecmp(&text[from], keyword.data(), keyword.size()) == 0;
+        };
+        if ((after_begin_ && is("atomic") && parentheses_ == 0) || (blocks_ > 0 && is("case"))) ++blocks_;
+        if (blocks_ > 0 && is("end")) --blocks_;
+        after_begin_ = is("begin");
+    }
     bool open_dollar(std::string_view text, std::size_t& at) {
         std::size_t end = at + 1;
         while (end < text.size() && is_word(text[end])) ++end;
@@ -110,7 +135,8 @@ private:
     }
 
     state state_ = state::plain;
-    int depth_ = 0, parentheses_ = 0;
+    int depth_ = 0, parentheses_ = 0, blocks_ = 0;
+    bool has_text_ = false, after_begin_ = false;
     std::string tag_;
 };
 

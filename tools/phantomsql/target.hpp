@@ -28,6 +28,11 @@ struct report {
     int position = 0;  ///< character in the text that was sent, from 1; 0 unknown
 };
 
+struct notification {
+    int sender = 0;
+    std::string channel, payload;
+};
+
 /// Receives what statements produce, in order.
 class receiver {
 public:
@@ -52,11 +57,16 @@ public:
     virtual std::string database() const = 0;
     virtual std::string description() const = 0;  ///< for \conninfo
     virtual std::unique_ptr<target> reconnect(std::string const& database) const = 0;
+    /// What NOTIFY has sent since the last call. Does not wait.
+    virtual std::vector<notification> take_notifications() = 0;
+    virtual bool needs_working_directory() const { return false; }
 };
 
 /// Opens a directory (created if it is not there) or connects to a postgresql:// URL or key=value string.
 /// Throws `report`.
 std::unique_ptr<target> open_embedded(std::string const& directory, std::string const& database);
 std::unique_ptr<target> connect_to_server(std::string const& url);
+/// An empty database that ends with the process.
+std::unique_ptr<target> open_in_memory();
 
 }  // namespace phantomsql

@@ -3,6 +3,7 @@
 #include <phantomdb/sql/define/enumeration.hpp>
 #include <phantomdb/sql/define/stored_settings.hpp>
 #include <phantomdb/sql/parse/source_text.hpp>
+#include <phantomdb/sql/parse/statement_words.hpp>
 #include <phantomdb/sql/parse/types.hpp>
 #include <phantomdb/sql/routine/invoke.hpp>
 #include <phantomdb/sql/routine/triggers.hpp>
@@ -466,7 +467,7 @@ std::string run_utility(session_core& session, prepared_statement const& prepare
     if (kind == "CallStmt") return pl::run_call(session, prepared, parameters, sink);
     if (auto tag = ddl::run(session, prepared, parameters)) return *tag;
     throw error(errc::feature_not_supported, "this statement is not supported")
-        .with_detail("Its kind is " + std::string(kind) + ".");
+        .with_detail("It is " + statement_words(kind) + ".");
 }
 
 std::optional<std::vector<result_column>> utility_columns(session_core& session, prepared_statement const& prepared) {

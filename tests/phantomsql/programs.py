@@ -1,0 +1,51 @@
+"""What the tests of phantomsql share. Each is run as: SUBJECT.py BUILD_FOLDER [options of unittest]."""
+
+from __future__ import annotations
+
+import os
+import pathlib
+import subprocess
+import sys
+import tempfile
+import unittest
+
+sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "drivers"))
+
+import servers  # noqa: E402
+
+BUILD = pathlib.Path(sys.argv.pop(1)).resolve()
+
+
+class ShellTest(unittest.TestCase):
+    """Works in a folder of its own, which is its home, too."""
+
+    maxDiff = None
+
+    def setUp(self) -> None:
+        self.folder = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
+        self.enterContext(servers.ending_all())
+        self.environment = {"PATH": os.environ["PATH"], "HOME": str(self.folder), "TERM": "dumb"}
+
+    def write(self, name: str, content: str | bytes) -> str:
+        (self.folder / name).write_bytes(content.encode() if isinstance(content, str) else content)
+        return name
+
+    def read(self, name: str) -> str:
+        return (self.folder / name).read_text(encoding="utf-8")
+
+    def server(self) -> str:
+        return url_of(servers.Phantomd(BUILD / "phantomd", self.folder / "server"))
+
+    def cluster(self) -> list[servers.Phantomd]:
+        return servers.cluster(BUILD / "phantomd", self.folder)
+
+    def shell(self, *arguments: str, given: str = "", status: int | None = 0) -> subprocess.CompletedProcess[str]:
+        done = subprocess.run([BUILD / "phantomsql", *arguments], input=given, cwd=self.folder, env=self.environment,
+                              capture_output=True, encoding="utf-8", check=False)
+        if status is not None:
+            self.assertEqual(done.returncode, status, done.stdout + done.stderr)
+        return done
+
+
+def url_of(server: servers.Phantomd) -> str:
+    return f"postgresql://postgres@127.0.0.1:{server.port}/postgres"

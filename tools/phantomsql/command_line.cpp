@@ -1,0 +1,170 @@
+#include "command_line.hpp"
+
+#include "administration.hpp"
+#include "facts.hpp"
+#include "words.hpp"
+
+#include <phantomdb/base/config.hpp>
+
+#include <CLI/CLI.hpp>
+
+#include <filesystem>
+#include <iostream>
+#include <set>
+#include <stdexcept>
+
+namespace phantomsql {
+namespace {
+
+namespace fs = std::filesystem;
+
+constexpr char const* usage_head = R"(The shell of PhantomDB: SQL over an embedded directory, a server or files.
+
+  phantomsql shop.phantom                       a directory, made if it is not there
+  phantomsql postgresql://localhost:5432/shop   a server
+  phantomsql people.csv orders.json             files as tables, in memory
+  phantomsql shop.phantom people.csv dates=dmy  a file into a database; \h import lists the options
+  phantomsql DATABASE status                    also top [N], slow [N], advise, backup FILE, check, cluster
+)";
+
+bool has_data_ending(std::string const& name) {
+    static std::set<std::string> const endings{".csv",    ".tsv",  ".json", ".jsonl",
+                                               ".ndjson", ".xlsx", ".xls",  ".parquet"};
+    return endings.contains(lowered(fs::path(name).extension().string()));
+}
+
+/// Also a mistyped name of one, which must not become a new database.
+bool is_data_file(std::string const& name) {
+    std::error_code ignored;
+    if (name == "-" || fs::is_fifo(name, ignored)) return true;
+    if (!fs::exists(name, ignored)) return has_data_ending(name) && name.find_first_of("=:") == name.npos;
+    if (!fs::is_regular_file(name, ignored) || name.ends_with(".sql") || name.ends_with(".phantom")) return false;
+    return has_data_ending(name) || !fs::is_empty(name, ignored);
+}
+
+/// -c and -f take all values up to the next option: in `-c 'select …' people.csv` also the file.
+void take_back_files(std::vector<std::string>& values, std::vector<std::string>& words) {
+    std::error_code ignored;
+    for (std::size_t first = 1; first < values.size(); ++first) {
+        if (!has_data_ending(values[first]) || !fs::is_regular_file(values[first], ignored)) continue;
+        auto const from = values.begin() + static_cast<std::ptrdiff_t>(first);
+        auto const end = std::find_if(from, values.end(), [](std::string const& value) {
+            return !is_data_file(value) && (value.find('=') == value.npos || value.find(' ') != value.npos);
+        });
+        words.insert(words.end(), from, end);
+        values.erase(from, end);
+    }
+}
+
+/// [DATABASE] COMMAND [ARGUMENT], or [DATABASE] FILE… [OPTION=VALUE…].
+void sort_words(std::vector<std::string> words, invocation& asked) {
+    arguments& given = asked.given;
+    take_back_files(given.commands, words);
+    take_back_files(given.files, words);
+    std::error_code ignored;
+    bool const has_work = asked.has_script() || asked.dump || asked.facts;
+    bool const begins_with_command =
+        !words.empty() && is_administration(words[0]) && !has_work && !fs::is_directory(words[0], ignored);
+    if (!words.empty() && !begins_with_command && !is_data_file(words[0])) {
+        given.where = words[0];
+        words.erase(words.begin());
+    }
+    if (!words.empty() && is_administration(words[0])) {
+        if (has_work) throw std::invalid_argument(words[0] + " does not go with -c, -f, --dump or --facts");
+        check_administration(words);
+        asked.administration = std::exchange(words, {});
+    }
+    for (std::string const& word : words) {
+        if (is_data_file(word) && (word == "-" || fs::exists(word, ignored))) asked.data_files.push_back(word);
+        else if (!asked.data_files.empty() && word.find('=') != word.npos) asked.import_options.push_back(word);
+        else if (has_data_ending(word)) throw std::invalid_argument("there is no file '" + word + "'");
+        else
+            throw std::invalid_argument(
+                "'" + word +
+                "' is neither a file of rows nor a command. The database comes first, and -f runs scripts; see --help");
+    }
+    if (!asked.table.empty() && asked.data_files.empty()) throw std::invalid_argument("--table needs a file to load");
+    if (asked.watch_seconds > 0 && asked.administration.empty())
+        throw std::invalid_argument("--watch needs a command such as top; for a statement there is \\watch");
+    asked.database = find_address(given);
+    if (!asked.data_files.empty() && asked.database->is_default && given.database.empty()) asked.database.reset();
+    // A server writes its backup on its own machine, and takes no relative path.
+    if (asked.administration.size() == 2 && asked.administration[0] == "backup" && !asked.database->is_server)
+        asked.administration[1] = fs::absolute(asked.administration[1]).string();
+}
+
+}  // namespace
+
+std::optional<int> read_command_line(int argc, char** argv, invocation& asked) {
+    CLI::App app{usage_head};
+    arguments& given = asked.given;
+    std::vector<std::string> words;
+    std::string format;
+    app.add_option("where", words,
+                   "directory, postgresql:// URL, or \"host=… dbname=…\" (default: "
+                   "postgresql://127.0.0.1:5432/postgres); then files or a command");
+    app.add_option("-d,--database,--dbname", given.database,
+                   "database in the directory or of the server (default: postgres)");
+    app.set_help_flag("--help", "print this help and leave; so does -h without a host");
+    auto const* const host = app.add_option("-h,--host", given.host, "host of the server, as in psql")->expected(0, 1);
+    app.add_option("-p,--port", given.port, "port of the server");
+    app.add_option("-U,--username", given.user, "role to log in as");
+    app.add_option("-c,--command", given.commands, "run a statement or \\command and leave; may be repeated")
+        ->take_all();
+    app.add_option("-f,--file", given.files, "run a file and leave; may be repeated, - is the standard input")
+        ->take_all();
+    app.add_option("--format", format, "table, csv, json, markdown, html, unaligned or chart")
+        ->check([](std::string const& name) {
+            return find_format(name) ? "" : name + " not in {table,csv,json} or {markdown,html,unaligned,chart}";
+        });
+    for (auto const& flag : {std::pair<char const*, std::string>{"-A,--no-align", "unaligned"},
+                             {"-H,--html", "html"},
+                             {"--markdown", "markdown"},
+                             {"--json", "json"},
+                             {"--csv", "csv"}})
+        app.add_flag_callback(
+            flag.first, [&format, name = flag.second] { format = name; }, "same as --format " + flag.second);
+    app.add_option("-F,--field-separator", asked.printing.field_separator, "between unaligned values");
+    app.add_option("-o,--output", asked.output,
+                   "write results to a file; .csv, .json, .md and .html choose the format");
+    app.add_option("-v,--set", asked.variables, "NAME=VALUE, as \\set; may be repeated")->allow_extra_args(false);
+    app.add_option("--table", asked.table, "load the files into this table, new or not");
+    app.add_option("--watch", asked.watch_seconds, "repeat status, top, slow, advise or cluster every so many seconds")
+        ->check(CLI::Range(0.01, 86400.0));
+    app.add_flag("-t,--tuples-only", asked.printing.tuples_only, "rows only: no headers, no counts");
+    app.add_flag("-x,--expanded", asked.printing.expanded, "one line per column");
+    app.add_flag("-q,--quiet", asked.quiet, "no command tags");
+    app.add_flag("--dump", asked.dump, "write the whole database as SQL, to be loaded with -f, and leave");
+    app.add_flag("--privileges", asked.with_privileges,
+                 "with owners and privileges; their roles must be where it is loaded")
+        ->needs("--dump");
+    auto* const facts =
+        app.add_flag("--facts", asked.facts, "write the statistics as a C++ header for typed queries, and leave")
+            ->excludes("--dump");
+    app.add_option("--namespace", asked.facts_namespace, "of that header")
+        ->capture_default_str()
+        ->needs(facts)
+        ->check([](std::string const& name) { return std::string(is_identifier(name) ? "" : "not a C++ identifier"); });
+    app.add_flag("--stop-on-error", asked.stop_on_error, "a script ends at its first error");
+    app.set_version_flag("-V,--version", std::string("phantomsql (PhantomDB) ") + phantomdb::version_text);
+    app.footer(
+        "Exit status: 0, 1 for options that make no sense, 2 where the connection is refused or lost, 3 after an "
+        "error,\n4 where status, advise, check or cluster has found something.");
+    try {
+        app.parse(argc, argv);
+        if (host->count() > 0 && given.host.empty()) {
+            std::cout << app.help();
+            return 0;
+        }
+        asked.printing.format = find_format(format).value_or(format_of_file(asked.output));
+        sort_words(std::move(words), asked);
+        return {};
+    } catch (CLI::ParseError const& said) {
+        if (app.exit(said) == 0) return 0;
+    } catch (std::invalid_argument const& refused) {
+        std::cerr << "phantomsql: " << refused.what() << "\n";
+    }
+    return static_cast<int>(outcome::misused);
+}
+
+}  // namespace phantomsql

@@ -1,0 +1,28 @@
+/// @file Defines `invocation`: what the command line asks for.
+#pragma once
+
+#include "address.hpp"
+#include "printer.hpp"
+
+#include <optional>
+#include <string>
+#include <vector>
+
+namespace phantomsql {
+
+struct invocation {
+    arguments given;
+    std::optional<address> database;  ///< nothing: one in memory, for files
+    print_options printing;
+    std::vector<std::string> data_files, import_options, administration, variables;
+    std::string table, output, facts_namespace = "production";
+    double watch_seconds = 0;
+    bool quiet = false, stop_on_error = false, dump = false, with_privileges = false, facts = false;
+
+    bool has_script() const { return !given.commands.empty() || !given.files.empty(); }
+};
+
+/// Gives an exit status where nothing is left to do: after --help, or a complaint on the standard error.
+std::optional<int> read_command_line(int argc, char** argv, invocation& asked);
+
+}  // namespace phantomsql

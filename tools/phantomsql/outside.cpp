@@ -1,0 +1,177 @@
+#include "outside.hpp"
+
+#include "typed_copy.hpp"
+#include "words.hpp"
+
+#include <sys/ioctl.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <cerrno>
+#include <chrono>
+#include <cstdlib>
+#include <cstring>
+#include <ctime>
+#include <filesystem>
+#include <fstream>
+#include <memory>
+#include <thread>
+#include <utility>
+
+namespace phantomsql {
+namespace {
+
+int open_pipes = 0;
+
+struct file_closer {
+    void operator()(std::FILE* file) const { std::fclose(file); }
+};
+
+std::string rest_of(std::FILE* file, std::size_t expected_size = 0) {
+    std::string bytes;
+    bytes.reserve(expected_size);
+    char piece[65536];
+    while (std::size_t const size = std::fread(piece, 1, sizeof piece, file)) bytes.append(piece, size);
+    return bytes;
+}
+
+std::string shell_word(std::string const& text) {
+    std::string word = "'";
+    for (char const c : text) word += c == '\'' ? "'\\''" : std::string(1, c);
+    return word + "'";
+}
+
+std::string from_environment(std::initializer_list<char const*> names, char const* otherwise) {
+    for (char const* const name : names) {
+        if (char const* const value = std::getenv(name)) return trimmed(value);
+    }
+    return otherwise;
+}
+
+}  // namespace
+
+output_file::output_file(std::string const& name) : name_(name) {
+    std::fflush(stdout);
+    file_ = name.starts_with('|') ? popen(name.c_str() + 1, "we") : std::fopen(name.c_str(), "wbe");
+    if (file_ == nullptr) throw command_error("cannot write '" + name + "': " + std::strerror(errno));
+    // A handler, as other programs would inherit SIG_IGN.
+    if (name.starts_with('|') && open_pipes++ == 0) std::signal(SIGPIPE, [](int) {});
+}
+
+bool output_file::release() {
+    std::FILE* const file = std::exchange(file_, nullptr);
+    if (file == nullptr) return true;
+    if (!name_.starts_with('|')) {
+        bool const is_whole = std::ferror(file) == 0;
+        return std::fclose(file) == 0 && is_whole;
+    }
+    int const status = pclose(file);
+    if (--open_pipes == 0) std::signal(SIGPIPE, SIG_DFL);
+    return status <= 0;  // -1: it ended well, but before it had read all
+}
+
+void output_file::close() {
+    if (!release())
+        throw command_error(name_.starts_with('|') ? "'" + name_.substr(1) + "' failed"
+                                                   : "cannot write '" + name_ + "'");
+}
+
+bool open_file(std::ifstream& in, std::string const& path) {
+    std::error_code ignored;
+    if (!std::filesystem::is_directory(path, ignored)) in.open(path, std::ios::binary);
+    return in.is_open();
+}
+
+std::string contents_of(std::string const& path) {
+    if (path == "-") return rest_of(stdin);
+    std::error_code unknown;
+    auto const size = std::filesystem::file_size(path, unknown);
+    std::unique_ptr<std::FILE, file_closer> const file(std::fopen(path.c_str(), "rbe"));
+    std::string bytes = file ? rest_of(file.get(), unknown ? 0 : size) : "";
+    if (!file || std::ferror(file.get()) != 0)
+        throw command_error("cannot read '" + path + "': " + std::strerror(errno));
+    return bytes;
+}
+
+int run_program(std::string const& line) {
+    std::fflush(nullptr);
+    int const status = std::system(line.c_str());
+    if (status == -1) throw command_error(std::string("cannot start /bin/sh: ") + std::strerror(errno));
+    return WIFEXITED(status) ? WEXITSTATUS(status) : 128 + WTERMSIG(status);
+}
+
+std::string output_of(std::string const& line) {
+    std::fflush(nullptr);
+    std::FILE* const program = popen(line.c_str(), "re");
+    if (program == nullptr) throw command_error(std::string("cannot start /bin/sh: ") + std::strerror(errno));
+    std::string text = rest_of(program);
+    pclose(program);
+    if (text.ends_with('\n')) text.pop_back();
+    return text;
+}
+
+void edit_file(std::string const& path) {
+    std::string const editor = from_environment({"PHANTOMSQL_EDITOR", "VISUAL", "EDITOR"}, "vi");
+    if (editor.empty() || run_program(editor + " " + shell_word(path)) != 0)
+        throw command_error("the editor '" + editor + "' failed, so nothing is run");
+}
+
+std::string edited(std::string const& text) {
+    struct draft_file {
+        std::string path = from_environment({"TMPDIR"}, "/tmp") + "/phantomsql.XXXXXX.sql";
+        ~draft_file() { std::remove(path.c_str()); }
+    } draft;
+    int const descriptor = mkstemps(draft.path.data(), 4);
+    if (descriptor < 0) throw command_error("cannot write '" + draft.path + "': " + std::strerror(errno));
+    ::close(descriptor);
+    output_file file(draft.path);
+    file.write(text);
+    file.close();
+    edit_file(draft.path);
+    return contents_of(draft.path);
+}
+
+screen_size screen() {
+    winsize size{};
+    if (ioctl(STDOUT_FILENO, TIOCGWINSZ, &size) != 0) return {};
+    return {size.ws_row, size.ws_col};
+}
+
+std::string const& pager_command() {
+    static std::string const command = [] {
+        std::string const line = from_environment({"PHANTOMSQL_PAGER", "PAGER"},
+                                                  from_environment({"TERM"}, "dumb") == "dumb" ? "" : "less -SX");
+        return line.empty() || output_of("command -v " + shell_word(line.substr(0, line.find(' ')))).empty()
+                   ? std::string()
+                   : line;
+    }();
+    return command;
+}
+
+bool pause_for(double seconds) {
+    // In slices, as the signal may come on another thread.
+    for (; seconds > 0 && !was_interrupted; seconds -= 0.05)
+        std::this_thread::sleep_for(std::chrono::duration<double>(std::min(seconds, 0.05)));
+    return !was_interrupted;
+}
+
+bool ask_user(std::string const& question, std::string& answer) {
+    typed_copy::begin();
+    std::fputs(question.c_str(), stdout);
+    std::fflush(stdout);
+    bool const has_answer = typed_copy::read_line(answer) == typed_copy::outcome::line;
+    typed_copy::end();
+    if (!has_answer) std::puts("");
+    answer = trimmed(answer);
+    return has_answer;
+}
+
+std::string time_now() {
+    std::time_t const now = std::time(nullptr);
+    std::tm parts{};
+    char text[32];
+    return {text, std::strftime(text, sizeof text, "%F %T", localtime_r(&now, &parts))};
+}
+
+}  // namespace phantomsql

@@ -1,0 +1,63 @@
+/// @file Defines what the shell uses of the system: files, other programs, the screen, Ctrl-C. All throw `command_error`.
+#pragma once
+
+#include <atomic>
+#include <csignal>
+#include <cstdio>
+#include <iosfwd>
+#include <string>
+#include <string_view>
+
+namespace phantomsql {
+
+/// A file to write, or with `|` before it a command to write to. A command may stop reading at any time.
+class output_file {
+public:
+    explicit output_file(std::string const& name);
+    ~output_file() { release(); }
+    output_file(output_file const&) = delete;
+    output_file& operator=(output_file const&) = delete;
+
+    void write(std::string_view text) { std::fwrite(text.data(), 1, text.size(), file_); }
+    void flush() { std::fflush(file_); }
+    /// Waits for the command. Throws if that failed, or if the file could not be written.
+    void close();
+
+private:
+    bool release();
+
+    std::string name_;
+    std::FILE* file_ = nullptr;
+};
+
+/// Opens a file to read; false for a directory, too.
+bool open_file(std::ifstream& in, std::string const& path);
+/// All of a file; of `-`, the standard input.
+std::string contents_of(std::string const& path);
+
+/// Runs a line with /bin/sh and gives its exit status.
+int run_program(std::string const& line);
+/// What such a line prints, without the last line end.
+std::string output_of(std::string const& line);
+void edit_file(std::string const& path);
+/// The text as the user's editor leaves it.
+std::string edited(std::string const& text);
+
+/// Of the standard output; zeros where that is no terminal, or does not tell.
+struct screen_size {
+    std::size_t rows = 0, columns = 0;
+};
+screen_size screen();
+/// The user's pager, else less. Empty where it is not installed.
+std::string const& pager_command();
+
+/// Set by Ctrl-C at the prompt's commands, cleared before the next line.
+inline std::atomic<bool> was_interrupted = false;
+/// False where Ctrl-C came first.
+bool pause_for(double seconds);
+/// Asks at the terminal. False where Ctrl-C or Ctrl-D is the answer.
+bool ask_user(std::string const& question, std::string& answer);
+/// "2024-01-31 13:45:00", local.
+std::string time_now();
+
+}  // namespace phantomsql

@@ -1,0 +1,55 @@
+/// @file Defines `result_stream`: where results go, to the screen, a pager or a file.
+#pragma once
+
+#include "outside.hpp"
+#include "printer.hpp"
+
+#include <memory>
+#include <string>
+#include <utility>
+
+namespace phantomsql {
+
+enum class pager_use { off, when_needed, always };
+
+class result_stream {
+public:
+    std::unique_ptr<output_file> file;  ///< of \o; null for the standard output
+    pager_use pager = pager_use::when_needed;
+    bool is_watched = false;  ///< a person reads it at the prompt
+
+    bool may_page() const { return is_watched && !file && pager != pager_use::off && !pager_command().empty(); }
+
+    /// What may go to the pager is held until `flush`, so that no statement keeps its locks while somebody reads.
+    void write(std::string_view text) {
+        if (may_page()) held_ += text;
+        else write_through(text);
+    }
+    void write_through(std::string_view text) {
+        if (file) file->write(text);
+        else std::fwrite(text.data(), 1, text.size(), stdout);
+    }
+
+    void flush() {
+        std::string const text = std::exchange(held_, {});
+        if (!text.empty() && (pager == pager_use::always || !fits(text, screen())))
+            output_file("|" + pager_command()).write(text);
+        else write_through(text);
+        if (file) file->flush();
+        std::fflush(stdout);
+    }
+
+private:
+    static bool fits(std::string_view text, screen_size size) {
+        for (std::size_t at = 0, rows = 1; at < text.size() && size.rows > 0; ++rows) {
+            std::string_view const line = text.substr(at, text.find('\n', at) - at);
+            if (rows >= size.rows || display_width(line) > size.columns) return false;
+            at += line.size() + 1;
+        }
+        return true;
+    }
+
+    std::string held_;
+};
+
+}  // namespace phantomsql
