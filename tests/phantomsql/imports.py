@@ -33,6 +33,7 @@ SAME: list[tuple[str | bytes, str, str]] = [
 # The file, the options, words of the note, and the table as CSV.
 OTHER: list[tuple[str | bytes, str, str, str]] = [
     (RUSSIAN.encode("cp1251"), "", "windows-1251", RUSSIAN),
+    ("a,b\n1,e\u0308\n", "", "separate accent", "a,b\n1,e\u0308\n"),
     ("1,a\n2,b\n", "", "taken for data", "column1,column2\n1,a\n2,b\n"),
     ("Land,2019,2020\nNO,1,2\n", "", "taken for the header", "land,2019,2020\nNO,1,2\n"),
     ("Order,a,A,Unit Price\n1,2,3,4\n", "", '"a_2"', "order,a,a_2,unit_price\n1,2,3,4\n"),

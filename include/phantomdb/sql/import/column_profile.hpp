@@ -61,7 +61,7 @@ private:
     std::vector<candidate> candidates_;
     std::optional<value_reading> reading_;
     std::size_t values_ = 0;
-    sighting missing_, ambiguous_, json_strings_, day_numbers_;
+    sighting missing_, ambiguous_, json_strings_, day_numbers_, look_alikes_;
     bool has_nested_ = false, has_other_than_no_ = false, order_is_given_ = false;
 };
 

@@ -49,6 +49,11 @@ bool is_safe_for_sql(value_reading reading, std::string_view text) {
 /// Spreadsheets count days from 1899-12-30: these are the years 1954 to 2064.
 bool may_be_day_number(std::string_view text) { return text >= "2" && text < "6" && take_digits(text).size() == 5; }
 
+/// Combining accents (U+0300 and on), as macOS writes them, and spaces from web pages.
+bool has_look_alikes(std::string_view text) {
+    return text.find('\xcc') != text.npos || text.find("\u00a0") != text.npos || text.find("\u200b") != text.npos;
+}
+
 bool suggests_dates(std::string const& name) {
     for (char const* word : {"date", "datum", "day", "time", "born", "birth", "created", "updated"}) {
         if (name.find(word) != name.npos) return true;
@@ -107,6 +112,7 @@ void column_profile::add(file_field const& field, std::size_t line) {
     ++values_;
     if (field.json.starts_with('{') || field.json.starts_with('[')) has_nested_ = true;
     if (field.json.starts_with('"')) json_strings_.add(text, line);
+    if (has_look_alikes(text)) look_alikes_.add(text, line);
     if (may_be_day_number(text)) day_numbers_.add(text, line);
     try_readings(text, is_json_literal_in(field), line);
 }
@@ -176,6 +182,9 @@ column_profile::candidate const& column_profile::choose(std::vector<candidate co
 }
 
 void column_profile::explain_misfits(note_list& notes) const {
+    if (look_alikes_.count > 0)
+        notes.push_back(subject() + ": " + look_alikes_.words() +
+                        " keeps a separate accent or a special space, so typed text may not equal it");
     if (missing_.text == "NULL" || missing_.text == "\\N")
         notes.push_back(subject() + ": " + missing_.words() + " stays text; null=" + missing_.text + " makes it NULL");
     auto const best = std::max_element(candidates_.begin(), candidates_.end(),

@@ -62,7 +62,10 @@ void match_columns(std::vector<import_column>& columns, std::vector<import_colum
         return columns[c].heading == existing[e].name && columns[c].heading != plain_name(columns[c].heading);
     });
     match([&](std::size_t c, std::size_t e) { return columns[c].name == existing[e].name; });
-    match([&](std::size_t c, std::size_t e) { return letters_of(columns[c].heading) == letters_of(existing[e].name); });
+    std::vector<std::string> in_file, in_table;
+    for (import_column const& column : columns) in_file.push_back(letters_of(column.heading));
+    for (import_column const& column : existing) in_table.push_back(letters_of(column.name));
+    match([&](std::size_t c, std::size_t e) { return !in_file[c].empty() && in_file[c] == in_table[e]; });
 }
 
 void keep_as_text(std::vector<import_column>& columns, std::string const& name) {

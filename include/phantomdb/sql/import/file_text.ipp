@@ -52,12 +52,13 @@ void refuse_other_formats(std::string_view bytes) {
 /// False at a byte that is no character; `text` then holds what stood before it.
 bool convert_to_utf8(std::string_view bytes, std::string const& encoding, std::string& text) {
     UErrorCode status = U_ZERO_ERROR;
+    if (encoding.find('/') != encoding.npos) status = U_ILLEGAL_ARGUMENT_ERROR;  // ICU would look for a file
     // PostgreSQL calls the code pages WIN1252 and so on.
     bool const is_short = encoding.size() <= 7 && folded(encoding).starts_with("win");
     icu::LocalUConverterPointer const from(
         ucnv_open((is_short ? "windows-" + encoding.substr(3) : encoding).c_str(), &status));
     icu::LocalUConverterPointer const to(ucnv_open("UTF-8", &status));
-    if (U_FAILURE(status) || encoding.find('/') != encoding.npos) {
+    if (U_FAILURE(status)) {
         throw error(errc::invalid_parameter_value, "there is no encoding " + cited(encoding))
             .with_hint("Names are like utf-16le, windows-1252, latin2, macintosh, shift_jis.");
     }
@@ -73,6 +74,8 @@ bool convert_to_utf8(std::string_view bytes, std::string const& encoding, std::s
                        &pivot_written, std::end(pivot), false, limit == end, &status);
         text.append(piece, written);
     } while (status == U_BUFFER_OVERFLOW_ERROR || (U_SUCCESS(status) && source != end));
+    // What was read before a wrong byte still waits in the pivot.
+    icu::UnicodeString(pivot_read, static_cast<std::int32_t>(pivot_written - pivot_read)).toUTF8String(text);
     return U_SUCCESS(status);
 }
 
