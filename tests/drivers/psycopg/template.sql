@@ -6,6 +6,8 @@ create type shop.mood as enum ('sad', 'fine');
 create domain shop.amount as int check (value > 0);
 create domain shop.small as shop.amount check (value < 100);
 create type shop.line as (mood shop.mood, count shop.amount, source regclass);
+create type shop.span as range (subtype = float8);
+create table shop.spans as select shop.span(1, 2) as one, shop.span_multirange(shop.span(3, 4)) as many;
 create sequence shop.tickets start 7;
 create table shop.people (
     id int generated always as identity primary key,
