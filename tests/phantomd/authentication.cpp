@@ -85,6 +85,14 @@ TEST_CASE("TLS is offered with a certificate") {
     CHECK(client.query("alter role postgres password 'pencil'").ok());
     CHECK(failure_of(server.connection("sslmode=require password=pencil")) == "");
     CHECK(failure_of(server.connection("sslmode=require password=pen")) != "");
+    CHECK(failure_of(server.connection("sslmode=require channel_binding=require password=pencil")) == "");
+    CHECK(failure_of(server.connection("sslmode=require channel_binding=disable password=pencil")) == "");
+
+    // Both sides normalize the password, unless it has a character that SASLprep refuses.
+    for (std::string const password : {"\u2168\u00ad-a\u0308", "\u2168\ue000"}) {
+        CHECK(client.query("alter role postgres password '" + password + "'").ok());
+        CHECK(failure_of(server.connection("password=" + password)) == "");
+    }
 
     // What an attacker slips in before the handshake is not taken for the client's.
     wire_client attacked(server.port());

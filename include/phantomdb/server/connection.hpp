@@ -75,8 +75,8 @@ private:
     std::optional<startup_message> read_first_messages();
     /// 28000 for a connection in clear where the server wants TLS.
     void require_tls() const;
-    void authenticate(std::string const& user);
-    bool check_password(std::string const& user);
+    void authenticate(std::string const& user, bool is_forwarded);
+    bool check_password(std::string const& user, bool is_forwarded);
     /// 53300 where the rest of the connections is kept for superusers.
     void require_room(std::string const& user) const;
     template <class Condition>

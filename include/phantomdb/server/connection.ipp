@@ -4,6 +4,7 @@
 #include <phantomdb/server/connection.hpp>
 #include <phantomdb/server/scram.hpp>
 #include <phantomdb/sql/follower_sessions.hpp>
+#include <phantomdb/value/letter_case.hpp>
 
 #include <cstring>
 #include <thread>
@@ -27,6 +28,19 @@ sql::session_options session_options_of(startup_message const& message, std::str
         }
     }
     return options;
+}
+
+/// Cuts to the length of a name, and tells the client.
+void shorten_application_name(std::string& name, reply_buffer& replies) {
+    std::size_t size = 63;
+    if (name.size() <= size) return;
+    while (size > 0 && utf8::is_continuation(name[size])) --size;
+    replies.notice({sql::severity::notice,
+                    sqlstate{"42622"},
+                    "identifier \"" + name + "\" will be truncated to \"" + name.substr(0, size) + '"',
+                    {},
+                    {}});
+    name.resize(size);
 }
 
 bool password_has_expired(schema::role_descriptor const& role) {
@@ -144,7 +158,7 @@ std::optional<sql::session_options> connection::start() {
     if (!replication.empty() && replication != "false" && replication != "off" && replication != "0") {
         throw error(errc::feature_not_supported, "replication connections are not supported");
     }
-    authenticate(user);
+    authenticate(user, context_.store.replica() && !message->parameter("phantomdb.on_follower").empty());
     require_room(user);
     return session_options_of(*message, std::move(user), peer_.text);
 }
@@ -242,11 +256,11 @@ bool connection::forward(startup_message const& message) {
     return true;
 }
 
-void connection::authenticate(std::string const& user) {
+void connection::authenticate(std::string const& user, bool is_forwarded) {
     auto const who = context_.who_must_authenticate;
     bool const trusted = peer_.local && (who == authentication::trust ||
                                          (who == authentication::automatic && !context_.store.password_set()));
-    if (!trusted && !check_password(user)) {
+    if (!trusted && !check_password(user, is_forwarded)) {
         throw error(errc::invalid_password, "password authentication failed for user \"" + user + "\"");
     }
     auto const role = context_.store.find_role(user);
@@ -255,13 +269,15 @@ void connection::authenticate(std::string const& user) {
     channel_.replies().authentication_ok();
 }
 
-bool connection::check_password(std::string const& user) {
+bool connection::check_password(std::string const& user, bool is_forwarded) {
     auto const role = context_.store.find_role(user);
     bool const has_expired = role && password_has_expired(*role);
     if (has_expired) context_.log.write(log_level::warning, "password has expired", {{"user", user}});
+    // A forwarded client has seen the other node's certificate.
+    auto const* const socket = is_forwarded ? nullptr : dynamic_cast<socket_transport const*>(wire_.get());
     // Whoever asks is not told whether the role is there, has a password, or had one.
     scram_exchange exchange(user, role && !has_expired ? sql::scram_verifier::parse(role->password) : std::nullopt,
-                            make_scram_nonce(), context_.mock_secret);
+                            make_scram_nonce(), context_.mock_secret, socket ? socket->certificate_hash() : "");
     auto const next_response = [&] {
         channel_.flush();
         auto const message = channel_.next(false);
@@ -269,13 +285,9 @@ bool connection::check_password(std::string const& user) {
         return message->body;
     };
 
-    std::string_view const mechanisms[] = {scram_exchange::mechanism};
-    channel_.replies().authentication_sasl(mechanisms);
+    channel_.replies().authentication_sasl(exchange.mechanisms());
     auto const initial = read_sasl_initial_response(next_response());
-    if (initial.mechanism != scram_exchange::mechanism) {
-        throw error(errc::protocol_violation, "client selected an invalid SASL authentication mechanism");
-    }
-    channel_.replies().authentication_sasl_continue(exchange.first(initial.response));
+    channel_.replies().authentication_sasl_continue(exchange.first(initial.response, initial.mechanism));
     auto const signature = exchange.last(next_response());
     if (signature) channel_.replies().authentication_sasl_final(*signature);
     return signature.has_value();
@@ -311,6 +323,7 @@ void connection::converse(sql::session_options options) {
     // A node that was elected just now takes writes in a moment. Whoever looks for the leader would pass it by.
     if (replica != nullptr) wait_while([&] { return !replica->takes_writes() && replica->leader().is_self; });
     began_on_leader_ = replica != nullptr && replica->takes_writes();  // before the session looks: it tells the client
+    shorten_application_name(options.application_name, channel_.replies());
     sql::session session(context_.store, std::move(options));
     std::int32_t cancel_key = 0;
     std::memcpy(&cancel_key, sql::random_bytes(sizeof cancel_key).data(), sizeof cancel_key);

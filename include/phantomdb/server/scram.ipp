@@ -31,8 +31,10 @@ bool is_nonce(std::string_view text) {
 }  // namespace
 
 scram_exchange::scram_exchange(std::string_view role, std::optional<sql::scram_verifier> verifier,
-                               std::string server_nonce, std::string_view mock_secret)
-    : known_(verifier.has_value()), server_nonce_(std::move(server_nonce)) {
+                               std::string server_nonce, std::string_view mock_secret, std::string certificate_hash)
+    : known_(verifier.has_value()),
+      certificate_hash_(std::move(certificate_hash)),
+      server_nonce_(std::move(server_nonce)) {
     if (known_) {
         verifier_ = std::move(*verifier);
     } else {
@@ -41,23 +43,33 @@ scram_exchange::scram_exchange(std::string_view role, std::optional<sql::scram_v
     }
 }
 
-std::string scram_exchange::first(std::string_view client_first) {
+std::vector<std::string_view> scram_exchange::mechanisms() const {
+    if (certificate_hash_.empty()) return {mechanism};
+    return {bound_mechanism, mechanism};
+}
+
+std::string scram_exchange::first(std::string_view client_first, std::string_view chosen) {
+    if (std::ranges::count(mechanisms(), chosen) == 0)
+        throw error(errc::protocol_violation, "client selected an invalid SASL authentication mechanism");
     if (client_first.empty()) malformed("The message is empty.");
-    switch (client_first[0]) {
-        case 'n': break;
-        case 'y': client_supports_binding_ = true; break;
-        case 'p':
-            throw error(errc::protocol_violation,
-                        "client requires SCRAM channel binding, but it is not offered on this connection");
-        default: malformed("Unexpected channel-binding flag.");
+    bool const is_bound = chosen == bound_mechanism;
+    std::string_view const flag = client_first.substr(0, client_first.find(','));
+    if (is_bound ? flag != "p=tls-server-end-point" : flag != "n" && flag != "y")
+        malformed("The channel-binding flag does not fit the selected mechanism.");
+    if (flag == "y" && !certificate_hash_.empty()) {  // somebody in between has removed the offer
+        throw error(errc::invalid_authorization, "SCRAM channel binding negotiation error")
+            .with_detail("The client supports channel binding and thinks that the server does not, but it does.");
     }
-    if (client_first.size() < 3 || client_first[1] != ',') malformed("Comma expected.");
-    if (client_first[2] == 'a') {
+    std::size_t const header_size = flag.size() + 2;
+    if (client_first.size() < header_size) malformed("Comma expected.");
+    if (client_first[header_size - 1] == 'a') {
         throw error(errc::feature_not_supported, "client uses authorization identity, but it is not supported");
     }
-    if (client_first[2] != ',') malformed("Unexpected attribute in client-first-message.");
+    if (client_first[header_size - 1] != ',') malformed("Unexpected attribute in client-first-message.");
+    binding_ = client_first.substr(0, header_size);
+    if (is_bound) binding_ += certificate_hash_;
 
-    client_first_bare_ = client_first.substr(3);
+    client_first_bare_ = client_first.substr(header_size);
     std::string_view rest = client_first_bare_;
     if (rest.starts_with("m=")) {
         throw error(errc::protocol_violation, "client requires an unsupported SCRAM extension");
@@ -79,8 +91,9 @@ std::optional<std::string> scram_exchange::last(std::string_view client_final) {
     if (!proof || proof->size() != sql::sha256_digest{}.size()) malformed("Malformed proof in client-final-message.");
 
     std::string_view rest = without_proof;
-    // "n,," or "y,," in base 64: what the client said of channel binding must be what arrived in its first message.
-    if (take_attribute(rest, 'c') != (client_supports_binding_ ? "eSws" : "biws")) {
+    // What the client said of channel binding must be what arrived in its first message.
+    if (take_attribute(rest, 'c') != sql::base64(binding_)) {
+        if (binding_.starts_with('p')) throw error(errc::invalid_authorization, "SCRAM channel binding check failed");
         throw error(errc::protocol_violation, "unexpected SCRAM channel-binding attribute in client-final-message");
     }
     if (take_attribute(rest, 'r') != nonce_) malformed("Nonce does not match.");

@@ -7,6 +7,7 @@
 #include <chrono>
 #include <filesystem>
 #include <memory>
+#include <string>
 
 struct bio_st;
 struct ssl_ctx_st;
@@ -63,6 +64,8 @@ public:
     attempt try_write(std::string_view bytes);
     int descriptor() const { return descriptor_; }
     bool encrypted() const { return encrypted_ != nullptr; }
+    /// The hash of the server's certificate (RFC 5929, tls-server-end-point); empty in clear, and where its signature names no hash.
+    std::string certificate_hash() const;
 
 private:
     attempt after_tls(int result);

@@ -127,6 +127,18 @@ void socket_transport::encrypt() {
     }
 }
 
+std::string socket_transport::certificate_hash() const {
+    X509* const certificate = encrypted_ ? SSL_get_certificate(encrypted_) : nullptr;
+    int algorithm = NID_undef;
+    if (!certificate || !X509_get_signature_info(certificate, &algorithm, nullptr, nullptr, nullptr)) return {};
+    if (algorithm == NID_md5 || algorithm == NID_sha1) algorithm = NID_sha256;
+    EVP_MD const* const method = EVP_get_digestbynid(algorithm);
+    unsigned char hash[EVP_MAX_MD_SIZE];
+    unsigned size = 0;
+    if (!method || !X509_digest(certificate, method, hash, &size)) return {};
+    return std::string(hash, hash + size);
+}
+
 void socket_transport::encrypt_as_client() {
     static std::unique_ptr<ssl_ctx_st, decltype(&SSL_CTX_free)> const context(SSL_CTX_new(TLS_client_method()),
                                                                               &SSL_CTX_free);

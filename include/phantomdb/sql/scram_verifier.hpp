@@ -1,7 +1,7 @@
 /// @file Defines `scram_verifier`, what is stored of a password, and the primitives of SCRAM-SHA-256 (RFC 5802, RFC 7677).
 ///
 /// The stored text is PostgreSQL's: `SCRAM-SHA-256$<iterations>:<salt>$<StoredKey>:<ServerKey>`, the last three in base 64.
-/// Passwords are taken as UTF-8 bytes: SASLprep (RFC 4013) is the identity for ASCII and isn't applied beyond it.
+/// Passwords go through SASLprep (RFC 4013). One that it refuses is taken as it is, as clients do.
 #pragma once
 
 #include <array>

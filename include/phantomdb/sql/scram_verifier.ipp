@@ -8,6 +8,8 @@
 #include <openssl/hmac.h>
 #include <openssl/rand.h>
 #include <openssl/sha.h>
+#include <unicode/unistr.h>
+#include <unicode/usprep.h>
 
 #include <algorithm>
 #include <charconv>
@@ -22,6 +24,26 @@ bool copy_digest(std::optional<std::string> const& bytes, sha256_digest& into) {
     if (!bytes || bytes->size() != into.size()) return false;
     std::copy_n(octets(*bytes), into.size(), into.begin());
     return true;
+}
+
+std::string sasl_prepared(std::string_view password) {
+    if (std::ranges::all_of(password, [](unsigned char c) { return c < 0x80; })) return std::string(password);
+    UErrorCode status = U_ZERO_ERROR;
+    icu::LocalUStringPrepProfilePointer const profile(usprep_openByType(USPREP_RFC4013_SASLPREP, &status));
+    auto const given = icu::UnicodeString::fromUTF8({password.data(), static_cast<std::int32_t>(password.size())});
+    std::u16string units;
+    auto const prepare = [&] {
+        return usprep_prepare(profile.getAlias(), given.getBuffer(), given.length(), units.data(),
+                              static_cast<std::int32_t>(units.size()), USPREP_DEFAULT, nullptr, &status);
+    };
+    std::int32_t const length = prepare();  // without room, it only measures
+    if (status != U_BUFFER_OVERFLOW_ERROR) return std::string(password);
+    status = U_ZERO_ERROR;
+    units.resize(static_cast<std::size_t>(length));
+    prepare();
+    if (U_FAILURE(status)) throw error(errc::internal_error, "could not normalize the password");
+    std::string text;
+    return icu::UnicodeString(units.data(), length).toUTF8String(text);
 }
 
 }  // namespace
@@ -79,8 +101,9 @@ bool equal_in_constant_time(std::string_view left, std::string_view right) {
 }
 
 scram_verifier scram_verifier::of(std::string_view password, std::string_view salt, int iterations) {
+    std::string const prepared = sasl_prepared(password);
     sha256_digest salted;
-    if (PKCS5_PBKDF2_HMAC(password.data(), static_cast<int>(password.size()), octets(salt),
+    if (PKCS5_PBKDF2_HMAC(prepared.data(), static_cast<int>(prepared.size()), octets(salt),
                           static_cast<int>(salt.size()), iterations, EVP_sha256(), static_cast<int>(salted.size()),
                           salted.data()) != 1) {
         throw error(errc::internal_error, "could not derive a key from the password");
