@@ -46,6 +46,7 @@
 #include <phantomdb/exec/packed/functions.ipp>
 #include <phantomdb/exec/packed/hstore.ipp>
 #include <phantomdb/exec/packed/json_path.ipp>
+#include <phantomdb/exec/packed/ltree.ipp>
 #include <phantomdb/exec/packed/network.ipp>
 #include <phantomdb/exec/packed/operator_names.ipp>
 #include <phantomdb/exec/packed/ordinary.ipp>

@@ -21,6 +21,7 @@
 #include <cstdint>
 #include <functional>
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
 
@@ -59,6 +60,7 @@ private:
     template <class Step>
     bool attempt(Step step);
     /// One message of the extended protocol.
+    void check_deadline();
     void step(void (conversation::*action)(std::string_view), std::string_view body);
     void query(std::string_view body);
     void parse(std::string_view body);
@@ -89,6 +91,7 @@ private:
     std::string query_text_;                 ///< of a simple query: a COPY reads on, over the message it came in
     std::string_view running_;               ///< text of the statement that the current message is about; for the log
     std::shared_ptr<sql::portal> executed_;  ///< by the current message: `running_` may be its text
+    std::optional<std::chrono::steady_clock::time_point> deadline_;  ///< of the statement whose messages are arriving
     bool skipping_ = false, over_ = false;
     bool is_idle_ = false;  ///< the client was told that the next query is its to send
 };

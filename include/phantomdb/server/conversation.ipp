@@ -46,6 +46,9 @@ void conversation::run(std::function<bool(bool begins)> const& must_end, std::fu
         else handle(*message);
         running_ = {};
         executed_.reset();
+        // After Flush a client may keep its prepared statement for later.
+        if (is_idle_ || (message && (message->type == frontend::execute || message->type == frontend::flush)))
+            deadline_.reset();
         if (is_idle_) shrink_buffers();
     }
     channel_.flush();
@@ -139,8 +142,21 @@ void conversation::handle(frame const& message) {
     }
 }
 
+/// `statement_timeout` also limits the time from a statement's first message to its Execute.
+void conversation::check_deadline() {
+    auto const limit = session_.statement_limit();
+    if (limit.count() == 0) return;
+    auto const now = std::chrono::steady_clock::now();
+    if (!deadline_) deadline_ = now + limit;
+    if (now > *deadline_) throw error(errc::query_canceled, "canceling statement due to statement timeout");
+}
+
 void conversation::step(void (conversation::*action)(std::string_view), std::string_view body) {
-    if (attempt([&] { (this->*action)(body); })) return;
+    if (attempt([&] {
+            check_deadline();
+            (this->*action)(body);
+        }))
+        return;
     session_.fail();
     skipping_ = true;
 }

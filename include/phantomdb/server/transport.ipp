@@ -86,7 +86,12 @@ bool message_channel::wait(std::chrono::milliseconds limit) {
 }
 
 std::optional<frame> message_channel::next_startup() {
-    return next_by([](std::string_view input) { return next_startup_frame(input); });
+    return next_by([](std::string_view input) {
+        // node-postgres sends Terminate first when it is closed while it connects. An answer would end its process.
+        if (input.starts_with(frontend::terminate))
+            throw error(errc::connection_failure, "the client left before it began");
+        return next_startup_frame(input);
+    });
 }
 
 }  // namespace phantomdb::server

@@ -223,6 +223,8 @@ public:
     std::string setting(std::string_view name) const;
     std::vector<std::pair<std::string, std::string>> reported_settings() const;
     service_settings service() const;
+    /// `statement_timeout`; zero: none.
+    std::chrono::milliseconds statement_limit() const;
     /// What was given to `prepare`, or the script that a cursor was declared in.
     std::string_view text_of(portal const& bound) const;
     /// How values are written as text for this session (time zone, digits, bytea form).

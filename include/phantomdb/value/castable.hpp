@@ -97,13 +97,12 @@ inline constexpr auto cast_table = [] {
     for (int i = 0; i < type_count; ++i) {
         auto type = static_cast<type_id>(i);
         at(type, type) = cast_context::implicit;
-        if (type == type_id::void_) continue;
         for (type_id text : {type_id::text, type_id::varchar, type_id::bpchar, type_id::name, type_id::citext}) {
             // Every type is printed into a column of text, and read from text when asked.
             if (type != text) at(type, text) = cast_context::assignment;
-            if (!is_string(type)) at(text, type) = cast_context::explicit_only;
+            if (!is_string(type) && type != type_id::void_) at(text, type) = cast_context::explicit_only;
         }
-        at(type_id::unknown, type) = cast_context::implicit;
+        if (type != type_id::void_) at(type_id::unknown, type) = cast_context::implicit;
     }
     for (int i = 0; i < type_count; ++i) {
         auto type = static_cast<type_id>(i);

@@ -7,6 +7,7 @@
 #include <phantomdb/value/packed/counters.hpp>
 #include <phantomdb/value/packed/hstore.hpp>
 #include <phantomdb/value/packed/json_path_forms.hpp>
+#include <phantomdb/value/packed/ltree.hpp>
 #include <phantomdb/value/packed/network.hpp>
 #include <phantomdb/value/packed/point.hpp>
 #include <phantomdb/value/packed/range_forms.hpp>
@@ -46,6 +47,9 @@ forms const& forms_of(type_id type) {
         case type_id::tsvector: return tsvector_forms;
         case type_id::hstore: return hstore_forms;
         case type_id::citext: return citext_forms;
+        case type_id::ltree:
+        case type_id::lquery:
+        case type_id::ltxtquery: return ltree_forms;
         case type_id::point: return point_forms;
         default: PHANTOMDB_ASSERT(is_range(type) || is_multirange(type)); return range_forms;
     }

@@ -85,8 +85,10 @@ inline std::int64_t parse_label(sql_type type, std::string_view text, format_set
     enum_type const* const known = settings.names ? settings.names->find_enum(oid_of(type)) : nullptr;
     if (known == nullptr) return parse_integer(type_id::int4, text);
     if (auto const* const label = known->find(text)) return label->value;
-    throw error(errc::invalid_text_representation,
-                "invalid input value for enum " + known->name + ": \"" + std::string(text) + "\"");
+    bool const is_plain = known->name.find_first_not_of("abcdefghijklmnopqrstuvwxyz0123456789_") == std::string::npos;
+    throw error(errc::invalid_text_representation, "invalid input value for enum " +
+                                                       (is_plain ? known->name : '"' + known->name + '"') + ": \"" +
+                                                       std::string(text) + "\"");
 }
 
 inline void append_label(std::string& out, sql_type type, std::int64_t value, format_settings const& settings) {

@@ -80,9 +80,12 @@ enum class type_id : std::uint8_t {
     citext,
     point,
     tsvector,
+    ltree,
+    lquery,
+    ltxtquery,
 };
 /// Types with a name of their own; each may have an array, see `array_of`.
-inline constexpr int type_count = static_cast<int>(type_id::tsvector) + 1;
+inline constexpr int type_count = static_cast<int>(type_id::ltxtquery) + 1;
 
 /// The array of a type has the type's number and this bit. Between the two lie pseudo-types (query/function.hpp).
 inline constexpr unsigned array_bit = 0x80;
@@ -190,6 +193,9 @@ inline constexpr type_facts type_table[type_count] = {
     {"citext", "citext", 16372, 16373, -1, 'S', physical::text, 0},
     {"point", "point", 600, 1017, 16, 'G', physical::text, 0},
     {"tsvector", "tsvector", 3614, 3643, -1, 'U', physical::text, 0},
+    {"ltree", "ltree", 16374, 16375, -1, 'U', physical::text, 0},
+    {"lquery", "lquery", 16376, 16377, -1, 'U', physical::text, 0},
+    {"ltxtquery", "ltxtquery", 16378, 16379, -1, 'U', physical::text, 0},
 };
 
 namespace detail {
@@ -268,7 +274,7 @@ constexpr std::uint32_t oid_of(sql_type type) {
     return static_cast<std::uint32_t>(type.modifier) + (is_array(type.id) ? 1 : 0);
 }
 /// Whether all that is done with values of the type is behind packed.hpp.
-constexpr bool is_packed(type_id id) { return id >= type_id::int4range && id <= type_id::tsvector; }
+constexpr bool is_packed(type_id id) { return id >= type_id::int4range && id <= type_id::ltxtquery; }
 constexpr bool is_range(type_id id) { return id >= type_id::int4range && id <= type_id::tstzrange; }
 constexpr bool is_multirange(type_id id) { return id >= type_id::int4multirange && id <= type_id::tstzmultirange; }
 /// The type of the bounds of a range or multirange; any other type itself.
@@ -281,7 +287,9 @@ constexpr type_id subtype_of(type_id id) {
 }
 constexpr type_id multirange_of(type_id range) { return static_cast<type_id>(static_cast<int>(range) + 6); }
 /// Types that PostgreSQL has in extensions. A user's type of the same name hides them.
-constexpr bool is_extension_type(type_id id) { return id == type_id::hstore || id == type_id::citext; }
+constexpr bool is_extension_type(type_id id) {
+    return id == type_id::hstore || id == type_id::citext || (id >= type_id::ltree && id <= type_id::ltxtquery);
+}
 constexpr bool is_integer(type_id id) { return id == type_id::int2 || id == type_id::int4 || id == type_id::int8; }
 /// regclass, regtype and their kin.
 constexpr bool is_object_reference(type_id id) { return id >= type_id::regproc && id <= type_id::regrole; }

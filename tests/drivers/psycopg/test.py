@@ -4,6 +4,7 @@ import datetime as dt
 import decimal
 import os
 import socket
+import time
 import unittest
 import uuid
 
@@ -206,6 +207,40 @@ class Driver(unittest.TestCase):
             self.connection.execute("insert into pipelined values (1)")
             self.connection.execute("insert into pipelined values (1000)")  # skipped
         self.assertEqual(self.connection.execute("select count(*), max(a) from pipelined").fetchone(), (1000, 999))
+
+    def test_timeout_between_messages(self):
+        self.connection.execute("set statement_timeout = 500")
+        with socket.socket(fileno=os.dup(self.connection.fileno())) as wire:
+            wire.settimeout(60)
+            wire.sendall(b"P\0\0\0\x10\0select 1\0\0\0")
+            time.sleep(2)
+            wire.sendall(b"D\0\0\0\6S\0S\0\0\0\4")
+            replies = b""
+            while not replies.endswith(b"Z\0\0\0\5I") and (more := wire.recv(1000)):
+                replies += more
+        self.assertIn(b"C57014", replies)
+
+    def test_terminate_before_startup(self):
+        with socket.create_connection(("127.0.0.1", self.connection.info.port)) as wire:
+            wire.sendall(b"X\0\0\0\4")
+            self.assertEqual(wire.recv(1), b"")
+
+    def test_long_application_name(self):
+        with psycopg.connect(application_name="x" * 65) as connection:
+            self.assertEqual(connection.execute("show application_name").fetchone(), ("x" * 63,))
+
+    def test_copy_while_read_only(self):
+        self.connection.execute("create temp table scratch (n int); set default_transaction_read_only = on")
+        with self.connection.cursor().copy("copy scratch from stdin") as copy:
+            copy.write_row([1])
+        self.assertEqual(self.connection.execute("table scratch").fetchall(), [(1,)])
+
+    def test_binary_ltree(self):
+        self.connection.execute("create extension if not exists ltree")
+        for name, text in [(b"ltree", b"a.b"), (b"lquery", b"a.*{2}"), (b"ltxtquery", b"a & !b")]:
+            good, bad = (self.connection.pgconn.exec_params(b"select $1::" + name, [version + text], None, [1], 1) for version in (b"\1", b"\2"))
+            self.assertEqual(good.get_value(0, 0), b"\1" + text)
+            self.assertEqual(bad.status, psycopg.pq.ExecStatus.FATAL_ERROR)
 
     def test_batch(self):
         self.connection.execute("create table batch (a int primary key, b text)")

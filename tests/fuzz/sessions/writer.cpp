@@ -165,6 +165,9 @@ std::string statement_writer::constant(type_id type) {
         case type_id::varbit: return random_.pick({"B''", "B'1'", "B'10110011'", "X'ffffffffffffffff1'"});
         case type_id::money: return quoted({"0", "-0.01", "92233720368547758.07", "-92233720368547758.08"});
         case type_id::pg_lsn: return quoted({"0/0", "FFFFFFFF/FFFFFFFF"});
+        case type_id::ltree: return quoted({"", "a", "a.b_c.é"});
+        case type_id::lquery: return quoted({"*", "!a|b%@*{,2}.*{65535}"});
+        case type_id::ltxtquery: return quoted({"a", "!(a | b%) & É@*"});
         case type_id::hstore: return quoted({"", "a=>1, b=>NULL", "é=>\"\""});
         case type_id::jsonpath:
             return quoted({"$", "strict $.**", "$[last - 1 to 2147483647]", "$.* ? (@ > $a).keyvalue()", "$[*].a / 0"});

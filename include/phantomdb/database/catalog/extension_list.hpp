@@ -30,6 +30,8 @@ inline constexpr built_in_extension built_in_extensions[] = {
     {"hstore", "1.8", "data type for storing sets of (key, value) pairs",
      " hstore akeys avals skeys svals each exist defined delete slice hstore_to_array hstore_to_matrix hstore_to_json"
      " hstore_to_jsonb hstore_to_json_loose hstore_to_jsonb_loose "},
+    {"ltree", "1.2", "data type for hierarchical tree-like structures",
+     " ltree lquery ltxtquery subltree subpath nlevel index lca text2ltree ltree2text gist_ltree_ops gist__ltree_ops "},
     {"pg_trgm", "1.6", "text similarity measurement and index searching based on trigrams",
      " similarity word_similarity strict_word_similarity show_trgm show_limit set_limit gin_trgm_ops gist_trgm_ops "},
     {"pgcrypto", "1.3", "cryptographic functions", " digest hmac gen_random_bytes crypt gen_salt ",

@@ -1,6 +1,6 @@
-/// @file Defines where a database has the types of extensions, `citext` and `hstore`. Private to the library.
+/// @file Defines where a database has the types of extensions, such as `hstore`. Private to the library.
 ///
-/// Their object ids are fixed. Each is named like its extension.
+/// Their object ids are fixed.
 #pragma once
 
 #include <phantomdb/database/catalog/extension_list.hpp>
@@ -18,7 +18,7 @@ inline std::optional<schema::extension_descriptor> extension_of_type(name_space 
     if (is_array(type)) type = element_of(type);
     if (!is_extension_type(type)) return std::nullopt;
     for (auto const& extension : extensions_of(*names.catalog, names.database)) {
-        if (extension.name == facts(type).pg_name) return extension;
+        if (extension.name == extension_with(facts(type).pg_name)) return extension;
     }
     return std::nullopt;
 }

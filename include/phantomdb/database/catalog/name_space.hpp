@@ -35,7 +35,7 @@ struct name_space {
 
 /// The type of this internal or SQL name ("int4", "varchar", "text"), if there is one.
 std::optional<type_id> find_type(std::string_view name);
-/// hstore, citext or an array of them. They are found in every schema, after the types of the catalog.
+/// A type of an extension, or its array. They are found in every schema, after the types of the catalog.
 std::optional<type_id> find_extension_type(std::string_view name);
 
 /// As PostgreSQL's format_type: "character varying(20)", "numeric(10,2)".
@@ -44,6 +44,9 @@ std::string format_type(sql_type type);
 /// The type of this name that the catalog has, row types included: by the search path where no schema is said. Null where there is none.
 std::shared_ptr<schema::type_descriptor const> find_made_type(name_space const& names, std::string_view schema,
                                                               std::string_view name);
+/// The type whose array is called `name`, as a rule `_type`; null where there is none.
+std::shared_ptr<schema::type_descriptor const> find_element_type(name_space const& names, std::string_view schema,
+                                                                 std::string_view name);
 /// Its name, with its schema where the search path does not find it without.
 std::string shown_name(name_space const& names, schema::type_descriptor const& type);
 

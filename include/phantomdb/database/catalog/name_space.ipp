@@ -1,6 +1,7 @@
 /// @file Defines what database/catalog/name_space.hpp declares.
 #pragma once
 
+#include <phantomdb/database/catalog/array_type_names.hpp>
 #include <phantomdb/database/catalog/name_space.hpp>
 #include <phantomdb/database/catalog/object_rights.hpp>
 #include <phantomdb/database/catalog/quoting.hpp>
@@ -50,8 +51,9 @@ std::optional<type_id> find_type(std::string_view name) {
 }
 
 std::optional<type_id> find_extension_type(std::string_view name) {
-    for (type_id type : {type_id::hstore, type_id::citext, array_of(type_id::hstore), array_of(type_id::citext)}) {
+    for (type_id type : {type_id::hstore, type_id::citext, type_id::ltree, type_id::lquery, type_id::ltxtquery}) {
         if (facts(type).pg_name == name) return type;
+        if (facts(array_of(type)).pg_name == name) return array_of(type);
     }
     return std::nullopt;
 }
@@ -79,6 +81,20 @@ std::shared_ptr<schema::type_descriptor const> find_made_type(name_space const& 
     return nullptr;
 }
 
+std::shared_ptr<schema::type_descriptor const> find_element_type(name_space const& names, std::string_view schema_name,
+                                                                 std::string_view name) {
+    if (!name.starts_with('_')) return nullptr;
+    if (!name.starts_with("__")) return find_made_type(names, schema_name, name.substr(1));
+    auto const* const home = names.find_schema(schema_name);
+    if (!home && !schema_name.empty()) return nullptr;
+    array_type_names const arrays(*names.catalog);
+    for (schema::object_id id : home ? std::vector{home->id} : names.search_path) {
+        if (auto const element = arrays.element_of_array(id, name))
+            return schema::describe_type(*names.catalog, element);
+    }
+    return nullptr;
+}
+
 std::string shown_name(name_space const& names, schema::type_descriptor const& type) {
     if (auto const element = schema::element_domain(*names.catalog, type.id)) return shown_name(names, *element) + "[]";
     auto const found = find_made_type(names, {}, type.labels.name);
@@ -89,8 +105,7 @@ std::string shown_name(name_space const& names, schema::type_descriptor const& t
 std::optional<sql_type> find_enumeration(name_space const& names, std::string_view schema, std::string_view name) {
     if (auto const found = find_made_type(names, schema, name); found && !found->domain)
         return schema::value_type_of(*found);
-    if (!name.starts_with('_')) return std::nullopt;
-    auto const found = find_made_type(names, schema, name.substr(1));
+    auto const found = find_element_type(names, schema, name);
     if (!found || found->domain) return std::nullopt;
     return sql_type{array_of(schema::value_type_of(*found).id), static_cast<std::int32_t>(found->id)};
 }

@@ -100,6 +100,7 @@ private:
             bool const with_option = word.ends_with(option);
             if (with_option) word.resize(word.size() - option.size());
             if (word == "TEMP") word = "TEMPORARY";
+            if (word == "RULE" && kind == 'r') continue;  // nobody has this former privilege, but JDBC asks for it
             auto const known = std::ranges::find(schema::right_table, word, &schema::right_facts::word);
             if (known == std::end(schema::right_table) || (known->right & all_rights_of(kind)) == 0)
                 throw error(errc::invalid_parameter_value, "unrecognized privilege type: \"" + one + "\"");
@@ -128,8 +129,13 @@ private:
         auto const wanted = rights_named(asked, 'T');
         if (!type_with_oid(catalog_, id)) return {};
         if (id < schema::first_user_id) return has_built_in(who, wanted, true);
+        if (id >= schema::first_row_type_id) {  // everybody may use the type of a relation's rows
+            auto const relation = guarded_relation(catalog_, schema::object_of_type(id - id % 2));
+            return boolean(wanted.plain != 0 || (relation && owns(catalog_, who, *relation)));
+        }
         auto const type =
             catalog_.type(catalog_.type(id) ? id : id - 1);  // an array has the privileges of its elements
+        if (!type) return {};
         guarded_object const object = guarded_object_of(catalog_, *type);
         return boolean((rights_on(catalog_, who, object) & wanted.plain) != 0 ||
                        (grantable_on(catalog_, who, object) & wanted.grantable) != 0);

@@ -3,6 +3,7 @@
 
 #include <phantomdb/database/catalog/object_rights.hpp>
 #include <phantomdb/database/system/call.hpp>
+#include <phantomdb/schema/temporary_schema.hpp>
 
 #include <algorithm>
 #include <memory>
@@ -61,9 +62,13 @@ private:
         return found;
     }
 
+    bool is_temporary(schema::sequence_descriptor const& sequence) const {
+        return schema::is_temporary(sequence) && sequence.schema == names().temporary;
+    }
+
     std::int64_t next(std::shared_ptr<schema::sequence_descriptor const> const& sequence) {
         require_right(*sequence, schema::rights::usage | schema::rights::update);
-        caller_.require_writing("cannot execute nextval() in a read-only transaction");
+        if (!is_temporary(*sequence)) caller_.require_writing("cannot execute nextval() in a read-only transaction");
         std::int64_t value = caller_.directory().sequences->next(*sequence);
         caller_.numbers().note(sequence->id, value);
         return value;
@@ -75,7 +80,7 @@ private:
     std::int64_t set(std::shared_ptr<schema::sequence_descriptor const> const& sequence, std::int64_t value,
                      bool called) {
         require_right(*sequence, schema::rights::update);
-        caller_.require_writing("cannot execute setval() in a read-only transaction");
+        if (!is_temporary(*sequence)) caller_.require_writing("cannot execute setval() in a read-only transaction");
         caller_.directory().sequences->set(*sequence, value, called);
         if (called) caller_.numbers().by_sequence[sequence->id] = value;
         return value;

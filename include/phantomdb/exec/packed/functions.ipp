@@ -22,7 +22,7 @@ registry const& registered() {
                          add_ordinary, add_operator_names})
             add(*all);
         all->adds_extensions = true;
-        for (auto add : {add_hstore, add_citext, add_trigrams, add_unaccent}) add(*all);
+        for (auto add : {add_hstore, add_citext, add_trigrams, add_unaccent, add_ltree}) add(*all);
         PHANTOMDB_ASSERT(first_function + all->functions.size() < first_aggregate);  // object ids are made of both
         return all.release();
     }();

@@ -155,6 +155,7 @@ void add_ordinary(registry& all);
 void add_operator_names(registry& all);
 void add_hstore(registry& all);
 void add_citext(registry& all);
+void add_ltree(registry& all);
 void add_trigrams(registry& all);
 // In text_search.ipp.
 void add_tsvector(registry& all);

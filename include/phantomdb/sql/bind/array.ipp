@@ -16,6 +16,14 @@ node binding::array_node(ast e) { return array_of_items(e, {}); }
 
 /// ARRAY[…], of the type that a cast around it asks for; `unknown`: of the items' common type.
 node binding::array_of_items(ast e, sql_type wanted) {
+    if (is_catalog_vector(wanted.id)) {  // made from its text, which has no room for NULL
+        auto const text = [&](std::string_view word) {
+            return add_literal({type_id::text}, datum{word}, e.location());
+        };
+        node const numbers = array_of_items(e, {array_of(element_of(wanted.id))});
+        return must_coerce(call("array_to_string", {numbers, text(" "), text("NULL")}, e.location()), wanted,
+                           coercion::explicit_, e.location());
+    }
     bool const asked = wanted.id != type_id::unknown;
     std::vector<node> items;
     bool nested = false;

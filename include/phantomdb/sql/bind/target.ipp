@@ -230,14 +230,18 @@ std::vector<target_order> binding::order_by(ast_list items, std::vector<target>&
 }
 
 void binding::check_sortable(node value, std::int64_t location) {
-    if (type(value) != type_id::json && type(value) != type_id::jsonpath && type(value) != type_id::point) return;
+    if (type(value) != type_id::json && type(value) != type_id::jsonpath && type(value) != type_id::point &&
+        type(value) != type_id::lquery && type(value) != type_id::ltxtquery)
+        return;
     throw at(error(errc::undefined_function, "could not identify an ordering operator for type " + shown_type(value))
                  .with_hint("Use an explicit ordering operator or modify the query."),
              location);
 }
 
 void binding::check_groupable(node value, std::int64_t location) {
-    if (type(value) != type_id::json && type(value) != type_id::jsonpath && type(value) != type_id::point) return;
+    if (type(value) != type_id::json && type(value) != type_id::jsonpath && type(value) != type_id::point &&
+        type(value) != type_id::lquery && type(value) != type_id::ltxtquery)
+        return;
     throw at(error(errc::undefined_function, "could not identify an equality operator for type " + shown_type(value)),
              location);
 }

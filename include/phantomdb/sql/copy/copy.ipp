@@ -10,6 +10,7 @@
 #include <phantomdb/sql/routine/triggers.hpp>
 #include <phantomdb/sql/session/compiled_query.hpp>
 #include <phantomdb/sql/session/core.hpp>
+#include <phantomdb/sql/session/temporary_writes.hpp>
 #include <phantomdb/value/binary_io.hpp>
 #include <phantomdb/value/text_decoder.hpp>
 #include <phantomdb/value/text_io.hpp>
@@ -559,7 +560,13 @@ std::uint64_t import_binary_copy(session_core& session, std::string const& table
 
 std::string run_copy_in(session_core& session, prepared_statement const& prepared, result_sink& sink) {
     ast node = prepared.node();
-    if (session.read_only) throw session.refuse_writing("cannot execute COPY FROM in a read-only transaction");
+    if (session.read_only) {
+        auto const name = ddl::name_of(node["relation"]);
+        auto const relation = session.names().find(name.schema, name.name);
+        if (!relation || !temporary_writes::are_allowed(session, relation->id))
+            throw session.refuse_writing("cannot execute COPY FROM in a read-only transaction");
+    }
+    temporary_writes const permit(session);
     auto table =
         ddl::lock_table(session, ddl::name_of(node["relation"]), prepared.text(), &session_core::lock_for_writing);
     schema::refuse_materialized(*table, "copy to");

@@ -131,7 +131,7 @@ std::vector<dropped_object> dropping::users_of(object_parts const& parts, droppe
             name_space const names{&now, object.id, {}};
             std::vector<schema::object_id> types;
             for (type_facts const& type : type_table) {
-                if (type.pg_name == object.name) types = {type.oid, type.array_oid};
+                if (extension_with(type.pg_name) == object.name) types.insert(types.end(), {type.oid, type.array_oid});
             }
             if (auto const* const method = find_absent_method(object.name)) types = {method->id};
             return parts.users(types, [&](object_part const& part) {

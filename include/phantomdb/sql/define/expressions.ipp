@@ -160,7 +160,7 @@ void settle_types(session_core& session, ast tree, std::string_view text, text_e
         auto const parts = kind == "typeName" ? type.names("names") : std::vector<std::string_view>();
         if (parts.size() != 1 || type.location() < 0 || find_type(parts[0])) return;
         bool const is_array = parts[0].starts_with('_') && !find_made_type(names, {}, parts[0]);
-        if (auto const known = find_made_type(names, {}, is_array ? parts[0].substr(1) : parts[0]))
+        if (auto const known = (is_array ? find_element_type : find_made_type)(names, {}, parts[0]))
             edits.insert(static_cast<std::size_t>(type.location()), quote_name(known->schema_name) + ".");
     });
 }

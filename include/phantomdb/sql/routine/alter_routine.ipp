@@ -29,7 +29,8 @@ bool is_of_routine_type(schema::routine_descriptor const& entry, std::string_vie
 }
 
 schema::object_id schema_of_routines(session_core& session, std::string_view name) {
-    return session.creation_schema(name).id;
+    auto const* const home = session.names().find_schema(name);  // knows pg_temp
+    return home ? home->id : session.creation_schema(name).id;
 }
 
 /// The routine that an `ObjectWithArgs` names. 42883, 42725, 42809.

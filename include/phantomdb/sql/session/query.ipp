@@ -5,6 +5,7 @@
 #include <phantomdb/sql/routine/triggers.hpp>
 #include <phantomdb/sql/session/compiled_query.hpp>
 #include <phantomdb/sql/session/core.hpp>
+#include <phantomdb/sql/session/temporary_writes.hpp>
 
 #include <algorithm>
 
@@ -217,7 +218,9 @@ std::string run_compiled(session_core& session, prepared_statement const& prepar
             query = fit_plan(session, prepared, query, parameters);
     };
     fit_to_parameters();
-    if (session.read_only && !query->bound.read_only) {
+    auto const is_own = [&](schema::object_id table) { return temporary_writes::are_allowed(session, table); };
+    if (session.read_only && !query->bound.read_only &&
+        !(std::ranges::all_of(query->changed_tables, is_own) && std::ranges::all_of(query->locked_tables, is_own))) {
         throw session.refuse_writing(
             "cannot execute " +
             (query->locks_rows() && query->changed_tables.empty() ? "SELECT FOR UPDATE" : query->bound.tag) +
@@ -235,6 +238,7 @@ std::string run_compiled(session_core& session, prepared_statement const& prepar
         rows.begin();
         return "SELECT " + std::to_string(rows.count());
     }
+    temporary_writes const permit(session);
     std::set<query::node> claimed;
     for (;;) {
         // Tables first: a definition that others commit while we wait makes this statement begin again.

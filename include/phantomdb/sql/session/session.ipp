@@ -573,6 +573,10 @@ service_settings session::service() const {
     return {std::chrono::milliseconds(idle), std::chrono::milliseconds(now.log_min_duration_ms)};
 }
 
+std::chrono::milliseconds session::statement_limit() const {
+    return std::chrono::milliseconds(state_->settings.active().statement_timeout_ms);
+}
+
 std::string_view session::text_of(portal const& bound) const { return bound.statement->text(); }
 
 std::vector<std::pair<std::string, std::string>> session::reported_settings() const {

@@ -310,9 +310,9 @@ savepoint session_core::now(std::string name) {
 }
 
 void session_core::restore_modes(savepoint const& of) {
+    if (read_only != of.read_only) transaction->set_read_only(of.read_only);  // else `temporary_writes` goes on
     read_only = of.read_only;
     deferrable = of.deferrable;
-    transaction->set_read_only(read_only);
 }
 
 void session_core::rollback_to(savepoint const& where) {

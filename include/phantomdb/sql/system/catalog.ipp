@@ -197,7 +197,8 @@ void fill_type(system_rows& rows) {
                  type.size > 0 && type.size <= 8, type.category == 'P' ? "p" : "b", std::string(1, type.category),
                  false, true, ",", 0, 0, 0, 0, 0, false, 0, -1, 0, 0);
     }
-    add_composite_types(rows);
+    array_type_names const arrays(rows.catalog);
+    add_composite_types(rows, arrays);
     for (auto const& [id, type] : rows.catalog.types()) {
         if (!rows.is_here(type->schema) || type->attributes) continue;
         if (type->domain) {
@@ -207,9 +208,9 @@ void fill_type(system_rows& rows) {
         rows.add(id, type->labels.name, type->schema, owner_of(rows.catalog, *type), 4, true, "e", "E", false, true,
                  ",", 0, 0, id + 1, value_function_of("enum", "in"), value_function_of("enum", "out"), false, 0, -1, 0,
                  0, nullptr, rows.privileges_of(guarded_object_of(rows.catalog, *type)));
-        rows.add(id + 1, "_" + type->labels.name, type->schema, owner_of(rows.catalog, *type), -1, false, "b", "A",
-                 false, true, ",", 0, id, 0, value_function_of("array", "in"), value_function_of("array", "out"), false,
-                 0, -1, 0, 0, nullptr, nullptr);
+        rows.add(id + 1, arrays.name_for(id, type->labels.name), type->schema, owner_of(rows.catalog, *type), -1, false,
+                 "b", "A", false, true, ",", 0, id, 0, value_function_of("array", "in"),
+                 value_function_of("array", "out"), false, 0, -1, 0, 0, nullptr, nullptr);
     }
 }
 
@@ -351,7 +352,10 @@ void fill_pg_sequences(system_rows& rows) {
 // ---- databases, roles, sessions ----
 
 void fill_database(system_rows& rows) {
-    for (auto const& [id, one] : rows.catalog.databases()) {
+    std::vector<std::pair<schema::object_id, schema::database_descriptor const*>> databases;
+    for (auto const& [id, one] : rows.catalog.databases())  // clients that take the first row expect postgres
+        databases.emplace(one->name == "postgres" ? databases.begin() : databases.end(), id, one.get());
+    for (auto const& [id, one] : databases) {
         guarded_object const object = guarded_object_of(rows.catalog, *one);
         auto const& order = one->collation;
         std::string const locale = order.of_icu || order.locale.empty() ? "C" : order.locale;

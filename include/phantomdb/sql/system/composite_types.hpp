@@ -1,6 +1,7 @@
 /// @file Defines the rows of pg_type for composite types, row types and arrays of domains.
 #pragma once
 
+#include <phantomdb/database/catalog/array_type_names.hpp>
 #include <phantomdb/database/catalog/value_functions.hpp>
 #include <phantomdb/schema/implied_types.hpp>
 #include <phantomdb/sql/system/rows.hpp>
@@ -15,11 +16,11 @@ void each_composite(system_rows const& rows, Visit const& visit) {
     }
 }
 
-inline void add_composite_types(system_rows& rows) {
+inline void add_composite_types(system_rows& rows, array_type_names const& arrays) {
     auto const add_array = [&](schema::object_id element, std::string const& name, guarded_object const& object) {
-        rows.add(element + 1, "_" + name, object.schema, object.owner, -1, false, "b", "A", false, true, ",", 0,
-                 element, 0, value_function_of("array", "in"), value_function_of("array", "out"), false, 0, -1, 0, 0,
-                 nullptr, nullptr);
+        rows.add(element + 1, arrays.name_for(element, name), object.schema, object.owner, -1, false, "b", "A", false,
+                 true, ",", 0, element, 0, value_function_of("array", "in"), value_function_of("array", "out"), false,
+                 0, -1, 0, 0, nullptr, nullptr);
     };
     auto const add = [&](schema::object_id id, std::string const& name, guarded_object const& object) {
         rows.add(id, name, object.schema, object.owner, -1, false, "c", "C", false, true, ",",

@@ -98,11 +98,12 @@ private:
         for (auto const& extension : extensions_) {
             if (extension.schema != schema::pg_catalog_id)
                 add({pg_extension_id, extension.id}, {schema::pg_namespace_id, extension.schema}, normal);
-            auto const type = find_extension_type(extension.name);
-            if (!type) continue;
-            address const member{schema::pg_type_id, facts(*type).oid};
-            add(member, {pg_extension_id, extension.id}, "e");
-            add({schema::pg_type_id, facts(*type).array_oid}, member, internal);
+            for (type_facts const& type : type_table) {
+                if (extension_with(type.pg_name) != extension.name) continue;
+                address const member{schema::pg_type_id, type.oid};
+                add(member, {pg_extension_id, extension.id}, "e");
+                add({schema::pg_type_id, type.array_oid}, member, internal);
+            }
         }
     }
 

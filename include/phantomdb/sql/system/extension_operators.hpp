@@ -44,7 +44,7 @@ inline std::string grouping_of_operators(std::string const& statement) {
 inline std::string with_operator_schemas(bind_context const& context, std::string const& before,
                                          std::string const& text, std::string const& behind) {
     auto const is_hidden = [&](std::string_view member) { return !extension_prefix(context.names, member).empty(); };
-    if (!is_hidden("citext") && !is_hidden("hstore") && !is_hidden("similarity")) return text;
+    if (!is_hidden("citext") && !is_hidden("hstore") && !is_hidden("ltree") && !is_hidden("similarity")) return text;
     std::string const whole = before + text + behind, outline = grouping_of_operators(whole);
     parsed_script const script = parse(whole);
     bound_statement const bound = sql::bind(script.statements().front().node, script.text(), context);
