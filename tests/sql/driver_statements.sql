@@ -8,6 +8,8 @@ select typname, has_type_privilege('type_reader', oid, 'usage'), has_type_privil
     has_type_privilege(oid, 'usage with grant option') from pg_type where typnamespace = 'public'::regnamespace;
 select has_type_privilege('pg_class', 'usage'), count(has_type_privilege(oid, 'usage')) > 0 from pg_type;
 select has_table_privilege('shelf', 'RULE'), has_table_privilege('shelves', 'select, rule');
+create sequence counter;
+select has_table_privilege('counter', 'select, insert, rule'), has_table_privilege('type_reader', 'counter', 'insert');
 drop role type_reader;
 
 -- Drivers look types up by name, so an array must not share its name with another type.

@@ -63,7 +63,9 @@ private:
                 throw error(errc::wrong_object_type, "\"" + object->name + "\" is not a sequence");
         }
         if (!object) return {};
-        auto const wanted = rights_named(text(last), of_column || of_any_column ? 'c' : object->letter());
+        auto const wanted = rights_named(text(last), of_column || of_any_column      ? 'c'
+                                                     : name == "has_table_privilege" ? 'r'
+                                                                                     : object->letter());
         auto const held = [&](privilege_list const& list, bool grantable) {
             return rights_in(catalog_, who, list, object->database_owner, grantable);
         };
