@@ -80,6 +80,9 @@ enum class type_id : std::uint8_t {
     citext,
     point,
     tsvector,
+    ltree,
+    lquery,
+    ltxtquery,
     // All that CREATE TYPE … AS RANGE makes; which one, the modifier says.
     user_range,
     user_multirange,
@@ -193,6 +196,9 @@ inline constexpr type_facts type_table[type_count] = {
     {"citext", "citext", 16372, 16373, -1, 'S', physical::text, 0},
     {"point", "point", 600, 1017, 16, 'G', physical::text, 0},
     {"tsvector", "tsvector", 3614, 3643, -1, 'U', physical::text, 0},
+    {"ltree", "ltree", 16374, 16375, -1, 'U', physical::text, 0},
+    {"lquery", "lquery", 16376, 16377, -1, 'U', physical::text, 0},
+    {"ltxtquery", "ltxtquery", 16378, 16379, -1, 'U', physical::text, 0},
     {"anyrange", "anyrange", 3831, 0, -1, 'R', physical::text, 0},
     {"anymultirange", "anymultirange", 4537, 0, -1, 'R', physical::text, 0},
 };
@@ -305,7 +311,9 @@ constexpr type_id multirange_of(type_id range) {
     return range == type_id::user_range ? type_id::user_multirange : static_cast<type_id>(static_cast<int>(range) + 6);
 }
 /// Types that PostgreSQL has in extensions. A user's type of the same name hides them.
-constexpr bool is_extension_type(type_id id) { return id == type_id::hstore || id == type_id::citext; }
+constexpr bool is_extension_type(type_id id) {
+    return id == type_id::hstore || id == type_id::citext || (id >= type_id::ltree && id <= type_id::ltxtquery);
+}
 constexpr bool is_integer(type_id id) { return id == type_id::int2 || id == type_id::int4 || id == type_id::int8; }
 /// regclass, regtype and their kin.
 constexpr bool is_object_reference(type_id id) { return id >= type_id::regproc && id <= type_id::regrole; }
