@@ -62,7 +62,9 @@ TEST_CASE("texts that a plain scanner could misread are refused whole") {
                              "$1",
                              "$$x$$",
                              "$tag$x$tag$",
-                             "select 1 -- 2",
+                             "select 1 -- 2\n+ 3",
+                             "select 1 /* open",
+                             "select 1 /* /* */",
                              "select /* 2 */ 1",
                              ".5",
                              "a.5",
@@ -83,9 +85,9 @@ TEST_CASE("texts that a plain scanner could misread are refused whole") {
     }
     CHECK(shape(std::string_view("a\0b", 3)) == "refused");
     sql::literal_scan scan;
-    scan.read("select 1 -- 2");
+    scan.read("select /* 2 */ 1");
     std::string const one(scan.key());
-    scan.read("select 1 -- 3");
+    scan.read("select /* 3 */ 1");
     CHECK(scan.key() != one);
     CHECK(scan.tokens().empty());
 }

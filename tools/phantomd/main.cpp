@@ -6,6 +6,7 @@
 #include <phantomdb/server/background_log.hpp>
 #include <phantomdb/server/cluster_log.hpp>
 #include <phantomdb/server/listener.hpp>
+#include <phantomdb/server/monitoring.hpp>
 #include <phantomdb/sql/scram_verifier.hpp>
 #include <phantomdb/value/named_time_zone.hpp>
 
@@ -302,6 +303,7 @@ int serve(command_line& line, server::event_log& log) {
                                    .sessions = server::session_registry(line.listening.max_connections),
                                    .counters = {},
                                    .mock_secret = sql::random_bytes(32)};
+    server::monitoring const monitored(context, line.listening.tls);
     if (!identity && store.setting("phantomdb.require_tls") != "off") {
         log.write(log_level::warning, "TLS is required, and there is no certificate",
                   {{"next", "start with --tls-cert and --tls-key; until then clients are refused"}});

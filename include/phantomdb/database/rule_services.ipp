@@ -50,6 +50,10 @@ public:
             case function_id::pg_cancel_backend:
             case function_id::pg_terminate_backend:
             case function_id::pg_is_in_recovery: return boolean(false);
+            case function_id::reset_statements:
+            case function_id::reset_statements_role:
+            case function_id::reset_statements_database:
+            case function_id::reset_statement:
             case function_id::pg_stat_reset:
             case function_id::pg_stat_reset_table: return require_right_to_call(which), made("");
             case function_id::password_hash:

@@ -143,6 +143,8 @@ public:
         std::int64_t statement_timeout_ms = 0, lock_timeout_ms = 0;
         std::int64_t idle_session_timeout_ms = 0, idle_in_transaction_timeout_ms = 0;
         std::int64_t log_min_duration_ms = -1;
+        std::int64_t slow_plan_ms = 100, logged_plan_ms = -1, deadlock_timeout_ms = 1000;
+        bool tracks_statements = true, logs_durations = false, logs_lock_waits = false;
         logged_statements log_statement = logged_statements::nothing;
         bool synchronous_commit = true;
         bool reads_locally = false;  ///< phantomdb.read_consistency

@@ -182,6 +182,11 @@ std::string canonical(setting_definition const& definition, std::string_view tex
     if (definition.name == "DateStyle") return canonical_date_style(definition, text, before);
     if (definition.name == "default_table_access_method") return canonical_table_method(definition, text);
     if (definition.name == "phantomdb.skip_rewrites") return canonical_rewrites(definition, text);
+    if (definition.name == "phantomdb.otlp_endpoint" && !text.empty() &&
+        (!text.starts_with("http://") || text.find_first_of("@ \r\n") != text.npos)) {
+        throw error(errc::invalid_parameter_value, "invalid value for parameter \"phantomdb.otlp_endpoint\"")
+            .with_hint("Write http://HOST[:PORT][/PATH]. For TLS or a login, go through a collector on this machine.");
+    }
     if (definition.name == "default_tablespace" && !text.empty() && text != "pg_default") {
         throw invalid_value(definition, text).with_detail("Tablespace \"" + std::string(text) + "\" does not exist.");
     }
@@ -581,6 +586,18 @@ void session_settings::apply(std::string const& key, held const& what) {
         active_.idle_in_transaction_timeout_ms = std::stoll(now);
     } else if (key == "log_min_duration_statement") {
         active_.log_min_duration_ms = std::stoll(now);
+    } else if (key == "phantomdb.slow_plan") {
+        active_.slow_plan_ms = std::stoll(now);
+    } else if (key == "auto_explain.log_min_duration") {
+        active_.logged_plan_ms = std::stoll(now);
+    } else if (key == "deadlock_timeout") {
+        active_.deadlock_timeout_ms = std::stoll(now);
+    } else if (key == "phantomdb.track_statements") {
+        active_.tracks_statements = now == "on";
+    } else if (key == "log_duration") {
+        active_.logs_durations = now == "on";
+    } else if (key == "log_lock_waits") {
+        active_.logs_lock_waits = now == "on";
     } else if (key == "log_statement") {
         active_.log_statement = now == "all"   ? logged_statements::all
                                 : now == "mod" ? logged_statements::mod

@@ -117,6 +117,10 @@
     X(pg_relation_size_fork, "pg_relation_size", (regclass, text), int8, volatile_)            \
     X(pg_stat_reset, "pg_stat_reset", (), void_, volatile_)                                    \
     X(pg_stat_reset_table, "pg_stat_reset_single_table_counters", (oid), void_, volatile_)     \
+    X(reset_statements, "pg_stat_statements_reset", (), void_, volatile_)                      \
+    X(reset_statements_role, "pg_stat_statements_reset", (oid), void_, volatile_)              \
+    X(reset_statements_database, "pg_stat_statements_reset", (oid, oid), void_, volatile_)     \
+    X(reset_statement, "pg_stat_statements_reset", (oid, oid, int8), void_, volatile_)         \
     X(pg_stat_force_next_flush, "pg_stat_force_next_flush", (), void_, volatile_)              \
     X(pg_stat_clear_snapshot, "pg_stat_clear_snapshot", (), void_, volatile_)                  \
     X(pg_reload_conf, "pg_reload_conf", (), boolean, volatile_)                                \

@@ -95,6 +95,7 @@ private:
     std::unique_ptr<transport> wire_;
     peer_address peer_;
     message_channel channel_;
+    sql::session_options asked_;  ///< for the audit log; has a client's address once the start-up was read
     std::chrono::steady_clock::time_point const opened_ = std::chrono::steady_clock::now();
     std::atomic<bool> started_{false}, stopping_{false}, began_on_leader_{false}, deposed_{false};
     bool was_closed_ = false;  ///< at the last `end_if_abandoned`

@@ -4,6 +4,7 @@
 #include <phantomdb/server/connection.hpp>
 #include <phantomdb/server/scram.hpp>
 #include <phantomdb/sql/follower_sessions.hpp>
+#include <phantomdb/sql/monitor/session_audit.hpp>
 
 #include <cstring>
 #include <thread>
@@ -94,6 +95,7 @@ void connection::serve() noexcept {
 /// Tells the client why the connection ends, if it still listens.
 void connection::refuse(error const& what) {
     ++context_.counters.refused;
+    if (!started_ && !asked_.client_address.empty()) sql::monitor::audit_refused_login(context_.store, asked_, what);
     context_.log.write(log_level::warning, "connection failed",
                        {{"client", peer_.text}, {"sqlstate", what.code.view()}, {"message", what.message}});
     try {
@@ -131,6 +133,10 @@ std::optional<startup_message> connection::read_first_messages() {
 std::optional<sql::session_options> connection::start() {
     auto const message = read_first_messages();
     if (!message) return std::nullopt;
+    asked_.user = message->parameter("user");
+    asked_.database = message->parameter("database");
+    asked_.application_name = message->parameter("application_name");
+    asked_.client_address = peer_.text;
     require_tls();
     if (forward(*message)) return std::nullopt;
     if (message->minor > 0 || !message->unknown_options.empty()) {
@@ -306,7 +312,7 @@ void connection::converse(sql::session_options options) {
         wire_->stop_reading();
     };
     options.on_logged_statement = [this](std::string_view text) {
-        context_.log.write(log_level::info, "statement", {{"session", session_->id()}, {"statement", loggable(text)}});
+        context_.log.write(log_level::info, "statement", session_->log_subject(), {{"statement", loggable(text)}});
     };
     // A node that was elected just now takes writes in a moment. Whoever looks for the leader would pass it by.
     if (replica != nullptr) wait_while([&] { return !replica->takes_writes() && replica->leader().is_self; });

@@ -2,12 +2,12 @@
 
 #include <phantomdb/env/memory_gauge.hpp>
 #include <phantomdb/server/conversation.hpp>
+#include <phantomdb/sql/monitor/statement_text.hpp>
 #include <phantomdb/value/binary_io.hpp>
 #include <phantomdb/value/text_io.hpp>
 #include <phantomdb/value/utf8.hpp>
 
 #include <algorithm>
-#include <cctype>
 #include <new>
 #include <utility>
 
@@ -16,13 +16,6 @@ namespace phantomdb::server {
 namespace {
 
 std::vector<std::int16_t> const all_text;
-
-/// Statements that set passwords are not for logs.
-bool mentions_password(std::string_view text) {
-    constexpr std::string_view word = "password";
-    auto const same = [](char a, char b) { return std::tolower(static_cast<unsigned char>(a)) == b; };
-    return std::search(text.begin(), text.end(), word.begin(), word.end(), same) != text.end();
-}
 
 /// These end the session, too.
 bool is_fatal(sqlstate code) {
@@ -34,7 +27,8 @@ bool is_fatal(sqlstate code) {
 
 std::string_view loggable(std::string_view statement) {
     constexpr std::size_t longest = 2000;
-    return mentions_password(statement) ? "<mentions a password>" : statement.substr(0, longest);
+    return sql::monitor::may_hold_password(statement) ? "<mentions a password>"
+                                                      : sql::monitor::cut_text(statement, longest);
 }
 
 void conversation::run(std::function<bool(bool begins)> const& must_end, std::function<error()> const& reason) {
@@ -339,11 +333,10 @@ void conversation::report(error const& what) {
     if (log_.wants(log_level::info)) {
         std::string_view const code = what.code.view();
         bool const ours = code.starts_with("XX") || code.starts_with("58") || code.starts_with("53");
-        log_.write(
-            ours ? log_level::error : log_level::info, "statement failed",
-            {{"session", session_.id()},
-             {"sqlstate", code},
-             {"message", mentions_password(running_) ? "<of a statement that mentions a password>" : what.message}});
+        log_.write(ours ? log_level::error : log_level::info, "statement failed", session_.log_subject(),
+                   {{"sqlstate", code},
+                    {"message", sql::monitor::may_hold_password(running_) ? "<of a statement that mentions a password>"
+                                                                          : what.message}});
     }
 }
 
@@ -352,9 +345,10 @@ void conversation::log_if_slow(std::chrono::steady_clock::time_point started) {
     if (least.count() < 0) return;
     auto const took = std::chrono::steady_clock::now() - started;
     if (took < least) return;
-    log_.write(log_level::warning, "slow statement",
-               {{"session", session_.id()},
-                {"microseconds", std::chrono::duration_cast<std::chrono::microseconds>(took).count()},
+    auto const subject = session_.log_subject();
+    log_.write(log_level::warning, "slow statement", subject,
+               {{"microseconds", std::chrono::duration_cast<std::chrono::microseconds>(took).count()},
+                {"rows", subject.rows},
                 {"statement", loggable(running_)}});
 }
 

@@ -4,6 +4,9 @@
 ///     time=2024-05-01T10:00:00.123456Z level=info event=ready address=127.0.0.1:5432
 #pragma once
 
+#include <phantomdb/sql/monitor/log_subject.hpp>
+#include <phantomdb/sql/monitor/recent.hpp>
+
 #include <cstdint>
 #include <initializer_list>
 #include <memory>
@@ -36,7 +39,12 @@ public:
 
     bool wants(log_level level) const { return level >= least_; }
     void write(log_level level, std::string_view event, std::initializer_list<log_field> fields = {});
+    /// With `session` before the fields, and `user database application statement_id trace_id` behind them.
+    void write(log_level level, std::string_view event, sql::monitor::log_subject const& subject,
+               std::initializer_list<log_field> fields);
     void flush();
+    /// The last 2,000 that were written, for phantom.log.
+    std::deque<sql::monitor::log_event> last_events() const;
 
 private:
     struct writer;

@@ -1,4 +1,5 @@
 #include <phantomdb/server/listener.hpp>
+#include <phantomdb/server/monitoring.hpp>
 #include <phantomdb/server/serve.hpp>
 #include <phantomdb/sql/scram_verifier.hpp>
 
@@ -27,6 +28,7 @@ struct running_server::state {
     server::event_log log;
     std::optional<server::tls_identity> identity;
     server::server_context context;
+    server::monitoring monitored{context, identity ? &*identity : nullptr};
     server::listener listener;
     bool is_over = false;  ///< written by `thread`
     std::thread thread;

@@ -6,6 +6,7 @@
 #include <phantomdb/sql/define/index_build.hpp>
 #include <phantomdb/sql/follower_sessions.hpp>
 #include <phantomdb/sql/instance_state.hpp>
+#include <phantomdb/sql/monitor/records.hpp>
 #include <phantomdb/sql/replicated_instance.hpp>
 #include <phantomdb/sql/session/core.hpp>
 #include <phantomdb/sql/system/tables.hpp>
@@ -61,7 +62,10 @@ mvcc::shard_options shard_options_of(mvcc::store_tuning const& tuning, mvcc::bac
     made.store = tuning.store;
     made.log.sync = tuning.store.sync;
     if (!tuning.recycle_log) made.log.recycled_segments = 0;
-    made.on_background_event = std::move(listener);
+    made.on_background_event = [&shared, next = std::move(listener)](mvcc::background_event const& event) {
+        shared.monitored->note(event);
+        if (next) next(event);
+    };
     made.describe_key = [&shared](std::string_view key) { return shared.describe_key(key); };
     return made;
 }
@@ -81,6 +85,7 @@ instance::shared_state::shared_state(data_directory::engine& opened, std::string
     : engine(opened),
       given(settings_of(options)),
       configuration(directory, given),
+      monitored(std::make_unique<monitor::records>(directory)),
       replica(replica_of(directory, options)),
       closes{engine, engine.shard == nullptr},
       shard(open_shard(std::move(directory), options)),
@@ -126,6 +131,10 @@ std::unique_ptr<cluster::replica> instance::shared_state::replica_of(std::string
     if (!options.replica) return nullptr;
     cluster::replica_options made = *options.replica;
     made.directory = directory;
+    made.on_event = [this, next = made.on_event](cluster::replica_event const& event) {
+        monitored->note(event);
+        if (next) next(event);
+    };
     made.tick = std::chrono::milliseconds(
         std::max<std::int64_t>(configuration.number("phantomdb.election_timeout") / made.election_ticks, 1));
     made.kept_log_bytes = static_cast<std::uint64_t>(configuration.number("wal_keep_size")) << 20;

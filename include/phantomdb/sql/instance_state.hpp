@@ -29,17 +29,16 @@ class replicated_instance;
 class session;
 class session_core;
 
-/// What pg_stat_activity knows of a session. That it is there, and what does not change, is guarded by
-/// `shared_state::sessions_mutex`; what each statement changes by a mutex of its own, taken second.
+namespace monitor {
+class records;
+}  // namespace monitor
+
+/// Who a session is; `core->watch` has what it does. Guarded by `shared_state::sessions_mutex`.
 struct session_activity {
     session_core* core = nullptr;
     schema::object_id role = 0;
     std::string database, user, application_name, client_address;
     std::int64_t started = 0;
-    std::mutex mutex;
-    std::int64_t statement_started = 0;
-    std::string query;
-    std::string state = "idle";
 };
 
 /// What a session does to the storage of a table, as pg_stat_progress_cluster, …_vacuum and …_create_index show it.
@@ -61,9 +60,10 @@ struct instance::shared_state {
     ~shared_state();
 
     data_directory::engine& engine;
-    std::map<std::string, std::string> given;   ///< settings of who opened it, by name
-    sql::configuration configuration;           ///< before what is opened by it
-    std::unique_ptr<cluster::replica> replica;  ///< null where the log is this machine's
+    std::map<std::string, std::string> given;     ///< settings of who opened it, by name
+    sql::configuration configuration;             ///< before what is opened by it
+    std::unique_ptr<monitor::records> monitored;  ///< before the replica and the shard, which report to it
+    std::unique_ptr<cluster::replica> replica;    ///< null where the log is this machine's
     /// Where opening fails half-way, the shard ends before the replica, which may have its log.
     struct closing {
         data_directory::engine& of;

@@ -14,6 +14,7 @@
 #include <phantomdb/base/error.hpp>
 #include <phantomdb/base/function_ref.hpp>
 #include <phantomdb/sql/instance.hpp>
+#include <phantomdb/sql/monitor/log_subject.hpp>
 #include <phantomdb/sql/notification.hpp>
 #include <phantomdb/sql/result_column.hpp>
 #include <phantomdb/value/text_encoding.hpp>
@@ -223,6 +224,8 @@ public:
     std::string setting(std::string_view name) const;
     std::vector<std::pair<std::string, std::string>> reported_settings() const;
     service_settings service() const;
+    /// Who it is and what it ran last, for lines of the log.
+    monitor::log_subject log_subject() const;
     /// What was given to `prepare`, or the script that a cursor was declared in.
     std::string_view text_of(portal const& bound) const;
     /// How values are written as text for this session (time zone, digits, bytea form).

@@ -17,9 +17,6 @@ inline constexpr system_view catalog_views[] = {
     {2606, "pg_constraint", "conpfeqop _oid; conppeqop _oid; conffeqop _oid; confdelsetcols _int2; conexclop _oid"},
     {2616, "pg_opclass", "opcowner oid = 10; opcfamily oid = oid; opcintype oid = 0; opckeytype oid = 0"},
     {2618, "pg_rewrite", "ev_qual text; ev_action text"},
-    {12005, "pg_stat_activity", R"(leader_pid int4; client_hostname text; client_port int4; xact_start timestamptz; state_change timestamptz;
-        wait_event_type text = case when state like 'idle%' then 'Client' end; wait_event text = case when state like 'idle%' then 'ClientRead' end;
-        backend_xid xid; backend_xmin xid; query_id int8)"},
 
     // ---- views ----
     {2612, "pg_language", R"(oid oid = id; lanname = word; lanowner oid = 10; lanispl bool = id > 14; lanpltrusted bool = id >= 14;
@@ -49,6 +46,11 @@ inline constexpr system_view catalog_views[] = {
     {12212, "pg_available_extension_versions", R"(name = e.name; version text = default_version; installed bool = installed_version is not null;
         superuser bool = true; trusted bool = true; relocatable bool = e.name <> 'plpgsql';
         schema = case when e.name = 'plpgsql' then 'pg_catalog' end; requires _name; comment text = e.comment)", "pg_available_extensions e"},
+    {12307, "pg_stat_replication", R"(pid int4; usesysid oid; usename; application_name text = concat('node ', c.node); client_addr inet; client_hostname text;
+        client_port int4; backend_start timestamptz; backend_xmin xid; state text = 'streaming'; sent_lsn pg_lsn; write_lsn pg_lsn; flush_lsn pg_lsn;
+        replay_lsn pg_lsn; write_lag interval; flush_lag interval; replay_lag interval; sync_priority int4;
+        sync_state text = case c.role when 'learner' then 'async' else 'quorum' end; reply_time timestamptz)",
+        "phantom.cluster c where c.reachable and not c.self and c.position is not null"},
     {12213, "pg_stat_archiver", R"(archived_count int8 = 0; last_archived_wal text; last_archived_time timestamptz; failed_count int8 = 0;
         last_failed_wal text; last_failed_time timestamptz; stats_reset timestamptz = w.stats_reset)", "pg_stat_wal w"},
     {12214, "pg_stat_database_conflicts", R"(datid oid = d.oid; datname = d.datname; confl_tablespace int8 = 0; confl_lock int8 = 0;

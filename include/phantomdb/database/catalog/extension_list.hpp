@@ -30,6 +30,8 @@ inline constexpr built_in_extension built_in_extensions[] = {
     {"hstore", "1.8", "data type for storing sets of (key, value) pairs",
      " hstore akeys avals skeys svals each exist defined delete slice hstore_to_array hstore_to_matrix hstore_to_json"
      " hstore_to_jsonb hstore_to_json_loose hstore_to_jsonb_loose "},
+    {"pg_stat_statements", "1.10", "track planning and execution statistics of all SQL statements executed",
+     " pg_stat_statements_reset "},
     {"pg_trgm", "1.6", "text similarity measurement and index searching based on trigrams",
      " similarity word_similarity strict_word_similarity show_trgm show_limit set_limit gin_trgm_ops gist_trgm_ops "},
     {"pgcrypto", "1.3", "cryptographic functions", " digest hmac gen_random_bytes crypt gen_salt ",

@@ -9,6 +9,13 @@
 
 namespace phantomdb::sql {
 
+struct predefined_role {
+    schema::object_id id;
+    std::string_view name;
+};
+/// Their members see all of monitoring. They are not stored, and so cannot be changed.
+inline constexpr predefined_role monitoring_roles[] = {{3373, "pg_monitor"}, {3375, "pg_read_all_stats"}};
+
 /// How far memberships reach: through all of them, or only through roles that inherit (INHERIT).
 enum class membership : std::uint8_t { any, inherited };
 

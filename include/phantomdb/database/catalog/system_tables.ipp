@@ -1,7 +1,9 @@
 /// @file Defines what database/catalog/system_tables.hpp declares.
 #pragma once
 
+#include <phantomdb/database/catalog/monitoring_views.hpp>
 #include <phantomdb/database/catalog/name_space.hpp>
+#include <phantomdb/database/catalog/role_rights.hpp>
 #include <phantomdb/database/catalog/system_table_list.hpp>
 #include <phantomdb/database/catalog/system_tables.hpp>
 #include <phantomdb/database/catalog/system_view.hpp>
@@ -19,9 +21,9 @@ struct system_table_text {
 };
 #define X(id, name, columns, ...) {id, name, columns},
 constexpr system_table_text pg_catalog_texts[] = {PHANTOMDB_PG_CATALOG_TABLES(X) PHANTOMDB_STATISTICS_TABLES(X)
-                                                      PHANTOMDB_BUILT_IN_TABLES(X)};
+                                                      PHANTOMDB_BUILT_IN_TABLES(X) PHANTOMDB_PG_MONITORING_VIEWS(X)};
 constexpr system_table_text information_schema_texts[] = {PHANTOMDB_INFORMATION_SCHEMA_TABLES(X)};
-constexpr system_table_text phantom_texts[] = {PHANTOMDB_CLUSTER_TABLES(X)};
+constexpr system_table_text phantom_texts[] = {PHANTOMDB_CLUSTER_TABLES(X) PHANTOMDB_OWN_MONITORING_VIEWS(X)};
 #undef X
 
 std::string_view name_of_system_schema(schema::object_id id) {
@@ -86,6 +88,13 @@ void add_system_tables(schema::catalog_edit& edit) {
     owners.name = "pg_database_owner";
     owners.can_login = false;
     edit.put(std::move(owners));
+    for (predefined_role const& predefined : monitoring_roles) {
+        schema::role_descriptor role;
+        role.id = predefined.id;
+        role.name = predefined.name;
+        role.can_login = false;
+        edit.put(std::move(role));
+    }
 }
 
 }  // namespace phantomdb::sql

@@ -5,7 +5,6 @@
 #include <phantomdb/exec/vector/chunk.hpp>
 #include <phantomdb/exec/vector/dynamic_context.hpp>
 
-#include <chrono>
 #include <memory>
 #include <type_traits>
 #include <utility>
@@ -47,8 +46,7 @@ public:
 
     template <class Sink>
     flow_signal run(dynamic_context& context, Sink&& sink) {
-        if (context.shared.counters != nullptr) [[unlikely]]
-            return counted(context, chunk_sink(sink));
+        if (context.shared.counters != nullptr) return counted(context, chunk_sink(sink));
         return held_->run(context, chunk_sink(sink));
     }
 
@@ -64,34 +62,43 @@ private:
         std::unique_ptr<Operator> held;
     };
 
-    /// Counts rows, and the time spent here and below (but not in the sink above).
-    flow_signal counted(dynamic_context& context, chunk_sink sink) {
-        using clock = std::chrono::steady_clock;
-        std::int64_t above = 0;
+    /// One run of an operator. It is added to the counters also when an error ends it.
+    struct counted_loop {
+        any_operator const& of;
+        statement_state& statement;
         std::uint64_t rows = 0;
-        clock::time_point first_row;
+        std::int64_t spent = 0, startup = 0;
+        bool is_above = false;  ///< in the sink, whose time does not count
+
+        std::int64_t now() const { return nanoseconds_on(statement.timing); }
+        ~counted_loop() {
+            auto& all = *statement.counters;
+            if (of.filter_ != query::none) all[static_cast<std::size_t>(of.filter_)].unfiltered += rows;
+            if (of.filter_ == of.plan_node_ || of.plan_node_ == query::none) return;
+            if (!is_above) spent += now();
+            operator_counters& counters = all[static_cast<std::size_t>(of.plan_node_)];
+            counters.rows += rows;
+            counters.loops += 1;
+            counters.startup_nanoseconds += rows == 0 ? spent : startup;
+            counters.nanoseconds += spent;
+        }
+    };
+
+    /// Counts rows, and the time spent here and below.
+    flow_signal counted(dynamic_context& context, chunk_sink sink) {
+        counted_loop loop{*this, context.shared};
         auto watched = [&](chunk& unit) {
-            auto entered = clock::now();
-            if (rows == 0) first_row = entered;
-            rows += unit.count;
-            flow_signal signal = sink(unit);
-            above += std::chrono::duration_cast<std::chrono::nanoseconds>(clock::now() - entered).count();
+            loop.spent += loop.now();
+            if (loop.rows == 0) loop.startup = loop.spent;
+            loop.rows += unit.count;
+            loop.is_above = true;
+            flow_signal const signal = sink(unit);
+            loop.is_above = false;
+            loop.spent -= loop.now();
             return signal;
         };
-        auto begun = clock::now();
-        flow_signal signal = held_->run(context, chunk_sink(watched));
-        auto whole = std::chrono::duration_cast<std::chrono::nanoseconds>(clock::now() - begun).count();
-        auto const counters_of = [&](query::node at) -> operator_counters& {
-            return (*context.shared.counters)[static_cast<std::size_t>(at)];
-        };
-        if (filter_ != query::none) counters_of(filter_).unfiltered += rows;
-        if (filter_ == plan_node_) return signal;
-        operator_counters& counters = counters_of(plan_node_);
-        counters.rows += rows;
-        counters.loops += 1;
-        counters.startup_nanoseconds += rows == 0 ? whole - above : std::chrono::nanoseconds(first_row - begun).count();
-        counters.nanoseconds += whole - above;
-        return signal;
+        loop.spent = -loop.now();
+        return held_->run(context, chunk_sink(watched));
     }
 
     std::unique_ptr<concept_> held_;

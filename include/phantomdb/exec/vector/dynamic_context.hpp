@@ -6,6 +6,7 @@
 #include <phantomdb/exec/table/sql_transaction.hpp>
 #include <phantomdb/exec/table_access.hpp>
 #include <phantomdb/exec/vector/chunk.hpp>
+#include <phantomdb/exec/vector/operator_clock.hpp>
 #include <phantomdb/query/ir.hpp>
 
 #include <cstdint>
@@ -47,6 +48,7 @@ struct statement_state {
     usage_counters* usage = nullptr;                     ///< null: nobody asked
     /// Operators all of whose rows an earlier run of the statement has locked (exec/operators/row_claim.hpp).
     std::set<query::node>* claimed = nullptr;
+    operator_clock timing = operator_clock::exact;  ///< for `counters`
 };
 
 /// What is handed down a run. A subquery gets a copy with scratch memory of its own, so that making its rows does not free

@@ -48,7 +48,11 @@ struct chunk_lookup {
         operator_counters* const explained = context.shared.counters == nullptr
                                                  ? nullptr
                                                  : &(*context.shared.counters)[static_cast<std::size_t>(plan_node)];
-        auto const clock = [&] { return explained == nullptr ? 0 : nanoseconds_now(); };
+        // Unless exact times are asked for, one lookup in 61 is timed, and stands for the others.
+        std::int64_t weight = explained != nullptr;
+        if (weight != 0 && context.shared.timing != operator_clock::exact)
+            weight = explained->loops % 61 == 30 ? 61 : 0;
+        auto const clock = [&] { return weight == 0 ? 0 : nanoseconds_now(); };
         std::uint64_t met = 0;
         std::int64_t spent = -clock(), startup = 0;
         request_meter meter;
@@ -70,8 +74,8 @@ struct chunk_lookup {
         if (explained != nullptr) {
             ++explained->loops;
             explained->rows += met;
-            explained->nanoseconds += spent;
-            explained->startup_nanoseconds += met == 0 ? spent : startup;
+            explained->nanoseconds += weight * spent;
+            explained->startup_nanoseconds += weight * (met == 0 ? spent : startup);
         }
         if (context.shared.usage == nullptr) return;
         relation_usage& here = counted.of(*context.shared.usage, reader.counted_as());

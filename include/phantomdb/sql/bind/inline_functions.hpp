@@ -107,6 +107,8 @@ inline constexpr inline_function inline_functions[] = {
     {"pg_last_xact_replay_timestamp", {}, "timestamptz", "null"},
     {"pg_current_wal_lsn", {}, "pg_lsn", "(select upper(concat(to_hex(wal_bytes >> 32), '/', to_hex(wal_bytes & 4294967295))) from pg_stat_wal)"},
     {"pg_stat_get_live_tuples", {"oid"}, "int8", "(select n_live_tup from pg_stat_all_tables where relid = arg1)"},
+    {"pg_blocking_pids", {"int4"}, "_int4",
+        "case when arg1 is not null then array(select distinct coalesce(blocking_pid, 0) from phantom.blocking where pid = arg1 order by 1) end"},
     {"pg_ls_waldir", {}, "", "* from phantomdb_log_files"},
     {"pg_stat_get_progress_info", {"text"}, "", R"(pid, datid, relid, case phase when 'vacuuming indexes' then 2 else 3 end::int8 as param1,
         heap_blks_total as param2, heap_blks_scanned as param3, heap_blks_vacuumed as param4, index_vacuum_count as param5,

@@ -141,6 +141,8 @@ void grant_membership(session_core& session, membership_change const& what, ast_
     }
     for (ast one : members) {
         schema::role_descriptor member = *role_of(session, one);
+        if (std::ranges::count(monitoring_roles, member.id, &predefined_role::id) > 0)
+            throw error(errc::feature_not_supported, "role \"" + member.name + "\" cannot be a member of any role");
         if (belongs_to(session.edit().now(), what.role, member.id)) {
             throw error(errc::invalid_grant_operation,
                         "role \"" + role + "\" is a member of role \"" + member.name + "\"");

@@ -69,7 +69,7 @@ void store_settings(session_core& session, ast node, std::string const& text) {
     auto const* const database = edit.now().find_database(name);
     if (!database && !name.empty()) throw error(errc::invalid_catalog_name, "database \"" + name + "\" does not exist");
     if (role) {
-        if (role->id == schema::database_owner_role)
+        if (role->name.starts_with("pg_"))
             throw error(errc::reserved_name, "role name \"" + role->name + "\" is reserved");
         schema::role_descriptor next = *role;
         std::erase_if(next.settings,

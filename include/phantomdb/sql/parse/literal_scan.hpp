@@ -6,7 +6,8 @@
 /// Texts with the same key become the same parse tree but for the values of these constants: PostgreSQL's scanner makes the
 /// same tokens of what is left in the key, and the same kind of token of each constant. The scan knows only the plain
 /// forms, and refuses a text in which it meets another: E'…', B'…', X'…', N'…', U&'…' and U&"…", strings that go on
-/// on the next line, dollar quotes and parameters, comments, numbers with a letter behind them or a dot in front.
+/// on the next line, dollar quotes and parameters, numbers with a letter behind them or a dot in front, and comments
+/// anywhere but at the end. Those at the end, where drivers put their traces, are left out of the key.
 #pragma once
 
 #include <cstdint>
@@ -24,6 +25,9 @@ struct literal_token {
     std::uint32_t begin = 0, size = 0;
     literal_kind kind = literal_kind::integer;
 };
+
+/// Whether there is nothing but white space, semicolons and comments that are closed and not nested.
+bool is_only_comments(std::string_view text);
 
 /// Reads one text after the other, keeping its memory. Not thread-safe.
 class literal_scan {

@@ -47,6 +47,24 @@ constexpr bool space(char c) { return letter_of(c) == letter::space; }
 
 }  // namespace
 
+bool is_only_comments(std::string_view text) {
+    while (!text.empty()) {
+        std::size_t size = 1;
+        if (text.starts_with("--")) {
+            size = text.find_first_of("\r\n");
+            if (size == text.npos) break;
+        } else if (text.starts_with("/*")) {
+            std::size_t const close = text.find("*/", 2);
+            if (close == text.npos || text.find("/*", 2) < close) return false;
+            size = close + 2;
+        } else if (!space(text[0]) && text[0] != ';') {
+            return false;
+        }
+        text.remove_prefix(size);
+    }
+    return true;
+}
+
 bool literal_scan::read(std::string_view text) {
     text_ = text;
     key_.clear();
@@ -89,11 +107,10 @@ bool literal_scan::scan() {
                 ++end;
                 break;
             case letter::dash:
-                if (at_or_zero(end) == '-') return false;
-                break;
             case letter::slash:
-                if (at_or_zero(end) == '*') return false;
-                break;
+                if (at_or_zero(end) != (text_[at] == '-' ? '-' : '*')) break;
+                key_.append(text_, copied, at - copied);
+                return is_only_comments(text_.substr(at));
             case letter::dot:
                 if (digit(at_or_zero(end))) return false;
                 break;

@@ -108,7 +108,7 @@ std::string run_nested_utility(session_core& session, prepared_statement const& 
                                std::span<nullable_datum const> parameters, result_sink& sink) {
     require_nestable(session, prepared.node());
     auto const before = session.current_catalog;
-    std::string tag = run_utility(session, prepared, parameters, sink);
+    std::string tag = session.audit.utility(prepared, [&] { return run_utility(session, prepared, parameters, sink); });
     if (session.kept_notices == nullptr) session.finish_edit();
     if (session.current_catalog == before) return tag;
     ++session.routines.nested_definitions;

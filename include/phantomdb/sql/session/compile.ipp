@@ -14,9 +14,7 @@
 
 namespace phantomdb::sql {
 
-namespace {
-
-plan::table_facts facts_of(schema::table_layout const& layout, exec::sql_view const& view) {
+plan::table_facts planner_facts(schema::table_layout const& layout, exec::sql_view const& view) {
     plan::table_facts made;
     made.takes_any_bound = true;
     for (std::size_t i = 0; i < layout.indexes.size(); ++i) {
@@ -46,6 +44,8 @@ plan::table_facts facts_of(schema::table_layout const& layout, exec::sql_view co
     return made;
 }
 
+namespace {
+
 /// Whether PostgreSQL's operators for the relation and what it reads could run backwards, which decides where a cursor may go
 /// that was not told.
 bool runs_backwards(query::query_view const& q, query::node number) {
@@ -69,7 +69,7 @@ bool runs_backwards(query::query_view const& q, query::node number) {
 bool is_stale(compiled_query const& query, exec::sql_view const& view) {
     for (std::size_t i = 0; i < query.tables.size(); ++i) {
         if (query.bound.tables[i]->id < schema::first_user_id) continue;
-        double now = facts_of(*query.tables[i].layout, view).rows, then = query.facts[i].rows;
+        double now = planner_facts(*query.tables[i].layout, view).rows, then = query.facts[i].rows;
         if (now > then * stale_factor + 100 || then > now * stale_factor + 100) return true;
     }
     return false;
@@ -130,7 +130,7 @@ void add_plan(session_core& session, compiled_query& query, parameter_values par
     for (auto const& table : query.bound.tables) {
         exec::table_binding binding;
         binding.layout = session.layouts.of(table);
-        query.facts.push_back(facts_of(*binding.layout, view));
+        query.facts.push_back(planner_facts(*binding.layout, view));
         if (auto computed = add_index_expressions(*binding.layout, query.facts.back()))
             query.index_expressions.push_back(std::move(computed));
         if (table->id < schema::first_user_id) binding.produce = producer_of(session, *table);

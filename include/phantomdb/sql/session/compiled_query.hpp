@@ -36,6 +36,7 @@ struct compiled_query {
     mutable std::shared_ptr<compiled_query const> portal_plan;
     mutable std::uint64_t uses = 0;
     mutable bool is_running = false;
+    mutable std::optional<bool> is_timed;      ///< whether its operators read a clock: monitor::session_watch decides
     mutable schema::object_id allowed_to = 0;  ///< the role whose rights on the tables were found to be enough
     plan_assumptions assumptions;
     query::query_builder as_written;  ///< before the rewrites; empty unless the assumptions depend on the execution
@@ -58,6 +59,9 @@ std::shared_ptr<compiled_query const> fit_plan(session_core& session, prepared_s
 std::shared_ptr<compiled_query const> plan_for_portal(session_core& session,
                                                       std::shared_ptr<compiled_query const> query,
                                                       parameter_values parameters);
+
+/// What the planner is told of a table, without its values and the expressions of its indexes.
+plan::table_facts planner_facts(schema::table_layout const& layout, exec::sql_view const& view);
 
 /// Passes chunks on as the dense blocks sinks take.
 class row_forwarder {

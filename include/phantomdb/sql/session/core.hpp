@@ -16,6 +16,8 @@
 #include <phantomdb/schema/catalog.hpp>
 #include <phantomdb/sql/bind/binder.hpp>
 #include <phantomdb/sql/instance_state.hpp>
+#include <phantomdb/sql/monitor/session_audit.hpp>
+#include <phantomdb/sql/monitor/session_watch.hpp>
 #include <phantomdb/sql/parse/literal_scan.hpp>
 #include <phantomdb/sql/parse/parser.hpp>
 #include <phantomdb/sql/routine/session_state.hpp>
@@ -88,6 +90,10 @@ public:
     // For pg_prepared_statements.
     bool is_from_sql = false;
     mutable std::int64_t named_at = 0, runs = 0;
+    mutable std::shared_ptr<monitor::statement_identity const> identity;  ///< from its first run on
+    /// Where the text ended in a comment: the cached statement without that, which portals run, and the text as it was sent.
+    std::shared_ptr<prepared_statement const> uncommented;
+    std::string commented_text;
 
     /// Settles the types of its parameters and of its columns: whatever becomes of the tables, they stay (0A000 where they can't).
     void promise(compiled_query const& made);
@@ -112,7 +118,8 @@ public:
     bool committed = false;  ///< declared by a transaction before this one
     std::size_t depth = 0;   ///< savepoints that were open when it got its name
     std::int64_t created_at = 0;
-    std::vector<row_key> row_keys;  ///< in `rows`, behind `columns`
+    std::vector<row_key> row_keys;                        ///< in `rows`, behind `columns`
+    std::shared_ptr<prepared_statement const> commented;  ///< what was bound, where `statement` is its `uncommented`
 };
 
 enum class block_state : std::uint8_t { idle, implicit, block, failed };
@@ -130,6 +137,7 @@ struct savepoint {
     exec::constraint_checks::modes constraints{};
     std::size_t notifications_mark = 0;
     std::uint64_t trigger_clock = 0;
+    std::size_t audit_mark = 0;
 };
 
 /// All of a session but its public face. Used by the session's thread; `interrupt` from any.
@@ -282,7 +290,8 @@ public:
                      arena& memory);
     /// Sets the next value of a sequence; undone with the transaction.
     void restart_sequence(schema::sequence_descriptor const& sequence, std::int64_t value);
-    void set_activity(std::string_view state, std::string_view query);
+    monitor::session_watch watch{*this};
+    monitor::session_audit audit{*this};
 
     mvcc::interrupt cancel;
     std::atomic<bool> cancelled{false};  ///< the same, as kernels look at it
@@ -352,7 +361,6 @@ private:
     std::map<schema::object_id, row_rules> rules_;
     std::map<std::string, prepared_statement> defaults_;               ///< by expression and type
     std::map<std::string, schema::object_id, std::less<>> roles_set_;  ///< by the names that the settings hold
-    session_activity* activity_ = nullptr;
     std::set<lazy_query*> lazy_queries_;
 };
 

@@ -82,7 +82,6 @@ session_core::session_core(instance& where, session_options wanted)
     facts.process_id = number;
     ++shared.sessions_begun;
     session_activity& activity = shared.sessions[number];
-    activity_ = &activity;
     activity.core = this;
     activity.role = described->id;
     activity.database = options.database;
@@ -98,6 +97,7 @@ session_core::~session_core() {
     notifications.end_session();
     temporary.end_session();
     release_advisory();
+    watch.hand_in_runs();
     std::lock_guard hold(shared.sessions_mutex);
     shared.cache_hits += cache_hits;
     shared.cache_misses += cache_misses;
@@ -287,6 +287,7 @@ void session_core::merge_usage() {
     if (usage.empty()) return;
     usage.take([this](exec::usage_counters::by_relation const& counted) {
         for (auto const& [id, one] : counted) {
+            watch.count_blocks(one.hits, one.reads);
             auto const known = changed.find(id);
             bool const truncated = known != changed.end() && known->second.truncated;
             if (one.updated + one.deleted == 0 && !(truncated && one.inserted > 0)) continue;
@@ -342,15 +343,6 @@ std::optional<statement_timer::alarm> session_core::limit_time() {
 
 void session_core::forget_timeout() {
     if (cancel.is_timeout()) clear_interrupt();
-}
-
-void session_core::set_activity(std::string_view state, std::string_view query) {
-    std::lock_guard hold(activity_->mutex);
-    activity_->state = state;
-    if (!query.empty()) {
-        activity_->query = query.substr(0, 1024);
-        activity_->statement_started = clock();
-    }
 }
 
 }  // namespace phantomdb::sql

@@ -3,6 +3,7 @@
 #include <phantomdb/sql/parse/statement_option.hpp>
 #include <phantomdb/sql/session/compiled_query.hpp>
 #include <phantomdb/sql/session/core.hpp>
+#include <phantomdb/sql/session/explain.hpp>
 #include <phantomdb/sql/session/explain_formats.hpp>
 
 #include <boost/json/array.hpp>
@@ -114,7 +115,48 @@ struct discarding_sink final : result_sink {
     bool rows(row_block const&) override { return true; }
 };
 
+plan::explained_node explained_plan(session_core const& session, compiled_query const& query) {
+    auto named = [&](plan::node table, plan::node index) {
+        auto const& indexes = query.bound.tables[static_cast<std::size_t>(table)]->indexes;
+        return index >= 0 && static_cast<std::size_t>(index) < indexes.size()
+                   ? indexes[static_cast<std::size_t>(index)].name
+                   : std::string();
+    };
+    return plan::explain(query.bound.query.view(), query.plan.view(), query.facts, named,
+                         session.settings.active().formats);
+}
+
+std::vector<plan::node_actuals> actuals_of(std::span<exec::operator_counters const> counters) {
+    std::vector<plan::node_actuals> actuals;
+    for (auto const& one : counters) {
+        std::uint64_t const removed = one.unfiltered > one.rows ? one.unfiltered - one.rows : 0;
+        actuals.push_back({one.rows, one.loops, removed, static_cast<double>(one.nanoseconds) / 1e6,
+                           static_cast<double>(one.startup_nanoseconds) / 1e6});
+    }
+    return actuals;
+}
+
+void hide_plan_strings(plan::explained_node& node) {
+    for (auto& detail : node.details) detail.second = monitor::without_strings(detail.second);
+    for (auto& list : node.lists) {
+        for (std::string& text : list.second) text = monitor::without_strings(text);
+    }
+    for (auto& child : node.children) hide_plan_strings(child);
+}
+
 }  // namespace
+
+std::string plan_of_run(session_core const& session, compiled_query const& query, counted_run const& run) {
+    constexpr std::size_t most_nodes = 200, most_expressions = 10'000, most_bytes = 64 << 10;
+    if (query.plan.nodes.size() > most_nodes || query.bound.query.expressions.size() > most_expressions) return {};
+    plan::explained_node root = explained_plan(session, query);
+    if (run.hides_strings) hide_plan_strings(root);
+    boost::json::object top;
+    top["Plan"] = plan_json(query, actuals_of(run.counters), {true, run.has_times}).write(root);
+    top["Execution Time"] = run.duration_ms;
+    std::string text = explained_as("json", top);
+    return text.size() <= most_bytes ? text : std::string();
+}
 
 std::string run_explain(session_core& session, prepared_statement const& prepared,
                         std::span<nullable_datum const> parameters, result_sink& sink) {
@@ -169,14 +211,7 @@ std::string run_explain(session_core& session, prepared_statement const& prepare
     auto query = compile(session, *inner);
     require_rights(session, *query);
     double planning = milliseconds(clock::now() - begin);
-    auto named = [&](plan::node table, plan::node index) {
-        auto const& indexes = query->bound.tables[static_cast<std::size_t>(table)]->indexes;
-        return index >= 0 && static_cast<std::size_t>(index) < indexes.size()
-                   ? indexes[static_cast<std::size_t>(index)].name
-                   : std::string();
-    };
-    plan::explained_node root = plan::explain(query->bound.query.view(), query->plan.view(), query->facts, named,
-                                              session.settings.active().formats);
+    plan::explained_node root = explained_plan(session, *query);
     std::vector<plan::node_actuals> actuals;
     exec::relation_usage touched;
     plan::shown_numbers const numbers{costs, timing};
@@ -191,11 +226,7 @@ std::string run_explain(session_core& session, prepared_statement const& prepare
         touched = session.usage.sum();
         touched.hits -= before.hits;
         touched.reads -= before.reads;
-        for (auto const& one : counters) {
-            std::uint64_t const removed = one.unfiltered > one.rows ? one.unfiltered - one.rows : 0;
-            actuals.push_back({one.rows, one.loops, removed, static_cast<double>(one.nanoseconds) / 1e6,
-                               static_cast<double>(one.startup_nanoseconds) / 1e6});
-        }
+        actuals = actuals_of(counters);
     }
     auto shown = [](double ms) {
         char text[40];

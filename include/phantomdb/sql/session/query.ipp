@@ -94,8 +94,10 @@ struct keeping_sink final : result_sink {
     bool rows(row_block const& block) override { return rows_kept.append(block, columns), true; }
 };
 
+/// `watched` points to `query` where that may be the query of a client's statement.
 std::uint64_t run_once(session_core& session, compiled_query const& query, std::span<nullable_datum const> parameters,
                        row_forwarder& rows, std::vector<exec::operator_counters>* counters,
+                       std::shared_ptr<compiled_query const> const& watched = nullptr,
                        std::set<query::node>* claimed = nullptr) {
     arena memory;
     pl::running_statement triggers(session, query.changed_tables);
@@ -114,7 +116,9 @@ std::uint64_t run_once(session_core& session, compiled_query const& query, std::
     };
     session.routines.caller_view = &state.view;
     triggers.begin_query(query);
-    std::uint64_t changed = query.run(state, session.call(memory), exec::chunk_sink(sink));
+    exec::call_context const call = session.call(memory);
+    std::uint64_t const changed =
+        watched ? session.watch.run_plan(watched, state, call, sink) : query.run(state, call, sink);
     triggers.end_query(writer.turn());
     writer.finish();
     return changed;
@@ -227,7 +231,7 @@ std::string run_compiled(session_core& session, prepared_statement const& prepar
     if (query->bound.read_only) {
         row_forwarder rows(sink, query->bound.columns, session.spare_block);
         try {
-            run_once(session, *query, parameters, rows, counters);
+            run_once(session, *query, parameters, rows, counters, query);
         } catch (error const&) {
             if (reads_rows(*query)) rows.begin();  // as when the first row had come before the error
             throw;
@@ -260,7 +264,7 @@ std::string run_compiled(session_core& session, prepared_statement const& prepar
             return std::exchange(how, assurance::given) == assurance::by_commit && !has_read_everything(session);
         };
         try {
-            changed = run_once(session, *query, parameters, rows, counters, &claimed);
+            changed = run_once(session, *query, parameters, rows, counters, query, &claimed);
             again = !session.transaction->has_writes() && is_outdated();
         } catch (mvcc::statement_restart const&) {
             again = true;

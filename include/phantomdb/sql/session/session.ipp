@@ -33,24 +33,34 @@ auto guarded(session_core& session, result_sink* sink, Work work) {
         cancellable const here(&session.cancelled);
         return work();
     } catch (error& wrong) {
+        session.watch.count_error(wrong.code);
         session.fail();
         // What was interrupted only knows that it is to stop; the session knows why.
         if (wrong.code == errc::query_canceled && session.cancel.is_raised()) session.cancel.stop();
         throw;
     } catch (mvcc::statement_restart const&) {
         session.fail();
+        session.watch.count_error(errc::serialization_failure);
         throw error(errc::serialization_failure, "could not serialize access due to concurrent update");
     } catch (std::bad_alloc const&) {
         session.fail();
+        session.watch.count_error(errc::out_of_memory);
         throw error(errc::out_of_memory, "out of memory");
     } catch (std::exception const& wrong) {
         session.fail();
+        session.watch.count_error(errc::internal_error);
         throw error(errc::internal_error, std::string("internal error: ") + wrong.what());
     } catch (...) {  // of a program that was given rows
         session.fail();
         throw;
     }
 }
+
+/// However a call ends, the session waits for its client afterwards.
+struct idle_afterwards {
+    session_core& of;
+    ~idle_afterwards() { of.watch.become_idle(); }
+};
 
 /// Names between two statements mean what the next statement will see.
 void look_at_catalog(session_core& session) {
@@ -180,7 +190,7 @@ std::string run_in_transaction(session_core& session, prepared_statement const& 
     } const at_the_end{session};
     session.cancel.check();
     if (is_query(node)) return run_query(session, prepared, parameters, sink);
-    std::string tag = run_utility(session, prepared, parameters, sink);
+    std::string tag = session.audit.utility(prepared, [&] { return run_utility(session, prepared, parameters, sink); });
     session.statement_ran |= reads(node);
     session.finish_edit();
     return tag;
@@ -225,13 +235,15 @@ bool is_logged(session_core const& session, prepared_statement const& statement)
 session::session(instance& where, session_options options)
     : state_(std::make_unique<state>(where, std::move(options))) {
     state_->temporary.drop_abandoned();
+    state_->audit.login();
 }
 session::~session() = default;
 
 void session::run(std::string_view script, result_sink& sink) {
     session_core& core = *state_;
+    idle_afterwards const idle{core};
     guarded(core, &sink, [&] {
-        core.set_activity("active", script);
+        core.watch.begin_message(script);
         auto const statements = statements_of(core, script);
         if (std::ranges::any_of(statements, [&](auto const& one) { return is_logged(core, *one); }))
             core.options.on_logged_statement(script);
@@ -245,19 +257,24 @@ void session::run(std::string_view script, result_sink& sink) {
             bool last = i + 1 == statements.size();
             if (core.block == block_state::idle) core.begin(block_state::implicit);
             core.forget_timeout();
-            std::string tag = run_statement(core, *statements[i], {}, sink);
+            std::string tag;
+            core.watch.statement(*statements[i], false, [&] {
+                tag = run_statement(core, *statements[i], {}, sink);
+                return monitor::rows_in_tag(tag);
+            });
             if (last && core.block == block_state::implicit) core.commit();
             sink.complete(tag);
         }
         if (core.block == block_state::implicit) core.commit();
     });
-    core.set_activity(core.block == block_state::idle ? "idle" : "idle in transaction", {});
 }
 
-std::shared_ptr<prepared_statement const> session::prepare(std::string_view text,
+std::shared_ptr<prepared_statement const> session::prepare(std::string_view sent,
                                                            std::span<sql_type const> parameter_types) {
     session_core& core = *state_;
-    return guarded(core, nullptr, [&] {
+    core.watch.turn_to(sent);
+    std::string_view const text = monitor::without_last_comment(sent);
+    auto plain = guarded(core, nullptr, [&] {
         auto const alarm = core.limit_time();
         bool const caches = core.settings.active().caches_statements && core.block != block_state::failed &&
                             text.size() <= statement_cache::longest_text;
@@ -301,6 +318,11 @@ std::shared_ptr<prepared_statement const> session::prepare(std::string_view text
         }
         return std::shared_ptr<prepared_statement const>(std::move(made));
     });
+    if (text.size() == sent.size()) return plain;
+    auto commented = std::make_shared<prepared_statement>(*plain);
+    commented->uncommented = std::move(plain);
+    commented->commented_text = sent;
+    return commented;
 }
 
 statement_description session::describe(prepared_statement const& statement) {
@@ -352,6 +374,10 @@ std::shared_ptr<portal> session::bind(std::shared_ptr<prepared_statement const> 
         if (statement->parsed && !ends_transaction(statement->node())) core.refuse_failed();
         auto const alarm = core.limit_time();
         auto made = std::make_shared<portal>();
+        if (statement->uncommented) {
+            made->commented = statement;
+            statement = made->commented->uncommented;
+        }
         made->statement = std::move(statement);
         made->parameters = std::move(parameters);
         made->scrollable = false;
@@ -425,6 +451,24 @@ void begin_other_portals(session_core& core, portal const& running, result_sink&
     }
 }
 
+void start_or_resume(session_core& core, portal& bound, bool has_limit, result_sink& sink) {
+    if (bound.has_begun) return core.refuse_failed();
+    if (has_limit) return begin_portal(core, bound, sink);
+    boost::container::small_vector<nullable_datum, 8> parameters;
+    for (value const& one : bound.parameters) parameters.push_back(one.get());
+    bound.tag = run_statement(core, *bound.statement, parameters, sink);
+    bound.has_begun = true;
+}
+
+std::int64_t fetch_from_portal(session_core& core, portal& bound, std::int64_t most, result_sink& sink) {
+    if (bound.rows->has_failed()) throw cannot_be_run(core, bound);
+    auto const alarm = bound.rows->is_complete() ? std::nullopt : core.limit_time();
+    sink.begin_rows(*bound.columns);
+    std::int64_t const count = bound.rows->forward(most, &sink);
+    core.merge_usage();
+    return count;
+}
+
 }  // namespace
 
 session::outcome session::execute(portal& bound, std::size_t max_rows, result_sink& sink) {
@@ -441,30 +485,22 @@ session::outcome session::execute(portal& bound, std::size_t max_rows, result_si
             sink.complete("SELECT 0");  // the client has them all
             return outcome::complete;
         }
-        if (!bound.has_begun && is_logged(core, prepared)) core.options.on_logged_statement(prepared.text());
+        core.watch.begin_message(text_of(bound));
+        if (!bound.has_begun && is_logged(core, prepared)) core.options.on_logged_statement(text_of(bound));
         if (core.block == block_state::idle) core.begin(block_state::implicit);
         if (!bound.has_begun) begin_other_portals(core, bound, sink);
-        core.set_activity("active", prepared.text());
-        if (bound.has_begun) {
-            core.refuse_failed();
-        } else if (max_rows != 0) {
-            begin_portal(core, bound, sink);
-        } else {
-            boost::container::small_vector<nullable_datum, 8> parameters;
-            for (value const& one : bound.parameters) parameters.push_back(one.get());
-            bound.tag = run_statement(core, prepared, parameters, sink);
-            bound.has_begun = true;
-        }
+        auto const most = max_rows == 0 ? INT64_MAX : static_cast<std::int64_t>(max_rows);
+        std::int64_t count = 0;
+        core.watch.statement(prepared, bound.has_begun, [&] {
+            start_or_resume(core, bound, max_rows != 0, sink);
+            if (!bound.rows) return monitor::rows_in_tag(bound.tag);
+            count = fetch_from_portal(core, bound, most, sink);
+            return static_cast<std::uint64_t>(count);
+        });
         if (!bound.rows) {
             sink.complete(bound.tag);
             return outcome::complete;
         }
-        auto const most = max_rows == 0 ? INT64_MAX : static_cast<std::int64_t>(max_rows);
-        if (bound.rows->has_failed()) throw cannot_be_run(core, bound);
-        auto const alarm = bound.rows->is_complete() ? std::nullopt : core.limit_time();
-        sink.begin_rows(*bound.columns);
-        std::int64_t const count = bound.rows->forward(most, &sink);
-        core.merge_usage();
         // As PostgreSQL: a portal that gave exactly as many rows as were asked for is suspended, not complete.
         if (count == most) return outcome::suspended;
         sink.complete(is_select() ? "SELECT " + std::to_string(count) : bound.tag);
@@ -474,10 +510,10 @@ session::outcome session::execute(portal& bound, std::size_t max_rows, result_si
 
 void session::sync(result_sink& sink) {
     session_core& core = *state_;
+    idle_afterwards const idle{core};
     if (core.block == block_state::implicit) {
         guarded(core, &sink, [&] { return core.commit(); });
     }
-    core.set_activity(core.block == block_state::idle ? "idle" : "idle in transaction", {});
 }
 
 void session::adopt_older_tables() {
@@ -573,7 +609,20 @@ service_settings session::service() const {
     return {std::chrono::milliseconds(idle), std::chrono::milliseconds(now.log_min_duration_ms)};
 }
 
-std::string_view session::text_of(portal const& bound) const { return bound.statement->text(); }
+std::string_view session::text_of(portal const& bound) const {
+    return bound.commented ? bound.commented->commented_text : bound.statement->text();
+}
+
+monitor::log_subject session::log_subject() const {
+    session_core const& core = *state_;
+    return {core.number,
+            core.options.user,
+            core.options.database,
+            core.settings.raw("application_name"),
+            core.watch.statement_id(),
+            core.watch.trace_id(),
+            core.watch.rows()};
+}
 
 std::vector<std::pair<std::string, std::string>> session::reported_settings() const {
     std::vector<std::pair<std::string, std::string>> made;

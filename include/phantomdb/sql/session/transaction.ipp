@@ -40,6 +40,7 @@ void session_core::begin(block_state as) {
     block = as;
     statement_ran = false;
     transaction_time = clock();
+    watch.show_transaction(transaction_time, 0);
     if (configured->version != shared.configuration.version()) {
         configured = shared.configuration.now();
         settings.configure(configured->values);
@@ -76,6 +77,7 @@ void session_core::look_at_group() {
 
 void session_core::await_group() const {
     if (!shared.replica || settings.active().reads_locally) return;
+    monitor::session_watch::waiting const shown(watch, monitor::wait_kind::cluster);
     shared.replica->wait_for_reads(std::chrono::milliseconds(settings.active().cluster_timeout_ms));
 }
 
@@ -109,6 +111,7 @@ void session_core::ensure_transaction() {
     if (!current_catalog || !shared.catalog.is_still(current_catalog->version(), begin))
         current_catalog = shared.catalog.pair_with_snapshot(current_catalog, begin);
     if (!checks) checks = std::make_unique<exec::constraint_checks>();
+    watch.show_transaction(transaction_time, transaction->id());
 }
 
 void session_core::start_statement(bool reads) {
@@ -171,11 +174,16 @@ bool session_core::commit() {
             notifications.before_commit();
             bool const tells_numbers =
                 took_number && !transaction->has_writes() && settings.active().synchronous_commit;
+            watch.begin_commit();
             if (defined) shared.catalog.commit(*transaction, current_catalog, defined);
             else transaction->commit();
+            watch.end_commit(nullptr);
+            audit.committed();
             if (tells_numbers) shared.shard->sync(shared.sequences.stored());
         }
     } catch (error const& wrong) {
+        watch.end_commit(&wrong);
+        audit.commit_failed(wrong);
         rollback();
         // Leadership moved after BEGIN had looked.
         if (has_led && wrong.code == errc::read_only_sql_transaction) throw stopped_leading();
@@ -209,6 +217,7 @@ void session_core::rollback() {
     new_sequences.clear();
     settings.rollback();
     notifications.rollback();
+    audit.rollback_to(0);
     if (block != block_state::idle) shared.usage.rolled_back(database);
     std::erase_if(portals, [](auto const& named) { return !named.second->hold || !named.second->committed; });
     if (defined) current_catalog = shared.catalog.current();
@@ -217,6 +226,7 @@ void session_core::rollback() {
 
 void session_core::end_transaction() {
     transaction.reset();
+    watch.show_transaction(0, 0);
     if (checks && !checks->are_new()) checks.reset();
     transaction_mark.clear();
     routines.end_transaction();
@@ -266,6 +276,7 @@ void session_core::take_over(exec::lent_transaction& whole) {
     }
     statement_ran = true;  // the program may have read: the snapshot stays, and what was read from it counts
     transaction->set_cancel(&cancel);
+    watch.show_transaction(transaction_time, transaction->id());
     is_lent = true;
 }
 
@@ -306,7 +317,8 @@ savepoint session_core::now(std::string name) {
             deferrable,
             checks->said(),
             notifications.mark(),
-            routines.trigger_clock};
+            routines.trigger_clock,
+            audit.mark()};
 }
 
 void session_core::restore_modes(savepoint const& of) {
@@ -331,6 +343,7 @@ void session_core::undo_to(savepoint const& where) {
     defined = where.defined;
     settings.rollback_to(where.settings_mark);
     notifications.rollback_to(where.notifications_mark);
+    audit.rollback_to(where.audit_mark);
     changed = where.changed;
     restore_modes(where);
 }

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <phantomdb/database/catalog/extension_list.hpp>
+#include <phantomdb/sql/monitor/activity.hpp>
 #include <phantomdb/sql/system/information_sources.hpp>
 #include <phantomdb/sql/system/rows.hpp>
 #include <phantomdb/value/castable.hpp>
@@ -67,7 +68,7 @@ void fill_identity_columns(system_rows& rows) {
 
 void fill_log_files(system_rows& rows) {
     using namespace std::chrono;
-    if (!rows.session.is_superuser()) refuse_access("function", "pg_ls_waldir");
+    if (!monitor::sees_everything(rows.session)) refuse_access("function", "pg_ls_waldir");
     std::filesystem::path const directory = shown_setting(rows.session, "data_directory");
     if (directory.empty()) return;
     std::error_code failed;

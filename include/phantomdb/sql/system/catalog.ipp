@@ -457,25 +457,6 @@ void fill_file_settings(system_rows& rows) {
     }
 }
 
-void fill_activity(system_rows& rows) {
-    std::lock_guard hold(rows.session.shared.sessions_mutex);
-    for (auto& [number, one] : rows.session.shared.sessions) {
-        std::lock_guard hold_one(one.mutex);
-        auto const* database = rows.catalog.find_database(one.database);
-        auto const* role = rows.catalog.find_role(one.user);
-        auto const add = [&](auto const&... more) {
-            rows.add(database ? database->id : 0u, one.database, number, role ? role->id : 0u, one.user,
-                     one.application_name, more...);
-        };
-        // What others run is theirs: it may hold what they keep secret.
-        if (!acts_for(rows.catalog, rows.session.role, one.role)) {
-            add(nullptr, nullptr, nullptr, nullptr, "<insufficient privilege>", nullptr);
-        } else {
-            add(one.client_address, one.started, one.statement_started, one.state, one.query, "client backend");
-        }
-    }
-}
-
 /// Simple queries by session: how many found their statement compiled, and how many did not.
 void fill_statement_cache(system_rows& rows) {
     std::lock_guard hold(rows.session.shared.sessions_mutex);

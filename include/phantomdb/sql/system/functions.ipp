@@ -3,6 +3,7 @@
 #include <phantomdb/database/catalog/role_rights.hpp>
 #include <phantomdb/database/system/call.hpp>
 #include <phantomdb/sql/maintenance.hpp>
+#include <phantomdb/sql/monitor/activity.hpp>
 #include <phantomdb/sql/routine/invoke.hpp>
 #include <phantomdb/sql/session/core.hpp>
 #include <phantomdb/sql/session/transaction_outcome.hpp>
@@ -97,6 +98,18 @@ public:
                 if (which == function_id::pg_stat_reset) reset_statistics();
                 else session_.shared.usage.forget(oid(0));
                 return made("");
+            case function_id::reset_statements:
+            case function_id::reset_statements_role:
+            case function_id::reset_statements_database:
+            case function_id::reset_statement:
+                require_right_to_call(which);
+                monitor::reset_statements(session_.shared, arguments_.size() > 0 ? oid(0) : 0,
+                                          arguments_.size() > 1 ? oid(1) : 0, arguments_.size() > 2 ? integer(2) : 0);
+                return made("");
+            case function_id::pg_sleep: {
+                monitor::session_watch::waiting const shown(session_.watch, monitor::wait_kind::sleep);
+                return common_answer(which);
+            }
             case function_id::pg_reload_conf:
                 require_right_to_call(which);
                 return (session_.shared.reload(), boolean(true));  // as a signal: said is said
@@ -190,8 +203,8 @@ private:
         auto& held = session_.advisory[integer(0)];
         if (held.count > 0) return ++held.count, true;
         if (!held.owner) {
-            constexpr std::uint64_t of_sessions = std::uint64_t{1} << 63;
-            held.owner = std::make_unique<mvcc::lock_owner>(of_sessions | session_.shared.advisory_owner.fetch_add(1));
+            auto const serial = static_cast<std::uint32_t>(session_.shared.advisory_owner.fetch_add(1));
+            held.owner = std::make_unique<mvcc::lock_owner>(monitor::session_lock_owner(session_.number, serial));
         }
         bool got = session_.shared.shard->locks().acquire(
             *held.owner, advisory_key(integer(0)), mvcc::lock_mode::update, wait,

@@ -54,7 +54,8 @@ inline void fill_prepared_statements(system_rows& rows) {
     for (auto const& [name, one] : rows.session.prepared) {
         array_builder types(type_id::regtype);
         for (sql_type const type : one->given_types) types.add(datum{static_cast<std::int64_t>(oid_of(type))});
-        rows.add(name, one->text(), one->named_at, types.take(), one->is_from_sql, one->runs, 0);
+        rows.add(name, one->uncommented ? one->commented_text : one->text(), one->named_at, types.take(),
+                 one->is_from_sql, (one->uncommented ? one->uncommented : one)->runs, 0);
     }
 }
 

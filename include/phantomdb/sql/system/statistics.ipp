@@ -1,4 +1,5 @@
 #include <phantomdb/mvcc/store_services.hpp>
+#include <phantomdb/sql/monitor/records.hpp>
 #include <phantomdb/sql/system/planner_statistics.hpp>
 #include <phantomdb/sql/system/rows.hpp>
 
@@ -100,7 +101,7 @@ void fill_statio_indexes(system_rows& rows) {
 }
 
 void fill_stat_database(system_rows& rows) {
-    auto const shard = rows.session.shared.shard->statistics();
+    auto deadlocks = rows.session.shared.monitored->troubles().deadlocks;
     for (auto const& [id, one] : rows.catalog.databases()) {
         auto const counted = rows.session.shared.usage.database(id);
         std::int64_t connected = 0;
@@ -110,11 +111,10 @@ void fill_stat_database(system_rows& rows) {
                 connected += activity.database == one->name;
             }
         }
-        bool here = id == rows.session.database;  // locks are counted for all databases together
         rows.add(id, one->name, connected, counted.commits, counted.rollbacks, counted.reads, counted.hits,
                  counted.rows_read + counted.rows_fetched, counted.rows_fetched, counted.inserted, counted.updated,
-                 counted.deleted, 0, 0, 0, here ? shard.deadlocks : 0u, nullptr, nullptr, 0.0, 0.0, 0.0, 0.0, 0.0,
-                 counted.sessions, 0, 0, 0, moment(counted.reset_at));
+                 counted.deleted, 0, 0, 0, deadlocks[id], nullptr, nullptr, 0.0, 0.0, 0.0, 0.0, 0.0, counted.sessions,
+                 0, 0, 0, moment(counted.reset_at));
     }
 }
 

@@ -1,0 +1,138 @@
+/// @file Defines the members of `monitoring`.
+#pragma once
+
+#include <phantomdb/server/connection.hpp>
+#include <phantomdb/server/monitoring.hpp>
+#include <phantomdb/server/span_export.hpp>
+#include <phantomdb/sql/instance_state.hpp>
+#include <phantomdb/sql/monitor/records.hpp>
+
+#include <openssl/ssl.h>
+
+#include <condition_variable>
+#include <thread>
+
+namespace phantomdb::server {
+
+namespace {
+
+std::int64_t end_of_certificate(tls_identity const* identity) {
+    X509 const* const certificate = identity ? SSL_CTX_get0_certificate(identity->native()) : nullptr;
+    int days = 0, seconds = 0;
+    if (certificate == nullptr || ASN1_TIME_diff(&days, &seconds, nullptr, X509_get0_notAfter(certificate)) != 1)
+        return 0;
+    return sql::monitor::moment_now() + days * sql::monitor::day_us + seconds * sql::monitor::second_us;
+}
+
+}  // namespace
+
+class monitoring::state final : sql::monitor::server_facts {
+public:
+    state(server_context& context, tls_identity const* identity)
+        : context_(context),
+          records_(*context.store.shared().monitored),
+          certificate_end_(end_of_certificate(identity)),
+          sampler_(context.store.shared()) {}
+
+    void start() {
+        records_.attach(*this);
+        threads_[0] = std::thread([this] { repeat("sampling failed", [this] { return sampler_.step(); }); });
+        threads_[1] = std::thread([this] { repeat("spans dropped", [this] { return export_spans(); }); });
+    }
+
+    ~state() {
+        {
+            std::lock_guard const hold(mutex_);
+            is_stopping_ = true;
+        }
+        stopped_.notify_all();
+        for (std::thread& thread : threads_) {
+            if (thread.joinable()) thread.join();
+        }
+        records_.audit.sync();
+        records_.detach(*this);
+    }
+
+private:
+    static constexpr std::chrono::milliseconds usual_pause{1000};
+
+    /// Calls `step`, which returns the next pause, until the stop and once more then. Logs one failure a minute at most.
+    template <class Step>
+    void repeat(std::string_view failure_event, Step const& step) {
+        auto quiet_until = std::chrono::steady_clock::now();
+        std::chrono::milliseconds pause{0};
+        for (bool is_last = false; !is_last;) {
+            std::unique_lock hold(mutex_);
+            is_last = stopped_.wait_for(hold, std::exchange(pause, usual_pause), [this] { return is_stopping_; });
+            hold.unlock();
+            try {
+                if (records_.attach(*this)) pause = step();
+            } catch (std::bad_alloc const&) {  // the log would need memory, too
+            } catch (std::exception const& failure) {
+                if (std::chrono::steady_clock::now() < quiet_until) continue;
+                quiet_until = std::chrono::steady_clock::now() + std::chrono::minutes(1);
+                context_.log.write(log_level::warning, failure_event, {{"message", failure.what()}});
+            }
+        }
+    }
+
+    std::chrono::milliseconds export_spans() {
+        std::deque<sql::monitor::reported_run> runs;
+        records_.spans.with_items([&](auto& waiting) { runs.swap(waiting); });
+        std::string const endpoint = context_.store.setting("phantomdb.otlp_endpoint");
+        if (!runs.empty() && !endpoint.empty()) send_spans(endpoint, runs);
+        return usual_pause;
+    }
+
+    std::deque<sql::monitor::log_event> log_events() const override { return context_.log.last_events(); }
+    std::uint64_t refused_connections() const override { return context_.counters.refused; }
+    std::size_t connections_max() const override { return context_.sessions.capacity(); }
+    std::int64_t certificate_end() const override { return certificate_end_; }
+
+    void log_run(std::string_view event, sql::monitor::reported_run const& entry) override {
+        auto const& who = entry.who;
+        context_.log.write(
+            log_level::info, event,
+            {who.pid, who.user, who.database, who.application, entry.run.identity->id, entry.trace.trace_id()},
+            {{"sqlstate", entry.failure},
+             {"microseconds", entry.run.duration_ns / 1000},
+             {"rows", entry.run.rows},
+             {"statement", entry.text},
+             {"plan", entry.plan}});
+    }
+
+    void log_alert(sql::monitor::alert const& changed) override {
+        if (!changed.holds()) return context_.log.write(log_level::info, "alert resolved", {{"name", changed.name}});
+        context_.log.write(log_level::warning, "alert",
+                           {{"name", changed.name},
+                            {"severity", changed.severity},
+                            {"message", changed.summary},
+                            {"next", changed.advice}});
+    }
+
+    void log_lock_wait(sql::monitor::session_row const& waiter, std::string_view lock, std::string_view blockers,
+                       std::int64_t waited_us) override {
+        auto const& who = waiter.who;
+        context_.log.write(
+            log_level::warning, "lock wait", {who.pid, who.user, who.database, who.application, waiter.statement_id},
+            {{"lock", lock}, {"blockers", blockers}, {"microseconds", waited_us}, {"statement", waiter.text}});
+    }
+
+    server_context& context_;
+    sql::monitor::records& records_;
+    std::int64_t const certificate_end_;
+    sql::monitor::sampler sampler_;
+    std::mutex mutex_;
+    std::condition_variable stopped_;
+    bool is_stopping_ = false;
+    std::thread threads_[2];
+};
+
+monitoring::monitoring(server_context& context, tls_identity const* identity)
+    : state_(std::make_unique<state>(context, identity)) {
+    state_->start();
+}
+
+monitoring::~monitoring() = default;
+
+}  // namespace phantomdb::server

@@ -1,0 +1,125 @@
+/// @file Defines what sql/monitor/activity.hpp declares.
+#pragma once
+
+#include <phantomdb/database/catalog/role_rights.hpp>
+#include <phantomdb/schema/store_keys.hpp>
+#include <phantomdb/sql/monitor/records.hpp>
+#include <phantomdb/sql/session/core.hpp>
+
+#include <set>
+#include <tuple>
+
+namespace phantomdb::sql::monitor {
+
+lock_target::lock_target(std::string_view key) {
+    auto const number = [](std::string_view bytes) {
+        std::uint64_t sum = 0;
+        for (unsigned char const byte : bytes) sum = sum << 8 | byte;
+        return sum;
+    };
+    auto const space = static_cast<schema::object_id>(number(key.substr(0, schema::id_bytes)));
+    std::string_view const rest = key.substr(std::min<std::size_t>(key.size(), schema::id_bytes));
+    if (space >= schema::first_user_id) {
+        type = "tuple";
+        object = space;
+    } else if (space == schema::lock_names_id && rest.starts_with("advisory")) {
+        type = "advisory";
+        advisory = number(rest.substr(type.size()));
+    } else {
+        if (rest.size() == schema::id_bytes) object = static_cast<schema::object_id>(number(rest));
+        type = space == schema::lock_names_id && object != 0 ? "relation" : "object";
+    }
+}
+
+std::string_view lock_target::mode_name(mvcc::lock_mode mode) const {
+    if (type == "advisory") return mode == mvcc::lock_mode::update ? "ExclusiveLock" : "ShareLock";
+    switch (mode) {
+        case mvcc::lock_mode::key_share: return type == "relation" ? "RowExclusiveLock" : "AccessShareLock";
+        case mvcc::lock_mode::share: return "RowShareLock";
+        case mvcc::lock_mode::no_key_update: return "ExclusiveLock";
+        case mvcc::lock_mode::update: break;
+    }
+    return "AccessExclusiveLock";
+}
+
+activity::activity(instance::shared_state& shared) : waits(shared.shard->locks().waits()) {
+    {
+        std::lock_guard const hold(shared.sessions_mutex);
+        for (auto const& [pid, entry] : shared.sessions) {
+            sessions[pid] = {entry.core->watch.status(),
+                             {pid, entry.user, entry.database, entry.application_name},
+                             entry.role,
+                             entry.core->database,
+                             entry.client_address,
+                             entry.started,
+                             {},
+                             {}};
+        }
+    }
+    static constexpr std::pair<std::string_view, std::string_view> wait_words[] = {
+        {"", ""},          {"Client", "ClientRead"}, {"Lock", ""},
+        {"IO", "WALSync"}, {"IPC", "SyncRep"},       {"Timeout", "PgSleep"}};
+    for (auto& [pid, row] : sessions) {
+        row.text = shown_statement(row.text);
+        row.state_change = std::max(row.state_change, row.started);
+        std::tie(row.wait_type, row.wait_event) = wait_words[static_cast<std::size_t>(row.wait)];
+        if (row.transaction != 0) by_transaction_[row.transaction] = pid;
+    }
+    for (auto const& request : waits) {
+        session_row const* const waiter = session_of(request.transaction);
+        if (waiter == nullptr) continue;
+        session_row& row = sessions[waiter->who.pid];
+        row.wait = wait_kind::lock;
+        row.wait_type = "Lock";
+        row.wait_event = lock_target(request.key).type;
+    }
+}
+
+session_row const* activity::session_of(std::uint64_t lock_owner) const {
+    std::int32_t pid = 0;
+    if (lock_owner >= session_lock_owner(0, 0)) pid = static_cast<std::int32_t>(lock_owner >> 32 & INT32_MAX);
+    else if (auto const known = by_transaction_.find(lock_owner); known != by_transaction_.end()) pid = known->second;
+    auto const row = sessions.find(pid);
+    return row == sessions.end() ? nullptr : &row->second;
+}
+
+std::vector<lock_row> activity::locks(mvcc::lock_table const& table) const {
+    std::vector<lock_row> rows;
+    std::set<std::string_view> wanted;
+    for (auto const& request : waits) {
+        wanted.insert(request.key);
+        rows.push_back(
+            {lock_target(request.key), request.transaction, request.mode, moment_at(unix_ns(request.since))});
+    }
+    table.for_each_held([&](std::uint64_t owner, std::string_view key, mvcc::lock_mode mode) {
+        lock_target const target(key);
+        if (target.type != "tuple" || wanted.contains(key)) rows.push_back({target, owner, mode});
+    });
+    return rows;
+}
+
+void collect_runs(instance::shared_state& shared) {
+    std::lock_guard const hold(shared.sessions_mutex);
+    for (auto const& [pid, entry] : shared.sessions) entry.core->watch.hand_in_runs();
+}
+
+void reset_statements(instance::shared_state& shared, schema::object_id role, schema::object_id database,
+                      std::int64_t id) {
+    statement_key const pattern{id, role, database};
+    collect_runs(shared);
+    shared.monitored->statements.reset(pattern);
+    shared.monitored->large_scans.reset(pattern);
+    shared.monitored->slow_runs.with_items(
+        [&](auto& runs) { std::erase_if(runs, [&](reported_run const& run) { return run.key().matches(pattern); }); });
+}
+
+bool sees_everything(session_core const& reader) {
+    return std::ranges::any_of(monitoring_roles,
+                               [&](auto const& role) { return acts_for(reader.catalog(), reader.role, role.id); });
+}
+
+bool sees_role(session_core const& reader, schema::object_id role) {
+    return acts_for(reader.catalog(), reader.role, role) || sees_everything(reader);
+}
+
+}  // namespace phantomdb::sql::monitor

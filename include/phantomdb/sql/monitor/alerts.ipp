@@ -1,0 +1,157 @@
+/// @file Defines the rules of the alerts. Each returns its summary, which is empty while all is well.
+#pragma once
+
+#include <phantomdb/sql/monitor/records.hpp>
+
+#include <fmt/format.h>
+
+namespace phantomdb::sql::monitor {
+
+namespace {
+
+class alert_rules {
+public:
+    alert_rules(readings const& now, std::deque<history_point> const& history) : now_(now), history_(history) {}
+
+    std::vector<alert> all() const {
+        return {
+            {"PhantomDBNoLeader", "critical",
+             "Bring a majority of the nodes back; phantom.cluster shows which are reached.", no_leader()},
+            {"PhantomDBNodeBehind", "warning",
+             "Look at that node's log, disk and network, or remove it with phantom.remove_node.", node_behind()},
+            {"PhantomDBWritesRefused", "critical", "Make room on the disk, or see phantom.log for its error.",
+             now_.refuses_writes ? "Writes are refused." : ""},
+            {"PhantomDBBackgroundTaskFails", "critical", "See the event \"background task failed\" in phantom.log.",
+             failing_task()},
+            {"PhantomDBDiskFillsUp", "warning", "Make room on the disk, or stop what writes so much.", filling_disk()},
+            {"PhantomDBManyConnections", "warning", "Make the clients' pools smaller, or raise max_connections.",
+             many_connections()},
+            {"PhantomDBLongLockWait", "warning", "phantom.blocking names the blocker; pg_terminate_backend ends it.",
+             long_lock_wait()},
+            {"PhantomDBIdleTransaction", "warning",
+             "End it with pg_terminate_backend, and set idle_in_transaction_session_timeout.", idle_transaction()},
+            {"PhantomDBDeadlocks", "warning",
+             "Have transactions lock rows in one order; phantom.log has the failures (40P01).", deadlocks()},
+            {"PhantomDBSlowerThanYesterday", "warning", "See phantom.slow_statements and phantom.index_advice.",
+             slower()},
+            {"PhantomDBNoRecentBackup", "warning", "Make one with select phantomdb_backup('FILE').", old_backup()},
+            {"PhantomDBCertificateExpires", "warning", "Renew the certificate, and start the server again.",
+             ending_certificate()},
+            {"PhantomDBAuditLogFails", "critical",
+             "Check the room and the permissions of audit/ in the data directory.",
+             now_.is_audit_failing ? "The audit log cannot be written." : ""},
+        };
+    }
+
+private:
+    std::string no_leader() const {
+        return now_.group && now_.group->leader == raft::nobody ? "This node knows of no leader." : "";
+    }
+
+    std::string node_behind() const {
+        if (!now_.group || !now_.group->takes_writes) return {};
+        for (auto const& member : now_.group->members) {
+            if (!member.is_self && !member.is_reachable) return fmt::format("Node {} cannot be reached.", member.node);
+            if (auto const lag = now_.lag_of(member).value_or(0); lag > 10'000)
+                return fmt::format("Node {} lacks {} entries.", member.node, lag);
+        }
+        return {};
+    }
+
+    std::string failing_task() const {
+        for (std::size_t task = 0; task < now_.troubles.tasks.size(); ++task) {
+            if (auto const failures = now_.troubles.tasks[task].failures)
+                return fmt::format("The task \"{}\" fails; failures in a row: {}.",
+                                   mvcc::name_of(static_cast<mvcc::background_task>(task)), failures);
+        }
+        return {};
+    }
+
+    auto first_point_from(std::int64_t moment) const {
+        return std::ranges::lower_bound(history_, moment, {}, &history_point::at);
+    }
+
+    std::string filling_disk() const {
+        auto const start = first_point_from(now_.at - hour_us);
+        if (!now_.disk || start == history_.end() || now_.at - start->at < 10 * minute_us) return {};
+        double const left = static_cast<double>(now_.disk->available), used = start->disk_free_bytes.value_or(0) - left;
+        if (used <= 0) return {};
+        double const minutes = left / used * as_seconds(now_.at - start->at) / 60;
+        return minutes < 4 * 60 ? fmt::format("At this rate the disk is full in {:.0f} minutes.", minutes) : "";
+    }
+
+    std::string many_connections() const {
+        std::uint64_t clients = 0;
+        for (auto const& [pid, row] : now_.present.sessions) clients += !row.client.empty();
+        if (now_.connections_max == 0 || clients * 5 <= now_.connections_max * 4) return {};
+        return fmt::format("{} of {} connections are taken.", clients, now_.connections_max);
+    }
+
+    std::string long_lock_wait() const {
+        std::int64_t const seconds = now_.longest_lock_wait_us() / second_us;
+        return seconds >= 30 ? fmt::format("A transaction has waited for a lock for {} seconds.", seconds) : "";
+    }
+
+    std::string idle_transaction() const {
+        session_row const* const row = now_.idlest_transaction();
+        if (row == nullptr || now_.at - row->state_change < 10 * minute_us) return {};
+        return fmt::format("Session {} has been idle in a transaction for {} minutes.", row->who.pid,
+                           (now_.at - row->state_change) / minute_us);
+    }
+
+    std::string deadlocks() const {
+        seen_count const& seen = now_.troubles.all_deadlocks;
+        if (seen.count == 0 || now_.at - seen.since > 5 * minute_us) return {};
+        return fmt::format("There was a deadlock in the last 5 minutes; {} since the start.", seen.count);
+    }
+
+    /// The mean p99 of the quarter of an hour before `end`, weighted by statements; 0 if there were too few to judge by.
+    double p99_until(std::int64_t end) const {
+        double weighted = 0, statements = 0;
+        for (auto point = first_point_from(end - 15 * minute_us); point != history_.end() && point->at <= end;
+             ++point) {
+            weighted += point->p99_ms.value_or(0) * point->statements;
+            statements += point->statements;
+        }
+        return statements * history_interval.count() < 1000 ? 0 : weighted / statements;
+    }
+    std::string slower() const {
+        double const today = p99_until(now_.at), yesterday = p99_until(now_.at - day_us);
+        if (yesterday == 0 || today <= std::max(10.0, 3 * yesterday)) return {};
+        return fmt::format("p99 is {:.1f} ms; a day ago it was {:.1f} ms.", today, yesterday);
+    }
+
+    std::string old_backup() const {
+        std::int64_t const hours = (now_.at - (now_.last_backup != 0 ? now_.last_backup : now_.opened_at)) / hour_us;
+        return hours >= 26 ? fmt::format("There has been no backup for {} hours.", hours) : "";
+    }
+
+    std::string ending_certificate() const {
+        std::int64_t const left = now_.certificate_end - now_.at;
+        if (now_.certificate_end == 0 || left > 14 * day_us) return {};
+        return left <= 0 ? "The TLS certificate has ended."
+                         : fmt::format("The TLS certificate ends in {} hours.", left / hour_us);
+    }
+
+    readings const& now_;
+    std::deque<history_point> const& history_;
+};
+
+}  // namespace
+
+std::vector<alert> alert_board::update(records& kept, readings const& now) {
+    std::lock_guard const hold(mutex_);
+    // Another thread has overtaken this one with newer readings. A longer step back is that of the clock.
+    if (now.at < updated_at_ && updated_at_ - now.at < 10 * second_us) return alerts_;
+    std::vector<alert> judged;
+    kept.history.with_items([&](auto const& history) { judged = alert_rules(now, history).all(); });
+    for (std::size_t i = 0; i < judged.size(); ++i) {
+        bool const held = i < alerts_.size() && alerts_[i].holds();
+        judged[i].since = held ? alerts_[i].since : now.at;
+        if (held != judged[i].holds()) kept.tell([&](server_facts& server) { server.log_alert(judged[i]); });
+    }
+    updated_at_ = now.at;
+    return alerts_ = std::move(judged);
+}
+
+}  // namespace phantomdb::sql::monitor

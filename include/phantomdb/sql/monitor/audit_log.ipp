@@ -1,0 +1,107 @@
+/// @file Defines the members of `audit_log`.
+#pragma once
+
+#include <phantomdb/sql/monitor/audit_log.hpp>
+#include <phantomdb/sql/monitor/json_lines.hpp>
+
+#include <boost/json/serialize.hpp>
+
+#include <fstream>
+#include <utility>
+
+namespace phantomdb::sql::monitor {
+
+namespace {
+
+constexpr std::pair<char const*, std::string audit_entry::*> audit_texts[] = {
+    {"kind", &audit_entry::kind},           {"action", &audit_entry::action},
+    {"outcome", &audit_entry::outcome},     {"usename", &audit_entry::user},
+    {"rolename", &audit_entry::role},       {"datname", &audit_entry::database},
+    {"client", &audit_entry::client},       {"application_name", &audit_entry::application},
+    {"statement", &audit_entry::statement}, {"sqlstate", &audit_entry::code},
+    {"message", &audit_entry::message}};
+
+std::string audit_line(audit_entry const& entry) {
+    boost::json::object line;
+    line["at"] = entry.at + unix_offset_us;
+    if (entry.pid != 0) line["pid"] = entry.pid;
+    for (auto const& [name, member] : audit_texts) {
+        if (!(entry.*member).empty()) line[name] = valid_text(entry.*member);
+    }
+    return boost::json::serialize(line) + '\n';
+}
+
+}  // namespace
+
+std::string audit_log::path_of(stream const& which, bool is_older) const {
+    return folder_ + "/" + which.name + (is_older ? ".1.jsonl" : ".jsonl");
+}
+
+void audit_log::open(stream& which) {
+    environment_.create_directory(folder_);
+    which.file = std::make_shared<env::posix::file_type>(environment_.open(path_of(which), env::open_mode::write));
+    which.is_new = true;
+    // A line that a crash or a full disk has torn must not take the next one with it.
+    char last = '\n';
+    std::uint64_t const size = which.file->size();
+    if (size > 0) which.file->read_at(size - 1, {&last, 1});
+    if (last != '\n') which.file->write_at(size, "\n");
+}
+
+void audit_log::append(audit_entry const& entry, configuration const& settings) noexcept {
+    stream& into = entry.kind == "login" ? logins_ : changes_;
+    std::lock_guard const hold(mutex_);
+    try {
+        std::string const wanted = settings.value("phantomdb.audit");
+        if (wanted == "off" || (wanted == "changes" && &into == &logins_)) return;
+        if (!into.file) open(into);
+        if (into.file->size() >= static_cast<std::uint64_t>(settings.number("phantomdb.audit_file_size")) << 10) {
+            std::exchange(into.file, nullptr)->sync();
+            environment_.rename(path_of(into), path_of(into, true));
+            open(into);
+        }
+        into.file->write_at(into.file->size(), audit_line(entry));
+        into.needs_sync = settings.value("fsync") == "on";
+        is_failing_ = false;
+    } catch (std::exception const&) {
+        into.file.reset();
+        is_failing_ = true;
+    }
+}
+
+void audit_log::sync() noexcept {
+    for (stream* const which : {&changes_, &logins_}) {
+        std::unique_lock hold(mutex_);
+        if (!std::exchange(which->needs_sync, false) || !which->file) continue;
+        auto const file = which->file;
+        bool const is_new = std::exchange(which->is_new, false);
+        hold.unlock();
+        try {
+            file->sync();
+            if (!is_new) continue;
+            environment_.sync_directory(folder_);
+            environment_.sync_directory(directory_);
+        } catch (std::exception const&) {
+            is_failing_ = true;
+        }
+    }
+}
+
+void audit_log::read(std::function<void(audit_entry const&)> const& visit) {
+    for (stream const* const which : {&changes_, &logins_}) {
+        std::unique_lock hold(mutex_);  // no renaming between the two
+        std::ifstream files[] = {std::ifstream(path_of(*which, true)), std::ifstream(path_of(*which))};
+        hold.unlock();
+        for (std::ifstream& file : files) {
+            for_each_json_line(file, [&](json_line const& line) {
+                audit_entry entry;
+                entry.at = line.moment("at");
+                entry.pid = static_cast<std::int32_t>(line.number("pid"));
+                for (auto const& [name, member] : audit_texts) entry.*member = line.text(name);
+                visit(entry);
+            });
+        }
+    }
+}
+
+}  // namespace phantomdb::sql::monitor

@@ -1,0 +1,139 @@
+/// @file Defines `index_trial`, which asks the planner what a query would cost with one more index. Private to the library.
+#pragma once
+
+#include <phantomdb/plan/index_conditions.hpp>
+#include <phantomdb/plan/optimizer.hpp>
+#include <phantomdb/sql/index/planning.hpp>
+#include <phantomdb/sql/monitor/index_advice.hpp>
+#include <phantomdb/sql/session/core.hpp>
+
+#include <algorithm>
+#include <deque>
+
+namespace phantomdb::sql::monitor {
+
+using index_columns = std::vector<std::int16_t>;
+
+/// Indexes that might serve the scan of `source`, narrow ones first: on each column that is compared, joined or sorted by, and on
+/// those that are equal to constants together, alone and before each of the others.
+inline std::vector<index_columns> candidate_indexes(query::query_view const& q, query::node source) {
+    constexpr std::size_t most_equal = 3, most_others = 8;
+    index_columns equal, others;
+    auto const add = [&](query::node column, bool is_fixed) {
+        if (column >= q.sources[source].columns.count || std::ranges::count(equal, column) > 0) return;
+        std::erase(others, column);
+        if (is_fixed && equal.size() < most_equal) equal.push_back(static_cast<std::int16_t>(column));
+        else if (others.size() < most_others) others.push_back(static_cast<std::int16_t>(column));
+    };
+    plan::source_set const own(source);
+    for (query::node e = 0; e < static_cast<query::node>(q.expressions.size()); ++e) {
+        if (auto const test = plan::as_comparison(q, e, source, own, true))
+            add(test->column, test->op == plan::comparison::equal && plan::uses(q, test->bound).empty());
+        else if (auto const list = plan::as_alternatives(q, e, source, own)) add(list->column, false);
+    }
+    for (query::sort_key const& key : q.sort_keys) {
+        query::expression const* e = &q.expressions[key.expression];
+        while (e->kind == query::expression_kind::column && e->source != source) {
+            auto const maker = std::find_if(q.relations.begin(), q.relations.end(),
+                                            [&](auto const& r) { return r.source == e->source; });
+            if (maker == q.relations.end() || maker->kind != query::relation_kind::project ||
+                e->column >= maker->expressions.count)
+                break;
+            e = &q.expressions[q.lists[maker->expressions.first + e->column]];
+        }
+        if (e->kind == query::expression_kind::column && e->source == source) add(e->column, false);
+    }
+    std::vector<index_columns> candidates;
+    for (std::int16_t const column : equal) candidates.push_back({column});
+    for (std::int16_t const column : others) candidates.push_back({column});
+    if (equal.size() > 1) candidates.push_back(equal);
+    if (equal.empty()) return candidates;
+    for (std::int16_t const column : others) candidates.emplace_back(equal).push_back(column);
+    return candidates;
+}
+
+/// One query over the tables as `session` sees them. Changes nothing but its own copy of the planner's facts.
+class index_trial {
+public:
+    /// Whether the query's tables are still there, with the columns that it knows.
+    static bool is_possible(schema::catalog const& catalog, scanning_query const& subject) {
+        return std::ranges::all_of(subject.tables, [&](auto const& then) {
+            auto const now = catalog.table(then->id);
+            return now && std::ranges::equal(then->columns, now->columns, [](auto const& a, auto const& b) {
+                       return a.type == b.type && a.dropped == b.dropped;
+                   });
+        });
+    }
+
+    index_trial(session_core& session, scanning_query const& subject)
+        : subject_(subject), cells_(cells_of(subject)), planning_{session, cells_, assumptions_} {
+        // Estimates try conditions on rows. Another role's routines must not run with this session's rights, and types may be gone.
+        auto const& expressions = subject.rewritten.expressions;
+        bool const may_estimate = std::none_of(expressions.begin(), expressions.end(), [](query::expression const& e) {
+            return (e.kind == query::expression_kind::call && calls_routine(e.function)) ||
+                   e.type.id == type_id::record;
+        });
+        for (auto const& table : subject.tables) {
+            auto const& layout = *layouts_.emplace_back(session.layouts.of(session.catalog().table(table->id)));
+            facts_.push_back(planner_facts(layout, session.transaction->view()));
+            computed_.push_back(add_index_expressions(layout, facts_.back()));
+            if (may_estimate && table->id >= schema::first_user_id)
+                facts_.back().values = &estimators_.emplace_back(planning_, layout);
+        }
+    }
+    index_trial(index_trial const&) = delete;
+
+    /// Adds the existing indexes that the plan reads to `used`.
+    double cost(std::set<schema::object_id>& used) const {
+        query::query_builder copy = subject_.rewritten;
+        plan::plan const chosen = plan::optimize(copy, facts_, {"all"});
+        for (plan::plan_node const& node : chosen.nodes) {
+            if (node.kind != plan::operator_kind::table_scan || node.index == query::none) continue;
+            auto const& indexes = layouts_[static_cast<std::size_t>(copy.relations[node.relation].table)]->indexes;
+            if (auto const ordinal = static_cast<std::size_t>(node.index); ordinal < indexes.size())
+                used.insert(indexes[ordinal].id);
+        }
+        return static_cast<double>(chosen.nodes[chosen.root].cost);
+    }
+
+    double cost_with(schema::object_id table, index_columns const& columns) {
+        auto real = facts_;
+        assume(table, columns);
+        std::set<schema::object_id> ignored;
+        double const result = cost(ignored);
+        facts_ = std::move(real);
+        return result;
+    }
+
+    /// From now on the table has this index.
+    void assume(schema::object_id table, index_columns const& columns) {
+        plan::index_facts index;
+        index.ends_with_row_key = true;
+        for (std::int16_t const column : columns) {
+            index.columns.push_back(column);
+            index.descending.push_back(false);
+            index.nulls_first.push_back(false);
+        }
+        for (std::size_t i = 0; i < facts_.size(); ++i) {
+            if (subject_.tables[i]->id == table) facts_[i].indexes.push_back(index);
+        }
+    }
+
+private:
+    static std::vector<nullable_datum> cells_of(scanning_query const& subject) {
+        std::vector<nullable_datum> cells;
+        for (value const& parameter : subject.parameters) cells.push_back(parameter.get());
+        return cells;
+    }
+
+    scanning_query const& subject_;
+    std::vector<nullable_datum> cells_;
+    plan_assumptions assumptions_;
+    estimation planning_;
+    std::vector<std::shared_ptr<schema::table_layout const>> layouts_;
+    std::vector<std::shared_ptr<plan::index_expressions const>> computed_;
+    std::deque<table_estimator> estimators_;
+    std::vector<plan::table_facts> facts_;
+};
+
+}  // namespace phantomdb::sql::monitor

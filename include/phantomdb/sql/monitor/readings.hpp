@@ -1,0 +1,71 @@
+/// @file Defines `readings`: the state of a node at one moment. Metrics, alerts and history are made from it. Private to the library.
+#pragma once
+
+#include <phantomdb/cluster/replica.hpp>
+#include <phantomdb/mvcc/shard_options.hpp>
+#include <phantomdb/sql/monitor/activity.hpp>
+#include <phantomdb/sql/monitor/statement_statistics.hpp>
+#include <phantomdb/sql/usage_statistics.hpp>
+
+#include <filesystem>
+#include <optional>
+
+namespace phantomdb::sql::monitor {
+
+/// A counter of somebody else's, and when it was first seen to have its value.
+struct seen_count {
+    std::uint64_t count = 0;
+    std::int64_t since = 0;
+
+    void see(std::uint64_t now_count, std::int64_t now) {
+        if (now_count > count) *this = {now_count, now};
+    }
+};
+
+/// What happens rarely, counted since the directory was opened.
+struct trouble_counts {
+    struct task {
+        std::uint64_t failures = 0;  ///< in a row
+        bool refuses_writes = false;
+    };
+    std::map<std::string, std::uint64_t> errors;           ///< by class of SQLSTATE
+    std::map<schema::object_id, std::uint64_t> deadlocks;  ///< by database
+    std::array<task, 4> tasks{};                           ///< by mvcc::background_task
+    seen_count all_deadlocks, checkpoints;
+    std::uint64_t leader = 0, leader_changes = 0;  ///< the last one known
+};
+
+struct backup_entry {
+    std::string file, kind;
+    std::int64_t bytes = 0, position = 0, finished = 0;
+};
+/// What `backups.jsonl` of a data directory lists.
+std::vector<backup_entry> listed_backups(std::string const& directory);
+
+/// Waits for no transaction and no other node.
+struct readings {
+    explicit readings(instance::shared_state& shared);
+
+    activity present;
+    std::int64_t at = moment_now(), opened_at = 0;
+    mvcc::shard_statistics shard;
+    statement_statistics::summary statements;
+    trouble_counts troubles;
+    std::map<schema::object_id, database_statistics> databases;
+    std::optional<cluster::replica_status> group;
+    std::optional<std::filesystem::space_info> disk;
+    std::int64_t memory_bytes = 0, last_backup = 0;
+    bool refuses_writes = false, is_audit_failing = false;
+    // 0 where no server runs.
+    std::uint64_t refused_connections = 0, connections_max = 0;
+    std::int64_t certificate_end = 0;
+
+    std::size_t sessions_waiting(wait_kind what) const;
+    std::int64_t longest_lock_wait_us() const;
+    /// The session that has been idle within a transaction for the longest time; null if there is none.
+    session_row const* idlest_transaction() const;
+    /// The entries that a member lacks, where this node knows.
+    std::optional<std::uint64_t> lag_of(cluster::member_status const& member) const;
+};
+
+}  // namespace phantomdb::sql::monitor

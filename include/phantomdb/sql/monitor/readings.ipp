@@ -1,0 +1,90 @@
+/// @file Defines what sql/monitor/readings.hpp declares.
+#pragma once
+
+#include <phantomdb/env/memory_gauge.hpp>
+#include <phantomdb/sql/instance_state.hpp>
+#include <phantomdb/sql/monitor/json_lines.hpp>
+#include <phantomdb/sql/monitor/records.hpp>
+
+#include <fstream>
+
+namespace phantomdb::sql::monitor {
+
+namespace {
+
+std::ifstream open_backup_list(std::string const& directory) { return std::ifstream(directory + "/backups.jsonl"); }
+
+/// Reads only the end of the list, which grows for ever.
+std::int64_t last_backup_in(std::string const& directory) {
+    constexpr std::streamoff tail_bytes = 16 << 10;
+    std::ifstream file = open_backup_list(directory);
+    std::streamoff const size = file.seekg(0, std::ios::end).tellg();
+    file.seekg(std::max<std::streamoff>(size - tail_bytes, 0));
+    std::int64_t last = 0;
+    for_each_json_line(file, [&](json_line const& line) { last = std::max(last, line.moment("finished")); });
+    return last;
+}
+
+}  // namespace
+
+std::vector<backup_entry> listed_backups(std::string const& directory) {
+    std::vector<backup_entry> backups;
+    std::ifstream file = open_backup_list(directory);
+    for_each_json_line(file, [&](json_line const& line) {
+        backups.push_back({line.text("file"), line.text("kind"), line.number("bytes"), line.number("position"),
+                           line.moment("finished")});
+    });
+    return backups;
+}
+
+readings::readings(instance::shared_state& shared)
+    : present(shared), opened_at(shared.opened_at), shard(shared.shard->statistics()) {
+    records& kept = *shared.monitored;
+    collect_runs(shared);
+    statements = kept.statements.totals();
+    auto const catalog = shared.catalog.current();
+    for (auto const& [id, database] : catalog->databases()) databases[id] = shared.usage.database(id);
+    if (shared.replica) group = shared.replica->status();
+    kept.change_troubles([&](trouble_counts& counts) {
+        counts.all_deadlocks.see(shard.deadlocks, at);
+        counts.checkpoints.see(shard.checkpoints, at);
+        troubles = counts;
+    });
+    std::error_code unknown;
+    if (auto const space = std::filesystem::space(shared.shard->directory(), unknown); !unknown) disk = space;
+    memory_bytes = std::max(env::memory_gauge::total(), static_cast<std::int64_t>(shard.memory_bytes));
+    last_backup = last_backup_in(shared.shard->directory());
+    refuses_writes =
+        kept.disk_refuses_commits || std::ranges::any_of(troubles.tasks, &trouble_counts::task::refuses_writes);
+    is_audit_failing = kept.audit.is_failing();
+    kept.tell([&](server_facts const& server) {
+        refused_connections = server.refused_connections();
+        connections_max = server.connections_max();
+        certificate_end = server.certificate_end();
+    });
+}
+
+std::size_t readings::sessions_waiting(wait_kind what) const {
+    return static_cast<std::size_t>(
+        std::ranges::count_if(present.sessions, [&](auto const& row) { return row.second.wait == what; }));
+}
+
+std::int64_t readings::longest_lock_wait_us() const {
+    return present.waits.empty() ? 0 : at - moment_at(unix_ns(present.waits.front().since));
+}
+
+session_row const* readings::idlest_transaction() const {
+    session_row const* idlest = nullptr;
+    for (auto const& [pid, row] : present.sessions) {
+        if (row.phase < session_phase::in_transaction || row.transaction_start == 0) continue;
+        if (idlest == nullptr || row.state_change < idlest->state_change) idlest = &row;
+    }
+    return idlest;
+}
+
+std::optional<std::uint64_t> readings::lag_of(cluster::member_status const& member) const {
+    if (!member.is_self && !member.replicated) return std::nullopt;
+    return group->committed - std::min(group->committed, member.is_self ? group->applied : *member.replicated);
+}
+
+}  // namespace phantomdb::sql::monitor

@@ -1,0 +1,259 @@
+/// @file Defines the members of `session_watch`.
+#pragma once
+
+#include <phantomdb/base/cancellation.hpp>
+#include <phantomdb/sql/monitor/records.hpp>
+#include <phantomdb/sql/session/compiled_query.hpp>
+#include <phantomdb/sql/session/core.hpp>
+#include <phantomdb/sql/session/explain.hpp>
+
+#include <algorithm>
+#include <charconv>
+
+namespace phantomdb::sql::monitor {
+
+namespace {
+
+/// Whether an operator does so little that reading a clock would show.
+bool is_point_operator(plan::plan_node const& node) {
+    using kind = plan::operator_kind;
+    switch (node.kind) {
+        case kind::table_scan:
+            return node.access == plan::access::primary_equal || node.access == plan::access::index_equal;
+        case kind::one_row:
+        case kind::values:
+        case kind::filter:
+        case kind::project:
+        case kind::limit:
+        case kind::lock_rows:
+        case kind::insert:
+        case kind::update:
+        case kind::erase: return true;
+        default: return false;
+    }
+}
+
+/// Whether plans are wanted of runs that last only a few ticks of the coarse clock.
+bool wants_short_plans(session_settings::active_values const& settings) {
+    auto const is_short = [](std::int64_t ms) { return ms >= 0 && ms < 50; };
+    return is_short(settings.slow_plan_ms) || is_short(settings.logged_plan_ms);
+}
+
+}  // namespace
+
+statement_kind classify(prepared_statement const& statement) {
+    ast const node = statement.node();
+    if (node.is("SelectStmt")) return is_query(node) ? statement_kind::select : statement_kind::definition;
+    if (node.is("InsertStmt")) return statement_kind::insert;
+    if (node.is("UpdateStmt") || node.is("MergeStmt")) return statement_kind::update;
+    if (node.is("DeleteStmt")) return statement_kind::erase;
+    if (node.is("TransactionStmt")) return statement_kind::transaction;
+    for (std::string_view const other :
+         {"VariableSetStmt", "VariableShowStmt", "DeclareCursorStmt",  "ClosePortalStmt", "FetchStmt",
+          "PrepareStmt",     "ExecuteStmt",      "DeallocateStmt",     "ExplainStmt",     "CopyStmt",
+          "DiscardStmt",     "LockStmt",         "ConstraintsSetStmt", "CheckPointStmt",  "VacuumStmt",
+          "ReindexStmt",     "ListenStmt",       "NotifyStmt",         "UnlistenStmt",    "DoStmt",
+          "CallStmt"}) {
+        if (node.is(other)) return statement_kind::other;
+    }
+    return statement_kind::definition;
+}
+
+std::uint64_t rows_in_tag(std::string_view tag) {
+    std::uint64_t rows = 0;
+    std::from_chars(tag.data() + (tag.rfind(' ') + 1), tag.data() + tag.size(), rows);
+    return rows;
+}
+
+void session_watch::turn_to(std::string_view text) {
+    if (run_.identity) return;
+    if (auto const parent = find_trace_parent(text); parent != trace_.value) trace_.value = parent;
+    run_.rows = 0;
+    statement_id_.store(0, std::memory_order_relaxed);
+}
+
+void session_watch::begin_message(std::string_view text) {
+    if (run_.identity) return;  // a program runs this while it is given the rows of another statement
+    auto const& settings = session_.settings.active();
+    message_ = text;
+    wait_.store(wait_kind::nothing, std::memory_order_relaxed);  // a commit that ran out of memory leaves its wait
+    turn_to(text);
+    clock_ns_ = unix_ns();
+    is_clock_fresh_ = false;
+    std::lock_guard const hold(mutex_);
+    status_.phase = session_phase::active;
+    status_.text = cut_text(text, activity_text_bytes);
+    status_.query_start = status_.state_change = moment_at(clock_ns_);
+    status_.logged_lock_wait_ms = settings.logs_lock_waits ? settings.deadlock_timeout_ms : -1;
+}
+
+void session_watch::become_idle() noexcept {
+    if (run_.identity) return;
+    if (!std::exchange(is_clock_fresh_, false)) clock_ns_ = unix_ns();
+    std::lock_guard const hold(mutex_);
+    status_.phase = session_.block == block_state::idle     ? session_phase::idle
+                    : session_.block == block_state::failed ? session_phase::aborted
+                                                            : session_phase::in_transaction;
+    status_.state_change = moment_at(clock_ns_);
+}
+
+bool session_watch::begin_statement(prepared_statement const& prepared, bool is_later_fetch) {
+    if (run_.identity) return false;
+    bool const follows_untimed = session_.in_script && !std::exchange(is_clock_fresh_, false);
+    if (!session_.settings.active().tracks_statements) return false;
+    if (follows_untimed) clock_ns_ = unix_ns();
+    if (!prepared.identity) {
+        statement_identity identity = identify(prepared.script.text(*prepared.parsed), classify(prepared));
+        identity.has_plan = is_query(prepared.node()) || prepared.node().is("ExecuteStmt");
+        prepared.identity = std::make_shared<statement_identity const>(std::move(identity));
+    }
+    // A cached statement has the constants of its first run in its own text.
+    statement_text_ = session_.in_script ? prepared.script.text(*prepared.parsed) : message_;
+    statement_began_ns_ = clock_ns_;
+    run_ = {.identity = prepared.identity,
+            .at = moment_at(clock_ns_),
+            .role = session_.role,
+            .is_later_fetch = is_later_fetch};
+    statement_id_.store(prepared.identity->id, std::memory_order_relaxed);
+    lock_wait_us_.store(0, std::memory_order_relaxed);
+    return true;
+}
+
+std::uint64_t session_watch::run_plan(std::shared_ptr<compiled_query const> const& query, exec::statement_state& state,
+                                      exec::call_context const& call, exec::chunk_sink sink) {
+    if (is_counting_ || !run_.identity || !run_.identity->has_plan || state.counters != nullptr ||
+        session_.routines.innermost != nullptr)
+        return query->run(state, call, sink);
+    if (!query->is_timed)
+        query->is_timed = !std::all_of(query->plan.nodes.begin(), query->plan.nodes.end(), is_point_operator);
+    timing_ = wants_short_plans(session_.settings.active()) ? exec::operator_clock::exact
+              : *query->is_timed                            ? exec::operator_clock::coarse
+                                                            : exec::operator_clock::stopped;
+    counters_.assign(query->plan.nodes.size(), {});
+    query_ = query;
+    state.counters = &counters_;
+    state.timing = timing_;
+    // Also after an error: a statement that always runs out of time needs its index most.
+    struct ending {
+        session_watch& watch;
+        parameter_values parameters;
+        ~ending() {
+            watch.is_counting_ = false;
+            if (!*watch.query_->is_timed) return;
+            statement_key const key{watch.statement_id(), watch.run_.role, watch.session_.database};
+            watch.session_.shared.monitored->large_scans.offer(key, *watch.query_, watch.counters_, parameters);
+        }
+    } const at_the_end{*this, state.parameters};
+    is_counting_ = true;
+    return query->run(state, call, sink);
+}
+
+void session_watch::end_statement(std::string_view failure) noexcept {
+    clock_ns_ = unix_ns();
+    is_clock_fresh_ = true;
+    run_.duration_ns = std::max<std::int64_t>(clock_ns_ - statement_began_ns_, 0);
+    run_.has_failed = !failure.empty();
+    auto const& settings = session_.settings.active();
+    auto const took = [&](std::int64_t ms) { return ms >= 0 && run_.duration_ns >= ms * 1'000'000; };
+    bool const is_slow = took(settings.slow_plan_ms), logs_plan = query_ && took(settings.logged_plan_ms);
+    try {
+        if (is_slow || logs_plan || settings.logs_durations || trace_.is_sampled()) [[unlikely]]
+            report(failure, is_slow, logs_plan);
+        keep(std::move(run_));
+    } catch (std::exception const&) {  // the statement's own outcome counts
+    }
+    run_.identity.reset();
+    query_.reset();
+}
+
+void session_watch::report(std::string_view failure, bool is_slow, bool logs_plan) {
+    cancellable const to_its_end(nullptr);
+    records& kept = *session_.shared.monitored;
+    reported_run entry;
+    entry.run = run_;
+    entry.database = session_.database;
+    entry.who = {session_.number, session_.facts.user, session_.options.database,
+                 session_.settings.raw("application_name")};
+    entry.lock_wait_ns = std::min(lock_wait_us_.load(std::memory_order_relaxed) * 1000, run_.duration_ns);
+    entry.failure = failure;
+    entry.trace = trace_;
+    if (trace_.is_sampled() && !session_.settings.raw("phantomdb.otlp_endpoint").empty()) kept.spans.add(entry);
+    if (session_.settings.active().logs_durations)
+        kept.tell([&](server_facts& server) { server.log_run("duration", entry); });
+    if (!is_slow && !logs_plan) return;
+    entry.text = shown_statement(statement_text_);
+    if (query_) {
+        query_->is_timed = true;
+        entry.plan = plan_of_run(session_, *query_,
+                                 {counters_, as_ms(run_.duration_ns), timing_ != exec::operator_clock::stopped,
+                                  may_hold_password(statement_text_)});
+    }
+    if (logs_plan) kept.tell([&](server_facts& server) { server.log_run("plan", entry); });
+    if (is_slow) kept.slow_runs.add(std::move(entry));
+}
+
+void session_watch::keep(finished_run&& run) {
+    constexpr std::size_t batch = 64;
+    std::unique_lock hold(mutex_);
+    runs_.push_back(std::move(run));
+    if (runs_.size() < batch) return;
+    hold.unlock();
+    hand_in_runs();
+}
+
+void session_watch::hand_in_runs() noexcept {
+    std::lock_guard const hold(mutex_);
+    if (runs_.empty()) return;
+    try {
+        session_.shared.monitored->statements.add(session_.database, runs_);
+    } catch (std::exception const&) {  // out of memory
+    }
+    runs_.clear();
+}
+
+void session_watch::count_error(sqlstate code) noexcept {
+    try {
+        session_.shared.monitored->change_troubles([&](trouble_counts& counts) {
+            ++counts.errors[std::string(code.view().substr(0, 2))];
+            if (code == errc::deadlock_detected) ++counts.deadlocks[session_.database];
+        });
+    } catch (std::exception const&) {  // out of memory
+    }
+}
+
+void session_watch::begin_commit() {
+    is_committing_ = session_.transaction->has_writes();
+    if (!is_committing_) return;
+    clock_ns_ = unix_ns();
+    wait_.store(session_.shared.replica ? wait_kind::cluster : wait_kind::io, std::memory_order_relaxed);
+}
+
+void session_watch::end_commit(error const* failure) noexcept {
+    if (!std::exchange(is_committing_, false)) return;
+    wait_.store(wait_kind::nothing, std::memory_order_relaxed);
+    std::int64_t const began_ns = std::exchange(clock_ns_, unix_ns());
+    std::atomic<bool>& refuses = session_.shared.monitored->disk_refuses_commits;
+    if (failure != nullptr) {
+        if (failure->code == errc::disk_full || failure->code == errc::io_error) refuses = true;
+        return;
+    }
+    if (refuses) refuses = false;
+    if (!session_.settings.active().tracks_statements) return;
+    try {
+        keep({.identity = nullptr, .duration_ns = std::max<std::int64_t>(clock_ns_ - began_ns, 0)});
+    } catch (std::exception const&) {  // the commit has succeeded
+    }
+}
+
+session_status session_watch::status() const {
+    std::lock_guard const hold(mutex_);
+    session_status now = status_;
+    now.wait = now.phase == session_phase::active ? wait_.load(std::memory_order_relaxed) : wait_kind::client;
+    now.transaction = transaction_.load(std::memory_order_relaxed);
+    // A transaction begins with the message that opens it.
+    now.transaction_start = std::min(transaction_start_.load(std::memory_order_relaxed), now.query_start);
+    now.statement_id = statement_id();
+    return now;
+}
+
+}  // namespace phantomdb::sql::monitor

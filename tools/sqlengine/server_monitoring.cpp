@@ -1,0 +1,2 @@
+#include <phantomdb/server/monitoring.ipp>
+#include <phantomdb/server/span_export.ipp>

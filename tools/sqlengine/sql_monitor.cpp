@@ -1,0 +1,10 @@
+#include <phantomdb/sql/monitor/activity.ipp>
+#include <phantomdb/sql/monitor/alerts.ipp>
+#include <phantomdb/sql/monitor/audit_log.ipp>
+#include <phantomdb/sql/monitor/index_advice.ipp>
+#include <phantomdb/sql/monitor/readings.ipp>
+#include <phantomdb/sql/monitor/sampler.ipp>
+#include <phantomdb/sql/monitor/session_audit.ipp>
+#include <phantomdb/sql/monitor/session_watch.ipp>
+#include <phantomdb/sql/monitor/statement_statistics.ipp>
+#include <phantomdb/sql/monitor/statement_text.ipp>
