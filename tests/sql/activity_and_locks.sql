@@ -35,7 +35,7 @@ set application_name = waiter;
 update watched set n = 2;
 -- on observer
 create procedure await_waiter() language plpgsql as $$ begin
-  while not exists (select from waits) loop perform pg_sleep(0.01), pg_stat_clear_snapshot(); end loop; end $$;
+  for attempt in 1..6000 loop exit when exists (select from waits); perform pg_sleep(0.01), pg_stat_clear_snapshot(); end loop; end $$;
 call await_waiter();
 select * from waits;
 -- on holder

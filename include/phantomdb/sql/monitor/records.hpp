@@ -59,7 +59,7 @@ public:
     recent<session_sample> samples{50'000};
     alert_board alerts;
     audit_log audit;
-    std::atomic<bool> disk_refuses_commits{false};  ///< until one succeeds
+    std::atomic<bool> disk_refuses_commits{false};  ///< until one succeeds, or none has failed for a while
 
     template <class Change>
     void change_troubles(Change const& change) {

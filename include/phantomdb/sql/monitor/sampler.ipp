@@ -82,6 +82,11 @@ std::chrono::milliseconds sampler::step() {
             history_point point = history_gauges(now);
             add_history_rates(point, before_, now, std::chrono::duration<double>(time - last_point_).count());
             kept.history.add(point);
+            // Once writers are kept away for it, no commit would show that the disk works again.
+            auto const is_quiet = [&](char const* errors) {
+                return now.troubles.errors[errors] == before_.troubles.errors[errors];
+            };
+            if (is_quiet("53") && is_quiet("58")) kept.disk_refuses_commits = false;
             before_ = std::move(now);
             last_point_ = time;
         }
