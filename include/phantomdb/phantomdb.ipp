@@ -33,6 +33,14 @@
 #include <phantomdb/database/text.ipp>
 #include <phantomdb/database/untyped_database.ipp>
 #include <phantomdb/database/untyped_work.ipp>
+#include <phantomdb/exec/documents/change.ipp>
+#include <phantomdb/exec/documents/filter.ipp>
+#include <phantomdb/exec/documents/functions.ipp>
+#include <phantomdb/exec/documents/id.ipp>
+#include <phantomdb/exec/documents/json_schema.ipp>
+#include <phantomdb/exec/documents/json_schema_check.ipp>
+#include <phantomdb/exec/documents/path.ipp>
+#include <phantomdb/exec/documents/projection.ipp>
 #include <phantomdb/exec/functions/compiled.ipp>
 #include <phantomdb/exec/functions/json_records.ipp>
 #include <phantomdb/exec/functions/ordered_sets.ipp>
@@ -69,6 +77,9 @@
 #include <phantomdb/exec/row_chains.ipp>
 #include <phantomdb/exec/sorted_keys.ipp>
 #include <phantomdb/exec/table/index_rows.ipp>
+#include <phantomdb/exec/table/path_entries.ipp>
+#include <phantomdb/exec/table/path_scan.ipp>
+#include <phantomdb/exec/table/row_errors.ipp>
 #include <phantomdb/exec/table/row_program.ipp>
 #include <phantomdb/exec/table/table_rules.ipp>
 #include <phantomdb/exec/typed/stored_reader.ipp>
@@ -76,6 +87,7 @@
 #include <phantomdb/query/to_sql.ipp>
 #include <phantomdb/query/value_list.ipp>
 #include <phantomdb/schema/implied_types.ipp>
+#include <phantomdb/schema/key_path.ipp>
 #include <phantomdb/value/array_forms.ipp>
 #include <phantomdb/value/document_builder.ipp>
 #include <phantomdb/value/named_time_zone.ipp>

@@ -54,7 +54,13 @@ inline int find_index(schema::table_descriptor const& table, key_shape const& ke
                       std::vector<std::int16_t> const& columns) {
     for (std::size_t i = 0; i < table.indexes.size(); ++i) {
         auto const& index = table.indexes[i];
-        if (!index.is_plain() || index.primary != key.primary || (key.unique && !index.unique)) continue;
+        if (index.primary != key.primary || (key.unique && !index.unique)) continue;
+        if (!key.path.empty() && index.keys.size() == 1 && !index.is_partial()) {
+            schema::key_path const stored = schema::path_of(index.keys[0]);
+            if (stored.path == key.path && stored.document == columns[static_cast<std::size_t>(key.columns[0])])
+                return static_cast<int>(i);
+        }
+        if (!index.is_plain() || !key.path.empty()) continue;
         if ((index.method == schema::engine::hash) != key.is_hashed()) continue;
         bool same = index.keys.size() == key.columns.size();
         for (std::size_t k = 0; same && k < key.columns.size(); ++k) {

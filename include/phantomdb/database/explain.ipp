@@ -48,7 +48,7 @@ private:
         static constexpr std::string_view ways[] = {"nothing",        "full scan of",
                                                     "primary key of", "range of the primary key of",
                                                     "unique key of",  "range of a key of"};
-        out_ += ways[static_cast<std::size_t>(node.access)];
+        out_ += plan::enters_arrays(node.access) ? "path index of" : ways[static_cast<std::size_t>(node.access)];
         out_ += ' ';
         out_ += table.name;
         std::string_view alias = query_.name(query_.sources[static_cast<std::size_t>(relation.source)].name);
@@ -62,6 +62,8 @@ private:
             }
             out_ += ')';
         }
+        if (plan::enters_arrays(node.access))
+            out_ += " (" + std::string(table.keys[static_cast<std::size_t>(node.index)].path) + ")";
         if (node.reverse) out_ += ", backwards";
     }
 

@@ -9,6 +9,7 @@
 #pragma once
 
 #include <phantomdb/database/bound_schema.hpp>
+#include <phantomdb/database/catalog/quoting.hpp>
 #include <phantomdb/database/data_directory.hpp>
 #include <phantomdb/exec/table/definition_locks.hpp>
 #include <phantomdb/exec/table/sequences.hpp>
@@ -253,6 +254,7 @@ private:
                 if (key.primary) table.columns[static_cast<std::size_t>(ordinals.back())].not_null = true;
             }
             index.name = key.name.empty() ? name_for(table, key, ordinals) : std::string(key.name);
+            if (!key.path.empty()) make_path_index(table, {ordinals[0], key.path}, index);
             if (is_relation(table, index.name)) {
                 throw error(errc::duplicate_table, "relation \"" + index.name + "\" already exists")
                     .with_hint("Give the index another name.");
@@ -262,6 +264,17 @@ private:
             changed = true;
         }
         return changed;
+    }
+
+    void make_path_index(schema::table_descriptor const& table, schema::key_path key,
+                         schema::index_descriptor& index) const {
+        std::string const column = sql::quote_name(table.columns[static_cast<std::size_t>(key.document)].name);
+        index.keys = {schema::make_path_key(key, "phantom.path(" + column + ", " + sql::quote_text(key.path) + ")")};
+        index.constraint = false;
+        std::string words(key.path);
+        std::ranges::replace(words, '.', '_');
+        index.name = schema::free_name(table.name, words, "idx",
+                                       [&](std::string const& name) { return is_relation(table, name); });
     }
 
     /// Whether a relation has the name, or an index of `table`, which the catalog may not know yet.

@@ -28,6 +28,10 @@ constexpr plan::table_facts facts_of(table_shape const& table) {
             index.descending.push_back(false);
             index.nulls_first.push_back(false);
         }
+        if (!key.path.empty()) {  // a key beyond the columns and the row key
+            index.columns[0] = static_cast<std::int16_t>(table.record->members.size() + 1 + made.paths.size());
+            made.paths.push_back({index.columns[0], key.columns[0], key.path});
+        }
         index.unique = key.unique;
         index.primary = key.primary;
         index.hashed = key.is_hashed();

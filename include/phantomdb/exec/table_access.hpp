@@ -5,6 +5,7 @@
 #include <phantomdb/base/config.hpp>
 #include <phantomdb/exec/flow.hpp>
 #include <phantomdb/exec/scan_bounds.hpp>
+#include <phantomdb/exec/table/path_scan.hpp>
 #include <phantomdb/plan/plan.hpp>
 #include <phantomdb/schema/table_layout.hpp>
 #include <phantomdb/storage/ordered_store.hpp>
@@ -70,6 +71,7 @@ inline key_span make_key_span(schema::table_layout const& layout, schema::table_
     }
     made.to = made.from;
     detail::to_prefix_end(made.to);
+    if (at == 0 && !index.paths.empty()) made.to = schema::as_further_entry(made.from);
     if (!bounds.lower && !bounds.upper) return made;
 
     schema::key_part const& part = index.parts[at];
@@ -180,6 +182,7 @@ public:
         if (access_ == plan::access::full && !through_index) {
             return walk(view, whole_table(*layout_), sink);
         }
+        if (plan::enters_arrays(access_)) return read_paths(view, bounds, sink);
         key_span span = make_key_span(*layout_, *index_, bounds);
         if (skips_nulls_) leave_out_nulls(span, *layout_, *index_, bounds);
         if (span.empty) return flow_signal::more;
@@ -190,6 +193,25 @@ public:
             storage::slice const found{span.from, *row};
             return sink(std::span<storage::slice const>(&found, 1));
         }
+        return follow(view, span, sink);
+    }
+
+private:
+    template <class View>
+    flow_signal read_paths(View const& view, scan_bounds const& bounds, path_scan::row_sink sink) {
+        auto const has_entries = [&](key_span const& span) {
+            storage::slice first;
+            return view.scan(span.from, span.to).next_chunk(std::span(&first, 1)) > 0;
+        };
+        auto const follow_entries = [&](key_span const& span, path_scan::row_sink rows) {
+            return follow(view, span, rows);
+        };
+        return path_scan{*layout_, *index_, access_, reverse_, has_entries, follow_entries}.read(bounds, sink);
+    }
+
+    /// The rows that a span of index entries leads to.
+    template <class View, class Sink>
+    flow_signal follow(View const& view, key_span const& span, Sink& sink) {
         if (index_buffers_ == nullptr) index_buffers_ = std::make_unique<index_buffers>();
         auto& entries = index_buffers_->entries;
         if (span.exact) {
@@ -208,7 +230,6 @@ public:
         return reverse_ ? step(view.scan_backward(span.from, span.to)) : step(view.scan(span.from, span.to));
     }
 
-private:
     template <class View, class Sink>
     flow_signal walk(View const& view, key_span const& span, Sink& sink) {
         auto const room = [&](std::size_t rows) {

@@ -180,6 +180,74 @@ constexpr bool contains(array_view<node> numbers, node wanted) {
     return false;
 }
 
+/// The text of an argument of `phantom.holds(document, path, operator, operand)`; empty unless it is a constant.
+constexpr std::string_view text_argument(query_view const& q, expression const& call, node place) {
+    expression const& e = q.expressions[q.lists[call.arguments.first + place]];
+    return e.kind == expression_kind::literal ? q.name(q.literals[e.detail].characters) : std::string_view();
+}
+
+/// Recognises `phantom.holds` over a key of path indexes, as `as_comparison` does. `$in` comes as `comparison::no`.
+constexpr std::optional<column_comparison> as_path_comparison(query_view const& q, table_facts const& table,
+                                                              node conjunct, node source, source_set const& unbound) {
+    expression const& e = q.expressions[conjunct];
+    if (e.kind != expression_kind::call || e.function != function_id::path_holds) return std::nullopt;
+    node const document = key_column(q, q.lists[e.arguments.first], source, nullptr),
+               bound = q.lists[e.arguments.first + 3];
+    if (is_volatile(q, bound) || has_subquery(q, bound) || uses(q, bound).touches(unbound)) return std::nullopt;
+    char const* const words[] = {"$in", "$eq", "$lt", "$lte", "$gt", "$gte"};  // in the order of `comparison`
+    for (path_facts const& known : table.paths) {
+        if (known.document != document || known.path != text_argument(q, e, 1)) continue;
+        for (int op = 0; op < 6; ++op) {
+            if (words[op] == text_argument(q, e, 2))
+                return column_comparison{conjunct, known.key, bound, static_cast<comparison>(op)};
+        }
+    }
+    return std::nullopt;
+}
+
+/// `match_index` for conditions on paths, beside the `plain` ones on other keys. Has no bounds unless a path gives one, and decides nothing.
+constexpr index_match match_paths(query_view const& q, table_facts const& table, std::size_t ordinal, node source,
+                                  array_view<node> conjuncts, source_set const& unbound,
+                                  growing_array<column_comparison> const& plain) {
+    growing_array<column_comparison> usable, lists;
+    for (column_comparison const& one : plain) {
+        bool is_path = false;
+        for (path_facts const& known : table.paths) is_path = is_path || known.key == one.column;
+        if (!is_path) usable.push_back(one);
+    }
+    for (node c : conjuncts) {
+        if (auto one = as_path_comparison(q, table, c, source, unbound))
+            (one->op == comparison::no ? lists : usable).push_back(*one);
+    }
+    index_match match = match_index(q, table, ordinal, source, usable, true);
+    match.choice.kind = access::path_range;
+    match.decided = {};
+    auto const& columns = table.indexes[ordinal].columns;
+    for (column_comparison const& list : lists) {
+        if (match.fixed.size() == columns.size() || columns[match.fixed.size()] != list.column) continue;
+        match.choice.kind = access::path_list;
+        match.choice.lower = match.choice.upper = {};
+        match.choice.equal.push_back(list.bound);
+        match.bounding.resize(match.fixed.size());
+        match.bounding.push_back(list.conjunct);
+        break;
+    }
+    for (node c : match.bounding) {
+        if (q.expressions[c].function == function_id::path_holds) return match;
+    }
+    return {};
+}
+
+/// `order_of_index` for such a scan. Rows that share an element may differ in their least one, and a unique path may be missing from many.
+constexpr std::optional<bool> order_of_paths(query_view const& q, index_facts index, node source,
+                                             array_view<query::sort_key> keys, growing_array<node> const& fixed) {
+    for (auto const& key : keys) {
+        if (contains(fixed, key_column(q, key.expression, source, index.expressions))) return std::nullopt;
+    }
+    index.unique = false;
+    return order_of_index(q, index, source, keys, fixed);
+}
+
 /// A way into a table for these conjuncts, where its values are not known (else: plan/cheapest_access.hpp).
 ///
 /// By rule: the whole of a unique key, then the longest equal prefix, then a range on the next column, then everything.
@@ -208,9 +276,11 @@ constexpr access_choice choose_access(query_view const& q, table_facts const& ta
     }
 
     growing_array<node> decided;
-    for (std::size_t i = 0; !usable.empty() && i < table.indexes.size(); ++i) {
+    for (std::size_t i = 0; !(usable.empty() && table.paths.empty()) && i < table.indexes.size(); ++i) {
         index_facts const& index = table.indexes[i];
         index_match match = match_index(q, table, i, source, usable);
+        if (match.bounding.empty() && !table.paths.empty() && !index.partial)
+            match = match_paths(q, table, i, source, conjuncts, unbound, usable);
         if (match.bounding.empty() || (index.hashed && match.fixed.size() < index.columns.size())) continue;
         double rows = match.whole ? 1 : total;
         for (std::size_t k = 0; k < match.bounding.size(); ++k) {
@@ -218,9 +288,12 @@ constexpr access_choice choose_access(query_view const& q, table_facts const& ta
         }
         double const visited = match.choice.visited = rows < 1 ? 1 : rows;
         // Following an index entry to its row costs about as much as scanning four rows.
+        // A scan that has to look into each document is no cheaper by the row.
         // The whole of a unique key wins by rule, also where the table looks small now.
         // A hash leads to its entries in one step, a tree from page to page.
-        double cost = match.whole ? 0 : (index.hashed ? 1 : 2) + visited * (index.primary ? 1.0 : 4.0);
+        double cost = match.whole ? 0
+                                  : (index.hashed ? 1 : 2) +
+                                        visited * (index.primary || enters_arrays(match.choice.kind) ? 1.0 : 4.0);
         if (auto reverse = wanted.empty() ? std::nullopt : order_of_index(q, index, source, wanted, match.fixed)) {
             match.choice.reverse = *reverse;
             // A few rows in order are wanted, and no more of them are followed.

@@ -56,6 +56,13 @@ public:
             if (!has_best || candidate.cost <= best.cost) best = candidate;
             has_best = true;
         };
+        for (std::size_t i = 0; !table_.paths.empty() && i < matches.size(); ++i) {
+            auto const match = path_match(static_cast<std::size_t>(matches[i].choice.index), order);
+            if (!match) continue;
+            // The plan serves all values of its shape: a common one must not make the rare ones scan.
+            if (best.choice.index == none) has_best = false;
+            consider(*match, 1, match->whole ? 1 : total * estimate_.share(source_, match->bounding));
+        }
         for (index_match& match : matches) {
             index_facts const& index = table_.indexes[match.choice.index];
             if (takes_lists_ && order.empty()) for_each_list(match, consider);
@@ -75,6 +82,18 @@ public:
     }
 
 private:
+    constexpr std::optional<index_match> path_match(std::size_t ordinal, array_view<query::sort_key> order) const {
+        index_match match = match_paths(q, table_, ordinal, source_, conjuncts_, unbound_, usable_);
+        if (match.bounding.empty()) return std::nullopt;
+        if (order.empty()) return match;
+        auto const reverse =
+            order_of_paths(q, with_row_key(table_, table_.indexes[ordinal]), source_, order, match.fixed);
+        if (!reverse || match.choice.kind == access::path_list) return std::nullopt;
+        match.choice.kind = access::ordered_path_range;
+        match.choice.reverse = *reverse;
+        return match;
+    }
+
     constexpr void add_bounds_of_or(node conjunct) {
         std::size_t const before = usable_.size();
         add_implied(q, conjunct, source_, unbound_, usable_);

@@ -6,6 +6,7 @@
 
 #include <phantomdb/base/array_view.hpp>
 #include <phantomdb/base/growing_array.hpp>
+#include <phantomdb/plan/access_path.hpp>
 #include <phantomdb/plan/expression_facts.hpp>
 #include <phantomdb/plan/facts.hpp>
 #include <phantomdb/plan/plan.hpp>
@@ -262,11 +263,26 @@ private:
         bool loop = label == "Nested Loop";
         return label + kinds[static_cast<int>(p.join)] + (loop && p.join == query::join_kind::inner ? "" : " Join");
     }
+    std::string why_no_path_index(plan_node const& p) const {
+        std::string paths;
+        bool has_filter = false;
+        for (node conjunct : plan_.list(p.filter)) {
+            query::expression const& e = q_.expressions[conjunct];
+            if (e.kind != query::expression_kind::call) continue;
+            has_filter |= signature_of(e.function).name == "phantom.matches";
+            if (e.function != function_id::path_holds) continue;
+            std::string const path = "'" + std::string(text_argument(q_, e, 1)) + "'";
+            if (paths.find(path) == paths.npos) paths += (paths.empty() ? "" : " or ") + path;
+        }
+        if (!paths.empty()) return "none that has these rows begins with the path " + paths;
+        return has_filter ? "they serve equality, $in, ranges, $all and $elemMatch, outside of $or, $nor and $not" : "";
+    }
     void scan(plan_node const& p, query::relation const& r, explained_node& made) {
         std::string table = text_.source_name(r.source);
         made.on = table;
         if (p.access == access::full && p.index == none) {
             made.label = "Seq Scan";
+            if (std::string why = why_no_path_index(p); !why.empty()) made.details.emplace_back("No Index", why);
             return;
         }
         made.label = p.reverse ? "Index Scan Backward" : "Index Scan";
@@ -275,8 +291,10 @@ private:
         auto add = [&](std::string part) { condition += (condition.empty() ? "" : " AND ") + part; };
         auto columns = columns_(r.table, p.index);
         std::size_t at = 0;
-        for (node e : plan_.list(p.equal))
-            add("(" + column_name(r.source, columns, at++) + " = " + text_.write(e) + ")");
+        for (node e : plan_.list(p.equal)) {
+            bool const is_list = p.access == access::path_list && at + 1 == plan_.list(p.equal).size();
+            add("(" + column_name(r.source, columns, at++) + (is_list ? " IN " : " = ") + text_.write(e) + ")");
+        }
         if (p.any_of != none) add(text_.write(p.any_of));
         if (p.lower.expression != none) {
             add("(" + column_name(r.source, columns, at) + (p.lower.inclusive ? " >= " : " > ") +

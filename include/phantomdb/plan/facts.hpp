@@ -56,6 +56,13 @@ protected:
     constexpr ~value_facts() = default;
 };
 
+/// A key of path indexes.
+struct path_facts {
+    std::int16_t key = 0;       ///< its number among `index_facts::columns`
+    std::int16_t document = 0;  ///< the table's column
+    std::string_view path;
+};
+
 /// A table as the planner sees it. `rows` is an estimate; 0 means nothing is known (typed queries at build time).
 struct table_facts {
     growing_array<index_facts> indexes;
@@ -66,6 +73,7 @@ struct table_facts {
     /// Whoever runs the plan can read an index for each of several values, and up to what a subquery gives.
     bool takes_any_bound = false;
     index_expressions const* expressions = nullptr;  ///< if an index is partial or has a computed key
+    growing_array<path_facts> paths{};
 };
 
 }  // namespace phantomdb::plan

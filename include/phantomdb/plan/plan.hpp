@@ -51,7 +51,13 @@ enum class access : std::uint8_t {
     primary_range,  ///< a run of the primary key: equal on a prefix, perhaps bounded on the next column
     index_equal,    ///< at most one row by the whole key of a unique index
     index_range,    ///< a run of an index
+    // Through a path index, with bounds that any value or element at a path may meet.
+    path_range,
+    ordered_path_range,  ///< in the order of the index's columns behind the equal prefix
+    path_list,           ///< the last of the equal prefix is a JSON array of alternatives
 };
+
+constexpr bool enters_arrays(access kind) { return kind >= access::path_range; }
 
 /// A bound on the key column after the equal prefix.
 struct key_bound {

@@ -247,7 +247,7 @@ protected:
                 return (trusts_outer_order || p.join != query::join_kind::left_outer) && !p.mirrored &&
                        p.join != query::join_kind::full_outer && comes_ordered(p.left, keys);
             case operator_kind::table_scan: {
-                if (p.any_of != none) return false;
+                if (p.any_of != none || p.access == access::path_range || p.access == access::path_list) return false;
                 node source = rel(p.relation).source;
                 auto const& indexes = tables[static_cast<std::size_t>(rel(p.relation).table)].indexes;
                 if (p.access == access::primary_equal || p.access == access::index_equal) {
@@ -263,8 +263,9 @@ protected:
                 for (node i = 0; i < p.equal.count; ++i) {
                     fixed.push_back(indexes[static_cast<std::size_t>(index)].columns[static_cast<std::size_t>(i)]);
                 }
-                auto reverse =
-                    order_of_index(q, with_row_key(tables[rel(p.relation).table], indexes[index]), source, keys, fixed);
+                index_facts const entries = with_row_key(tables[rel(p.relation).table], indexes[index]);
+                auto reverse = enters_arrays(p.access) ? order_of_paths(q, entries, source, keys, fixed)
+                                                       : order_of_index(q, entries, source, keys, fixed);
                 return reverse && *reverse == p.reverse;
             }
             default: return false;

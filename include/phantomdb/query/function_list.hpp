@@ -428,6 +428,7 @@
     X(jsonb_set_or_not, "jsonb_set", (jsonb, array_of(text), jsonb, boolean), jsonb, 0)\
     X(jsonb_insert, "jsonb_insert", (jsonb, array_of(text), jsonb), jsonb, 0) \
     X(jsonb_insert_at, "jsonb_insert", (jsonb, array_of(text), jsonb, boolean), jsonb, 0)\
+    X(path_holds, "phantom.holds", (jsonb, text, text, jsonb), boolean, 0)    \
     X(jsonb_pretty, "jsonb_pretty", (jsonb), text, 0)
 
 #define PHANTOMDB_JSON_BUILD_FUNCTIONS(X)                                     \

@@ -33,6 +33,7 @@ struct key_shape {
     bool unique = false;
     bool primary = false;
     std::optional<schema::engine> method{};  ///< nothing: the program does not mind
+    std::string_view path{};                 ///< of a path index, into its one column
 
     constexpr bool is_hashed() const { return method == schema::engine::hash; }
 };

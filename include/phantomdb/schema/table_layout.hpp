@@ -4,16 +4,19 @@
 ///   row           id of the table · primary key columns (codec/key.hpp, never null) or u64 big-endian row number  →  stored row
 ///   index entry   id of the index · key columns, null marker always there [· rest of the row key]                 →  rest of the row key
 ///   hash entry    id of the index · u64 big-endian hash64(key columns) · key columns · rest of the row key        →  rest of the row key
+///   further entry id of the index · F0 · as an index entry goes on                                                  →  rest of the row key
 /// "Rest of the row key" is the row key without the table's id. A unique index leaves it out of the entry's key unless a
 /// column is null, so that equal keys collide. Hash indexes are never unique; they have no entry where a column is null, and
 /// equality on all of their columns is one span whose keys share their first 12 bytes.
 /// A deferrable index has the entries of one that is not unique. Computed keys are read from a longer row: exec/table/index_rows.hpp.
+/// In a path index the first entry of a row, with its least values, is an ordinary one; the other elements of arrays have further entries.
 #pragma once
 
 #include <phantomdb/codec/hash64.hpp>
 #include <phantomdb/codec/key.hpp>
 #include <phantomdb/codec/row.hpp>
 #include <phantomdb/schema/descriptor.hpp>
+#include <phantomdb/schema/key_path.hpp>
 #include <phantomdb/schema/store_keys.hpp>
 
 #include <algorithm>
@@ -90,11 +93,12 @@ struct table_layout {
         object_id id = 0;
         std::vector<key_part> parts;
         bool unique = false, primary = false;
-        bool hashed = false;         ///< found by the hash of all columns, in no order
-        bool partial = false;        ///< rows may lack entries
-        bool computed = false;       ///< some parts are no columns of the table
-        bool nulls_collide = false;  ///< NULLS NOT DISTINCT
-        bool deferrable = false;     ///< unique by a later check; `unique` is false
+        bool hashed = false;            ///< found by the hash of all columns, in no order
+        bool partial = false;           ///< rows may lack entries
+        bool computed = false;          ///< some parts are no columns of the table
+        bool nulls_collide = false;     ///< NULLS NOT DISTINCT
+        bool deferrable = false;        ///< unique by a later check; `unique` is false
+        std::vector<key_path> paths{};  ///< by part; empty unless it is a path index
 
         bool is_plain() const { return !partial && !computed; }
     };
@@ -112,7 +116,7 @@ struct table_layout {
         for (auto const& one : table->indexes)
             indexes.push_back({one.id, key_parts(*table, one), one.unique && !one.deferrable, one.primary,
                                one.method == engine::hash, one.is_partial(), one.is_computed(), one.nulls_not_distinct,
-                               one.deferrable});
+                               one.deferrable, paths_of(one)});
         if (auto const* primary = table->primary_key()) row_key = key_parts(*table, *primary);
     }
 
@@ -220,6 +224,20 @@ inline void make_entry_key(std::string& key, table_layout::index const& index, r
     append_columns(key, index.parts, row);
     if (index.hashed) insert_hash(key, id_bytes);
     if (needs_row_key(index, row)) key.append(row_key.substr(id_bytes));
+}
+
+/// Above all null markers, so further entries lie behind the first ones.
+inline constexpr char further_entry_mark = '\xf0';
+
+inline std::string as_further_entry(std::string_view first) {
+    std::string key(first.substr(0, id_bytes));
+    key.append(1, further_entry_mark).append(first.substr(id_bytes));
+    return key;
+}
+inline std::string as_first_entry(std::string_view entry) {
+    std::string key(entry);
+    if (key[id_bytes] == further_entry_mark) key.erase(id_bytes, 1);
+    return key;
 }
 
 }  // namespace phantomdb::schema

@@ -1,6 +1,7 @@
 /// @file Defines the operators and functions that read and change json and jsonb.
 #pragma once
 
+#include <phantomdb/exec/documents/filter.hpp>
 #include <phantomdb/exec/functions/json_slice.hpp>
 #include <phantomdb/exec/functions/kernel.hpp>
 #include <phantomdb/value/document.hpp>
@@ -375,6 +376,9 @@ inline std::string_view jsonb_strip_nulls(call_context& context, std::string_vie
     document_builder builder;
     detail::strip_nulls(builder, document_view(value));
     return context.memory.copy(builder.take());
+}
+inline bool path_holds(std::string_view value, std::string_view path, std::string_view word, std::string_view operand) {
+    return documents::holds(document_view(value), path, word, document_view(operand));
 }
 inline std::string_view jsonb_pretty(call_context& context, std::string_view value) {
     std::string out;

@@ -159,5 +159,7 @@ void add_trigrams(registry& all);
 // In text_search.ipp.
 void add_tsvector(registry& all);
 void add_unaccent(registry& all);
+// In exec/documents/functions.ipp.
+void add_documents(registry& all);
 
 }  // namespace phantomdb::packed

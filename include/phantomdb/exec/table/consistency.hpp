@@ -275,11 +275,10 @@ private:
             seen->second.value = std::max(seen->second.value, values_[i].i);
         }
         for (auto& one : indexes) {
-            schema::row_reference keys = cells;
-            if (!indexed_.admit(of, *one.index, keys)) continue;
-            schema::make_entry_key(entry_key_, *one.index, keys, row.key);
-            one.entries.add(entry_key_, row.key.substr(schema::id_bytes), at);
-            ++one.expected;
+            indexed_.each_entry(of, *one.index, cells, row.key, [&](std::string_view entry, schema::row_reference) {
+                one.entries.add(std::string(entry), row.key.substr(schema::id_bytes), at);
+                ++one.expected;
+            });
         }
         for (auto& one : references) {
             if (detail::refers_to_nothing(*one.key, cells)) continue;
@@ -310,7 +309,9 @@ private:
             if (there && there->value == one.entries.values[i]) return;
             one.sound = false;
             storage::slice const row = rows[one.entries.rows[i]];
-            std::string const key = columns_text(of, *one.index, row);
+            bool const is_further =
+                !one.index->paths.empty() && one.entries.keys[i][schema::id_bytes] == schema::further_entry_mark;
+            std::string const key = is_further ? "an element of an array" : columns_text(of, *one.index, row);
             std::string problem = describe(of, row) + " has no entry for " + key;
             if (there) problem = "the entry for " + key + " of " + describe(of, row) + " leads to another row";
             found_in(one.object, std::move(problem));
@@ -357,10 +358,11 @@ private:
                 }
                 if (!of.rows.is_sound(there->value)) return;  // told with the table
                 of.decode(there->value, values_, nulls_);
-                schema::row_reference cells{values_.data(), nulls_.data()};
-                bool fits = indexed_.admit(of, *one.index, cells);
-                if (fits) schema::make_entry_key(entry_key_, *one.index, cells, targets.keys[i]);
-                if (!fits || entry_key_ != slices[i].key) {
+                bool fits = false;
+                indexed_.each_entry(
+                    of, *one.index, {values_.data(), nulls_.data()}, targets.keys[i],
+                    [&](std::string_view entry, schema::row_reference) { fits |= entry == slices[i].key; });
+                if (!fits) {
                     found("the entry " + hex(slices[i].key) + " is not that of " +
                           describe(of, {targets.keys[i], there->value}) + ", to which it leads");
                 }
@@ -371,12 +373,13 @@ private:
     template <class Use>
     void look_up(look_ups const& wanted, Use&& use) {
         std::array<std::string_view, batch> keys;
-        std::array<std::optional<storage::stored_value>, batch> there;
-        std::size_t const n = wanted.keys.size();
-        if (n == 0) return;
-        for (std::size_t i = 0; i < n; ++i) keys[i] = wanted.keys[i];
-        view_.get_many(std::span(keys).first(n), std::span(there).first(n));
-        for (std::size_t i = 0; i < n; ++i) use(i, there[i]);
+        for (std::size_t first = 0; first < wanted.keys.size(); first += batch) {
+            std::array<std::optional<storage::stored_value>, batch> there;
+            std::size_t const n = std::min(batch, wanted.keys.size() - first);
+            for (std::size_t i = 0; i < n; ++i) keys[i] = wanted.keys[first + i];
+            view_.get_many(std::span(keys).first(n), std::span(there).first(n));
+            for (std::size_t i = 0; i < n; ++i) use(first + i, there[i]);
+        }
     }
 
     // ---- words ----
@@ -466,7 +469,6 @@ private:
     std::vector<datum> values_, shown_values_;
     std::vector<std::uint8_t> nulls_, shown_nulls_;
     index_rows indexed_;
-    std::string entry_key_;
 };
 
 }  // namespace phantomdb::exec

@@ -2,7 +2,9 @@
 #pragma once
 
 #include <phantomdb/base/arena.hpp>
+#include <phantomdb/base/function_ref.hpp>
 #include <phantomdb/schema/table_layout.hpp>
+#include <phantomdb/value/document_view.hpp>
 
 #include <map>
 #include <memory>
@@ -21,6 +23,11 @@ public:
         return (index.is_plain() || extend(layout, index, row)) && schema::has_entry(index, row);
     }
 
+    /// Calls `visit(key, admitted row)` for each entry of a row; only path indexes have several. Also throws 54000. In path_entries.ipp.
+    using entry_visitor = function_ref<void(std::string_view, schema::row_reference)>;
+    void each_entry(schema::table_layout const& layout, schema::table_layout::index const& index,
+                    schema::row_reference row, std::string_view row_key, entry_visitor visit);
+
 private:
     struct programs;
     bool extend(schema::table_layout const& layout, schema::table_layout::index const& index,
@@ -30,6 +37,8 @@ private:
     std::vector<datum> values_;
     std::vector<std::uint8_t> nulls_;
     arena memory_;
+    std::vector<std::vector<std::optional<document_view>>> path_values_;
+    std::string key_;
 };
 
 /// Whether this program makes the same sort keys as those in the index; true if it has none.

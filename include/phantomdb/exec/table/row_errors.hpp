@@ -86,12 +86,16 @@ inline std::string index_key_text(schema::table_descriptor const& table, schema:
         .on_column(table.columns[column].name);
 }
 
+/// What is wrong with a row that has failed this check, if it is `phantom.valid(schema, column)`; else empty.
+std::string schema_violation(schema::expression_code const& check, schema::row_reference row);
+
 [[noreturn]] inline void throw_check_violation(schema::table_descriptor const& table, std::size_t check,
                                                schema::row_reference row, format_settings const& settings) {
     if (auto const& origin = table.checks[check].origin) throw outside_domain(origin.domain_name, origin.rule);
+    std::string const reason = schema_violation(table.checks[check].code, row);
     throw error(errc::check_violation, "new row for relation \"" + table.name + "\" violates check constraint \"" +
                                            table.checks[check].name + "\"")
-        .with_detail(failing_row(table, row, settings))
+        .with_detail(reason.empty() ? failing_row(table, row, settings) : reason)
         .on_table(table.schema_name, table.name)
         .on_constraint(table.checks[check].name);
 }

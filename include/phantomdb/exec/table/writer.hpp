@@ -30,6 +30,7 @@
 #include <memory>
 #include <optional>
 #include <set>
+#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -126,6 +127,8 @@ public:
                 row_key_ = schema::row_key(layout, row);
                 with_.transaction.lock(row_key_);
                 if (is_there(row_key_)) return conflict{row_key_, i};
+            } else if (!one.paths.empty()) {
+                if (auto rival = find_path_conflict(layout, i, row)) return rival;
             } else if (!schema::needs_row_key(one, keys)) {
                 schema::make_entry_key(entry_key_, one, keys, {});
                 with_.transaction.lock(entry_key_);
@@ -152,7 +155,7 @@ public:
         changed_.assign(layout.indexes.size(), false);
         for (std::size_t i = 0; i < layout.indexes.size(); ++i) {
             auto const& index = layout.indexes[i];
-            if (index.primary) continue;
+            if (index.primary || !index.paths.empty()) continue;
             make_entry_key(entry_key_, layout, i, before, old_key);
             make_entry_key(other_key_, layout, i, after, row_key_);
             changed_[i] = entry_key_ != other_key_;  // also right where one of the two, or both, have no entry
@@ -165,6 +168,10 @@ public:
         }
         if (moves && is_there(row_key_)) refuse_duplicate(layout, 0, after, row_key_);
         for (std::size_t i = 0; i < layout.indexes.size(); ++i) {
+            if (!layout.indexes[i].paths.empty()) {
+                update_path_entries(layout, i, before, old_key, after, locks);
+                continue;
+            }
             if (layout.indexes[i].primary || (!changed_[i] && !moves)) continue;
             if (changed_[i]) remove_entry(layout, i, before, old_key, locks);
             if (changed_[i]) add_entry(layout, i, after, locks);
@@ -215,6 +222,7 @@ public:
         row_key_ = row_key;
         auto const& one = layout.indexes[index];
         if (layout.table->indexes[index].stands_for_primary) refuse_nulls(layout, row);
+        if (!one.paths.empty()) return add_path_entries(layout, index, row, false);
         if (!admit(layout, index, row)) return 0;
         schema::make_entry_key(entry_key_, one, row, row_key_);
         auto const shared = schema::deferrable_key(one, row);
@@ -343,6 +351,7 @@ private:
 
     void add_entry(schema::table_layout const& layout, std::size_t i, schema::row_reference row, bool locks) {
         auto const& index = layout.indexes[i];
+        if (!index.paths.empty()) return static_cast<void>(add_path_entries(layout, i, row, locks));
         if (!admit(layout, i, row)) return;
         schema::make_entry_key(entry_key_, index, row, row_key_);
         if (index.deferrable) check_deferrable(layout, i, row);
@@ -362,6 +371,7 @@ private:
     void remove_entry(schema::table_layout const& layout, std::size_t i, schema::row_reference row,
                       std::string_view row_key, bool locks) {
         auto const& index = layout.indexes[i];
+        if (!index.paths.empty()) return remove_path_entries(layout, i, row, row_key, locks);
         if (!admit(layout, i, row)) return;
         schema::make_entry_key(entry_key_, index, row, row_key);
         if (locks && !schema::needs_row_key(index, row)) with_.transaction.lock(entry_key_);
@@ -381,6 +391,19 @@ private:
         }
         return a != b;
     }
+
+    // --- path indexes, in path_entries.ipp; `kept` are sorted entries that the row has both before and after
+    /// The rest of the key of the row that has this unique value. Leaves that row's entry in `other_key_`.
+    std::optional<std::string> holder_of_path_value(std::string_view entry, bool locks);
+    std::optional<conflict> find_path_conflict(schema::table_layout const& layout, std::size_t i,
+                                               schema::row_reference row);
+    /// Returns their size in bytes.
+    std::size_t add_path_entries(schema::table_layout const& layout, std::size_t i, schema::row_reference row,
+                                 bool locks, std::span<std::string const> kept = {});
+    void remove_path_entries(schema::table_layout const& layout, std::size_t i, schema::row_reference row,
+                             std::string_view row_key, bool locks, std::span<std::string const> kept = {});
+    void update_path_entries(schema::table_layout const& layout, std::size_t i, schema::row_reference before,
+                             std::string_view old_key, schema::row_reference after, bool locks);
 
     // --- deferrable unique keys, in deferrable_keys.hpp
     /// The value of an entry that begins with `key`, after `skipped` of them, in the newest state.

@@ -11,6 +11,7 @@
 #include <phantomdb/query/ir.hpp>
 #include <phantomdb/schema/catalog.hpp>
 #include <phantomdb/sql/bind/variables.hpp>
+#include <phantomdb/sql/documents/request.hpp>
 #include <phantomdb/sql/parse/ast.hpp>
 #include <phantomdb/sql/result_column.hpp>
 #include <phantomdb/value/format_settings.hpp>
@@ -42,7 +43,9 @@ struct bind_context {
     /// Types of $1, $2, …; `unknown` is inferred. With `infer_parameters` there may be more in the statement than here.
     std::vector<sql_type> parameters;
     bool infer_parameters = false;
-    variable_names* variables = nullptr;  ///< of the routine that the statement stands in
+    std::span<nullable_datum const> parameter_values{};  ///< for the shapes of filters; empty while they are not known
+    bool takes_literals = false;                         ///< the statement's constants will become parameters
+    variable_names* variables = nullptr;                 ///< of the routine that the statement stands in
     /// Types of the columns that the result of a SELECT is assigned to: its values are converted as INSERT would. Empty: as they are.
     std::vector<sql_type> assigned_to;
     bool keep_unknown = false;   ///< a result column that is a constant in quotes stays of type unknown
@@ -113,6 +116,7 @@ struct bound_statement {
     std::vector<schema::collation_descriptor> collations;  ///< of `columns`; empty if all are the default
     std::uint64_t catalog_version = 0;
     std::vector<bound_call> calls;  ///< inner ones first
+    std::vector<document_request> document_requests;
 };
 
 /// Binds a statement. `text` is the script the parse tree came from, for positions; may be empty.

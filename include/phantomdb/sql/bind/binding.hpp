@@ -259,6 +259,11 @@ private:
     node inline_call(ast e, std::span<std::string_view const> names, std::vector<node> const& operands);
     std::optional<from_item> from_inline_function(ast item);
 
+    // sql/documents/bind.ipp
+    ast statement_;  ///< the outermost one
+    std::optional<from_item> from_collection(ast item);
+    bound_rows collection_rows(document_request request, std::vector<node> const& operands, bool runs_apart);
+
     // bind_names
     node column_reference(ast reference);
     node find_column(scope& from, scope_item const* only, std::string_view name, ast reference, bool notes = false);

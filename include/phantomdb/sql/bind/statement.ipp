@@ -37,6 +37,7 @@ binding::binding(bind_context const& context, std::string_view text) : context_(
 }
 
 bound_statement binding::take(ast statement) {
+    statement_ = statement;
     stack_base_ = static_cast<char const*>(__builtin_frame_address(0));
     stack_allowance_ = static_cast<std::ptrdiff_t>(std::min(stack_allowance, stack_left() * 3 / 8));
     bool const assigned = !context_.assigned_to.empty();

@@ -3,8 +3,10 @@
 
 #include <phantomdb/database/catalog/extension_list.hpp>
 #include <phantomdb/exec/collation_library.hpp>
+#include <phantomdb/exec/documents/path.hpp>
 #include <phantomdb/exec/table/row_program.hpp>
 #include <phantomdb/schema/access_methods.hpp>
+#include <phantomdb/schema/key_path.hpp>
 #include <phantomdb/sql/bind/collations.hpp>
 #include <phantomdb/sql/bind/immutability.hpp>
 #include <phantomdb/sql/define/ddl.hpp>
@@ -103,6 +105,11 @@ private:
         if (index_.is_definition_only() && key.expression.find("to_tsvector") != std::string::npos) return;
         bound_statement const statement = selected(key.expression);
         key.code = code_of(statement, "expression");
+        if (auto const path = schema::path_of(key)) {
+            documents::check_path(path.path);
+            if (index_.method == schema::engine::hash)
+                throw error(errc::feature_not_supported, "access method \"hash\" does not support paths");
+        }
         if (key.says_collation) return;
         key.collation = statement.collations.empty() ? schema::collation_descriptor() : statement.collations[0];
     }

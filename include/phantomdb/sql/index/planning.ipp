@@ -116,6 +116,8 @@ std::shared_ptr<plan::index_expressions const> add_index_expressions(schema::tab
             if (!index.keys[k].is_computed()) continue;
             known.columns[k] = expressions->add(index.keys[k]);
             known.expressions = expressions.get();
+            if (auto const key = schema::path_of(index.keys[k]))
+                facts.paths.push_back({known.columns[k], key.document, key.path});
         }
     }
     return expressions;
@@ -127,7 +129,10 @@ void keep_index_constants(bound_statement& statement) {
         for (auto const& index : table->indexes) {
             if (index.is_definition_only()) continue;
             constants.add(*table, index.predicate_code);
-            for (auto const& key : index.keys) constants.add(*table, key.code);
+            for (auto const& key : index.keys) {
+                if (!schema::path_of(key)) constants.add(*table, key.code);
+                else constants.values.push_back(&*key.code.parts[key.code.parts.back().operands[1]].constant);
+            }
         }
     }
     if (constants.values.empty()) return;
@@ -141,7 +146,9 @@ void keep_index_constants(bound_statement& statement) {
             is_column && constants.columns.contains(q.name(q.columns_of(left.source)[left.column].name));
         for (query::node operand : q.list(e.arguments)) {
             query::expression const& one = q.expressions[operand];
-            if (one.kind == query::expression_kind::literal && (is_named || constants.has(q, q.literals[one.detail])))
+            bool const is_operator = e.function == function_id::path_holds && one.type.id == type_id::text;
+            if (one.kind == query::expression_kind::literal &&
+                (is_named || is_operator || constants.has(q, q.literals[one.detail])))
                 statement.literal_sources[static_cast<std::size_t>(one.detail)].decides = true;
         }
     }

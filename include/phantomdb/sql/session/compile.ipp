@@ -2,6 +2,7 @@
 #include <phantomdb/plan/optimizer.hpp>
 #include <phantomdb/schema/materialized.hpp>
 #include <phantomdb/sql/define/temporary.hpp>
+#include <phantomdb/sql/documents/shapes.hpp>
 #include <phantomdb/sql/index/planning.hpp>
 #include <phantomdb/sql/session/compiled_query.hpp>
 #include <phantomdb/sql/session/core.hpp>
@@ -145,6 +146,8 @@ void add_plan(session_core& session, compiled_query& query, parameter_values par
     query.plan =
         plan::optimize(query.bound.query, query.facts, {skipped, query.is_cursor ? cursor_share : 1, &sampler});
     for (plan::table_facts& table : query.facts) table.values = nullptr;
+    for (auto const& request : query.bound.document_requests)
+        query.assumptions.uses_parameters |= request.depends_on_parameters();
     if (query.assumptions.depend_on_execution() || starts_slowly(query)) query.as_written = std::move(as_written);
     list_written_tables(query);
     query.executable.emplace(query.bound.query.view(), query.plan.view(), query.tables);
@@ -188,14 +191,15 @@ void prepared_statement::promise(compiled_query const& made) {
     promised = made.bound.columns;
 }
 
-std::shared_ptr<compiled_query const> compile(session_core& session, prepared_statement const& prepared) {
-    if (auto const& known = prepared.compiled) {
-        if (still_serves(session, *known)) return known;
-        if (prepared.literals_apart) return nullptr;
-    }
+namespace {
+
+std::shared_ptr<compiled_query const> compile_anew(session_core& session, prepared_statement const& prepared,
+                                                   parameter_values parameters) {
     auto made = std::make_shared<compiled_query>();
     bind_context context = session.binding();
     context.parameters = prepared.given_types;
+    context.parameter_values = parameters;
+    context.takes_literals = prepared.literals_apart;
     context.infer_parameters = prepared.infer_parameters;
     context.assigned_to = prepared.assigned_to;
     if (prepared.has_row_keys) context.keyed_select = prepared.node();
@@ -215,13 +219,24 @@ std::shared_ptr<compiled_query const> compile(session_core& session, prepared_st
     if (prepared.literals_apart && made->bound.cacheable) {
         keep_index_constants(made->bound);
         made->literals = take_literals(made->bound, session.running_text);
+        for (auto& request : made->bound.document_requests) request.read_arguments(made->bound.query.view());
         if (!made->literals.fill(session.running_text, memory, session.settings.active().formats, constants))
             constants.clear();
     }
     made->is_cursor = prepared.is_cursor;
-    add_plan(session, *made, constants);
+    add_plan(session, *made, prepared.literals_apart ? constants : parameters);
     prepared.compiled = made;
     return made;
+}
+
+}  // namespace
+
+std::shared_ptr<compiled_query const> compile(session_core& session, prepared_statement const& prepared) {
+    if (auto const& known = prepared.compiled) {
+        if (still_serves(session, *known)) return known;
+        if (prepared.literals_apart) return nullptr;
+    }
+    return compile_anew(session, prepared, {});
 }
 
 std::shared_ptr<compiled_query const> fit_plan(session_core& session, prepared_statement const& prepared,
@@ -229,6 +244,11 @@ std::shared_ptr<compiled_query const> fit_plan(session_core& session, prepared_s
                                                parameter_values parameters) {
     constexpr std::size_t most_plans = 4;
     if (!query->assumptions.depend_on_execution() || parameters.size() < query->bound.parameters.size()) return query;
+    if (!prepared.literals_apart && !has_shape_of(*query, parameters)) {
+        query = exchange_shape(prepared, query, parameters);
+        if (!query || !still_serves(session, *query)) return compile_anew(session, prepared, parameters);
+        prepared.compiled = query;
+    }
     bool const is_replaced = query->assumptions.is_provisional || !session.settings.active().caches_statements;
     if (!is_replaced && deviation_of(*query, parameters) < stale_factor) return query;
     if (query->assumptions.uses_parameters && session.settings.raw("plan_cache_mode") == "force_generic_plan")

@@ -73,6 +73,8 @@ public:
     /// Serves for other texts too: compiled with the constants of its text turned into parameters (literal_slots.hpp).
     bool literals_apart = false;
     mutable std::shared_ptr<compiled_query const> compiled;  ///< null for utility statements
+    /// Plans for other shapes of JSON parameters, the least recently used first.
+    mutable std::vector<std::shared_ptr<compiled_query const>> other_shapes;
     bool infer_parameters = false;
     variable_names* variables = nullptr;  ///< bind_context::variables
     bool is_cursor = false;               ///< the query of a DECLARE: its first rows matter most

@@ -1,5 +1,6 @@
 #include <phantomdb/database/catalog/index_text.hpp>
 #include <phantomdb/exec/vector/executable.hpp>
+#include <phantomdb/sql/documents/shapes.hpp>
 #include <phantomdb/sql/parse/source_text.hpp>
 #include <phantomdb/sql/parse/types.hpp>
 #include <phantomdb/sql/routine/triggers.hpp>
@@ -209,6 +210,8 @@ std::string run_compiled(session_core& session, prepared_statement const& prepar
         if (!query->literals.fill(session.running_text, session.literal_memory, formats, constants)) {
             return run_query(session, *session.parse_again(prepared, false), {}, sink, counters);
         }
+        if (!has_shape_of(*query, constants))
+            return run_query(session, *session.parse_again(prepared, true), {}, sink, counters);
         parameters = constants;
     }
     // Counters are laid out for the plan that their owner has chosen.
@@ -354,6 +357,7 @@ void session_core::query(prepared_statement const& own, std::span<nullable_datum
         }
     } visiting(row);
     auto compiled = compile(*this, own);
+    if (!compiled->bound.document_requests.empty()) compiled = fit_plan(*this, own, compiled, parameters);
     row_forwarder rows(visiting, compiled->bound.columns, spare_block);
     run_once(*this, *compiled, parameters, rows, nullptr);
 }

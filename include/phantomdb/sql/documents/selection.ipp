@@ -1,0 +1,156 @@
+/// @file Defines how filters, sorts and counts become clauses.
+///
+/// Each comparison that a filter implies becomes a conjunct that an index may serve. If these do not say all, `phantom.matches` follows them.
+#pragma once
+
+#include <phantomdb/database/catalog/quoting.hpp>
+#include <phantomdb/exec/documents/filter.hpp>
+#include <phantomdb/exec/documents/id.hpp>
+#include <phantomdb/sql/documents/selection.hpp>
+#include <phantomdb/value/json.hpp>
+
+namespace phantomdb::sql {
+
+namespace {
+
+class implied_comparisons {
+public:
+    explicit implied_comparisons(document_selection& into) : into_(into) {}
+
+    bool say_all() const { return say_all_; }
+
+    void of_filter(given_json const& filter, std::string const& prefix) {
+        for (std::size_t i = 0; i < filter.value.size(); ++i) {
+            given_json const part = filter[i];
+            if (part.name == "$and") {
+                for (std::size_t k = 0; k < part.value.size(); ++k) of_filter(part[k], prefix);
+            } else if (part.name.starts_with('$')) {
+                say_all_ = false;
+            } else {
+                of_condition(prefix + std::string(part.name), part);
+            }
+        }
+    }
+
+private:
+    void of_condition(std::string const& path, given_json const& condition, bool is_of_element = false) {
+        if (!documents::has_operators(condition.value)) return add(path, "$eq", condition);
+        for (std::size_t i = 0; i < condition.value.size(); ++i) {
+            given_json const operand = condition[i];
+            if (documents::is_comparison(operand.name)) {
+                add(path, operand.name, operand);
+                continue;
+            }
+            say_all_ = false;
+            if (is_of_element) continue;  // a path does not enter arrays in arrays
+            if (operand.name == "$all" && operand.value.size() > 0) of_condition(path, operand[0]);
+            if (operand.name != "$elemMatch") continue;
+            documents::has_operators(operand.value) ? of_condition(path, operand, true)
+                                                    : of_filter(operand, path + ".");
+        }
+    }
+
+    void add(std::string const& path, std::string_view word, given_json const& operand) {
+        constexpr std::size_t most_conjuncts = 32;
+        if (++count_ > most_conjuncts) say_all_ = false;
+        else if (into_.is_stored && path == "_id") add_for_id(word, operand);
+        else
+            into_.add_condition("phantom.holds(c.doc, " + quote_text(path) + ", '" + std::string(word) + "', " +
+                                operand.sql() + ")");
+    }
+
+    void add_for_id(std::string_view word, given_json const& operand) {
+        if (word == "$in") return into_.add_condition("c._id = ANY (" + into_.as_id(operand.sql(), true) + ")");
+        bool const fits = !documents::id_in_column(operand.value, into_.id_type).null;
+        if (word == "$eq") {
+            into_.fixes_id = true;
+            into_.add_condition("c._id = " + (fits ? into_.as_id(operand.sql()) : "NULL"));
+        } else if (fits) {
+            std::string const column = into_.id_type == type_id::text ? "c._id COLLATE pg_catalog.\"C\"" : "c._id";
+            into_.add_condition(column + (word[1] == 'g' ? " >" : " <") + (word.ends_with('e') ? "= " : " ") +
+                                into_.as_id(operand.sql()));
+        } else {
+            say_all_ = false;
+        }
+    }
+
+    document_selection& into_;
+    std::size_t count_ = 0;
+    bool say_all_ = true;
+};
+
+std::int64_t count_of_documents(document_view count, char const* what) {
+    std::int64_t const number = documents::whole_number(count).value_or(-1);
+    if (number < 0)
+        documents::refuse(what + (" needs a whole number that is not negative, not " + documents::excerpt(count)));
+    return number;
+}
+
+}  // namespace
+
+std::string given_json::sql() const {
+    given_json const* argument = this;
+    while (argument->whole) argument = argument->whole;
+    if (argument->name.empty()) return quote_text(to_text(value)) + "::pg_catalog.jsonb";
+    if (!whole) return std::string(name);
+    return whole->sql() + " -> " + (whole->value.is_object() ? quote_text(name) : std::to_string(place));
+}
+
+void document_selection::add_filter(given_json const& filter) {
+    documents::check_filter(filter.value);
+    implied_comparisons comparisons(*this);
+    comparisons.of_filter(filter, "");
+    if (!comparisons.say_all())
+        add_condition("phantom.matches(" + std::string(document_for(filter.value)) + ", " + filter.sql() + ")");
+}
+
+void document_selection::add_condition(std::string_view condition) {
+    where.append(where.empty() ? " WHERE " : " AND ").append(condition);
+}
+
+void document_selection::set_sort(document_view keys) {
+    if (keys.is_object() && keys.size() == 0) return;
+    for (std::size_t i = 0; i < (keys.is_array() ? keys.size() : 1); ++i) {
+        document_view const key = keys.is_array() ? keys.element(i) : keys;
+        std::int64_t const direction =
+            key.is_object() && key.size() == 1 ? documents::whole_number(key.member(0)).value_or(0) : 0;
+        if (direction != 1 && direction != -1) {
+            documents::refuse("cannot sort by " + documents::excerpt(key),
+                              R"(Give each path an object of its own, with 1 or -1: [{"age": -1}, {"name": 1}].)");
+        }
+        documents::check_path(key.key(0));
+        if (i == 0) order = " ORDER BY ";
+        else order += ", ";
+        if (!is_stored || key.key(0) != "_id") order += "phantom.path(c.doc, " + quote_text(key.key(0)) + ")";
+        else order += id_type == type_id::text ? "c._id COLLATE pg_catalog.\"C\"" : "c._id";
+        if (direction < 0) order += " DESC";
+    }
+}
+
+// The planner wants to know a limit, so it belongs to the shape.
+void document_selection::set_limit(document_view count) {
+    limit = " LIMIT " + std::to_string(count_of_documents(count, "limit"));
+}
+
+void document_selection::set_skip(given_json const& count) {
+    if (count_of_documents(count.value, "skip") > 0) offset = " OFFSET (" + count.sql() + ")::bigint";
+}
+
+std::string_view document_selection::document_for(document_view reader) const {
+    return reader.bytes().find("_id") == std::string_view::npos ? "c.doc" : document();
+}
+
+std::string document_selection::as_id(std::string const& json, bool is_list) const {
+    return (is_list ? "phantom.as_ids(" : "phantom.as_id(") + json + ", NULL::" + std::string(facts(id_type).name) +
+           ")";
+}
+
+std::string document_selection::select(std::string_view columns) const {
+    std::string text;
+    text.reserve(256);
+    text.append("SELECT ").append(columns).append(" FROM ").append(from).append(" c");
+    text.append(where).append(order).append(limit).append(offset);
+    return text;
+}
+
+}  // namespace phantomdb::sql

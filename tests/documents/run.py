@@ -1,0 +1,162 @@
+"""Collections on a phantomd, through psql and pg_dump. Ends with 77 where those of PostgreSQL 15 are missing.
+
+run.py BUILD_FOLDER [--rewrite] [--seed N] [--rounds N]
+"""
+
+from __future__ import annotations
+
+import argparse
+import difflib
+import json
+import pathlib
+import random
+import re
+import subprocess
+import sys
+import tempfile
+from concurrent.futures import ThreadPoolExecutor
+
+HERE = pathlib.Path(__file__).resolve().parent
+sys.path.insert(0, str(HERE.parent / "drivers"))
+
+import servers  # noqa: E402
+
+PROGRAMS = pathlib.Path("/usr/lib/postgresql/15/bin")
+PATHS = ["a", "b", "a.b", "b.0"]
+
+
+def answers(address: str, statements: list[str]) -> list[list[str]]:
+    """The lines that psql prints for each statement, in one session."""
+    script = "".join(f"{statement}\n\\echo @@\n" for statement in statements)
+    command = [str(PROGRAMS / "psql"), "-XqAt", "-v", "VERBOSITY=verbose", address]
+    output = subprocess.run(command, input=script, text=True, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, check=False).stdout
+    parts = output.split("@@\n")[:-1]
+    assert len(parts) == len(statements), (statements[len(parts)], output[-500:])
+    noise = ("LINE ", "SCHEMA NAME", "TABLE NAME", "CONSTRAINT NAME", "LOCATION", "^")
+    return [[line for line in part.splitlines() if not line.strip().startswith(noise)] for part in parts]
+
+
+def quoted(value: object) -> str:
+    return f"'{json.dumps(value)}'"
+
+
+def statements_answer_as_written(address: str, rewrite: bool) -> None:
+    file = HERE / "statements.sql"
+    written = file.read_text().splitlines()
+    statements = [line for line in written if not line.startswith("-->")]
+    seen = []
+    for statement, lines in zip(statements, answers(address, statements), strict=True):
+        access = [line.lstrip(" ->") for line in lines if re.search("Scan|Index|Sort$|ERROR", line)]
+        seen += [statement, *(f"--> {line}" for line in (access if statement.startswith("explain") else lines))]
+    if rewrite:
+        file.write_text("\n".join(seen) + "\n")
+    assert rewrite or seen == written, "\n".join(difflib.unified_diff(written, seen, lineterm=""))
+
+
+def any_value(chance: random.Random, depth: int) -> object:
+    kind = chance.randrange(5) if depth > 0 else 0
+    if kind == 3:
+        return [any_value(chance, depth - 1) for _ in range(chance.randrange(4))]
+    if kind == 4:
+        return any_document(chance, depth - 1)
+    return chance.choice([None, -1, 0, 1, 1.0, 2.5, 3, "", "a", "b", True, False])
+
+
+def any_document(chance: random.Random, depth: int) -> dict[str, object]:
+    return {key: any_value(chance, depth) for key in "ab" if chance.random() < 0.8}
+
+
+def any_condition(chance: random.Random) -> dict[str, object]:
+    word = chance.choice(["$eq", "$eq", "$in", "$all", "$elemMatch", "$gt", "$gte", "$lt", "$lte", "$ne"])
+    if word in ("$in", "$all"):
+        return {word: [any_value(chance, 1) for _ in range(chance.randrange(3))]}
+    if word == "$elemMatch":
+        return {word: chance.choice([any_condition(chance), {"b": any_value(chance, 0)}])}
+    upper = {chance.choice(["$lt", "$lte"]): any_value(chance, 0)} if word.startswith("$g") and chance.random() < 0.6 else {}
+    return {word: any_value(chance, chance.randrange(2)), **upper}
+
+
+def indexes_find_what_scans_do(address: str, chance: random.Random, rounds: int) -> None:
+    a, b, a_b, b_0 = (f"phantom.path(doc, '{path}')" for path in PATHS)
+    documents = [{"_id": n, **any_document(chance, 2)} for n in range(200)]
+    setup = [
+        "create table mixed (_id bigint primary key, doc jsonb);",
+        *(f"create index on mixed ({keys});" for keys in (a, f"{b} desc", f"{a}, {b}")),
+        f"select from phantom.insert('mixed', {quoted(documents)}) limit 0;",
+        *(f"create index on mixed ({keys});" for keys in (a_b, f"{b_0}, _id desc")),
+    ]
+    assert not any(answers(address, setup))
+    steps = []
+    for _ in range(rounds):
+        conditions = {path: any_condition(chance) for path in chance.sample(PATHS, chance.choice([1, 1, 2]))}
+        wanted = quoted(conditions | ({"_id": {"$gt": 50}} if chance.random() < 0.2 else {}))
+        direction = chance.choice([1, -1])
+        order = [{path: direction} for path in [*chance.sample([*conditions, "b"], chance.randrange(2)), "_id"]]
+        options = quoted({"sort": order, "limit": chance.choice([2, None])})
+        key, change = chance.randrange(200), quoted({"$set": any_document(chance, 2)})
+        steps += [
+            f"execute planned({wanted}, {options});",
+            f"select _id from phantom.find('mixed', {wanted}::jsonb || '{{}}', {options});",  # a computed filter uses no index
+            f"update mixed set doc = phantom.changed(doc, {change}), _id = _id + {chance.choice([0, 0, 200])} where _id % 200 = {key};",
+        ]
+    results = answers(address, ["prepare planned as select _id from phantom.find('mixed', $1, $2);", *steps])[1:]
+    for at in range(0, len(steps), 3):
+        planned, scanned, changed = results[at : at + 3]
+        assert planned == scanned and all(map(str.isdigit, planned)) and not changed, (steps[at], planned, scanned, changed)
+
+
+def competing_clients_lose_nothing(address: str) -> None:
+    clients, turns = 4, 15
+    setup = [
+        "create table jobs (_id bigserial primary key, doc jsonb); create unique index on jobs (phantom.path(doc, 'key'));",
+        f"select from phantom.insert('jobs', {quoted([{'open': True}] * clients * turns)}) limit 0;",
+    ]
+    assert not any(answers(address, setup))
+    count = """select inserted from phantom.update('jobs', '{"key": %d}', '{"$inc": {"n": 1}}', '{"upsert": true}');"""
+    take = """select _id from phantom.update('jobs', '{"open": true}', '{"open": false}', '{"limit": 1}');"""
+    work = [f"begin; {one} select from pg_sleep(0.01); commit;" for one in [count % n for n in range(turns)] + [take] * turns]
+    with ThreadPoolExecutor(clients) as pool:
+        lines = [line for run in pool.map(answers, [address] * clients, [work] * clients) for part in run for line in part if line]
+    assert sorted(lines) == sorted((["t"] + ["f"] * (clients - 1)) * turns + [str(n + 1) for n in range(clients * turns)]), lines
+    assert answers(address, [f"select count(*) from phantom.find('jobs', {quoted({'n': clients})});"]) == [[str(turns)]]
+
+
+def a_dump_keeps_indexes_and_schemas(address: str) -> None:
+    dump = subprocess.check_output([str(PROGRAMS / "pg_dump"), "-t", "people", address], text=True)
+    questions = [
+        """explain (costs off) select _id from phantom.find('people', '{"tags": "run"}');""",
+        """select doc from phantom.find('people', '{"tags": "run"}');""",
+        """select from phantom.insert('people', '{"name": "x", "mail": "bo@x"}');""",
+        "select from phantom.insert('people', '{}');",
+    ]
+    before = answers(address, questions)
+    restored = answers(address, ["drop table people;", dump])
+    assert "ERROR" not in str(restored), restored
+    assert answers(address, questions) == before
+
+
+def main() -> int:
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("build", type=pathlib.Path)
+    parser.add_argument("--rewrite", action="store_true")
+    parser.add_argument("--seed", type=int, default=1)
+    parser.add_argument("--rounds", type=int, default=400)
+    options = parser.parse_args()
+    if not (PROGRAMS / "pg_dump").exists():
+        print("skipped: PostgreSQL 15's psql and pg_dump are not installed")
+        return 77
+    with tempfile.TemporaryDirectory() as folder, servers.ending_all():
+        server = servers.Phantomd(options.build / "phantomd", pathlib.Path(folder))
+        address = f"postgresql://postgres@127.0.0.1:{server.port}/postgres"
+        statements_answer_as_written(address, options.rewrite)
+        indexes_find_what_scans_do(address, random.Random(options.seed), options.rounds)
+        competing_clients_lose_nothing(address)
+        server.restart()
+        a_dump_keeps_indexes_and_schemas(address)
+        server.process.terminate()
+        server.process.wait()
+        return subprocess.run([options.build / "phantomd", "--data", f"{folder}/data", "--check"], check=False).returncode
+
+
+if __name__ == "__main__":
+    sys.exit(main())
