@@ -155,7 +155,7 @@ def main() -> int:
         a_dump_keeps_indexes_and_schemas(address)
         server.process.terminate()
         server.process.wait()
-        return subprocess.run([options.build / "phantomd", "--data", f"{folder}/data", "--check"], check=False).returncode
+        return subprocess.run([options.build / "phantomd", "--check", f"{folder}/data"], check=False).returncode
 
 
 if __name__ == "__main__":

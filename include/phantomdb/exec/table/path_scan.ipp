@@ -75,7 +75,7 @@ key_span path_range(schema::table_layout::index const& index, std::string const&
                     bool is_further) {
     key_span span = keys_beginning_with(prefix);
     if (prefix.size() == schema::id_bytes) span.to = schema::as_further_entry(prefix);
-    std::optional<int> kind;
+    int kind = 0;  // the rank of the first bound; that of null is none
     auto const narrow = [&](std::optional<nullable_datum> const& bound, bool inclusive, bool is_lower) {
         if (!bound) return;
         schema::key_part const& part = index.parts[bounds.equal.size()];
@@ -85,8 +85,8 @@ key_span path_range(schema::table_layout::index const& index, std::string const&
             document_view const value(bound->value.t);
             int const rank = phantomdb::detail::rank_of(value);
             // Two elements may meet one bound each. The greater of them has a further entry.
-            if (!value.is_scalar() || value.is_null() || (kind && (is_further || *kind != rank))) return;
-            if (!std::exchange(kind, rank)) span = keys_of_kind(prefix, part, value);
+            if (!value.is_scalar() || value.is_null() || (kind != 0 && (is_further || kind != rank))) return;
+            if (std::exchange(kind, rank) == 0) span = keys_of_kind(prefix, part, value);
         }
         std::string key = prefix;
         codec::append_key(key, part.type, *bound, part.order);

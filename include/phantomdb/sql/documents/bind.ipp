@@ -135,6 +135,7 @@ std::optional<binding::from_item> binding::from_collection(ast item) {
     document_request request = request_for_collection(
         context_.names, std::string(q_.view().name(q_.literals[expr(operands[0]).detail].characters)));
     request.what = function->what;
+    if (!changes) locks_below_ = locks_on(item["alias"] ? item["alias"].text("aliasname") : function->name);
     bound_rows const rows = collection_rows(std::move(request), operands, changes && !reads_whole_call(statement_, e));
     from_item result = from_rows(rows, std::string(function->name));
     result.lateral = uses_scope(rows.relation, scope_->number);
