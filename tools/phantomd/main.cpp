@@ -5,6 +5,8 @@
 #include <phantomdb/env/address.hpp>
 #include <phantomdb/server/background_log.hpp>
 #include <phantomdb/server/cluster_log.hpp>
+#include <phantomdb/server/http/port.hpp>
+#include <phantomdb/server/http/service.hpp>
 #include <phantomdb/server/listener.hpp>
 #include <phantomdb/sql/scram_verifier.hpp>
 #include <phantomdb/value/named_time_zone.hpp>
@@ -16,6 +18,7 @@
 #include <sys/resource.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <atomic>
 #include <chrono>
 #include <csignal>
@@ -46,7 +49,9 @@ struct command_line {
     server::log_format format = server::log_format::text;
     log_level level = log_level::info;
     std::optional<std::int64_t> slow_ms;
-    std::int64_t login_timeout_s = 60;
+    std::int64_t login_timeout_s = 60, drain_s = 0;
+    std::optional<std::string> http;
+    server::http::service_options web;
     bool synchronous_commit = true;
     std::vector<std::string> settings;
     cluster::cluster_words cluster;
@@ -66,8 +71,8 @@ A server that runs makes backups and checks itself, while it serves:
 Three nodes that keep one database, each with a directory of its own; clients may connect to any of them:
   phantomd -D n1 --node-id 1 --peers 1=h1:7000,2=h2:7000,3=h3:7000 ...
 
-Signals: SIGTERM or SIGINT end all sessions and stop; a second one does not wait for clients to listen. SIGHUP has the
-configuration files read again.
+Signals: at SIGTERM or SIGINT /ready says 503, --drain passes, a leader hands over, all sessions end and the server stops;
+another one does not wait. SIGHUP has the configuration files read again.
 Exit status: 0 after a clean stop, 1 if the server could not start or stop, as said on standard error.
 --backup and --restore: 0 done, 1 not. --check: 0 nothing found, 1 problems on standard output, 2 could not check.)help";
 
@@ -80,6 +85,25 @@ void add_choice(CLI::App& app, std::string const& name, T& into, std::map<std::s
     app.add_option_function<std::string>(
            name, [&into, choices](std::string const& word) { into = choices.at(word); }, help)
         ->check(CLI::IsMember(words));
+}
+
+void describe_http(CLI::App& app, command_line& line) {
+    app.add_option_function<std::string>(
+           "--http", [&line](std::string const& address) { line.http = address; },
+           "host:port for the console, SQL over HTTP, /health, /ready and /metrics; '' for none. Default: "
+           "127.0.0.1:8432 or one of the next "
+           "ports. Beyond loopback it needs TLS and a password")
+        ->group("HTTP");
+    app.add_option("--http-name", line.web.names,
+                   "a name by which browsers call this server, beside localhost; may be repeated")
+        ->group("HTTP");
+    app.add_option("--metrics", line.web.metrics_address,
+                   "host:port for /health, /ready and /metrics alone, without TLS or a password")
+        ->group("HTTP");
+    app.add_option("--drain", line.drain_s, "seconds to go on serving after SIGTERM while /ready says 503")
+        ->check(CLI::Range(0, 3600))
+        ->capture_default_str()
+        ->group("HTTP");
 }
 
 void describe(CLI::App& app, command_line& line) {
@@ -130,6 +154,7 @@ void describe(CLI::App& app, command_line& line) {
     app.add_option(
         "--set,-c", line.settings,
         "NAME=VALUE: a setting, as in phantomdb.conf in the data directory, over which it wins; may be repeated");
+    describe_http(app, line);
     for (cluster::cluster_option const& option : cluster::cluster_option_table) {
         app.add_option_function<std::string>(
                "--" + std::string(option.name),
@@ -179,6 +204,22 @@ void configure_listening(command_line& line) {
     std::erase(line.listening.addresses, "");
 }
 
+server::http::service_options http_options(command_line const& line) {
+    auto options = line.web;
+    options.tls = line.listening.tls;
+    options.patience = line.listening.login_timeout;
+    if (line.http && !line.http->empty()) options.addresses = {*line.http};
+    // Who serves on a Unix socket alone may rely on its folder's permissions, and gets no other way in unasked.
+    if (line.http || line.listening.addresses.empty()) return options;
+    options.is_optional = true;
+    for (int number = server::http::default_port; number < server::http::default_port + 10; ++number) {
+        std::string const port = ':' + std::to_string(number);
+        auto const has_port = [&](std::string const& address) { return address.ends_with(port); };
+        if (std::ranges::none_of(line.listening.addresses, has_port)) options.addresses.push_back("127.0.0.1" + port);
+    }
+    return options;
+}
+
 /// Names the settings that somebody relies on and that do nothing.
 void warn_of_vain_settings(command_line const& line, server::event_log& log) {
     sql::configuration const files(line.data.string(), settings_of(line));
@@ -207,7 +248,7 @@ std::optional<cluster::cluster_options> cluster_of(command_line& line) {
 
 /// Opening replays the log, which can take a while: says so once a second.
 sql::instance open_store(command_line& line, server::event_log& log, server::background_log& background,
-                         server::cluster_log& cluster_events) {
+                         server::cluster_log& cluster_events, server::http::service& web) {
     sql::instance_options options;
     if (auto member = cluster_of(line)) {
         log.write(log_level::info, "cluster node",
@@ -242,7 +283,9 @@ sql::instance open_store(command_line& line, server::event_log& log, server::bac
     }
     options.settings["listen_addresses"] = addresses;
     auto last = std::chrono::steady_clock::now();
-    options.progress = [&log, last](std::string_view step, std::uint64_t done, std::uint64_t total) mutable {
+    options.progress = [&log, &web, last](std::string_view step, std::uint64_t done, std::uint64_t total) mutable {
+        web.set_obstacle(std::string(step) +
+                         (done == 0 || total == 0 ? "" : ' ' + std::to_string(done * 100 / total) + " %"));
         auto const now = std::chrono::steady_clock::now();
         if (total == 0 || (now - last < std::chrono::seconds(1) && done != total)) return;
         last = now;
@@ -293,9 +336,16 @@ int serve(command_line& line, server::event_log& log) {
     line.listening.login_timeout = std::chrono::seconds(line.login_timeout_s);
     line.listening.tls = identity ? &*identity : nullptr;
 
+    server::http::service web(http_options(line), log);
+    line.listening.hands_over = true;
+    line.listening.on_drain = [&] {
+        web.set_obstacle(line.node_failed ? "node failed" : "stopping");
+        return std::chrono::seconds(line.node_failed ? 0 : line.drain_s);
+    };
+
     server::background_log background(log);
     server::cluster_log cluster_events(log);
-    sql::instance store = open_store(line, log, background, cluster_events);
+    sql::instance store = open_store(line, log, background, cluster_events, web);
     server::server_context context{.store = store,
                                    .log = log,
                                    .who_must_authenticate = line.who_must_authenticate,
@@ -307,6 +357,8 @@ int serve(command_line& line, server::event_log& log) {
                   {{"next", "start with --tls-cert and --tls-key; until then clients are refused"}});
     }
     server::listener listener(context, line.listening);
+    server::http::service::attachment const attachment(web, context);
+    web.set_obstacle({});
     auto const took = std::chrono::steady_clock::now() - begun;
     for (auto const& address : listener.addresses()) log.write(log_level::info, "listening", {{"address", address}});
     if (find_named_time_zone("Europe/London") == nullptr) {
@@ -316,10 +368,13 @@ int serve(command_line& line, server::event_log& log) {
     }
     log.write(log_level::info, "ready",
               {{"port", listener.port()},
-               {"milliseconds", std::chrono::duration_cast<std::chrono::milliseconds>(took).count()}});
+               {"milliseconds", std::chrono::duration_cast<std::chrono::milliseconds>(took).count()},
+               {"console", web.console_url()},
+               {"metrics", web.metrics_url()}});
     if (!line.port_file.empty()) write_port_file(line.port_file, listener.port());
 
-    bool const clean = listener.run();
+    bool const sessions_ended = listener.run();
+    bool const clean = web.stop() && sessions_ended;
     auto const stored = store.counters();
     log.write(log_level::info, "stopped",
               {{"connections", context.counters.connections.load()},

@@ -1,1 +1,2 @@
+#include <phantomdb/server/admission.ipp>
 #include <phantomdb/server/connection.ipp>

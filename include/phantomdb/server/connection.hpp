@@ -13,6 +13,7 @@
 #include <phantomdb/server/session_registry.hpp>
 #include <phantomdb/server/transport.hpp>
 #include <phantomdb/sql/instance.hpp>
+#include <phantomdb/sql/scram_verifier.hpp>
 
 #include <atomic>
 #include <chrono>
@@ -30,6 +31,12 @@ enum class authentication : std::uint8_t {
     scram,      ///< everybody
 };
 
+/// Where browsers find the console.
+struct console_place {
+    std::string url;  ///< empty: there is none
+    bool is_loopback = true;
+};
+
 /// What all connections of a server share. Outlives them.
 struct server_context {
     sql::instance& store;
@@ -39,6 +46,7 @@ struct server_context {
     server_counters counters;
     std::string mock_secret;  ///< makes the salts of roles that don't exist
     forwarded_connections forwarded{};
+    console_place console{};
 };
 
 /// Where a client comes from.
@@ -76,9 +84,9 @@ private:
     /// 28000 for a connection in clear where the server wants TLS.
     void require_tls() const;
     void authenticate(std::string const& user);
-    bool check_password(std::string const& user);
-    /// 53300 where the rest of the connections is kept for superusers.
-    void require_room(std::string const& user) const;
+    bool check_password(std::string const& user, std::optional<sql::scram_verifier> const& verifier);
+    /// If what could not be read as a start-up is a browser's request, tells the browser where the console is.
+    bool answer_browser();
     template <class Condition>
     void wait_while(Condition unsettled) const;
     void end_if_deposed(cluster::replica const& replica);

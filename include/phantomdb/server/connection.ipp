@@ -1,6 +1,7 @@
 #pragma once
 
 #include <phantomdb/cluster/replica.hpp>
+#include <phantomdb/server/admission.hpp>
 #include <phantomdb/server/connection.hpp>
 #include <phantomdb/server/scram.hpp>
 #include <phantomdb/sql/follower_sessions.hpp>
@@ -27,13 +28,6 @@ sql::session_options session_options_of(startup_message const& message, std::str
         }
     }
     return options;
-}
-
-bool password_has_expired(schema::role_descriptor const& role) {
-    using namespace std::chrono;
-    constexpr std::int64_t from_1970_to_2000 = 946'684'800'000'000;
-    auto const now = duration_cast<microseconds>(system_clock::now().time_since_epoch()).count() - from_1970_to_2000;
-    return role.valid_until && *role.valid_until < now;
 }
 
 }  // namespace
@@ -104,10 +98,29 @@ void connection::refuse(error const& what) {
     }
 }
 
+bool connection::answer_browser() {
+    std::string const request = channel_.take_unread();
+    if (!request.starts_with("GET ") || request.find("text/html") == request.npos) return false;
+    console_place const& console = context_.console;
+    bool const reaches = !console.url.empty() && (peer_.local || !console.is_loopback);
+    std::string answer =
+        reaches ? "HTTP/1.1 307 Temporary Redirect\r\nLocation: " + console.url : "HTTP/1.1 400 Bad Request";
+    answer += "\r\nContent-Type: text/plain\r\nConnection: close\r\n\r\nThis port is for PostgreSQL clients. ";
+    if (console.url.empty()) answer += "The console is off; phantomd --http ADDRESS turns it on.\n";
+    else answer += "The console is at " + console.url + (reaches ? "\n" : " on the server's own machine.\n");
+    wire_->write(answer);
+    return true;
+}
+
 std::optional<startup_message> connection::read_first_messages() {
     using kind = startup_message::kind;
     for (;;) {
-        auto const first = channel_.next_startup();
+        std::optional<frame> first;
+        try {
+            first = channel_.next_startup();
+        } catch (error const&) {
+            if (!answer_browser()) throw;
+        }
         if (!first) return std::nullopt;
         startup_message message = read_startup(first->body);
         if (message.what == kind::start) return message;
@@ -145,29 +158,18 @@ std::optional<sql::session_options> connection::start() {
         throw error(errc::feature_not_supported, "replication connections are not supported");
     }
     authenticate(user);
-    require_room(user);
+    require_session_room(context_, user);
     return session_options_of(*message, std::move(user), peer_.text);
 }
 
 void connection::require_tls() const {
     auto const* const socket = dynamic_cast<socket_transport const*>(wire_.get());
-    if (peer_.on_socket_file || (socket != nullptr && socket->encrypted())) return;
+    if ((socket != nullptr && socket->encrypted()) || !needs_tls(context_, peer_)) return;
     std::string const wanted = context_.store.setting("phantomdb.require_tls");
-    if (wanted == "off" || (wanted == "remote" && peer_.local)) return;
     throw error(errc::invalid_authorization, "this server takes connections over TLS only")
         .with_detail("phantomdb.require_tls is \"" + wanted + "\", and the connection is not encrypted.")
         .with_hint(wire_->can_encrypt() ? "Connect with sslmode=require."
                                         : "Start the server with --tls-cert and --tls-key, which it lacks.");
-}
-
-void connection::require_room(std::string const& user) const {
-    if (!context_.sessions.has_room()) throw error(errc::too_many_connections, "sorry, too many clients already");
-    auto const role = context_.store.find_role(user);
-    if (role && role->superuser) return;
-    auto const reserved = std::stoull(context_.store.setting("superuser_reserved_connections"));
-    if (context_.sessions.has_room(static_cast<std::size_t>(reserved))) return;
-    throw error(errc::too_many_connections,
-                "remaining connection slots are reserved for non-replication superuser connections");
 }
 
 bool connection::wants_leader(startup_message const& message) const {
@@ -243,25 +245,14 @@ bool connection::forward(startup_message const& message) {
 }
 
 void connection::authenticate(std::string const& user) {
-    auto const who = context_.who_must_authenticate;
-    bool const trusted = peer_.local && (who == authentication::trust ||
-                                         (who == authentication::automatic && !context_.store.password_set()));
-    if (!trusted && !check_password(user)) {
-        throw error(errc::invalid_password, "password authentication failed for user \"" + user + "\"");
-    }
-    auto const role = context_.store.find_role(user);
-    if (!role) throw error(errc::invalid_authorization, "role \"" + user + "\" does not exist");
-    if (!role->can_login) throw error(errc::invalid_authorization, "role \"" + user + "\" is not permitted to log in");
+    authenticate_role(context_, peer_, user, [&](std::optional<sql::scram_verifier> const& verifier) {
+        return check_password(user, verifier);
+    });
     channel_.replies().authentication_ok();
 }
 
-bool connection::check_password(std::string const& user) {
-    auto const role = context_.store.find_role(user);
-    bool const has_expired = role && password_has_expired(*role);
-    if (has_expired) context_.log.write(log_level::warning, "password has expired", {{"user", user}});
-    // Whoever asks is not told whether the role is there, has a password, or had one.
-    scram_exchange exchange(user, role && !has_expired ? sql::scram_verifier::parse(role->password) : std::nullopt,
-                            make_scram_nonce(), context_.mock_secret);
+bool connection::check_password(std::string const& user, std::optional<sql::scram_verifier> const& verifier) {
+    scram_exchange exchange(user, verifier, make_scram_nonce(), context_.mock_secret);
     auto const next_response = [&] {
         channel_.flush();
         auto const message = channel_.next(false);

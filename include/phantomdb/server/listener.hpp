@@ -11,6 +11,7 @@
 
 #include <chrono>
 #include <filesystem>
+#include <functional>
 #include <memory>
 #include <string>
 #include <vector>
@@ -25,6 +26,9 @@ struct listener_options {
     std::chrono::seconds stop_patience{10};  ///< how long clients may take to be told of the stop
     tls_identity const* tls = nullptr;
     bool heeds_signals = true;  ///< false: inside of a program that has signals of its own
+    /// Called when a stop is asked for, to tell load balancers. Returns how long clients are still served and accepted. May be empty.
+    std::function<std::chrono::seconds()> on_drain{};
+    bool hands_over = false;  ///< the node ends with its listener, so a leader lets another one lead first
 };
 
 /// Listens from construction to destruction; serves while `run` runs. `run` belongs to one thread.
@@ -40,8 +44,9 @@ public:
     std::vector<std::string> const& addresses() const;
     int port() const;
 
-    /// Serves until SIGTERM or SIGINT (where it heeds signals), or `stop`. Then accepts no more, ends every connection (57P01) and returns when all
-    /// are gone; a second signal breaks the connections at once. False if some statement would not end: the caller must
+    /// Serves until SIGTERM or SIGINT (where it heeds signals), or `stop`. Then drains, hands over, accepts no more, ends every connection
+    /// (57P01) and returns when all are gone. Another signal cuts the draining short or, after it, breaks the connections at once.
+    /// False if some statement would not end: the caller must
     /// leave the process without destroying what it uses. SIGHUP has the configuration read again meanwhile.
     bool run();
     /// As a signal does. From any thread.

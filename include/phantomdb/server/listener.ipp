@@ -2,15 +2,15 @@
 
 #include <phantomdb/cluster/replica.hpp>
 #include <phantomdb/database/configuration.hpp>
-#include <phantomdb/env/address.hpp>
 #include <phantomdb/env/stacked_thread.hpp>
+#include <phantomdb/server/acceptors.hpp>
+#include <phantomdb/server/admission.hpp>
+#include <phantomdb/server/hand_over.hpp>
 #include <phantomdb/server/listener.hpp>
 #include <phantomdb/server/loopback.hpp>
-#include <phantomdb/sql/follower_sessions.hpp>
 
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/ip/tcp.hpp>
-#include <boost/asio/ip/v6_only.hpp>
 #include <boost/asio/local/stream_protocol.hpp>
 #include <boost/asio/post.hpp>
 #include <boost/asio/signal_set.hpp>
@@ -27,29 +27,7 @@
 
 namespace phantomdb::server {
 
-namespace asio = boost::asio;
-using asio::ip::tcp;
-using boost::system::error_code;
 using local = asio::local::stream_protocol;
-
-namespace {
-
-env::host_and_port split_address(std::string const& address) {
-    auto const read = env::parse_address(address, 5432);
-    if (read) return *read;
-    throw error(errc::invalid_parameter_value, "\"" + address + "\" is not an address to listen on")
-        .with_hint("Write it as host:port, for instance 127.0.0.1:5432.");
-}
-
-std::string text_of(tcp::endpoint const& endpoint) {
-    return env::text_of({endpoint.address().to_string(), endpoint.port()});
-}
-
-[[noreturn]] void could_not_listen(std::string const& where, error_code const& why) {
-    throw error(errc::io_error, "could not listen on " + where + ": " + why.message());
-}
-
-}  // namespace
 
 struct listener::state {
     struct client {
@@ -85,6 +63,7 @@ struct listener::state {
     std::size_t turned_away = 0;
     std::unordered_map<std::uint64_t, std::unique_ptr<client>> clients;
     std::uint64_t next_client = 0;
+    bool is_draining = false;
     int stops = 0;
     bool abandoned = false;
 
@@ -94,46 +73,15 @@ struct listener::state {
         if (!socket_path.empty()) ::unlink(socket_path.c_str());
     }
 
-    /// What a node finds in its directory may be from before a password was set: then its cluster is asked.
-    bool password_set() {
-        if (context.store.password_set()) return true;
-        cluster::replica* const replica = context.store.replica();
-        if (replica == nullptr) return false;
-        try {
-            replica->wait_for_reads(sql::cluster_timeout(context.store));
-        } catch (error const&) {  // nobody can tell
-        }
-        return context.store.password_set();
-    }
-
     void listen(std::string const& address) {
-        auto const [host, port_number] = split_address(address);
-        error_code failed;
-        auto const endpoints =
-            tcp::resolver(loop).resolve(host, std::to_string(port_number), tcp::resolver::passive, failed);
-        if (failed) {
-            throw error(errc::io_error, "could not listen on " + address + ": " + failed.message())
-                .with_hint("Write it as host:port, for instance 127.0.0.1:5432.");
+        auto const endpoints = endpoints_of(loop, address, 5432);
+        for (auto const& endpoint : endpoints) {
+            if (!is_loopback(endpoint.address())) require_some_password(context.store, address);
         }
-        asio::ip::port_type shared_port = 0;  // the addresses of one name (localhost) share the port that was free
-        for (auto const& resolved : endpoints) {
-            tcp::endpoint endpoint = resolved.endpoint();
-            if (!is_loopback(endpoint.address()) && !password_set()) {
-                throw error(errc::invalid_authorization, "refusing to listen on " + address +
-                                                             ": it can be reached from other machines, and no role "
-                                                             "has a password")
-                    .with_hint("Set one first: phantomsql DIR -c \"alter role postgres password '...'\".");
-            }
-            if (endpoint.port() == 0) endpoint.port(shared_port);
-            auto& acceptor = tcp_acceptors.emplace_back(loop, endpoint.protocol());
-            acceptor.set_option(tcp::acceptor::reuse_address(true));
-            if (endpoint.address().is_v6()) acceptor.set_option(asio::ip::v6_only(true));
-            acceptor.bind(endpoint, failed);
-            if (!failed) acceptor.listen(asio::socket_base::max_listen_connections, failed);
-            if (failed) could_not_listen(text_of(endpoint), failed);
-            shared_port = acceptor.local_endpoint().port();
-            if (addresses.empty()) port = shared_port;
-            addresses.push_back(text_of(acceptor.local_endpoint()));
+        for (auto& acceptor : open_acceptors(loop, endpoints)) {
+            if (addresses.empty()) port = acceptor.local_endpoint().port();
+            addresses.push_back(endpoint_text(acceptor.local_endpoint()));
+            tcp_acceptors.push_back(std::move(acceptor));
         }
     }
 
@@ -184,7 +132,7 @@ struct listener::state {
         auto const endpoint = socket.remote_endpoint(failed);
         socket.set_option(tcp::no_delay(true), failed);
         socket.set_option(asio::socket_base::keep_alive(true), failed);
-        return {text_of(endpoint), is_loopback(endpoint.address())};
+        return {endpoint_text(endpoint), is_loopback(endpoint.address())};
     }
     peer_address prepare(local::socket&) { return {"unix", true, true}; }
 
@@ -280,7 +228,7 @@ struct listener::state {
     void await_signal() {
         signals.async_wait([this](error_code cancelled, int signal) {
             if (cancelled) return;
-            signal == SIGHUP ? reload() : stop();
+            signal == SIGHUP ? reload() : drain();
             await_signal();
         });
     }
@@ -299,7 +247,20 @@ struct listener::state {
         }
     }
 
+    void drain() {
+        if (std::exchange(is_draining, true) || !options.on_drain) return stop();
+        auto const time = options.on_drain();
+        if (time.count() == 0) return stop();
+        context.log.write(log_level::info, "draining", {{"seconds", time.count()}, {"clients", clients.size()}});
+        stop_deadline.expires_after(time);
+        stop_deadline.async_wait([this](error_code cancelled) {
+            if (!cancelled && stops == 0) stop();
+        });
+    }
+
     void stop() {
+        if (stops == 0 && options.hands_over && context.store.replica() != nullptr)
+            hand_over(*context.store.replica(), context.log);
         ++stops;
         context.log.write(log_level::info, stops == 1 ? "stopping" : "stopping at once", {{"clients", clients.size()}});
         for (auto& acceptor : tcp_acceptors) acceptor.close();
@@ -344,7 +305,7 @@ bool listener::run() {
 }
 
 void listener::stop() {
-    asio::post(state_->loop, [state = state_.get()] { state->stop(); });
+    asio::post(state_->loop, [state = state_.get()] { state->drain(); });
 }
 
 }  // namespace phantomdb::server

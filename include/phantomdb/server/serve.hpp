@@ -3,6 +3,7 @@
 ///     auto data = pdb::instance::open("store.phantom");
 ///     auto psql = pdb::serve(data, {.addresses = {"127.0.0.1:5433"}});
 ///     // psql -h 127.0.0.1 -p 5433 -U postgres, until `psql` is destroyed
+///     auto console = pdb::serve(data, {.http = "127.0.0.1:8432"});
 #pragma once
 
 #include <phantomdb/database/database.hpp>
@@ -23,6 +24,9 @@ struct serve_options {
     std::size_t max_connections = 100;
     std::filesystem::path certificate{}, key{};  ///< PEM files for TLS; empty: none
     bool logs = false;                           ///< what happens to connections, on standard error
+    std::string http{};  ///< `host:port` for the console, probes and metrics (docs/console.md); empty: none
+    std::vector<std::string> http_names{};  ///< names by which browsers may call it, beside localhost
+    std::string metrics{};                  ///< `host:port` for /health, /ready and /metrics alone; empty: none
 };
 
 /// A server on threads of its own, from its making to its end; the end tells its clients (57P01) and waits for them. Clients from this
@@ -37,13 +41,17 @@ public:
     /// The port of the first address, and all addresses, for people.
     int port() const;
     std::vector<std::string> const& addresses() const;
+    /// As `http://127.0.0.1:8432/`; empty where the options name no such address.
+    std::string const& console_url() const;
+    std::string const& metrics_url() const;
 
 private:
     struct state;
     std::unique_ptr<state> state_;
 };
 
-/// 58030 where an address can't be listened on; 28000 for one beyond this machine while no role has a password.
+/// 58030 where an address can't be listened on; 28000 for one beyond this machine while no role has a password, and for
+/// a console there without a certificate.
 inline running_server serve(sql::instance data, serve_options const& options = {}) {
     return running_server(std::move(data), options);
 }

@@ -1,3 +1,4 @@
+#include <phantomdb/server/http/service.hpp>
 #include <phantomdb/server/listener.hpp>
 #include <phantomdb/server/serve.hpp>
 #include <phantomdb/sql/scram_verifier.hpp>
@@ -20,6 +21,13 @@ server::listener_options listening_of(serve_options const& options, server::tls_
     return made;
 }
 
+server::http::service_options http_options_of(serve_options const& options, server::tls_identity const* identity) {
+    server::http::service_options result{
+        .names = options.http_names, .metrics_address = options.metrics, .tls = identity};
+    if (!options.http.empty()) result.addresses.push_back(options.http);
+    return result;
+}
+
 }  // namespace
 
 struct running_server::state {
@@ -28,6 +36,8 @@ struct running_server::state {
     std::optional<server::tls_identity> identity;
     server::server_context context;
     server::listener listener;
+    server::http::service web;
+    server::http::service::attachment attachment{web, context};
     bool is_over = false;  ///< written by `thread`
     std::thread thread;
 
@@ -43,13 +53,17 @@ struct running_server::state {
                   .counters = {},
                   .mock_secret = sql::random_bytes(32)},
           listener(context, listening_of(options, identity ? &*identity : nullptr)),
-          thread([this] { is_over = listener.run(); }) {}
+          web(http_options_of(options, identity ? &*identity : nullptr), log),
+          thread([this] { is_over = listener.run(); }) {
+        web.set_obstacle({});
+    }
 
     /// False if some statement would not end: its thread still uses all of this.
     bool stop() {
+        web.set_obstacle("stopping");
         listener.stop();
         thread.join();
-        return is_over;
+        return web.stop() && is_over;
     }
 };
 
@@ -66,5 +80,7 @@ running_server::~running_server() {
 
 int running_server::port() const { return state_->listener.port(); }
 std::vector<std::string> const& running_server::addresses() const { return state_->listener.addresses(); }
+std::string const& running_server::console_url() const { return state_->web.console_url(); }
+std::string const& running_server::metrics_url() const { return state_->web.metrics_url(); }
 
 }  // namespace phantomdb

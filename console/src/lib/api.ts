@@ -1,0 +1,172 @@
+// The routes below /api/, as docs/http.md describes them.
+
+export type Cell = string | null;
+export type Parameter = string | number | boolean | null;
+export type Transaction = "idle" | "open" | "failed";
+export interface Column {
+  name: string;
+  type: string;
+}
+export interface Notice {
+  level: string;
+  message: string;
+  detail?: string;
+  hint?: string;
+}
+export interface Result {
+  columns?: Column[];
+  rows: Cell[][];
+  tag: string;
+  microseconds: number;
+  truncated: boolean;
+}
+export interface Outcome {
+  results: Result[];
+  notices: Notice[];
+  error?: ServerError;
+  transaction: Transaction;
+}
+export interface Login {
+  token: string;
+  user: string;
+  database: string;
+  superuser: boolean;
+}
+interface ErrorFields {
+  message: string;
+  sqlstate?: string;
+  detail?: string;
+  hint?: string;
+  context?: string;
+  position?: number;
+}
+
+export class ServerError extends Error {
+  /** `status` is that of HTTP: 200 for a statement that failed, 0 where nothing came. */
+  constructor(
+    readonly fields: ErrorFields,
+    readonly status = 200,
+  ) {
+    super(fields.message);
+  }
+}
+
+export const hasEnded = (error: unknown) => error instanceof ServerError && error.status === 401;
+
+/** Returns the body of the response. */
+export async function post(route: string, token: string | undefined, body: object): Promise<string> {
+  const isFile = body instanceof Blob;
+  let response: Response;
+  let text: string;
+  try {
+    response = await fetch(`api/${route}`, {
+      method: "POST",
+      headers: {
+        "Content-Type": isFile ? "application/octet-stream" : "application/json",
+        ...(token && { Authorization: `Bearer ${token}` }),
+      },
+      body: isFile ? body : JSON.stringify(body),
+      keepalive: route === "logout",
+    });
+    text = await response.text();
+  } catch {
+    throw new ServerError({ message: "The server does not answer." }, 0);
+  }
+  if (response.ok) return text;
+  const isOurs = response.headers.get("Content-Type") === "application/json";
+  throw new ServerError(
+    isOurs ? JSON.parse(text).error : { message: `HTTP ${response.status} ${response.statusText}` },
+    response.status,
+  );
+}
+
+function readOutcome(text: string): Outcome {
+  const outcome: Outcome = { results: [], notices: [], transaction: "idle" };
+  let current: Pick<Result, "columns" | "rows"> = { rows: [] };
+  for (const source of text.trimEnd().split("\n")) {
+    const line = JSON.parse(source);
+    if (line.columns) current.columns = line.columns;
+    else if (line.rows) current.rows.push(...line.rows);
+    else if (line.notice) outcome.notices.push(line.notice);
+    else if (line.notification)
+      outcome.notices.push({ level: `notify ${line.notification.channel}`, message: line.notification.payload });
+    else if (line.error) outcome.error = new ServerError(line.error);
+    else if (line.transaction) outcome.transaction = line.transaction;
+    else if (line.done) {
+      outcome.results.push({ ...current, ...line.done });
+      current = { rows: [] };
+    }
+  }
+  return outcome;
+}
+
+export const isNumeric = (type: string) => /^(smallint|integer|bigint|real|double precision|numeric|oid)$/.test(type);
+export const isTemporal = (type: string) => /^(date|timestamp with(out)? time zone)$/.test(type);
+
+/** Milliseconds since 1970; what has no zone is in the browser's. NaN for infinity, and for styles other than ISO. */
+export function parseTime(text: string): number {
+  if (!/^\d{4}-/.test(text)) return Number.NaN;
+  return Date.parse(text.includes(" ") ? text.replace(" ", "T").replace(/([+-]\d\d)$/, "$1:00") : `${text}T00:00`);
+}
+
+function typedValue(cell: Cell, type: string): unknown {
+  if (cell === null) return null;
+  if (isNumeric(type)) return Number(cell);
+  if (isTemporal(type)) return parseTime(cell);
+  if (type === "boolean") return cell === "t";
+  return type === "json" || type === "jsonb" ? JSON.parse(cell) : cell;
+}
+
+/** A session on the server. It is opened when first used, and again after it has ended. Requests wait for each other. */
+export class Session {
+  private token?: string;
+  private queue: Promise<unknown> = Promise.resolve();
+
+  constructor(private readonly open: () => Promise<string>) {}
+
+  send(route: string, body: object): Promise<string> {
+    const answer = this.queue.then(async () => {
+      this.token ??= await this.open();
+      try {
+        return await post(route, this.token, body);
+      } catch (error) {
+        if (hasEnded(error)) this.token = undefined;
+        throw error;
+      }
+    });
+    this.queue = answer.catch(() => {});
+    return answer;
+  }
+
+  /** An error of a statement is part of the outcome. */
+  async run(sql: string, options: { parameters?: Parameter[]; max_rows?: number } = {}): Promise<Outcome> {
+    return readOutcome(await this.send("query", { sql, ...options }));
+  }
+
+  /** The last result. An error of a statement is thrown. */
+  async result(sql: string, parameters?: Parameter[]): Promise<Result> {
+    const { results, error } = await this.run(sql, { parameters });
+    const last = results.at(-1);
+    if (error || !last) throw error;
+    return last;
+  }
+
+  /** Rows as objects, with numbers, booleans and JSON as such, and times in milliseconds. */
+  async rows<Row>(sql: string, parameters?: Parameter[]): Promise<Row[]> {
+    const { columns = [], rows } = await this.result(sql, parameters);
+    return rows.map(
+      (row) => Object.fromEntries(columns.map(({ name, type }, i) => [name, typedValue(row[i] ?? null, type)])) as Row,
+    );
+  }
+
+  async cancel() {
+    if (this.token) await post("cancel", this.token, {}).catch(() => {});
+  }
+
+  /** Stops what runs, and rolls back. */
+  async close() {
+    const token = this.token;
+    this.token = undefined;
+    if (token) await post("logout", token, {}).catch(() => {});
+  }
+}

@@ -1,0 +1,74 @@
+import { useState } from "preact/hooks";
+import { copy } from "../lib/export";
+import { bytes, moment } from "../lib/format";
+import { useAction, useRows } from "../lib/hooks";
+import { Card, Form, Progress } from "../parts/basics";
+import { figure, List, time } from "../parts/list";
+
+interface Backup {
+  file: string;
+  kind: string;
+  bytes: number;
+  finished: number;
+}
+
+const restoreCommand = (file: string) => `phantomd --restore '${file.replaceAll("'", "'\\''")}' --data NEW_DIRECTORY`;
+
+export function Backups() {
+  const backups = useRows<Backup>("select * from phantom.backups order by finished desc");
+  const action = useAction();
+  const [typed, setTyped] = useState<string>();
+  const folder = backups.rows?.[0]?.file.replace(/[^/]*$/, "");
+  const file = typed ?? (folder ? `${folder}${moment(Date.now()).replace(/\D/g, "-")}.phantom` : "");
+  const backUp = () =>
+    action.run(async (session) => {
+      const [written] = await session.rows<{ size: number }>("select pg_catalog.phantomdb_backup($1) as size", [file]);
+      setTyped(undefined);
+      return `The backup is written and verified: ${bytes(written?.size)}.`;
+    });
+  return (
+    <>
+      <Card title="New backup">
+        <Form class="stack padded" onSubmit={backUp}>
+          <p>One file with all databases and roles as of one commit. Clients go on meanwhile. It takes a superuser.</p>
+          <div class="row bottom">
+            <label class="grow">
+              File on the server's machine{" "}
+              <input
+                required
+                placeholder="/backups/monday.phantom"
+                value={file}
+                onInput={(event) => setTyped(event.currentTarget.value)}
+              />
+            </label>
+            <button type="submit" class="primary" disabled={action.isBusy}>
+              Back up now
+            </button>
+          </div>
+        </Form>
+        <Progress of={action} />
+      </Card>
+      <Card title="Backups taken">
+        <List
+          of={backups}
+          empty="No backup has been taken yet."
+          fields={[
+            time("Finished", (row) => row.finished),
+            { title: "File", kind: "wide", show: (row) => <code>{row.file}</code> },
+            { title: "Kind", value: (row) => row.kind },
+            figure("Size", (row) => row.bytes, bytes),
+            {
+              title: "Restore",
+              show: (row) =>
+                row.kind === "full" && (
+                  <button type="button" class="small" onClick={() => copy(restoreCommand(row.file))}>
+                    Copy the command
+                  </button>
+                ),
+            },
+          ]}
+        />
+      </Card>
+    </>
+  );
+}

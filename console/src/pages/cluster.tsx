@@ -1,0 +1,148 @@
+import { copy } from "../lib/export";
+import { count } from "../lib/format";
+import { type Action, useAction, useRows } from "../lib/hooks";
+import { Badge, Card, Figures, Pending, Progress } from "../parts/basics";
+import { confirmAndRun } from "../parts/dialog";
+import { figure, List } from "../parts/list";
+
+interface Member {
+  node: number;
+  role: string;
+  address: string;
+  clients: string;
+  self: boolean;
+  reachable: boolean;
+  term: number;
+  position: number | null;
+  lag: number | null;
+}
+
+function Command({ title, text, command }: { title: string; text: string; command: string }) {
+  return (
+    <Card
+      title={title}
+      tools={
+        <button type="button" onClick={() => copy(command)}>
+          Copy
+        </button>
+      }
+    >
+      <p class="padded">{text}</p>
+      <pre>{command}</pre>
+    </Card>
+  );
+}
+
+/** A node's SQL port sends browsers on to its console. */
+function ConsoleLink({ node, clients }: Member) {
+  return clients ? (
+    <a href={`http://${clients}/#/cluster`} target="_blank" rel="noreferrer">
+      Console of node {node}
+    </a>
+  ) : null;
+}
+
+function Controls({ member: { node, role, reachable }, action }: { member: Member; action: Action }) {
+  const handOver = () =>
+    confirmAndRun(
+      action,
+      {
+        title: `Let node ${node} lead?`,
+        text: "Clients of this node have to connect again.",
+        sql: `select phantom.transfer_leadership(${node})`,
+        verb: "Hand over",
+      },
+      `Node ${node} is asked to lead.`,
+    );
+  const remove = () =>
+    confirmAndRun(
+      action,
+      {
+        title: `Remove node ${node}?`,
+        text: "It leaves the cluster for good, and its process ends.",
+        sql: `select phantom.remove_node(${node})`,
+        verb: "Remove node",
+      },
+      `Node ${node} is removed.`,
+    );
+  return (
+    <span class="row end">
+      <button
+        type="button"
+        class="small"
+        aria-label={`Hand over to node ${node}`}
+        disabled={!reachable || role !== "follower"}
+        onClick={handOver}
+      >
+        Hand over
+      </button>
+      <button type="button" class="small" aria-label={`Remove node ${node}`} onClick={remove}>
+        Remove
+      </button>
+    </span>
+  );
+}
+
+export function Cluster() {
+  const loaded = useRows<Member>("select * from phantom.cluster order by node", { everySeconds: 2 });
+  const action = useAction();
+  const members = loaded.rows;
+  if (!members) return <Pending of={loaded} />;
+  const leader = members.find(({ role }) => role === "leader");
+  const contact = leader ?? members[0];
+  if (!contact) {
+    return (
+      <Command
+        title="This server is not part of a cluster"
+        text="Three nodes keep one database, and go on when one fails. Start each like this, with an empty directory, then load a dump of this database."
+        command="phantomd --data DIRECTORY --listen HOST1:5432 --node-id 1 --peers 1=HOST1:7000,2=HOST2:7000,3=HOST3:7000"
+      />
+    );
+  }
+  return (
+    <>
+      <Figures
+        of={{
+          Leader: leader ? `Node ${leader.node}` : "Nobody",
+          "Reachable from here": `${members.filter((member) => member.reachable).length} of ${members.length}`,
+          Term: count(contact.term),
+        }}
+      />
+      {!leader && <p class="note bad">Nobody leads: writes fail until most nodes reach each other.</p>}
+      {leader && !leader.self && (
+        <p class="note">Only the leader knows how far the others are, and only it can change the cluster.</p>
+      )}
+      <Progress of={action} />
+      <Card title="Nodes">
+        <List
+          of={loaded}
+          id={(row) => row.node}
+          empty=""
+          fields={[
+            { title: "Node", value: (row) => row.node },
+            { title: "Role", show: ({ role }) => <Badge tone={role === "leader" ? "accent" : undefined}>{role}</Badge> },
+            {
+              title: "State",
+              show: ({ reachable }) => <Badge tone={reachable ? "good" : "bad"}>{reachable ? "reachable" : "unreachable"}</Badge>,
+            },
+            { title: "For clients", value: (row) => row.clients },
+            { title: "For nodes", value: (row) => row.address },
+            figure("Position", (row) => row.position),
+            figure("Entries behind", (row) => row.lag),
+            { title: "Console", kind: "wide", show: (row) => (row.self ? "this one" : <ConsoleLink {...row} />) },
+            {
+              title: "Actions",
+              kind: "number",
+              show: (row) => leader?.self && !row.self && <Controls member={row} action={action} />,
+            },
+          ]}
+        />
+      </Card>
+      <Command
+        title="Add a node"
+        text="Run this on the new machine, with an empty directory and the cluster's TLS options. The node gets all data, then votes."
+        command={`phantomd --data DIRECTORY --listen HOST:5432 --node-id ${Math.max(...members.map(({ node }) => node)) + 1} --join ${contact.address} --cluster-listen HOST:7000`}
+      />
+    </>
+  );
+}

@@ -1,0 +1,121 @@
+import { useState } from "preact/hooks";
+import { visible } from "../lib/format";
+import { useRows } from "../lib/hooks";
+import { Badge, Check, Choice, Search, Tabs, type Tone } from "../parts/basics";
+import { List, time } from "../parts/list";
+
+interface Filter {
+  search: string;
+  kind: string;
+  everySeconds?: number;
+}
+
+const tones: Record<string, Tone> = { error: "bad", failed: "bad", warning: "warn", "rolled back": "warn" };
+
+function ServerLog({ search, kind, everySeconds }: Filter) {
+  const events = useRows<{ id: number; at: number; level: string; event: string; fields: Record<string, string> | null }>(
+    `select id, at, level, event, (select json_object_agg(key, value) from jsonb_each_text(fields)) as fields
+     from (select * from phantom.log where level ~ $1 and strpos(lower(concat_ws(' ', event, message, fields)), lower($2)) > 0
+           order by id desc limit 500) newest order by id desc`,
+    { parameters: [kind, search], everySeconds },
+  );
+  return (
+    <List
+      of={events}
+      id={(row) => row.id}
+      empty="There is no such event."
+      fields={[
+        time("When", (row) => row.at),
+        { title: "Level", show: ({ level }) => <Badge tone={tones[level]}>{level}</Badge> },
+        { title: "Event", value: (row) => row.event },
+        {
+          title: "Details",
+          kind: "wide",
+          show: ({ fields }) =>
+            Object.entries(fields ?? {}).map(([name, value]) => (
+              <code key={name}>
+                <span class="muted">{name}=</span>
+                {visible(value)}{" "}
+              </code>
+            )),
+        },
+      ]}
+    />
+  );
+}
+
+function AuditLog({ search, kind, everySeconds }: Filter) {
+  const entries = useRows<
+    { at: number } & Record<"action" | "outcome" | "usename" | "datname" | "client" | "statement" | "message", string | null>
+  >(
+    `select * from phantom.audit_log where kind ~ $1 and strpos(lower(concat_ws(' ', action, outcome, usename, client, statement)), lower($2)) > 0
+     order by at desc limit 500`,
+    { parameters: [kind, search], everySeconds: everySeconds && 10 },
+  );
+  return (
+    <List
+      of={entries}
+      empty="There is no such entry."
+      fields={[
+        time("When", (row) => row.at),
+        { title: "Action", value: (row) => row.action },
+        { title: "Outcome", show: ({ outcome }) => <Badge tone={tones[outcome ?? ""]}>{outcome}</Badge> },
+        { title: "User", value: (row) => row.usename },
+        { title: "Database", value: (row) => row.datname },
+        { title: "Client", value: (row) => row.client },
+        {
+          title: "Statement",
+          kind: "wide",
+          show: (row) => (
+            <>
+              <code>{row.statement}</code>
+              <small>{row.message}</small>
+            </>
+          ),
+        },
+      ]}
+    />
+  );
+}
+
+export function Logs() {
+  const [{ tab, kind }, setView] = useState({ tab: "Server log", kind: "" });
+  const [search, setSearch] = useState("");
+  const [isLive, setLive] = useState(true);
+  const Log = tab === "Server log" ? ServerLog : AuditLog;
+  const kinds: [string, string][] =
+    Log === ServerLog
+      ? [
+          ["warning|error", "Warnings and errors"],
+          ["error", "Errors"],
+        ]
+      : [
+          ["login", "Logins"],
+          ["rights", "Rights"],
+          ["definition", "Definitions"],
+          ["setting", "Settings"],
+        ];
+  return (
+    <div class="card fill">
+      <Tabs
+        names={["Server log", "Audit log"]}
+        current={tab}
+        onChange={(name) => setView({ tab: name, kind: "" })}
+        tools={
+          <>
+            <Check label="Live" value={isLive} onChange={setLive} />
+            <Choice
+              label="Kind"
+              value={kind}
+              onChange={(value) => setView({ tab, kind: value })}
+              options={[["", "Everything"], ...kinds]}
+            />
+            <Search label="Filter the log" value={search} onChange={setSearch} />
+          </>
+        }
+      >
+        <Log search={search} kind={kind} everySeconds={isLive ? 3 : undefined} />
+      </Tabs>
+    </div>
+  );
+}

@@ -1,0 +1,127 @@
+import {
+  acceptCompletion,
+  autocompletion,
+  type CompletionContext,
+  type CompletionResult,
+  closeBrackets,
+  closeBracketsKeymap,
+  closeCompletion,
+  moveCompletionSelection,
+  startCompletion,
+} from "@codemirror/autocomplete";
+import { defaultKeymap, history, historyKeymap } from "@codemirror/commands";
+import { PostgreSQL } from "@codemirror/lang-sql";
+import { bracketMatching, syntaxHighlighting } from "@codemirror/language";
+import { StateEffect, StateField } from "@codemirror/state";
+import { Decoration, EditorView, highlightSpecialChars, keymap, lineNumbers, placeholder } from "@codemirror/view";
+import { classHighlighter } from "@lezer/highlight";
+import { editorSession } from "../../lib/login";
+import { draft } from "../../lib/notebook";
+import { statementsOf } from "../../lib/sql";
+import { explain, isRunning, noteFailure, run } from "./runner";
+
+/** The server counts characters, the editor UTF-16 units. */
+async function complete(context: CompletionContext): Promise<CompletionResult | null> {
+  if (isRunning.value || !(context.explicit || context.matchBefore(/[\p{L}_."]\d*$|\b(from|join) $/iu))) return null;
+  const sql = context.state.doc.toString();
+  const before = [...sql.slice(0, context.pos)];
+  const answer = await editorSession.send("complete", { sql, cursor: before.length }).catch(noteFailure);
+  if (!answer) return null;
+  const { from, words }: { from: number; words: { text: string; kind: string; detail: string }[] } = JSON.parse(answer);
+  const start = before.slice(0, from).join("").length;
+  const closesQuote = sql[start] === '"' && sql[context.pos] === '"';
+  return {
+    from: start,
+    to: context.pos + Number(closesQuote),
+    filter: false,
+    options: words.map(({ text, kind, detail }) => ({ label: text, detail: kind === "column" ? detail : kind })),
+  };
+}
+
+const markError = StateEffect.define<{ from: number; to: number } | null>();
+const errorMark = StateField.define({
+  create: () => Decoration.none,
+  update(marks, change) {
+    for (const effect of change.effects) {
+      if (effect.is(markError))
+        return Decoration.set(
+          effect.value ? Decoration.mark({ class: "mistake" }).range(effect.value.from, effect.value.to) : [],
+        );
+    }
+    return change.docChanged ? Decoration.none : marks;
+  },
+  provide: (field) => EditorView.decorations.from(field),
+});
+
+type Scope = "all" | "statement";
+
+/** The selection, where there is one. */
+function rangeOf({ state }: EditorView, scope: Scope): { from: number; to: number } {
+  const selection = state.selection.main;
+  if (!selection.empty) return selection;
+  const statements = scope === "all" ? [] : statementsOf(state.doc.toString());
+  return statements.findLast(({ from }) => from <= selection.head) ?? statements[0] ?? { from: 0, to: state.doc.length };
+}
+
+export async function runIn(view: EditorView, scope: Scope) {
+  const { from, to } = rangeOf(view, scope);
+  const { doc } = view.state;
+  closeCompletion(view);
+  view.dispatch({ effects: markError.of(null) });
+  const offset = await run(doc.sliceString(from, to));
+  if (offset === undefined || view.state.doc !== doc) return;
+  const place = Math.min(from + offset, to - 1);
+  view.dispatch({
+    effects: [markError.of(view.state.wordAt(place) ?? { from: place, to: place + 1 }), EditorView.scrollIntoView(place)],
+  });
+}
+
+export function explainIn(view: EditorView, analyzes: boolean) {
+  const { from, to } = rangeOf(view, "statement");
+  closeCompletion(view);
+  return explain(view.state.sliceDoc(from, to), analyzes);
+}
+
+const binding = (key: string, act: (view: EditorView) => Promise<void>) => ({
+  key,
+  run(view: EditorView) {
+    void act(view);
+    return true;
+  },
+});
+
+/** Tab takes a completion; without one it leaves the editor, as it does any field. */
+export const editor = new EditorView({
+  doc: draft.get(),
+  extensions: [
+    EditorView.cspNonce.of(document.querySelector<HTMLElement>("link[nonce]")?.nonce ?? ""),
+    EditorView.contentAttributes.of({ "aria-label": "SQL", tabindex: "0" }),
+    EditorView.updateListener.of((update) => update.docChanged && draft.set(update.state.doc.toString())),
+    EditorView.lineWrapping,
+    keymap.of([
+      binding("Mod-Enter", (view) => runIn(view, "all")),
+      binding("Shift-Mod-Enter", (view) => runIn(view, "statement")),
+      binding("Alt-Enter", (view) => explainIn(view, false)),
+      binding("Shift-Alt-Enter", (view) => explainIn(view, true)),
+      { key: "Tab", run: acceptCompletion },
+      { key: "ArrowDown", run: moveCompletionSelection(true) },
+      { key: "ArrowUp", run: moveCompletionSelection(false) },
+      { key: "Escape", run: closeCompletion },
+      { key: "Ctrl-Space", run: startCompletion },
+      ...closeBracketsKeymap,
+      ...defaultKeymap,
+      ...historyKeymap,
+    ]),
+    // Enter stays a new line: an alias at the end of a line must not become the keyword that begins like it.
+    autocompletion({ override: [complete], icons: false, defaultKeymap: false, interactionDelay: 0 }),
+    PostgreSQL.language,
+    syntaxHighlighting(classHighlighter),
+    placeholder("select …    Tab takes a suggestion, Ctrl+Enter runs"),
+    lineNumbers(),
+    history(),
+    bracketMatching(),
+    closeBrackets(),
+    highlightSpecialChars(),
+    errorMark,
+  ],
+});

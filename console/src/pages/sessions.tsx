@@ -1,0 +1,215 @@
+import { useState } from "preact/hooks";
+import { age, contains } from "../lib/format";
+import { type Action, useAction, useRows } from "../lib/hooks";
+import { Badge, Card, Check, Empty, Pending, Progress, Search } from "../parts/basics";
+import { confirmAndRun } from "../parts/dialog";
+import { figure, filtered, List } from "../parts/list";
+
+interface Activity {
+  now: number;
+  pid: number;
+  usename: string;
+  datname: string;
+  application_name: string;
+  client_addr: string | null;
+  state: string | null;
+  wait_event_type: string | null;
+  query: string | null;
+  xact_start: number | null;
+  state_change: number | null;
+}
+
+/** A transaction of typed C++ code has no pid. */
+interface Wait {
+  now: number;
+  pid: number | null;
+  usename: string | null;
+  query: string | null;
+  waiting_since: number;
+  lock: string;
+  blocking_pid: number | null;
+  blocking_usename: string | null;
+  blocking_state: string | null;
+  blocking_query: string | null;
+  blocking_xact_start: number | null;
+}
+
+interface Branch {
+  wait: Wait;
+  behind: Branch[];
+}
+
+/** Each waiter once, as near to the blocker as it can be: in a queue, everybody waits for all who are ahead. */
+function waitersOf(blocker: number | null, waits: Wait[], seen = new Set([blocker])): Branch[] {
+  const direct = waits.filter(({ pid, blocking_pid }) => blocking_pid === blocker && !seen.has(pid) && seen.add(pid));
+  return direct.map((wait) => ({ wait, behind: waitersOf(wait.pid, waits, seen) }));
+}
+
+const nameOf = (pid: number | null, user: string | null) =>
+  pid === null ? "The embedding program" : `Session ${pid} of ${user}`;
+
+function Controls({ pid, isActive, action }: { pid: number | null; isActive: boolean; action: Action }) {
+  if (pid === null) return null;
+  const cancel = () =>
+    action.run((session) =>
+      session.result(`select pg_catalog.pg_cancel_backend(${pid})`).then(() => `The statement of session ${pid} is cancelled.`),
+    );
+  const end = () =>
+    confirmAndRun(
+      action,
+      {
+        title: `End session ${pid}?`,
+        text: "Its transaction is rolled back, and its client loses the connection.",
+        sql: `select pg_catalog.pg_terminate_backend(${pid})`,
+        verb: "End session",
+      },
+      `Session ${pid} is ended.`,
+    );
+  return (
+    <span class="row end">
+      {isActive && (
+        <button type="button" class="small" aria-label={`Cancel the statement of session ${pid}`} onClick={cancel}>
+          Cancel
+        </button>
+      )}
+      <button type="button" class="small" aria-label={`End session ${pid}`} onClick={end}>
+        End
+      </button>
+    </span>
+  );
+}
+
+function Waiters({ branches, action }: { branches: Branch[]; action: Action }) {
+  if (branches.length === 0) return null;
+  return (
+    <ul>
+      {branches.map(({ wait, behind }) => (
+        <li key={wait.pid}>
+          <div class="row">
+            <Badge tone="warn">waits</Badge>
+            <strong>{nameOf(wait.pid, wait.usename)}</strong>
+            <span class="grow muted">
+              {age(wait.now - wait.waiting_since)} for {wait.lock}
+            </span>
+            <Controls pid={wait.pid} isActive action={action} />
+          </div>
+          <span class="sql">{wait.query}</span>
+          <Waiters branches={behind} action={action} />
+        </li>
+      ))}
+    </ul>
+  );
+}
+
+function Blockers({ action }: { action: Action }) {
+  const loaded = useRows<Wait>("select now(), * from phantom.blocking order by waiting_since", { everySeconds: 2 });
+  const waits = loaded.rows;
+  if (!waits) return <Pending of={loaded} />;
+  if (waits.length === 0) return <Empty>Nobody waits for a lock.</Empty>;
+  const blockers = [...new Map(waits.map((wait) => [wait.blocking_pid, wait])).values()];
+  const roots = blockers.filter(({ blocking_pid }) => blocking_pid === null || !waits.some(({ pid }) => pid === blocking_pid));
+  // In a deadlock that is not yet broken, everybody waits.
+  return (
+    <ul class="blockers">
+      {(roots.length ? roots : blockers).map((root) => (
+        <li key={root.blocking_pid}>
+          <div class="row">
+            <Badge tone="bad">blocks</Badge>
+            <strong>{nameOf(root.blocking_pid, root.blocking_usename)}</strong>
+            <span class="grow muted">
+              {root.blocking_state}
+              {root.blocking_xact_start && `, begun ${age(root.now - root.blocking_xact_start)} ago`}
+            </span>
+            <Controls pid={root.blocking_pid} isActive={root.blocking_state === "active"} action={action} />
+          </div>
+          <span class="sql">{root.blocking_query}</span>
+          <Waiters branches={waitersOf(root.blocking_pid, waits)} action={action} />
+        </li>
+      ))}
+    </ul>
+  );
+}
+
+function State({ state, wait_event_type: wait }: Activity) {
+  if (state === "active") return <Badge tone={wait ? "warn" : "good"}>{wait ? `waits: ${wait}` : state}</Badge>;
+  return <Badge tone={state?.startsWith("idle in") ? "warn" : undefined}>{state ?? "hidden"}</Badge>;
+}
+
+export function Sessions() {
+  const action = useAction();
+  const [search, setSearch] = useState("");
+  const [showsIdle, setShowsIdle] = useState(true);
+  const sessions = useRows<Activity>(
+    "select now(), * from pg_catalog.pg_stat_activity where pid <> pg_backend_pid() order by pid",
+    { everySeconds: 2 },
+  );
+  const shown = filtered(
+    sessions,
+    (row) =>
+      (showsIdle || row.state !== "idle") &&
+      contains([row.pid, row.usename, row.datname, row.application_name, row.query].join(" "), search),
+  );
+  return (
+    <>
+      <Progress of={action} />
+      <Card title="Who waits for whom">
+        <Blockers action={action} />
+      </Card>
+      <Card
+        title="Other sessions"
+        tools={
+          <>
+            <Check label="Idle ones" value={showsIdle} onChange={setShowsIdle} />
+            <Search label="Filter sessions" value={search} onChange={setSearch} />
+          </>
+        }
+      >
+        <List
+          of={shown}
+          id={(row) => row.pid}
+          empty="There is no such session."
+          fields={[
+            { title: "Session", value: (row) => row.pid },
+            {
+              title: "User",
+              value: (row) => row.usename,
+              show: (row) => (
+                <>
+                  {row.usename}
+                  <small>in {row.datname}</small>
+                </>
+              ),
+            },
+            {
+              title: "Client",
+              value: (row) => row.application_name,
+              show: (row) => (
+                <>
+                  {row.application_name}
+                  <small>{row.client_addr}</small>
+                </>
+              ),
+            },
+            { title: "State", value: (row) => row.state, show: (row) => <State {...row} /> },
+            figure("For", (row) => row.state_change && row.now - row.state_change, age),
+            figure("Transaction", (row) => row.xact_start && row.now - row.xact_start, age),
+            {
+              title: "Last statement",
+              kind: "wide",
+              show: ({ query }) => (
+                <span class="sql" title={query ?? ""}>
+                  {query}
+                </span>
+              ),
+            },
+            {
+              title: "Actions",
+              kind: "number",
+              show: (row) => <Controls pid={row.pid} isActive={row.state === "active"} action={action} />,
+            },
+          ]}
+        />
+      </Card>
+    </>
+  );
+}

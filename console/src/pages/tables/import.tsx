@@ -1,0 +1,121 @@
+import { useState } from "preact/hooks";
+import type { Cell, Column, Session } from "../../lib/api";
+import type { Table } from "../../lib/catalog";
+import { plural } from "../../lib/format";
+import { useAction } from "../../lib/hooks";
+import { go } from "../../lib/route";
+import { Form, Progress } from "../../parts/basics";
+import { Buttons, Dialog } from "../../parts/dialog";
+import { Grid } from "../../parts/grid";
+
+interface Layout {
+  table: string;
+  create: string;
+  summary: string;
+  rows: number;
+  columns: Column[];
+  first_rows: Cell[][];
+  notes: string[];
+}
+interface Request {
+  file?: File;
+  table: string;
+  options: string;
+}
+
+async function upload(session: Session, { file, table, options }: Request, more: Record<string, string>): Promise<Layout> {
+  if (!file) throw new Error("Choose a file.");
+  if (file.size > 256 << 20) throw new Error("The console takes files up to 256 MB. Import this one with phantomsql.");
+  const query = new URLSearchParams({ file: file.name, table, ...more });
+  for (const [, name = "", quoted, plain = ""] of options.matchAll(/([^\s=]+)=?(?:'([^']*)'|(\S*))/g))
+    query.append(name, quoted ?? plain);
+  return JSON.parse(await session.send(`import?${query}`, file));
+}
+
+/** Nothing is loaded before the user has seen how the file is read. */
+export function Import({ into, onClose }: { into?: Table; onClose(): void }) {
+  const [request, setRequest] = useState<Request>({ table: into?.name ?? "", options: "" });
+  const [seen, setSeen] = useState<{ request: Request; layout: Layout }>();
+  const action = useAction();
+  const layout = seen?.request === request ? seen.layout : undefined;
+  const schema = into?.schema ?? "";
+  const preview = (next: Request) =>
+    action.run(async (session) => {
+      setRequest(next);
+      setSeen({ request: next, layout: await upload(session, next, { schema, preview: "" }) });
+      return "";
+    });
+  const load = () =>
+    action.run(async (session) => {
+      const { table, rows } = await upload(session, request, { schema });
+      const [target] = await session.rows<{ name: string }>(
+        "select relnamespace::regnamespace::text || '.' || pg_catalog.quote_ident(relname) as name from pg_catalog.pg_class where oid = $1::text::regclass",
+        [table],
+      );
+      onClose();
+      go("tables", { table: target?.name ?? table });
+      return `${plural(rows, "row")} imported.`;
+    });
+  function cancel() {
+    action.cancel();
+    onClose();
+  }
+  return (
+    <Dialog title={into ? `Import into ${into.label}` : "Import a file"} onClose={cancel}>
+      <Form onSubmit={() => (layout ? load() : preview(request))}>
+        <label>
+          CSV or JSON file{" "}
+          <input type="file" required onChange={(event) => preview({ ...request, file: event.currentTarget.files?.[0] })} />
+        </label>
+        <div class="row">
+          {!into && (
+            <label class="grow">
+              Table{" "}
+              <input
+                placeholder={layout?.table ?? "named after the file"}
+                value={request.table}
+                onInput={(event) => setRequest({ ...request, table: event.currentTarget.value })}
+              />
+            </label>
+          )}
+          <label class="grow">
+            Options{" "}
+            <input
+              placeholder="detected; or dates=dmy decimal=comma skip=2"
+              value={request.options}
+              onInput={(event) => setRequest({ ...request, options: event.currentTarget.value })}
+            />
+          </label>
+        </div>
+        {layout && (
+          <>
+            <p>
+              <strong>{layout.summary}</strong>
+            </p>
+            {layout.notes.length > 0 && (
+              <div class="note warn">
+                {layout.notes.map((note) => (
+                  <p key={note}>{note}</p>
+                ))}
+              </div>
+            )}
+            <div class="card">
+              <Grid label="First rows" columns={layout.columns} rows={layout.first_rows} />
+            </div>
+            {layout.create ? (
+              <pre>{layout.create}</pre>
+            ) : (
+              <p class="note">The table {layout.table} exists. The rows are added to it.</p>
+            )}
+          </>
+        )}
+        <Progress of={action} />
+        <Buttons onCancel={cancel}>
+          <button type="submit" class="primary" disabled={action.isBusy}>
+            {layout ? `Import ${plural(layout.rows, "row")}` : "Preview"}
+          </button>
+        </Buttons>
+      </Form>
+    </Dialog>
+  );
+}

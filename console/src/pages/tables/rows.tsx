@@ -1,0 +1,169 @@
+import { useEffect, useState } from "preact/hooks";
+import { hasEnded, type Result } from "../../lib/api";
+import type { Table, TableColumn } from "../../lib/catalog";
+import { count, plural } from "../../lib/format";
+import { changes, useSession } from "../../lib/hooks";
+import { openInEditor } from "../../lib/notebook";
+import { Empty, Form, Pending } from "../../parts/basics";
+import { Grid } from "../../parts/grid";
+import type { Order } from "../../parts/list";
+import { EditCell, NewRow, Review } from "./edit-dialogs";
+import { discardEdits, type Edit, editsOf, setEdit } from "./edits";
+
+const pageRows = 200;
+
+function selectSql(table: Table, columns: TableColumn[], filter: string, order?: Order): string {
+  const first = columns.filter(({ name }) => name === order?.by).map(({ sql }) => (order?.descends ? `${sql} desc` : sql));
+  const keys = [...first, ...columns.filter((column) => column.is_key).map(({ sql }) => sql)].join(", ");
+  return [
+    `select ${columns.map(({ sql }) => sql).join(", ")}`,
+    `from ${table.sql}`,
+    filter && `where ${filter}`,
+    keys && `order by ${keys}`,
+  ]
+    .filter(Boolean)
+    .join("\n");
+}
+
+/** Sent as a prepared statement, so a filter cannot hold a second statement. */
+function useResult(sql: string): { result?: Result; error?: unknown } {
+  const session = useSession("tables");
+  const [state, setState] = useState<{ sql?: string; result?: Result; error?: unknown }>({});
+  useEffect(() => {
+    let isCurrent = true;
+    const read = async () => (isCurrent ? session.result(sql, []) : undefined);
+    session
+      .cancel()
+      .then(read)
+      .catch((error) => (hasEnded(error) ? read() : Promise.reject(error)))
+      .then(
+        (result) => isCurrent && setState({ sql, result }),
+        (error) => isCurrent && setState({ sql, error }),
+      );
+    return () => {
+      isCurrent = false;
+    };
+  }, [session, sql, changes.value]);
+  return state.sql === sql ? state : {};
+}
+
+/** New rows, then those that were read, each with its key and with what was done to it. */
+function linesOf(table: Table, columns: TableColumn[], result?: Result): [string, Edit][] {
+  const edits = editsOf(table);
+  const stored = (result?.rows ?? []).slice(0, pageRows).map((row): [string, Edit] => {
+    const key = JSON.stringify(row.filter((_, i) => columns[i]?.is_key));
+    return [key, edits.get(key) ?? { old: new Map(columns.map(({ name }, i) => [name, row[i] ?? null])), changed: new Map() }];
+  });
+  return [...[...edits].filter(([, edit]) => !edit.old), ...stored];
+}
+
+export function Rows({ table, columns }: { table: Table; columns: TableColumn[] }) {
+  const [view, setView] = useState<{ filter: string; order?: Order; offset: number }>({ filter: "", offset: 0 });
+  const [selected, setSelected] = useState(0);
+  const [dialog, setDialog] = useState<"new" | "review" | TableColumn>();
+  const { filter, order, offset } = view;
+  const sql = selectSql(table, columns, filter, order);
+  const { result, error } = useResult(`${sql}\nlimit ${pageRows + 1} offset ${offset}`);
+  const lines = linesOf(table, columns, result);
+  const cells = lines.map(([, { old, changed }]) => columns.map(({ name }) => (changed.has(name) ? changed : old)?.get(name)));
+  const [key = "", edit] = lines[selected] ?? [];
+  const isEditable = table.kind === "r" && columns.some((column) => column.is_key);
+  const pending = editsOf(table).size;
+  const fetched = result?.rows.length ?? 0;
+  const close = () => setDialog(undefined);
+
+  function show(change: Partial<typeof view>) {
+    setView({ ...view, offset: 0, ...change });
+  }
+  function markOf(row: number, column: number) {
+    const line = lines[row]?.[1];
+    if (line?.isDeleted) return "deleted";
+    return !line?.old || line.changed.has(columns[column]?.name ?? "") ? "changed" : undefined;
+  }
+
+  return (
+    <>
+      <Form
+        class="row padded"
+        onSubmit={(field) => {
+          show({ filter: field("filter").trim() });
+          changes.value++;
+        }}
+      >
+        <label class="row grow">
+          <code>where</code>
+          <input class="grow mono" name="filter" autocomplete="off" placeholder={`${columns[0]?.sql} is not null`} />
+        </label>
+        <button type="submit">Show</button>
+        {table.kind === "r" && (
+          <button type="button" onClick={() => setDialog("new")}>
+            Add row
+          </button>
+        )}
+        {isEditable && (
+          <button
+            type="button"
+            disabled={!edit}
+            onClick={() => edit && setEdit(table, key, { ...edit, isDeleted: !edit.isDeleted })}
+          >
+            {edit?.isDeleted ? "Keep row" : "Delete row"}
+          </button>
+        )}
+      </Form>
+      {!result?.columns ? (
+        <Pending of={{ error }} />
+      ) : lines.length === 0 ? (
+        <Empty>No rows.</Empty>
+      ) : (
+        <Grid
+          label={`Rows of ${table.label}`}
+          columns={result.columns}
+          rows={cells}
+          order={order}
+          markOf={markOf}
+          onSelect={setSelected}
+          onSort={(by) => show({ order: { by, descends: order?.by === by && !order.descends } })}
+          onOpen={isEditable ? (_, column) => setDialog(columns[column]) : undefined}
+        />
+      )}
+      <div class="row toolbar">
+        <button type="button" disabled={offset === 0} onClick={() => show({ offset: offset - pageRows })}>
+          Previous
+        </button>
+        <button type="button" disabled={fetched <= pageRows} onClick={() => show({ offset: offset + pageRows })}>
+          Next
+        </button>
+        <span class="grow muted">
+          {fetched > 0 && `Rows ${count(offset + 1)} to ${count(offset + Math.min(fetched, pageRows))}. `}
+          {isEditable ? "Enter or a double click edits a cell." : "Editing needs a primary key."}
+        </span>
+        {pending === 0 ? (
+          <button type="button" onClick={() => openInEditor(sql)}>
+            Open in the editor
+          </button>
+        ) : (
+          <>
+            <button type="button" onClick={() => discardEdits(table)}>
+              Discard
+            </button>
+            <button type="button" class="primary" onClick={() => setDialog("review")}>
+              Review {plural(pending, "change")}
+            </button>
+          </>
+        )}
+      </div>
+      {dialog === "new" && (
+        <NewRow columns={columns} onClose={close} onAdd={(changed) => setEdit(table, `new ${performance.now()}`, { changed })} />
+      )}
+      {dialog === "review" && <Review table={table} columns={columns} onClose={close} />}
+      {typeof dialog === "object" && edit && (
+        <EditCell
+          column={dialog}
+          value={cells[selected]?.[columns.indexOf(dialog)]}
+          onClose={close}
+          onChange={(value) => setEdit(table, key, { ...edit, changed: new Map(edit.changed).set(dialog.name, value) })}
+        />
+      )}
+    </>
+  );
+}

@@ -1,0 +1,223 @@
+# promtool test rules phantomdb.rules.test.yml
+rule_files:
+  - phantomdb.rules.yml
+
+tests:
+  - interval: 1m
+    input_series:
+      - series: up{job="phantomdb", instance="db1"}
+        values: 1+0x4 0+0x9
+    alert_rule_test:
+      - {alertname: PhantomDBDown, eval_time: 5m, exp_alerts: []}
+      - alertname: PhantomDBDown
+        eval_time: 7m
+        exp_alerts:
+          - exp_labels: {severity: critical, job: phantomdb, instance: db1}
+            exp_annotations:
+              summary: db1 does not answer
+              description: See whether phantomd runs, and what /ready and its log say.
+
+  - interval: 1m
+    input_series:
+      - series: phantomdb_cluster_has_leader{job="phantomdb", instance="db1"}
+        values: 1 0 1 1 0+0x9
+    alert_rule_test:
+      - {alertname: PhantomDBNoLeader, eval_time: 1m, exp_alerts: []}
+      - alertname: PhantomDBNoLeader
+        eval_time: 6m
+        exp_alerts:
+          - exp_labels: {severity: critical, job: phantomdb, instance: db1}
+            exp_annotations:
+              summary: db1 knows of no leader
+              description: Writes fail until most nodes reach each other. See phantom.cluster.
+
+  - interval: 1m
+    input_series:
+      - series: phantomdb_cluster_leader{job="phantomdb", instance="db1"}
+        values: 1+0x20
+      - series: phantomdb_cluster_reachable{job="phantomdb", instance="db1", node="2"}
+        values: 1+0x4 0+0x4 1+0x10
+      - series: phantomdb_cluster_lag_entries{job="phantomdb", instance="db1", node="2"}
+        values: 9000+0x9 20000+0x10
+    alert_rule_test:
+      - {alertname: PhantomDBNodeBehind, eval_time: 4m, exp_alerts: []}
+      - alertname: PhantomDBNodeBehind
+        eval_time: 8m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: phantomdb, instance: db1, node: 2}
+            exp_annotations:
+              summary: db1 leads, and node 2 is unreachable or far behind
+              description: Start that node, or look at its disk and network.
+      - alertname: PhantomDBNodeBehind
+        eval_time: 15m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: phantomdb, instance: db1, node: 2}
+            exp_annotations:
+              summary: db1 leads, and node 2 is unreachable or far behind
+              description: Start that node, or look at its disk and network.
+
+  - interval: 1m
+    input_series:
+      - series: phantomdb_writes_refused{job="phantomdb", instance="db1"}
+        values: 0+0x4 1+0x4
+    alert_rule_test:
+      - {alertname: PhantomDBWritesRefused, eval_time: 4m, exp_alerts: []}
+      - alertname: PhantomDBWritesRefused
+        eval_time: 5m
+        exp_alerts:
+          - exp_labels: {severity: critical, job: phantomdb, instance: db1}
+            exp_annotations:
+              summary: db1 refuses writes
+              description: Make room on its disk. Writing then goes on by itself.
+
+  - interval: 1m
+    input_series:
+      - series: phantomdb_background_failures{job="phantomdb", instance="db1", task="checkpoint"}
+        values: 0+0x4 1+30x4
+    alert_rule_test:
+      - {alertname: PhantomDBBackgroundTaskFails, eval_time: 5m, exp_alerts: []}
+      - alertname: PhantomDBBackgroundTaskFails
+        eval_time: 7m
+        exp_alerts:
+          - exp_labels: {severity: critical, job: phantomdb, instance: db1, task: checkpoint}
+            exp_annotations:
+              summary: db1 fails at its checkpoint
+              description: The log has the cause, as "background task failed".
+
+  - interval: 1m
+    input_series:
+      - series: phantomdb_disk_free_bytes{job="phantomdb", instance="db1"}
+        values: 360000-1000x180
+    alert_rule_test:
+      - {alertname: PhantomDBDiskFillsUp, eval_time: 100m, exp_alerts: []}
+      - alertname: PhantomDBDiskFillsUp
+        eval_time: 140m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: phantomdb, instance: db1}
+            exp_annotations:
+              summary: db1 will have a full disk within 4 hours
+              description: Make room, or find what grows.
+
+  - interval: 1m
+    input_series:
+      - series: phantomdb_sessions{job="phantomdb", instance="db1", wait="client"}
+        values: 70+0x9
+      - series: phantomdb_sessions{job="phantomdb", instance="db1", wait="none"}
+        values: 10+0x4 11+0x4
+      - series: pg_settings_max_connections{job="phantomdb", instance="db1"}
+        values: 100+0x9
+    alert_rule_test:
+      - {alertname: PhantomDBManyConnections, eval_time: 4m, exp_alerts: []}
+      - alertname: PhantomDBManyConnections
+        eval_time: 8m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: phantomdb, instance: db1}
+            exp_annotations:
+              summary: db1 has over 80 % of its connections taken
+              description: Look for a leak in pg_stat_activity, shrink the pools, or raise max_connections.
+
+  - interval: 1m
+    input_series:
+      - series: phantomdb_lock_wait_seconds{job="phantomdb", instance="db1"}
+        values: 0 29 89
+    alert_rule_test:
+      - {alertname: PhantomDBLongLockWait, eval_time: 1m, exp_alerts: []}
+      - alertname: PhantomDBLongLockWait
+        eval_time: 2m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: phantomdb, instance: db1}
+            exp_annotations:
+              summary: db1 has a session that has waited over 30 seconds for a lock
+              description: phantom.blocking names who is in the way.
+
+  - interval: 1m
+    input_series:
+      - series: phantomdb_idle_transaction_seconds{job="phantomdb", instance="db1"}
+        values: 0+60x12
+    alert_rule_test:
+      - {alertname: PhantomDBIdleTransaction, eval_time: 9m, exp_alerts: []}
+      - alertname: PhantomDBIdleTransaction
+        eval_time: 11m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: phantomdb, instance: db1}
+            exp_annotations:
+              summary: db1 has a transaction that has been idle for 10 minutes
+              description: End its session, and set idle_in_transaction_session_timeout.
+
+  - interval: 1m
+    input_series:
+      - series: phantomdb_deadlocks_total{job="phantomdb", instance="db1"}
+        values: 3+0x4 4+0x12
+    alert_rule_test:
+      - {alertname: PhantomDBDeadlocks, eval_time: 4m, exp_alerts: []}
+      - {alertname: PhantomDBDeadlocks, eval_time: 12m, exp_alerts: []}
+      - alertname: PhantomDBDeadlocks
+        eval_time: 6m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: phantomdb, instance: db1}
+            exp_annotations:
+              summary: db1 had a deadlock
+              description: Have transactions take their locks in the same order.
+
+  - interval: 5m
+    input_series:
+      - series: phantomdb_statement_duration_seconds_bucket{job="phantomdb", instance="db1", le="0.05"}
+        values: 0+100x294 29400+0x12
+      - series: phantomdb_statement_duration_seconds_bucket{job="phantomdb", instance="db1", le="1"}
+        values: 0+100x307
+      - series: phantomdb_statement_duration_seconds_bucket{job="phantomdb", instance="db1", le="+Inf"}
+        values: 0+100x307
+    alert_rule_test:
+      - {alertname: PhantomDBSlowerThanYesterday, eval_time: 24h25m, exp_alerts: []}
+      - alertname: PhantomDBSlowerThanYesterday
+        eval_time: 25h
+        exp_alerts:
+          - exp_labels: {severity: warning, job: phantomdb, instance: db1}
+            exp_annotations:
+              summary: db1 is three times slower than yesterday at p99
+              description: See phantom.statements and phantom.index_advice.
+
+  - interval: 5m
+    input_series:
+      - series: phantomdb_last_backup_timestamp_seconds{job="phantomdb", instance="db1"}
+        values: 0+0x315 94700+0x5
+      - series: pg_postmaster_start_time_seconds{job="phantomdb", instance="db1"}
+        values: 1+0x321
+    alert_rule_test:
+      - {alertname: PhantomDBNoRecentBackup, eval_time: 25h, exp_alerts: []}
+      - {alertname: PhantomDBNoRecentBackup, eval_time: 26h30m, exp_alerts: []}
+      - alertname: PhantomDBNoRecentBackup
+        eval_time: 26h10m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: phantomdb}
+            exp_annotations:
+              summary: phantomdb has had no backup on any node for 26 hours
+              description: Take one with phantomdb_backup().
+
+  - interval: 1m
+    input_series:
+      - series: phantomdb_certificate_expiry_timestamp_seconds{job="phantomdb", instance="db1"}
+        values: 1209900+0x9
+    alert_rule_test:
+      - {alertname: PhantomDBCertificateExpires, eval_time: 4m, exp_alerts: []}
+      - alertname: PhantomDBCertificateExpires
+        eval_time: 6m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: phantomdb, instance: db1}
+            exp_annotations:
+              summary: db1 has a TLS certificate that ends within 14 days
+              description: Renew it and start the server again.
+
+  - interval: 1m
+    input_series:
+      - series: phantomdb_audit_log_failing{job="phantomdb", instance="db1"}
+        values: 0+0x4 1+0x4
+    alert_rule_test:
+      - {alertname: PhantomDBAuditLogFails, eval_time: 4m, exp_alerts: []}
+      - alertname: PhantomDBAuditLogFails
+        eval_time: 5m
+        exp_alerts:
+          - exp_labels: {severity: critical, job: phantomdb, instance: db1}
+            exp_annotations:
+              summary: db1 cannot write its audit log
+              description: Look at the room and the permissions of the data directory.

@@ -1,0 +1,120 @@
+# The alerts of phantom.alerts for Prometheus, and one for a server that does not answer.
+groups:
+  - name: phantomdb
+    rules:
+      - record: instance:phantomdb_statement_duration_seconds:p99_15m
+        expr: histogram_quantile(0.99, sum without (kind) (rate(phantomdb_statement_duration_seconds_bucket[15m])))
+
+      - alert: PhantomDBDown
+        expr: up{job=~"phantomdb.*"} == 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} does not answer"
+          description: See whether phantomd runs, and what /ready and its log say.
+
+      - alert: PhantomDBNoLeader
+        expr: phantomdb_cluster_has_leader == 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} knows of no leader"
+          description: Writes fail until most nodes reach each other. See phantom.cluster.
+
+      - alert: PhantomDBNodeBehind
+        expr: |
+          (phantomdb_cluster_reachable == 0 or phantomdb_cluster_lag_entries > 10000)
+          and on (job, instance) phantomdb_cluster_leader == 1
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} leads, and node {{ $labels.node }} is unreachable or far behind"
+          description: Start that node, or look at its disk and network.
+
+      - alert: PhantomDBWritesRefused
+        expr: phantomdb_writes_refused == 1
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} refuses writes"
+          description: Make room on its disk. Writing then goes on by itself.
+
+      - alert: PhantomDBBackgroundTaskFails
+        expr: phantomdb_background_failures > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} fails at its {{ $labels.task }}"
+          description: The log has the cause, as "background task failed".
+
+      - alert: PhantomDBDiskFillsUp
+        expr: predict_linear(phantomdb_disk_free_bytes[1h], 4 * 3600) < 0
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} will have a full disk within 4 hours"
+          description: Make room, or find what grows.
+
+      - alert: PhantomDBManyConnections
+        expr: sum without (wait) (phantomdb_sessions) > 0.8 * pg_settings_max_connections
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} has over 80 % of its connections taken"
+          description: Look for a leak in pg_stat_activity, shrink the pools, or raise max_connections.
+
+      - alert: PhantomDBLongLockWait
+        expr: phantomdb_lock_wait_seconds > 30
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} has a session that has waited over 30 seconds for a lock"
+          description: phantom.blocking names who is in the way.
+
+      - alert: PhantomDBIdleTransaction
+        expr: phantomdb_idle_transaction_seconds > 600
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} has a transaction that has been idle for 10 minutes"
+          description: End its session, and set idle_in_transaction_session_timeout.
+
+      - alert: PhantomDBDeadlocks
+        expr: increase(phantomdb_deadlocks_total[5m]) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} had a deadlock"
+          description: Have transactions take their locks in the same order.
+
+      - alert: PhantomDBSlowerThanYesterday
+        expr: |
+          instance:phantomdb_statement_duration_seconds:p99_15m > 0.01
+          and instance:phantomdb_statement_duration_seconds:p99_15m
+            > 3 * instance:phantomdb_statement_duration_seconds:p99_15m offset 1d
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} is three times slower than yesterday at p99"
+          description: See phantom.statements and phantom.index_advice.
+
+      - alert: PhantomDBNoRecentBackup
+        expr: |
+          time() - (
+            max by (job) (phantomdb_last_backup_timestamp_seconds) > 0
+            or min by (job) (pg_postmaster_start_time_seconds and phantomdb_last_backup_timestamp_seconds)
+          ) > 26 * 3600
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.job }} has had no backup on any node for 26 hours"
+          description: Take one with phantomdb_backup().
+
+      - alert: PhantomDBCertificateExpires
+        expr: phantomdb_certificate_expiry_timestamp_seconds - time() < 14 * 86400
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} has a TLS certificate that ends within 14 days"
+          description: Renew it and start the server again.
+
+      - alert: PhantomDBAuditLogFails
+        expr: phantomdb_audit_log_failing == 1
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} cannot write its audit log"
+          description: Look at the room and the permissions of the data directory.

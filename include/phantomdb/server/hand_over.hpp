@@ -1,0 +1,43 @@
+/// @file Defines `hand_over`: a leader that is about to stop lets another node lead, so that nobody waits for an election timeout.
+#pragma once
+
+#include <phantomdb/cluster/replica.hpp>
+#include <phantomdb/server/event_log.hpp>
+
+#include <chrono>
+#include <thread>
+
+namespace phantomdb::server {
+
+/// The reachable voter that has most of the log; nobody where this node does not lead.
+inline cluster::node_id best_successor(cluster::replica_status const& status) {
+    if (status.leader != status.self) return raft::nobody;
+    cluster::member_status const* best = nullptr;
+    for (auto const& member : status.members) {
+        if (member.is_self || !member.is_voter || !member.is_reachable) continue;
+        if (best == nullptr || member.replicated > best->replicated) best = &member;
+    }
+    return best ? best->node : raft::nobody;
+}
+
+/// Blocks until another node leads, for about two seconds at most. A failure is only logged: the others elect as after a crash.
+inline void hand_over(cluster::replica& replica, event_log& log) {
+    auto const successor = best_successor(replica.status());
+    if (successor == raft::nobody) return;
+    std::string problem = "no other node took over in time";
+    try {
+        replica.transfer_leadership(successor);
+        auto const until = std::chrono::steady_clock::now() + std::chrono::seconds(2);
+        while (std::chrono::steady_clock::now() < until) {
+            auto const leader = replica.leader();
+            if (leader.node != raft::nobody && !leader.is_self)
+                return log.write(log_level::info, "leadership handed over", {{"node", leader.node}});
+            std::this_thread::sleep_for(std::chrono::milliseconds(2));
+        }
+    } catch (error const& failure) {
+        problem = failure.message;
+    }
+    log.write(log_level::warning, "leadership not handed over", {{"node", successor}, {"message", problem}});
+}
+
+}  // namespace phantomdb::server

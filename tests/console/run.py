@@ -1,0 +1,46 @@
+"""Runs one test of console/tests in a copy of console/, where its packages stay for the next run.
+
+run.py fresh|http|prometheus|browser BUILD_FOLDER      ends with 77 where the machine lacks what the test needs
+"""
+
+from __future__ import annotations
+
+import os
+import pathlib
+import shutil
+import subprocess
+import sys
+
+PROJECT = pathlib.Path(__file__).resolve().parents[2]
+sys.path.insert(0, str(PROJECT / "tests" / "drivers"))
+
+import toolchains  # noqa: E402
+
+CHROMIUM = os.environ.get("CHROMIUM", "chromium")
+PROGRAMS = {"fresh": [], "http": ["openssl"], "prometheus": ["prometheus", "promtool"], "browser": [CHROMIUM]}
+
+
+def main() -> int:
+    name, build = sys.argv[1], pathlib.Path(sys.argv[2]).resolve()
+    work = build / "console"
+    for folder in ("src", "tests", "dist"):
+        shutil.rmtree(work / folder, ignore_errors=True)
+    shutil.copytree(PROJECT / "console", work, ignore=shutil.ignore_patterns("node_modules"), dirs_exist_ok=True)
+    try:
+        toolchains.need("node", *PROGRAMS[name])
+        if name in ("fresh", "browser"):
+            toolchains.node(work, "package.json")
+    except toolchains.Missing as problem:
+        print(f"skipped: {problem}")
+        return 77
+    environment = {
+        "PHANTOMD": str(build / "phantomd"),
+        "OBSERVABILITY": str(PROJECT / "deploy" / "observability"),
+        "CHROMIUM": shutil.which(CHROMIUM) or "",
+    }
+    command = ["node", "--test-reporter=spec", *sys.argv[3:], f"tests/{name}.js"]
+    return subprocess.run(command, cwd=work, env=os.environ | environment).returncode
+
+
+if __name__ == "__main__":
+    sys.exit(main())

@@ -1,0 +1,2 @@
+#include <phantomdb/server/http/channel.ipp>
+#include <phantomdb/server/http/port.ipp>
