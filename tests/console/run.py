@@ -20,6 +20,20 @@ CHROMIUM = os.environ.get("CHROMIUM", "chromium")
 PROGRAMS = {"fresh": [], "http": ["openssl"], "prometheus": ["prometheus", "promtool"], "browser": [CHROMIUM]}
 
 
+def unpack_prometheus(folder: pathlib.Path) -> None:
+    """Puts the distribution's programs on PATH. Installing their package would start a service that listens on all addresses."""
+    os.environ["PATH"] += os.pathsep + str(folder / "usr" / "bin")
+    for program in PROGRAMS["prometheus"]:  # newer releases have a package for each
+        if shutil.which(program):
+            continue
+        toolchains.need("apt-get", "dpkg-deb")
+        folder.mkdir(exist_ok=True)
+        toolchains.fetch(folder, ["apt-get", "download", "-qq", program])
+        for package in folder.glob("*.deb"):
+            subprocess.run(["dpkg-deb", "--extract", package, folder], check=True)
+            package.unlink()
+
+
 def main() -> int:
     name, build = sys.argv[1], pathlib.Path(sys.argv[2]).resolve()
     work = build / "console"
@@ -27,6 +41,8 @@ def main() -> int:
         shutil.rmtree(work / folder, ignore_errors=True)
     shutil.copytree(PROJECT / "console", work, ignore=shutil.ignore_patterns("node_modules"), dirs_exist_ok=True)
     try:
+        if name == "prometheus":
+            unpack_prometheus(build / "prometheus")
         toolchains.need("node", *PROGRAMS[name])
         if name in ("fresh", "browser"):
             toolchains.node(work, "package.json")

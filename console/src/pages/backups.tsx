@@ -49,7 +49,7 @@ export function Backups() {
         <Progress of={action} />
       </Card>
       <Card title="Backups taken">
-        <List
+        <List<Backup>
           of={backups}
           empty="No backup has been taken yet."
           fields={[

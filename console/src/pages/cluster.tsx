@@ -114,7 +114,7 @@ export function Cluster() {
       )}
       <Progress of={action} />
       <Card title="Nodes">
-        <List
+        <List<Member>
           of={loaded}
           id={(row) => row.node}
           empty=""

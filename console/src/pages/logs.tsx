@@ -10,17 +10,30 @@ interface Filter {
   everySeconds?: number;
 }
 
+interface LogEvent {
+  id: number;
+  at: number;
+  level: string;
+  event: string;
+  fields: Record<string, string> | null;
+}
+
+interface AuditEntry
+  extends Record<"action" | "outcome" | "usename" | "datname" | "client" | "statement" | "message", string | null> {
+  at: number;
+}
+
 const tones: Record<string, Tone> = { error: "bad", failed: "bad", warning: "warn", "rolled back": "warn" };
 
 function ServerLog({ search, kind, everySeconds }: Filter) {
-  const events = useRows<{ id: number; at: number; level: string; event: string; fields: Record<string, string> | null }>(
+  const events = useRows<LogEvent>(
     `select id, at, level, event, (select json_object_agg(key, value) from jsonb_each_text(fields)) as fields
      from (select * from phantom.log where level ~ $1 and strpos(lower(concat_ws(' ', event, message, fields)), lower($2)) > 0
            order by id desc limit 500) newest order by id desc`,
     { parameters: [kind, search], everySeconds },
   );
   return (
-    <List
+    <List<LogEvent>
       of={events}
       id={(row) => row.id}
       empty="There is no such event."
@@ -45,15 +58,13 @@ function ServerLog({ search, kind, everySeconds }: Filter) {
 }
 
 function AuditLog({ search, kind, everySeconds }: Filter) {
-  const entries = useRows<
-    { at: number } & Record<"action" | "outcome" | "usename" | "datname" | "client" | "statement" | "message", string | null>
-  >(
+  const entries = useRows<AuditEntry>(
     `select * from phantom.audit_log where kind ~ $1 and strpos(lower(concat_ws(' ', action, outcome, usename, client, statement)), lower($2)) > 0
      order by at desc limit 500`,
     { parameters: [kind, search], everySeconds: everySeconds && 10 },
   );
   return (
-    <List
+    <List<AuditEntry>
       of={entries}
       empty="There is no such entry."
       fields={[

@@ -40,8 +40,16 @@ const historySql = `select max(at) as at, ${charts
 const factsSql = `select now(), pg_postmaster_start_time() as started, pg_database_size(current_database()) as size,
   (select count(*) from pg_catalog.pg_stat_activity) as sessions, current_setting('max_connections') as allowed`;
 
+interface Sampled {
+  id: string;
+  query: string;
+  seconds: number;
+  waiting: number;
+  slow: number;
+}
+
 function Minute({ at, onClose }: { at: number; onClose(): void }) {
-  const statements = useRows<{ id: string; query: string; seconds: number; waiting: number; slow: number }>(
+  const statements = useRows<Sampled>(
     `select queryid::text as id, min(query) as query, sum(sampled) as seconds, count(wait_event) as waiting, sum(1 - sampled) as slow
      from (select at, queryid, query, wait_event, 1 as sampled from phantom.samples
            union all select at, queryid, query, null, 0 from phantom.slow_statements) seen
@@ -50,7 +58,7 @@ function Minute({ at, onClose }: { at: number; onClose(): void }) {
   );
   return (
     <Dialog title={`The minute around ${moment(at)}`} onClose={onClose}>
-      <List
+      <List<Sampled>
         of={statements}
         empty="No statement was seen running. Sessions are looked at once a second, and that is kept for an hour."
         fields={[

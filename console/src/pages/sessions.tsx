@@ -164,7 +164,7 @@ export function Sessions() {
           </>
         }
       >
-        <List
+        <List<Activity>
           of={shown}
           id={(row) => row.pid}
           empty="There is no such session."

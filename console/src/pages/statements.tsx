@@ -118,7 +118,7 @@ function AllStatements() {
           </>
         }
       >
-        <List
+        <List<Statement>
           of={filtered(statements, ({ query }) => contains(query, search))}
           empty="No such statement has run in this database."
           fields={[

@@ -43,7 +43,7 @@ export function List<Row>({
   id,
 }: {
   of: Loaded<Row>;
-  fields: NoInfer<Field<Row>>[];
+  fields: Field<Row>[];
   empty: string;
   id?(row: Row): string | number;
 }) {

@@ -18,6 +18,13 @@ export interface Use {
 export const usageSql = `select relid as oid, n_live_tup as rows, pg_table_size(relid) as size, pg_indexes_size(relid) as indexes,
   seq_scan, idx_scan, n_tup_ins + n_tup_upd + n_tup_del as written from pg_catalog.pg_stat_user_tables`;
 
+interface Definition {
+  kind: string;
+  name: string;
+  definition: string;
+  scans: number | null;
+}
+
 const partsSql = `select 'index' as kind, indexrelname::text as name, pg_get_indexdef(indexrelid) as definition, idx_scan as scans
   from pg_catalog.pg_stat_user_indexes where relid = $1
   union all select 'constraint', conname, pg_get_constraintdef(oid), null from pg_constraint where conrelid = $1
@@ -28,7 +35,7 @@ const partsSql = `select 'index' as kind, indexrelname::text as name, pg_get_ind
 export function Structure({ table, columns }: { table: Table; columns: TableColumn[] }) {
   const parameters = [table.oid];
   const use = useRows<Use>(`${usageSql} where relid = $1`, { parameters }).rows?.[0];
-  const parts = useRows<{ kind: string; name: string; definition: string; scans: number | null }>(partsSql, { parameters });
+  const parts = useRows<Definition>(partsSql, { parameters });
   return (
     <div class="stack padded">
       {use && (
@@ -80,7 +87,7 @@ export function Structure({ table, columns }: { table: Table; columns: TableColu
         />
       </Card>
       <Card title="Definitions">
-        <List
+        <List<Definition>
           of={parts}
           empty="It has no keys, indexes or triggers."
           fields={[
