@@ -1,5 +1,6 @@
 #include <phantomdb/server/http/service.hpp>
 #include <phantomdb/server/listener.hpp>
+#include <phantomdb/server/monitoring.hpp>
 #include <phantomdb/server/serve.hpp>
 #include <phantomdb/sql/scram_verifier.hpp>
 
@@ -35,6 +36,7 @@ struct running_server::state {
     server::event_log log;
     std::optional<server::tls_identity> identity;
     server::server_context context;
+    server::monitoring monitored{context, identity ? &*identity : nullptr};
     server::listener listener;
     server::http::service web;
     server::http::service::attachment attachment{web, context};
