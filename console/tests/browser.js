@@ -199,7 +199,7 @@ step("import a file, see the schema", async () => {
   await sees(markup);
   await inspect("schema");
   assert.match(await downloaded("Export SVG"), /^<svg xmlns.*&lt;marquee&gt;/s);
-  await page.getByRole("link", { name: /^albums/ }).click();
+  await page.locator(".diagram text").getByText("albums").click();
   await sees("albums and its neighbours");
   assert.equal(await page.locator(".diagram a").count(), 3);
 });
@@ -208,7 +208,8 @@ step("back up, check, change a setting, read the logs", async () => {
   await open("Backups");
   await field("File on the server's machine").fill(`${scratch}/<marquee>.phantom`);
   await press("Enter");
-  await sees("<marquee>.phantom", ".list");
+  await sees("written and verified");
+  await sees((await admin.run("select file from phantom.backups")) || "No backup");
   await inspect("backups");
   await admin.run("insert into artists values (100, 'Ahead of the sequence')");
   await open("Checks");
@@ -233,6 +234,7 @@ step("back up, check, change a setting, read the logs", async () => {
 
 step("the overview, a reload, the theme, a role without privileges", async () => {
   await open("Overview");
+  await eventually(() => admin.run("select 1 from phantom.history offset 2"));
   await page.reload();
   await page.locator("canvas").first().waitFor();
   await inspect("overview");

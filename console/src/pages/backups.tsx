@@ -2,7 +2,8 @@ import { useState } from "preact/hooks";
 import { copy } from "../lib/export";
 import { bytes, moment } from "../lib/format";
 import { useAction, useRows } from "../lib/hooks";
-import { Card, Form, Progress } from "../parts/basics";
+import { literal } from "../lib/sql";
+import { Card, Check, Form, Progress } from "../parts/basics";
 import { figure, List, time } from "../parts/list";
 
 interface Backup {
@@ -18,11 +19,16 @@ export function Backups() {
   const backups = useRows<Backup>("select * from phantom.backups order by finished desc");
   const action = useAction();
   const [typed, setTyped] = useState<string>();
-  const folder = backups.rows?.[0]?.file.replace(/[^/]*$/, "");
+  const [isIncremental, setIncremental] = useState(false);
+  const last = backups.rows?.[0]?.file;
+  const folder = last?.replace(/[^/]*$/, "");
   const file = typed ?? (folder ? `${folder}${moment(Date.now()).replace(/\D/g, "-")}.phantom` : "");
   const backUp = () =>
     action.run(async (session) => {
-      const [written] = await session.rows<{ size: number }>("select pg_catalog.phantomdb_backup($1) as size", [file]);
+      const files = isIncremental && last ? [file, last] : [file];
+      const [written] = await session.rows<{ size: number }>(
+        `select pg_catalog.phantomdb_backup(${files.map(literal).join(", ")}) as size`,
+      );
       setTyped(undefined);
       return `The backup is written and verified: ${bytes(written?.size)}.`;
     });
@@ -45,6 +51,13 @@ export function Backups() {
               Back up now
             </button>
           </div>
+          {last && (
+            <Check
+              label="Only what has changed since the last backup, which a restore then needs, too"
+              value={isIncremental}
+              onChange={setIncremental}
+            />
+          )}
         </Form>
         <Progress of={action} />
       </Card>
@@ -59,12 +72,11 @@ export function Backups() {
             figure("Size", (row) => row.bytes, bytes),
             {
               title: "Restore",
-              show: (row) =>
-                row.kind === "full" && (
-                  <button type="button" class="small" onClick={() => copy(restoreCommand(row.file))}>
-                    Copy the command
-                  </button>
-                ),
+              show: (row) => (
+                <button type="button" class="small" onClick={() => copy(restoreCommand(row.file))}>
+                  Copy the command
+                </button>
+              ),
             },
           ]}
         />

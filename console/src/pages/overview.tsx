@@ -13,13 +13,13 @@ const charts: { title: string; lines: Record<string, string>; format?: typeof co
   { title: "Statements a second", lines: { statements_per_second: "statements", errors_per_second: "errors" } },
   { title: "Time of a statement", lines: { p99_ms: "p99", p95_ms: "p95", p50_ms: "p50" }, format: duration },
   {
-    title: "Sessions, and what they wait for",
+    title: "Transactions, and what they wait for",
     lines: {
       active: "active",
       waiting_lock: "lock",
       waiting_io: "disk",
       waiting_cluster: "cluster",
-      idle_in_transaction: "idle in transaction",
+      idle_in_transaction: "client",
     },
   },
   { title: "Rows a second", lines: { rows_read_per_second: "read", rows_written_per_second: "written" } },

@@ -31,7 +31,7 @@ interface Box extends Point {
 const keysSql = `select k.oid as id, conrelid as child, confrelid as parent, c.attname as child_column, p.attname as parent_column,
     pg_get_constraintdef(k.oid) as definition
   from pg_catalog.pg_constraint k join pg_attribute c on c.attrelid = conrelid and c.attnum = conkey[1]
-  join pg_attribute p on p.attrelid = confrelid and p.attnum = confkey[1] where contype = 'f'`;
+  join pg_attribute p on p.attrelid = confrelid and p.attnum = confkey[1] where contype = 'f' order by conrelid, c.attnum desc`;
 
 const linePixels = 22;
 const headPixels = 32;
@@ -107,7 +107,8 @@ function TableBox({
   const [text, muted, accent] = ["text", "muted", "accent"].map(colour);
   const own = keys.filter(({ child }) => child === table.oid);
   return (
-    <a href={link("schema", { table: table.sql })} aria-label={[table.label, ...own.map((key) => key.definition)].join("; ")}>
+    <a href={link("schema", { table: table.sql })}>
+      <title>{visible([table.label, ...own.map((key) => key.definition)].join("; "))}</title>
       <g transform={`translate(${x} ${y})`}>
         <rect
           width={width}

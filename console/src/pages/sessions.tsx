@@ -171,27 +171,25 @@ export function Sessions() {
           fields={[
             { title: "Session", value: (row) => row.pid },
             {
-              title: "User",
+              title: "Who",
               value: (row) => row.usename,
               show: (row) => (
                 <>
-                  {row.usename}
-                  <small>in {row.datname}</small>
+                  {row.usename} <span class="muted">in {row.datname}</span>
+                  <small>{[row.application_name, row.client_addr].filter(Boolean).join(" at ")}</small>
                 </>
               ),
             },
             {
-              title: "Client",
-              value: (row) => row.application_name,
+              title: "State",
+              value: (row) => row.state,
               show: (row) => (
                 <>
-                  {row.application_name}
-                  <small>{row.client_addr}</small>
+                  <State {...row} />
+                  {row.state_change && <small>for {age(row.now - row.state_change)}</small>}
                 </>
               ),
             },
-            { title: "State", value: (row) => row.state, show: (row) => <State {...row} /> },
-            figure("For", (row) => row.state_change && row.now - row.state_change, age),
             figure("Transaction", (row) => row.xact_start && row.now - row.xact_start, age),
             {
               title: "Last statement",

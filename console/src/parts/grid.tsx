@@ -34,8 +34,9 @@ function widthsOf(columns: Column[], rows: Props["rows"]): number[] {
   return [String(rows.length).length + 1, ...characters].map((n) => Math.min(n, 48) * characterPixels + 24);
 }
 
-function Value({ cell, mark }: { cell: Cell | undefined; mark?: string }) {
-  const text = cell == null ? <i>{cell === null ? "NULL" : "default"}</i> : visible(cell.slice(0, 300));
+function Value({ cell, type, mark }: { cell: Cell | undefined; type: string; mark?: string }) {
+  const word = type === "boolean" ? { t: "true", f: "false" }[cell ?? ""] : undefined;
+  const text = cell == null ? <i>{cell === null ? "NULL" : "default"}</i> : (word ?? visible(cell.slice(0, 300)));
   if (!mark) return <>{text}</>;
   return mark === "deleted" ? <del>{text}</del> : <ins>{text}</ins>;
 }
@@ -136,7 +137,7 @@ export function Grid({ label, columns, rows, order, onSort, onSelect, onOpen, ma
                     onMouseDown={() => moveTo(y, x)}
                     onDblClick={open}
                   >
-                    <Value cell={rows[y]?.[x]} mark={markOf?.(y, x)} />
+                    <Value type={type} cell={rows[y]?.[x]} mark={markOf?.(y, x)} />
                   </td>
                 ))}
               </tr>

@@ -30,6 +30,7 @@ function timeTicks(_: uPlot, ticks: number[], _axis: number, _space: number, ste
 }
 
 function optionsOf({ xName, series, height = 170, asPoints, format = count }: Props, width: number): uPlot.Options {
+  const today = moment(Date.now()).slice(0, 10);
   const axis = {
     stroke: colour("muted"),
     grid: { stroke: colour("line"), width: 1 },
@@ -45,15 +46,18 @@ function optionsOf({ xName, series, height = 170, asPoints, format = count }: Pr
     width,
     height,
     ms: 1,
-    padding: [10, 30, 0, 0],
+    padding: [10, 42, 0, 0],
     cursor: { y: false, drag: { x: false, y: false } },
-    scales: { x: { time: !xName }, y: { range: (_, least, most) => [Math.min(0, least * 1.1), most > 0 ? most * 1.1 : 1] } },
+    scales: { x: { time: !xName }, y: { range: (_, least, most) => [Math.min(0, least * 1.1), most > 0 ? most * 1.1 : 4] } },
     axes: [
       { ...axis, size: 28, space: 90, ...(!xName && { values: timeTicks }) },
       { ...axis, size: 76, values: (_, ticks) => ticks.map((tick) => format(tick)) },
     ],
     series: [
-      { label: xName ?? "at", value: legend(xName ? count : moment) },
+      {
+        label: xName ?? "at",
+        value: legend(xName ? count : (at) => moment(at).replace(" 00:00:00", "").replace(`${today} `, "")),
+      },
       ...series.map(({ name }, i) => {
         const stroke = colour(seriesColour(i));
         const line = { dash: dashes[i % dashes.length], fill: i === 0 ? `${stroke}18` : undefined };

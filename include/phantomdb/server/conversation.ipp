@@ -2,6 +2,7 @@
 
 #include <phantomdb/env/memory_gauge.hpp>
 #include <phantomdb/server/conversation.hpp>
+#include <phantomdb/server/statement_log.hpp>
 #include <phantomdb/sql/monitor/statement_text.hpp>
 #include <phantomdb/value/binary_io.hpp>
 #include <phantomdb/value/text_io.hpp>
@@ -330,26 +331,11 @@ void conversation::report(error const& what) {
     over_ = over_ || fatal;
     channel_.replies().failure(what, fatal ? error_severity::fatal : error_severity::error);
     channel_.flush_due();
-    if (log_.wants(log_level::info)) {
-        std::string_view const code = what.code.view();
-        bool const ours = code.starts_with("XX") || code.starts_with("58") || code.starts_with("53");
-        log_.write(ours ? log_level::error : log_level::info, "statement failed", session_.log_subject(),
-                   {{"sqlstate", code},
-                    {"message", sql::monitor::may_hold_password(running_) ? "<of a statement that mentions a password>"
-                                                                          : what.message}});
-    }
+    log_failed_statement(log_, session_, running_, what);
 }
 
 void conversation::log_if_slow(std::chrono::steady_clock::time_point started) {
-    auto const least = session_.service().logged_duration;
-    if (least.count() < 0) return;
-    auto const took = std::chrono::steady_clock::now() - started;
-    if (took < least) return;
-    auto const subject = session_.log_subject();
-    log_.write(log_level::warning, "slow statement", subject,
-               {{"microseconds", std::chrono::duration_cast<std::chrono::microseconds>(took).count()},
-                {"rows", subject.rows},
-                {"statement", loggable(running_)}});
+    log_statement_if_slow(log_, session_, running_, started);
 }
 
 }  // namespace phantomdb::server

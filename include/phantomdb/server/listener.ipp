@@ -281,6 +281,9 @@ listener::listener(server_context& context, listener_options options) : state_(n
     for (auto const& address : state_->options.addresses) state_->listen(address);
     if (!state_->options.socket_folder.empty()) state_->listen_locally();
     if (state_->addresses.empty()) throw error(errc::invalid_parameter_value, "there is no address to listen on");
+    if (!state_->options.heeds_signals) return;
+    // Now, not in `run`: whoever is told that the server is ready may stop it at once.
+    for (int const signal : {SIGTERM, SIGINT, SIGHUP}) state_->signals.add(signal);
 }
 
 listener::~listener() {
@@ -293,12 +296,7 @@ int listener::port() const { return state_->port; }
 bool listener::run() {
     for (auto& acceptor : state_->tcp_acceptors) state_->accept_on(acceptor);
     for (auto& acceptor : state_->local_acceptors) state_->accept_on(acceptor);
-    if (state_->options.heeds_signals) {
-        state_->signals.add(SIGTERM);
-        state_->signals.add(SIGINT);
-        state_->signals.add(SIGHUP);
-        state_->await_signal();
-    }
+    if (state_->options.heeds_signals) state_->await_signal();
     state_->sweep_connections();
     state_->loop.run();
     return !state_->abandoned;

@@ -9,20 +9,37 @@
 
 namespace phantomdb::sql {
 
-enum class completion_kind { column, join, alias, table, view, index, sequence, schema, function, type, role, database, setting, keyword };
+enum class completion_kind {
+    column,
+    join,
+    alias,
+    table,
+    view,
+    index,
+    sequence,
+    schema,
+    function,
+    type,
+    role,
+    database,
+    setting,
+    keyword
+};
 
 /// "column", "join", …
 std::string_view name_of(completion_kind kind);
 
 struct completion_word {
-    std::string text;  ///< to insert: in double quotes where SQL needs them; of a join, `orders on orders.customer_id = c.id`
+    std::string
+        text;  ///< to insert: in double quotes where SQL needs them; of a join, `orders on orders.customer_id = c.id`
     completion_kind kind = completion_kind::keyword;
     std::string detail;  ///< to show beside it: the type of a column, the schema of a table; may be empty
 };
 
 struct completions {
-    std::size_t from = 0;                ///< a word replaces the bytes from here to the cursor
-    std::vector<completion_word> words;  ///< those that begin with what is typed, in any letter case; the likeliest first
+    std::size_t from = 0;  ///< a word replaces the bytes from here to the cursor
+    std::vector<completion_word>
+        words;  ///< those that begin with what is typed, in any letter case; the likeliest first
 };
 
 /// Runs one SELECT over pg_catalog in the user's session and gives its rows as text, NULL as "". Where it cannot, as in a failed

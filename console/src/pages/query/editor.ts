@@ -6,12 +6,13 @@ import {
   closeBrackets,
   closeBracketsKeymap,
   closeCompletion,
+  insertBracket,
   moveCompletionSelection,
   startCompletion,
 } from "@codemirror/autocomplete";
 import { defaultKeymap, history, historyKeymap } from "@codemirror/commands";
 import { PostgreSQL } from "@codemirror/lang-sql";
-import { bracketMatching, syntaxHighlighting } from "@codemirror/language";
+import { bracketMatching, syntaxHighlighting, syntaxTree } from "@codemirror/language";
 import { StateEffect, StateField } from "@codemirror/state";
 import { Decoration, EditorView, highlightSpecialChars, keymap, lineNumbers, placeholder } from "@codemirror/view";
 import { classHighlighter } from "@lezer/highlight";
@@ -71,8 +72,12 @@ export async function runIn(view: EditorView, scope: Scope) {
   const offset = await run(doc.sliceString(from, to));
   if (offset === undefined || view.state.doc !== doc) return;
   const place = Math.min(from + offset, to - 1);
+  const token = syntaxTree(view.state).resolveInner(place, 1);
   view.dispatch({
-    effects: [markError.of(view.state.wordAt(place) ?? { from: place, to: place + 1 }), EditorView.scrollIntoView(place)],
+    effects: [
+      markError.of({ from: place, to: token.firstChild ? place + 1 : Math.max(token.to, place + 1) }),
+      EditorView.scrollIntoView(place),
+    ],
   });
 }
 
@@ -80,6 +85,16 @@ export function explainIn(view: EditorView, analyzes: boolean) {
   const { from, to } = rangeOf(view, "statement");
   closeCompletion(view);
   return explain(view.state.sliceDoc(from, to), analyzes);
+}
+
+/** Left to itself, Chromium keeps the colour of a selection that is typed over as an inline style, which the page's policy forbids. */
+function typeOverSelection({ inputType, data }: InputEvent, view: EditorView): boolean {
+  if (inputType !== "insertText" || !data || view.state.selection.main.empty) return false;
+  view.dispatch(
+    insertBracket(view.state, data) ??
+      view.state.update(view.state.replaceSelection(data), { userEvent: "input.type", scrollIntoView: true }),
+  );
+  return true;
 }
 
 const binding = (key: string, act: (view: EditorView) => Promise<void>) => ({
@@ -97,6 +112,7 @@ export const editor = new EditorView({
     EditorView.cspNonce.of(document.querySelector<HTMLElement>("link[nonce]")?.nonce ?? ""),
     EditorView.contentAttributes.of({ "aria-label": "SQL", tabindex: "0" }),
     EditorView.updateListener.of((update) => update.docChanged && draft.set(update.state.doc.toString())),
+    EditorView.domEventHandlers({ beforeinput: typeOverSelection }),
     EditorView.lineWrapping,
     keymap.of([
       binding("Mod-Enter", (view) => runIn(view, "all")),

@@ -81,7 +81,7 @@ export function Import({ into, onClose }: { into?: Table; onClose(): void }) {
           <label class="grow">
             Options{" "}
             <input
-              placeholder="detected; or dates=dmy decimal=comma skip=2"
+              placeholder="none, or such as dates=dmy skip=2"
               value={request.options}
               onInput={(event) => setRequest({ ...request, options: event.currentTarget.value })}
             />

@@ -92,7 +92,12 @@ export function Rows({ table, columns }: { table: Table; columns: TableColumn[] 
       >
         <label class="row grow">
           <code>where</code>
-          <input class="grow mono" name="filter" autocomplete="off" placeholder={`${columns[0]?.sql} is not null`} />
+          <input
+            class="grow mono"
+            name="filter"
+            autocomplete="off"
+            placeholder={`a condition, such as ${columns[0]?.sql} is not null`}
+          />
         </label>
         <button type="submit">Show</button>
         {table.kind === "r" && (

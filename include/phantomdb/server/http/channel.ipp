@@ -80,7 +80,7 @@ std::optional<std::string> request::parameter(std::string_view name) const {
     return std::nullopt;
 }
 
-struct channel::parser : beast_http::request_parser<beast_http::string_body> {};
+struct channel::parser final : beast_http::request_parser<beast_http::string_body> {};
 
 channel::channel(transport& stream) : wire_(stream) {}
 channel::~channel() = default;

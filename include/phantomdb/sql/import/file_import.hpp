@@ -38,7 +38,8 @@ public:
     /// damaged or can be read in two ways: the message names line and value, the hint the option that decides.
     /// For a table that exists, `existing` has its columns (name, and type as `format_type` writes it): headings are matched with them
     /// (42703 for one that is not there), and values are read as their types ask.
-    explicit file_import(std::string_view bytes, import_options const& options = {}, std::vector<import_column> const& existing = {});
+    explicit file_import(std::string_view bytes, import_options const& options = {},
+                         std::vector<import_column> const& existing = {});
     ~file_import();
     file_import(file_import&&) noexcept;
     file_import& operator=(file_import&&) noexcept;

@@ -27,7 +27,8 @@ struct import_options {
     std::optional<std::string> null;         ///< null=TEXT: stands for NULL in all columns
     std::vector<std::string> text;           ///< text=COLUMN,…: these stay text; * is all
     bool pad = false;                        ///< pad=yes: short rows end in NULLs
-    std::optional<std::string> rows;         ///< rows=KEY: the member of a JSON object that holds the rows; empty: the object is the row
+    std::optional<std::string>
+        rows;  ///< rows=KEY: the member of a JSON object that holds the rows; empty: the object is the row
 
     /// Takes one `name=value`, as above and as hints of errors write it. Throws 22023 with what is allowed.
     void set(std::string_view assignment);
