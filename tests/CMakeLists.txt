@@ -128,6 +128,8 @@ if(TARGET phantomd)
     add_subdirectory(drivers)
     add_subdirectory(dumps)
     add_subdirectory(monitoring)
+||||||| 094011d
+    add_subdirectory(phantomsql)
 endif()
 add_test(NAME style.layers COMMAND Python3::Interpreter "${PROJECT_SOURCE_DIR}/tools/check_layers")
 add_test(NAME style.layers_bite COMMAND Python3::Interpreter "${CMAKE_CURRENT_SOURCE_DIR}/style/layers_bite.py")
