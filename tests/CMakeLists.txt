@@ -128,7 +128,6 @@ if(TARGET phantomd)
     add_subdirectory(drivers)
     add_subdirectory(dumps)
     add_subdirectory(monitoring)
-||||||| 094011d
     add_subdirectory(phantomsql)
 endif()
 add_test(NAME style.layers COMMAND Python3::Interpreter "${PROJECT_SOURCE_DIR}/tools/check_layers")
