@@ -135,6 +135,8 @@ class Backups(unittest.TestCase):
         self.server.wait(lambda: "task=archive" in self.server.log())
         (self.folder / "away").rename(self.archive)
         self.server.wait(lambda: "works again" in self.server.log())
+        self.assertEqual(sql(self.server, "select failed_count > 0, last_archived_time > last_failed_time from pg_stat_archiver"), "t|t")
+        self.assertEqual(sql(self.server, "select kind, bytes from phantom.backups"), f"full|{self.full_bytes}")
         self.assertEqual(self.restored("0", "--archive", "archive"), sql(self.server, STATE))
 
     def test_gaps_and_damage_are_refused_and_a_torn_tail_is_not(self):

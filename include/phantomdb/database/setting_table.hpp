@@ -21,7 +21,7 @@ inline std::vector<setting_definition> const& setting_definitions() {
     // Never destroyed: databases that are static themselves may close after it.
     static auto const& table = *new std::vector<setting_definition> const{
         {"application_name", text, user, "", empty, empty, true, 0, 0, "Reporting and Logging / What to Log", "Sets the application name to be reported in statistics and logs."},
-        {"archive_mode", choice, internal, "off", empty, "off", false, 0, 0, "Write-Ahead Log / Archiving", "Always off: backups are made by phantomdb itself."},
+        {"archive_mode", choice, internal, "off", empty, "off", false, 0, 0, "Write-Ahead Log / Archiving", "Always off: the log is archived by phantomd --archive, which phantom.archive shows."},
         {"array_nulls", boolean, user, "on", empty, empty, false, 0, 0, "Version and Platform Compatibility / Previous PostgreSQL Versions", pointless},
         {"auto_explain.log_min_duration", integer, superuser, "-1", "ms", empty, false, -1, INT32_MAX, "Reporting and Logging / What to Log", "Sets the minimum execution time above which plans will be logged."},
         {"autovacuum", boolean, sighup, "on", empty, empty, false, 0, 0, "Autovacuum", "Accepted for compatibility: stores give back the room of old versions in the background by themselves."},

@@ -51,8 +51,9 @@ inline constexpr system_view catalog_views[] = {
         replay_lsn pg_lsn; write_lag interval; flush_lag interval; replay_lag interval; sync_priority int4;
         sync_state text = case c.role when 'learner' then 'async' else 'quorum' end; reply_time timestamptz)",
         "phantom.cluster c where c.reachable and not c.self and c.position is not null"},
-    {12213, "pg_stat_archiver", R"(archived_count int8 = 0; last_archived_wal text; last_archived_time timestamptz; failed_count int8 = 0;
-        last_failed_wal text; last_failed_time timestamptz; stats_reset timestamptz = w.stats_reset)", "pg_stat_wal w"},
+    {12213, "pg_stat_archiver", R"(archived_count int8 = a.copies; last_archived_wal text = a.file; last_archived_time timestamptz = a.copied;
+        failed_count int8 = a.failures; last_failed_wal text; last_failed_time timestamptz = a.failed; stats_reset timestamptz = w.stats_reset)",
+        "phantom.archive a, pg_stat_wal w"},
     {12214, "pg_stat_database_conflicts", R"(datid oid = d.oid; datname = d.datname; confl_tablespace int8 = 0; confl_lock int8 = 0;
         confl_snapshot int8 = 0; confl_bufferpin int8 = 0; confl_deadlock int8 = 0)", "pg_database d"},
 };

@@ -52,7 +52,7 @@ protected:
         function_id::remove_node,           function_id::transfer_leadership,
         function_id::phantomdb_check,       function_id::reset_statements,
         function_id::reset_statements_role, function_id::reset_statements_database,
-        function_id::reset_statement, function_id::phantomdb_backup_since};
+        function_id::reset_statement,       function_id::phantomdb_backup_since};
 
     /// For functions that PostgreSQL lets nobody call but superusers, and whom they let.
     void require_right_to_call(function_id which) const {

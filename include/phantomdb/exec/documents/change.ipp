@@ -65,7 +65,8 @@ std::string changed_at(document_view document, std::string_view word, std::strin
                              document_view(changed_array(word, before.value_or(document_view()), operand)));
     if (!before) return with_value_at(document, path, operand);
     document_builder sum;
-    sum.number(before->as_numeric() + operand.as_numeric());
+    arena digits;
+    sum.number(exact::add(before->as_numeric(digits), operand.as_numeric(digits), digits));
     return with_value_at(document, path, document_view(sum.take()));
 }
 

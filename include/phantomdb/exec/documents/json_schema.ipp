@@ -120,8 +120,10 @@ private:
         if (word == "exclusiveMinimum") return require(compare(value_, operand) > 0, "is not greater than ", operand);
         if (word == "exclusiveMaximum") return require(compare(value_, operand) < 0, "is not less than ", operand);
         if (word != "multipleOf") return true;
-        return require(compare(value_.as_numeric() % operand.as_numeric(), numeric::from(0)) == 0, "is no multiple of ",
-                       operand);
+        arena digits;
+        return require(compare(exact::modulo(value_.as_numeric(digits), operand.as_numeric(digits), digits),
+                               numeric::from(0)) == 0,
+                       "is no multiple of ", operand);
     }
 
     bool of_string(std::string_view word, document_view operand) {

@@ -57,7 +57,8 @@ bool fits_keyword(std::string_view word, document_view value) {
                         "maxProperties"}))
         return whole_number(value).value_or(-1) >= 0;
     if (is_among(word, {"pattern", "$ref", "$anchor"})) return value.is_string();
-    if (word == "multipleOf") return value.is_number() && compare(value.as_numeric(), numeric::from(0)) > 0;
+    if (arena digits; word == "multipleOf")
+        return value.is_number() && compare(value.as_numeric(digits), numeric::from(0)) > 0;
     if (word == "type") return value.is_array() ? all_parts(value, is_type) : is_type(value);
     if (word == "required") return is_names(value);
     if (word == "dependentRequired") return value.is_object() && all_parts(value, is_names);

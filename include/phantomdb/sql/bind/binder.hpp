@@ -44,7 +44,7 @@ struct bind_context {
     /// Types of $1, $2, …; `unknown` is inferred. With `infer_parameters` there may be more in the statement than here.
     std::vector<sql_type> parameters;
     bool infer_parameters = false;
-    std::span<nullable_datum const> values{};  ///< of `parameters`, for one run; usually empty
+    std::span<nullable_datum const> values{};            ///< of `parameters`, for one run; usually empty
     std::span<nullable_datum const> parameter_values{};  ///< for the shapes of filters; empty while they are not known
     bool takes_literals = false;                         ///< the statement's constants will become parameters
     variable_names* variables = nullptr;                 ///< of the routine that the statement stands in

@@ -1,6 +1,7 @@
 /// @file Defines the rows of the views about a node's past and health, and the list of all views of monitoring.
 #pragma once
 
+#include <phantomdb/database/archive/archive.hpp>
 #include <phantomdb/database/catalog/monitoring_views.hpp>
 #include <phantomdb/sql/monitor/json_lines.hpp>
 #include <phantomdb/sql/monitor/view_rows.hpp>
@@ -31,6 +32,19 @@ void fill_backups(system_rows& rows) {
     for (backup_entry const& backup : listed_backups(rows.session.shared.shard->directory()))
         rows.add(sees_paths ? backup.file : hidden_text, backup.kind, backup.bytes, backup.position,
                  or_null(backup.finished));
+}
+
+void fill_archive(system_rows& rows) {
+    auto const& shard = *rows.session.shared.shard;
+    storage::archive_statistics const done = shard.statistics().log.archive;
+    std::optional<std::string> folder = log_archive::folder_of(shard.directory()), file;
+    if (folder->empty()) folder.reset();
+    else if (!sees_everything(rows.session)) folder = hidden_text;
+    if (done.segment != 0) file = storage::detail::segment_name(done.segment);
+    auto const moment = [](std::int64_t since_1970) {
+        return or_null(since_1970 == 0 ? 0 : since_1970 + unix_epoch_microseconds);
+    };
+    rows.add(folder, file, done.lsn, done.copies, moment(done.copied_at_us), done.failures, moment(done.failed_at_us));
 }
 
 void fill_log(system_rows& rows) {
