@@ -1,6 +1,7 @@
 /// @file Defines the operator half of `plan_compiler`: everything that reads, but joins.
 #pragma once
 
+#include <phantomdb/base/stack_left.hpp>
 #include <phantomdb/exec/operators/aggregate.hpp>
 #include <phantomdb/exec/operators/common.hpp>
 #include <phantomdb/exec/operators/distinct.hpp>
@@ -269,6 +270,8 @@ compiled plan_compiler::compile(node number, surroundings above) {
 }
 
 compiled plan_compiler::compile(node number) {
+    // A chain of CTEs is flat to the parser and the binder, and deep here.
+    if (stack_left() < std::size_t{64} << 10) throw error(errc::statement_too_complex, "stack depth limit exceeded");
     using plan::operator_kind;
     require_compilable(number != none, "a part is missing");
     plan::plan_node const& p = plan_.nodes[static_cast<std::size_t>(number)];
