@@ -122,6 +122,8 @@ select phantom.changed('{"a": 1, "l": [1, 5, 9], "s": [1], "u": [1, 2], "x": 0}'
 --> {"a": 1.5, "l": [9], "n": 2, "o": {"p": 1}, "p": [[1]], "s": [1, 2], "u": [null, 2, null, 4]}
 select phantom.changed('{"_id": 1, "a": 1}', '{"b": 2}'), phantom.changed('{"o": [{"k": 1, "v": 1}, {"k": 2}]}', '{"$pull": {"o": {"k": 1}}}');
 --> {"b": 2, "_id": 1}|{"o": [{"k": 2}]}
+select bool_and(phantom.changed(d, jsonb_build_object('$set', m)) = d || m and phantom.changed(d, jsonb_build_object('$unset', m)) = d - k) from unnest(array[0, 250, 70000]) a, unnest(array[0, 250, 70000]) b, unnest('{a,b,c,d,e}'::text[]) k, jsonb_build_object('b', repeat('x', a), 'd', 1) d, jsonb_build_object(k, repeat('y', b)) m;
+--> t
 select phantom.changed('{"a": "x"}', '{"$inc": {"a": 1}}');
 --> ERROR:  22023: cannot apply $inc to "a", which is "x"
 select phantom.changed('{"a": 1}', '{"$set": {"a.b": 1}}');

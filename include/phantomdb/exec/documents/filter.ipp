@@ -42,6 +42,7 @@ public:
         }
         bool const takes_less = word[1] == 'l', takes_greater = word[1] == 'g', takes_equal = !word.ends_with('t');
         return any_value([&](document_view value) {
+            if (value.bytes() == operand.bytes()) return takes_equal;
             if (detail::rank_of(value) != detail::rank_of(operand)) return false;
             auto const order = compare(value, operand);
             return order < 0 ? takes_less : order > 0 ? takes_greater : takes_equal;

@@ -9,8 +9,6 @@
 #include <algorithm>
 #include <charconv>
 
-#include <boost/container/small_vector.hpp>
-
 namespace phantomdb::documents {
 
 namespace {
@@ -124,39 +122,47 @@ maybe_value value_at(document_view document, std::string_view path) {
 
 // Every document that is read or written passes here, so the bytes (value/document_view.hpp) are written in place: a builder would sort and allocate.
 std::string with_member(document_view object, std::string_view key, maybe_value value) {
-    struct member {
-        std::string_view key, bytes;
-    };
-    boost::container::small_vector<member, 32> members;
-    std::size_t key_bytes = 0, value_bytes = 0;
-    auto const add = [&](std::string_view name, document_view part) {
-        members.push_back({name, part.bytes()});
-        key_bytes += name.size();
-        value_bytes += part.bytes().size();
-    };
-    for (std::size_t i = 0, count = object.size(); i < count; ++i) {
-        auto const order = detail::compare_keys(object.key(i), key);
-        if (order >= 0 && value) add(key, *std::exchange(value, std::nullopt));
-        if (order != 0) add(object.key(i), object.member(i));
-    }
-    if (value) add(key, *value);
+    std::size_t const count = object.size();
+    std::size_t first = 0;  // the members [first, last) make way: one or none
+    while (first < count && detail::compare_keys(object.key(first), key) < 0) ++first;
+    std::size_t const last = first + (first < count && object.key(first) == key ? 1 : 0);
+    if (!value && first == last) return std::string(object.bytes());
 
-    std::size_t const largest = std::max({key_bytes, value_bytes, members.size()});
+    char const* const head = object.bytes().data();
+    std::size_t const old_width = std::size_t{1} << (static_cast<unsigned char>(*head) >> 4 & 3);
+    // Side 0 has the keys, side 1 the values.
+    auto const start = [&](std::size_t side, std::size_t i) -> std::size_t {
+        return i == 0 ? 0 : detail::load_little_endian(head + 1 + old_width * (side * count + i), old_width);
+    };
+    std::string_view const added[] = {value ? key : "", value ? value->bytes() : ""};
+    std::size_t const growth[] = {added[0].size() + start(0, first) - start(0, last),  // modulo 2^64
+                                  added[1].size() + start(1, first) - start(1, last)};
+    std::size_t const members = count - (last - first) + (value ? 1 : 0);
+    std::size_t const key_bytes = start(0, count) + growth[0], value_bytes = start(1, count) + growth[1];
+    std::size_t const largest = std::max({key_bytes, value_bytes, members});
     if (largest > UINT32_MAX)
         throw error(errc::program_limit_exceeded, "total size of jsonb elements exceeds the maximum");
     unsigned const code = largest <= 0xff ? 0 : largest <= 0xffff ? 1 : 2;
     std::size_t const width = std::size_t{1} << code;
-    std::string bytes(1 + width * (1 + 2 * members.size()) + key_bytes + value_bytes, '\0');
+
+    std::string bytes(1 + width * (1 + 2 * members) + key_bytes + value_bytes, '\0');
     char* out = bytes.data();
     auto const store = [&](std::size_t number) {
         for (std::size_t i = 0; i < width; ++i) *out++ = static_cast<char>(number >> (8 * i));
     };
     *out++ = static_cast<char>(static_cast<unsigned>(document_kind::object) | code << 4);
-    store(members.size());
-    for (std::size_t end = 0; member const& one : members) store(end += one.key.size());
-    for (std::size_t end = 0; member const& one : members) store(end += one.bytes.size());
-    for (member const& one : members) out = std::copy(one.key.begin(), one.key.end(), out);
-    for (member const& one : members) out = std::copy(one.bytes.begin(), one.bytes.end(), out);
+    store(members);
+    for (std::size_t side = 0; side < 2; ++side) {
+        for (std::size_t i = 1; i <= first; ++i) store(start(side, i));
+        for (std::size_t i = value ? last : last + 1; i <= count; ++i) store(start(side, i) + growth[side]);
+    }
+    char const* in = head + 1 + old_width * (1 + 2 * count);
+    for (std::size_t side = 0; side < 2; ++side) {
+        out = std::copy(in, in + start(side, first), out);
+        out = std::copy(added[side].begin(), added[side].end(), out);
+        out = std::copy(in + start(side, last), in + start(side, count), out);
+        in += start(side, count);
+    }
     return bytes;
 }
 
