@@ -13,6 +13,7 @@
 #include <phantomdb/base/array_view.hpp>
 #include <phantomdb/base/cancellation.hpp>
 #include <phantomdb/base/growing_array.hpp>
+#include <phantomdb/base/stack_left.hpp>
 #include <phantomdb/plan/access_path.hpp>
 #include <phantomdb/plan/conjuncts.hpp>
 #include <phantomdb/plan/expression_facts.hpp>
@@ -128,6 +129,9 @@ protected:
     /// A plan for a relation with `conjuncts` applied to its rows.
     constexpr node plan_relation(node number, growing_array<node> conjuncts) {
         check_cancelled();
+        if (!std::is_constant_evaluated() &&
+            stack_left() < 64 * 1024)  // CTEs that read each other nest without nested text
+            raise(errc::statement_too_complex, "stack depth limit exceeded");
         relation const& r = rel(number);
         switch (r.kind) {
             case relation_kind::filter: {

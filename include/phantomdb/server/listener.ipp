@@ -155,6 +155,7 @@ struct listener::state {
     /// Says why before it closes. The client may not have said anything yet, and is given a second to read.
     template <class Socket>
     void turn_away(Socket socket) {
+        ++context.counters.refused;
         context.log.write(log_level::warning, "connection refused", {{"clients", clients.size()}});
         if (turned_away >= most_turned_away) return;
         struct farewell {

@@ -221,9 +221,9 @@ std::size_t file_import::line_of_row(std::size_t row) const {
     return current.line;
 }
 
-std::string import_table_name(std::string_view file_name) {
-    file_name.remove_prefix(file_name.find_last_of("/\\") + 1);
-    std::string const name = importing::plain_name(file_name.substr(0, file_name.rfind('.')));
+std::string import_table_name(std::string_view source_name) {
+    source_name.remove_prefix(source_name.find_last_of("/\\") + 1);
+    std::string const name = importing::plain_name(source_name.substr(0, source_name.rfind('.')));
     return exec::functions::detail::quoted_identifier(name.empty() ? "imported" : name);
 }
 

@@ -276,10 +276,11 @@ std::shared_ptr<prepared_statement const> session::prepare(std::string_view sent
                                                            std::span<sql_type const> parameter_types) {
     session_core& core = *state_;
     core.watch.turn_to(sent);
-    std::string_view const text = monitor::without_last_comment(sent);
+    std::string_view const bare = monitor::without_last_comment(sent);
     auto plain = guarded(core, nullptr, [&] {
         auto const alarm = core.limit_time();
         std::string escaped;
+        std::string_view text = bare;
         if (!core.settings.active().standard_strings) text = escaped = with_escaped_strings(text);
         bool const caches = core.settings.active().caches_statements && core.block != block_state::failed &&
                             text.size() <= statement_cache::longest_text;
@@ -323,7 +324,7 @@ std::shared_ptr<prepared_statement const> session::prepare(std::string_view sent
         }
         return std::shared_ptr<prepared_statement const>(std::move(made));
     });
-    if (text.size() == sent.size()) return plain;
+    if (bare.size() == sent.size()) return plain;
     auto commented = std::make_shared<prepared_statement>(*plain);
     commented->uncommented = std::move(plain);
     commented->commented_text = sent;
