@@ -89,7 +89,7 @@ TEST_CASE("TLS is offered with a certificate") {
     CHECK(failure_of(server.connection("sslmode=require channel_binding=disable password=pencil")) == "");
 
     // Both sides normalize the password, unless it has a character that SASLprep refuses.
-    for (std::string const password : {"\u2168\u00ad-a\u0308", "\u2168\ue000"}) {
+    for (std::string const password : {"\u2168\u00ad-a\u0308", "\u2168\ue000", "a\u0341"}) {
         CHECK(client.query("alter role postgres password '" + password + "'").ok());
         CHECK(failure_of(server.connection("password=" + password)) == "");
     }

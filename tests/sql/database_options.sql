@@ -23,3 +23,4 @@ select datistemplate, datconnlimit from pg_database where datname = 'pattern';
 drop database pattern;
 drop database cutout;
 drop role copier;
+create database template0;

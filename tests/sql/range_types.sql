@@ -73,3 +73,10 @@ rollback;
 drop type spans, hosts;
 drop schema other cascade;
 select typname from pg_type where typtype in ('r', 'm') and oid >= 16384;
+
+-- A foreign key needs the same range type on both sides.
+create type weights as range (subtype = float8);
+create type initials as range (subtype = text, collation = "C");
+create table weight_classes (span weights primary key);
+create table boxers (span initials references weight_classes);
+create table boxers (span weights references weight_classes);

@@ -32,3 +32,8 @@ select count(xmin) from pg_type where typname = 't';
 create view v as select id, xmin as version from t;
 select count(*) from v join t using (id) where version = t.xmin;
 select xmin from v;
+
+-- The primary key settles xmin, also over columns without equality.
+create table notes (id int primary key, body json, parts json[]);
+insert into notes values (1, '{"a":  1}', '{1,null}'), (2, null, null);
+select id, body, parts, body ->> 'a', xmin is null, count(*) from notes, generate_series(1, 2) group by id order by id;

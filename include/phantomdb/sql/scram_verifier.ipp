@@ -28,6 +28,9 @@ bool copy_digest(std::optional<std::string> const& bytes, sha256_digest& into) {
 
 std::string sasl_prepared(std::string_view password) {
     if (std::ranges::all_of(password, [](unsigned char c) { return c < 0x80; })) return std::string(password);
+    // libpq looks for forbidden characters before it normalizes, ICU afterwards, when these two are gone.
+    if (password.find("\u0340") != password.npos || password.find("\u0341") != password.npos)
+        return std::string(password);
     UErrorCode status = U_ZERO_ERROR;
     icu::LocalUStringPrepProfilePointer const profile(usprep_openByType(USPREP_RFC4013_SASLPREP, &status));
     auto const given = icu::UnicodeString::fromUTF8({password.data(), static_cast<std::int32_t>(password.size())});

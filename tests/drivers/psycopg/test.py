@@ -131,6 +131,9 @@ class Driver(unittest.TestCase):
         row = run(r"""select 'it\'s', 'x''\\', text'\101', n'\102', b'1'::int, $$\n$$, /* ' */ e'\'', 'a'
             '\'', %s""", ("\\n",)).fetchone()
         self.assertEqual(row, ("it's", "x'\\", "A", "B", 1, r"\n", "'", "a'", r"\n"))
+        self.assertEqual(run(r"select %s, 'a\' -- b' /* c */", (1,)).fetchone(), (1, "a' -- b"))
+        run(r"create function kept() returns text language sql set standard_conforming_strings = true as $$ select '\t' $$")
+        self.assertEqual(run("select kept()").fetchone(), (r"\t",))
         run(r"create function tab() returns text language sql as $$ select '\t' $$")
         run(r"do $$ declare t text; begin execute $q$ select '\t' $q$ into t; assert t = tab() and t = '\t' and t = chr(9); end $$")
 

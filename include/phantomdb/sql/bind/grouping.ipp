@@ -11,6 +11,7 @@
 
 #include <phantomdb/base/cancellation.hpp>
 #include <phantomdb/sql/bind/binding.hpp>
+#include <phantomdb/value/compare.hpp>
 
 #include <algorithm>
 
@@ -236,8 +237,12 @@ node binding::grouped(node relation, std::vector<target>& targets, std::vector<s
         if (part.kind == expression_kind::column &&
             source_scopes_[static_cast<std::size_t>(part.source)] == scope_->number) {
             if (std::find(settled.begin(), settled.end(), part.source) != settled.end()) {
-                keys.push_back(e);
-                return reference(e, static_cast<node>(keys.size() - 1));
+                // Values without equality are carried as their text. That of a point may be rounded.
+                sql_type const type = part.type;
+                bool const as_text = !is_comparable(type.id) && array_of(type.id) != array_of(type_id::point);
+                keys.push_back(as_text ? coerce(e, {type_id::text}, coercion::explicit_) : e);
+                node const carried = reference(keys.back(), static_cast<node>(keys.size() - 1));
+                return as_text ? coerce(carried, type, coercion::explicit_) : carried;
             }
             std::string label = "\"" + column_label(e) + "\"";
             throw at(error(errc::grouping_error,

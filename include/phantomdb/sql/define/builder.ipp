@@ -54,12 +54,13 @@ bool comparable(type_id from, type_id to) {
     return group(from) == group(to) || (is_integer(from) && to == type_id::numeric);
 }
 
-void require_comparable(std::string const& key, schema::column_descriptor const& from,
+void require_comparable(name_space const& names, std::string const& key, schema::column_descriptor const& from,
                         schema::column_descriptor const& to) {
-    if (comparable(from.type.id, to.type.id)) return;
+    bool const is_other_type = is_catalog_type(from.type.id) && from.type.modifier != to.type.modifier;
+    if (comparable(from.type.id, to.type.id) && !is_other_type) return;
     throw error(errc::datatype_mismatch, "foreign key constraint \"" + key + "\" cannot be implemented")
-        .with_detail("Key columns \"" + from.name + "\" and \"" + to.name +
-                     "\" are of incompatible types: " + format_type(from.type) + " and " + format_type(to.type) + ".");
+        .with_detail("Key columns \"" + from.name + "\" and \"" + to.name + "\" are of incompatible types: " +
+                     format_type(names, from.type) + " and " + format_type(names, to.type) + ".");
 }
 
 }  // namespace
@@ -556,7 +557,7 @@ void table_builder::add_foreign_key(waiting_key const& waiting) {
     for (std::size_t i = 0; i < key.columns.size(); ++i) {
         auto const& from = table.columns[static_cast<std::size_t>(key.columns[i])];
         auto const& to = target.columns[static_cast<std::size_t>(key.referenced_columns[i])];
-        require_comparable(key.name, from, to);
+        require_comparable(session_.names(), key.name, from, to);
     }
     key.match_full = constraint.text("fk_matchtype") == "f";
     for (std::string_view cleared_name : constraint.names("fk_del_set_cols")) {
@@ -615,7 +616,7 @@ void require_comparable_references(session_core& session, schema::table_descript
             for (std::size_t i = 0; i < key.columns.size(); ++i) {
                 auto const& from = child.columns[static_cast<std::size_t>(key.columns[i])];
                 auto const& to = parent.columns[static_cast<std::size_t>(key.referenced_columns[i])];
-                require_comparable(key.name, from, to);
+                require_comparable(session.names(), key.name, from, to);
             }
         }
     };

@@ -81,7 +81,7 @@ error unknown_database_option(ast option, std::string_view text) {
 std::shared_ptr<schema::database_descriptor const> template_named(session_core& session, std::string const& name) {
     schema::catalog const& now = session.catalog();
     auto const* const model = now.find_database(name);
-    if (!model && name == "template0") return nullptr;
+    if (name == "template0") return nullptr;  // even if a database has taken the name: restores trust it to be empty
     if (!model) throw error(errc::invalid_catalog_name, "template database \"" + name + "\" does not exist");
     if (!model->is_template && !acts_for(now, session.role, guarded_object_of(now, *model).owner))
         throw error(errc::insufficient_privilege, "permission denied to copy database \"" + name + "\"");
@@ -174,7 +174,7 @@ std::string create_database(session_core& session, ast node, std::string_view te
     auto const model = template_named(session, template_name);
     if (model && says_locale) require_template_collation(edit.now(), *model, database.collation);
     if (model && !says_locale) database.collation = model->collation;
-    if (edit.now().find_database(name))
+    if (name == "template0" || edit.now().find_database(name))
         throw error(errc::duplicate_database, "database \"" + name + "\" already exists");
     database.id = session.new_id();
     if (model) copy_database(session, *model, std::move(database));

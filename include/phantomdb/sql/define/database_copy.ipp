@@ -6,6 +6,7 @@
 ///    They are copied as bytes unless their values hold ids.
 #pragma once
 
+#include <phantomdb/database/catalog/object_rights.hpp>
 #include <phantomdb/schema/temporary_schema.hpp>
 #include <phantomdb/sql/define/database.hpp>
 #include <phantomdb/sql/define/index_build.hpp>
@@ -32,6 +33,8 @@ public:
         copy_schemas();
         copy_default_privileges();
         each_object([&](auto object) {
+            // Objects from before privileges belong to their database's owner, and must not pass to whoever copies it.
+            if (object.access.owner == 0) object.access.owner = guarded_object_of(*catalog_, model).owner;
             ids_.apply(object);
             session_.edit().put(std::move(object));
         });

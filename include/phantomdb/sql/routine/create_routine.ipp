@@ -221,6 +221,19 @@ void apply_routine_setting(session_core& session, schema::routine_descriptor& en
     entry.settings.push_back(name + "=" + wanted);
 }
 
+/// The routine's own SET clause comes before the session's setting.
+bool body_has_standard_strings(session_core& session, schema::routine_descriptor const& entry) {
+    std::string const name = "standard_conforming_strings";
+    std::size_t const mark = session.settings.mark();
+    for (std::string const& setting : entry.settings) {
+        if (setting.starts_with(name + "="))
+            session.settings.set(name, setting.substr(name.size() + 1), session_settings::scope::transaction);
+    }
+    bool const is_on = session.settings.active().standard_strings;
+    session.settings.rollback_to(mark);
+    return is_on;
+}
+
 std::string routine_estimate(ast option) {
     ast const number = option["arg"];
     std::string const text =
@@ -251,8 +264,6 @@ void apply_routine_options(session_core& session, schema::routine_descriptor& en
         if (name != "set" && !said.insert(name).second)
             throw error(errc::syntax_error, "conflicting or redundant options").at(position);
         if (name == "set") apply_routine_setting(session, entry, argument, text);
-        else if (name == "as" && !session.settings.active().standard_strings)
-            entry.body = with_escaped_strings(argument.list("items").front().text("sval"));
         else if (name == "as") entry.body = argument.list("items").front().text("sval");
         else if (name == "language") entry.language = word;
         else if (name == "security") entry.security_definer = argument.flag("boolval");
@@ -269,6 +280,8 @@ void apply_routine_options(session_core& session, schema::routine_descriptor& en
         else if (word == "safe" || word == "restricted" || word == "unsafe") entry.parallel = word[0];
         else throw error(errc::syntax_error, "parameter \"parallel\" must be SAFE, RESTRICTED, or UNSAFE");
     }
+    if (said.contains("as") && !body_has_standard_strings(session, entry))
+        entry.body = with_escaped_strings(entry.body);
     if (said.contains("rows") && !entry.returns_set)
         throw error(errc::invalid_parameter_value, "ROWS is not applicable when function does not return a set");
     if (said.contains("leakproof") && entry.leakproof && !session.is_superuser())

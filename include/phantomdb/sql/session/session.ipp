@@ -276,12 +276,14 @@ std::shared_ptr<prepared_statement const> session::prepare(std::string_view sent
                                                            std::span<sql_type const> parameter_types) {
     session_core& core = *state_;
     core.watch.turn_to(sent);
-    std::string_view const bare = monitor::without_last_comment(sent);
+    // Where backslashes escape quotes, what looks like a comment may be part of a string.
+    bool const has_escapes = !core.settings.active().standard_strings && sent.find('\\') != sent.npos;
+    std::string_view const bare = has_escapes ? sent : monitor::without_last_comment(sent);
     auto plain = guarded(core, nullptr, [&] {
         auto const alarm = core.limit_time();
         std::string escaped;
         std::string_view text = bare;
-        if (!core.settings.active().standard_strings) text = escaped = with_escaped_strings(text);
+        if (has_escapes) text = escaped = with_escaped_strings(text);
         bool const caches = core.settings.active().caches_statements && core.block != block_state::failed &&
                             text.size() <= statement_cache::longest_text;
         auto const cached = [&]() -> auto& {
