@@ -193,6 +193,19 @@ select count(*) from phantom.insert('public."Random"', '[{}, {"_id": "00000000-0
 --> 2
 select doc from phantom.find('"Random"', '{"_id": {"$in": ["x", "00000000-0000-0000-0000-00000000000a"]}}');
 --> {"_id": "00000000-0000-0000-0000-00000000000a"}
+-- A change of a row whose doc is NULL is not lost.
+insert into numbered values (8, null); select doc from phantom.update('numbered', '{"_id": 8}', '{"$inc": {"n": 1}}', '{"give": "after"}');
+--> {"n": 1, "_id": 8}
+-- Volatile arguments are computed once.
+create sequence turn; select _id from phantom.find('numbered', jsonb_build_object('_id', nextval('turn')));
+--> 1
+select distinct doc -> 'turn' from phantom.update('numbered', '{}', jsonb_build_object('turn', nextval('turn')), '{"give": "after"}');
+--> 2
+-- A statement that is bound again for the parameters of its ON CONFLICT keeps its filter.
+create table picked (n bigint); create unique index on picked (n) where n > 0;
+prepare pick (jsonb, int) as insert into picked select _id from phantom.find('numbered', $1) on conflict (n) where n > $2 do nothing returning n;
+execute pick('{"_id": 7}', 0);
+--> 7
 -- Plans
 create table many (_id text primary key, doc jsonb); insert into many select n, jsonb_build_object('n', n, 'k', n % 10) from generate_series(1, 2000) n;
 create index by_n on many (phantom.path(doc, 'n')); create index by_k_n on many (phantom.path(doc, 'k'), phantom.path(doc, 'n'));
@@ -224,6 +237,7 @@ select * from phantom.insert('many', (select jsonb_build_object('_id', 'long', '
 select _id from phantom.find('many', '{"n": {"$lt": 2}}', '{"sort": {"n": 1}, "limit": 5}');
 --> long
 --> 1
+do $$ begin execute format('explain select * from phantom.aggregate(''many'', %L)', (select jsonb_agg('{"$group": {"_id": "$n", "n": {"$push": "$n"}}}'::jsonb) from generate_series(1, 40))); end $$;
 -- Rights
 create role clerk; grant select, delete on people to clerk; set role clerk;
 select from phantom.find('many');

@@ -143,11 +143,21 @@ private:
                     e.column < r.expressions.count
                         ? q_.lists[static_cast<std::size_t>(r.expressions.first + e.column)]
                         : q_.lists[static_cast<std::size_t>(r.aggregates.first + e.column - r.expressions.count)];
-                return write(inner);
+                return origin(inner);
             }
         }
         std::string source = source_name(e.source);
         return source.empty() ? name : source + "." + name;
+    }
+    /// Cut short where it is long: groupings inside each other could double the text at each level.
+    std::string origin(node computed) const {
+        constexpr int most_origins = 16;
+        if (origin_depth_ == 0) origins_ = 0;
+        if (++origins_ > most_origins) return "...";
+        ++origin_depth_;
+        std::string text = write(computed);
+        --origin_depth_;
+        return text;
     }
     std::string literal(query::literal const& l) const {
         if (l.null) return "NULL";
@@ -179,6 +189,7 @@ private:
     }
     query::query_view q_;
     format_settings settings_;
+    mutable int origin_depth_ = 0, origins_ = 0;  ///< within the outermost computed column
 };
 
 /// Names of the indexes of the statement's tables: (table ordinal, index ordinal).

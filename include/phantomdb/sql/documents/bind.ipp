@@ -2,6 +2,7 @@
 #pragma once
 
 #include <phantomdb/database/catalog/quoting.hpp>
+#include <phantomdb/plan/expression_facts.hpp>
 #include <phantomdb/schema/name_parts.hpp>
 #include <phantomdb/sql/bind/binding.hpp>
 #include <phantomdb/sql/documents/request.hpp>
@@ -152,6 +153,8 @@ bound_rows binding::collection_rows(document_request request, std::vector<node> 
     for (std::size_t i = 1; i < operands.size(); ++i) {
         std::size_t const place = i == 1 || request.what == document_request::verb::update ? i - 1 : i;
         node json = must_coerce(operands[i], {type_id::jsonb}, coercion::explicit_);
+        // An argument is computed once, not for each document.
+        if (plan::is_volatile(q_.view(), json)) json = inline_expression("(SELECT arg1)", {json});
         given.columns.push_back({names[place], {}, json});
         while (expr(json).kind == query::expression_kind::cast && carries_json(expr(argument(json, 0)).type))
             json = argument(json, 0);

@@ -119,7 +119,7 @@ private:
     std::string update() const {
         bool const reads_old = give_ == "before";
         return "UPDATE " + request_.table_name +
-               " c SET doc = phantom.without_id(phantom.changed(phantom.with_id(c.doc, c._id), "
+               " c SET doc = phantom.without_id(phantom.changed(phantom.with_id(coalesce(c.doc, '{}'), c._id), "
                "phantom.required(given.change)))" +
                targets(" FROM ", " FOR NO KEY UPDATE", reads_old) +
                returning(reads_old       ? "o"

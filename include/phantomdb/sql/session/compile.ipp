@@ -245,7 +245,7 @@ std::shared_ptr<compiled_query const> compile_for_values(session_core& session, 
     auto query = std::make_shared<compiled_query>();
     bind_context context = session.binding();
     context.parameters = model.bound.parameters;
-    context.values = parameters;
+    context.values = context.parameter_values = parameters;
     query->bound = sql::bind(prepared.node(), prepared.text(), context);
     add_plan(session, *query, parameters);
     return query;
