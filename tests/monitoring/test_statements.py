@@ -83,6 +83,9 @@ class Statements(Served):
         self.make_plays()
         self.root.execute("create function loud(int) returns int immutable language plpgsql as 'begin raise notice ''ran''; return 1; end'")
         self.root.execute("select * from plays where track = %s and loud(id) = 1", [5])
+        self.root.execute("create domain checked as int check (loud(value) = 1); create type pair as (a checked)")
+        self.root.execute("select * from plays where track = 5::checked")
+        self.root.execute("select * from plays where track = cardinality(concat('{(5)}')::pair[])")
         notices: list[Any] = []
         self.root.add_notice_handler(notices.append)
         self.expect("select columns from phantom.index_advice", ["track"])

@@ -69,10 +69,7 @@ public:
         : subject_(subject), cells_(cells_of(subject)), planning_{session, cells_, assumptions_} {
         // Estimates try conditions on rows. Another role's routines must not run with this session's rights, and types may be gone.
         auto const& expressions = subject.rewritten.expressions;
-        bool const may_estimate = std::none_of(expressions.begin(), expressions.end(), [](query::expression const& e) {
-            return (e.kind == query::expression_kind::call && calls_routine(e.function)) ||
-                   e.type.id == type_id::record;
-        });
+        bool const may_estimate = std::none_of(expressions.begin(), expressions.end(), may_run_routine);
         for (auto const& table : subject.tables) {
             auto const& layout = *layouts_.emplace_back(session.layouts.of(session.catalog().table(table->id)));
             facts_.push_back(planner_facts(layout, session.transaction->view()));
@@ -120,6 +117,14 @@ public:
     }
 
 private:
+    /// The check of a domain can call one, also when a record with a field of that domain is read from text.
+    static bool may_run_routine(query::expression const& e) {
+        type_id const type = is_array(e.type.id) ? element_of(e.type.id) : e.type.id;
+        if (type == type_id::record || type == type_id::user_range || type == type_id::user_multirange) return true;
+        return e.kind == query::expression_kind::call &&
+               (calls_routine(e.function) || e.function == function_id::in_domain);
+    }
+
     static std::vector<nullable_datum> cells_of(scanning_query const& subject) {
         std::vector<nullable_datum> cells;
         for (value const& parameter : subject.parameters) cells.push_back(parameter.get());
