@@ -158,6 +158,22 @@ class Backups(unittest.TestCase):
         flip_bit(files[-1], -64)
         self.refused("damaged", "1", "--archive", "archive")
 
+    def test_damage_in_the_log_leaves_no_gap_in_the_archive(self):
+        sql(self.server, "create table large (x text)")
+        self.archive.rename(self.folder / "away")
+        sql(self.server, "insert into large values ('')")
+        self.server.wait(lambda: "task=archive" in self.server.log())
+        state = sql(self.server, STATE)
+        sql(self.server, "insert into t (v) values ('to be damaged')")
+        sql(self.server, "insert into large select repeat(repeat('x', 1000), 17000); update t set v = '' where id = 1")
+        with min((self.folder / "live/data/log").glob("log-*")).open("r+b") as segment:
+            segment.seek(segment.read().index(b"to be damaged"))
+            segment.write(b"?")
+        (self.folder / "away").rename(self.archive)
+        stop(self.server)
+        self.assertEqual(self.restored("0", "--archive", "archive"), state)
+        self.assertNotIn("works again", self.server.log())
+
     def test_histories_do_not_mix(self):
         state = sql(self.server, STATE)
         stop(self.server)

@@ -12,6 +12,7 @@
 #include <phantomdb/database/archive/files.hpp>
 #include <phantomdb/database/archive/marks.hpp>
 #include <phantomdb/mvcc/directory_lock.hpp>
+#include <phantomdb/storage/persistent_store.hpp>
 
 #include <algorithm>
 #include <condition_variable>
@@ -20,6 +21,7 @@
 #include <mutex>
 #include <optional>
 #include <thread>
+#include <utility>
 
 namespace phantomdb::log_archive {
 
@@ -135,13 +137,16 @@ private:
                     "--no-archive.");
         }
         if (!target_) target_.emplace(folder_);
-        storage::lsn_type const from = target_->last();
-        bool continues = from == 0;
+        storage::lsn_type const from = target_->last(), durable = log_->durable();
+        bool continues = from == 0, is_verified = false;
         log_->read(from, [&](storage::lsn_type lsn, std::string_view batch) {
+            bool const skips = target_->last() != 0 && lsn > target_->last() + 1;
+            if (skips && !std::exchange(is_verified, true)) require_sound_log();
             if (continues) return target_->add(lsn, batch);
             continues = lsn == from && target_->ends_with(batch);
             if (!continues) throw_diverged();
         });
+        if (target_->last() < durable) require_sound_log();
         if (!continues) throw_diverged();
         target_->sync();
         std::lock_guard const hold(mutex_);
@@ -149,6 +154,17 @@ private:
         figures_.lsn = target_->last();
         figures_.segment = target_->newest_segment();
         figures_.copied_at_us = now().time_since_epoch().count();
+    }
+
+    /// Numbers are skipped after refused commits, but also where reading passes over damage. The archive has to end before that.
+    void require_sound_log() {
+        target_->sync();
+        auto const refuse = [](storage::finding const& damage) {
+            throw error(errc::data_corrupted, "log file \"" + damage.file + "\" is damaged at offset " +
+                                                  std::to_string(damage.offset) + ", so the archive cannot go on")
+                .with_hint("Take a backup now, restore it, and give the new directory a new archive.");
+        };
+        log_->verify({refuse, {}});
     }
 
     [[noreturn]] void throw_diverged() const {
