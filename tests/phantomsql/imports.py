@@ -25,6 +25,7 @@ SAME: list[tuple[str | bytes, str, str]] = [
     (PLAIN + "Total,,1232.5\n", "", "skipped as the total"),
     (PLAIN + "(2 rows)\n", "footer=1", ""),
     (PLAIN + "id,name,sum\n", "", "repeat the header"),
+    (PLAIN + '\ufeff"id","name","sum"\n', "", "repeat the header"),
     ('[{"id": 1, "name": "Zo\\u00eb", "sum": 12345e-1}, {"sum": -2, "name": "Bo", "id": 2}]', "", ""),
     ('{"id": 1, "name": "Zoë", "sum": 1234.5}\r\n\r\n{"id": 2, "name": "Bo", "sum": -2}', "", ""),
     ('{"items": [{"id": 1, "name": "Zoë", "sum": 1234.5}, {"id": 2, "name": "Bo", "sum": -2}]}', "", 'rows in "items"'),
@@ -40,6 +41,7 @@ OTHER: list[tuple[str | bytes, str, str, str]] = [
     ("In,,Out\na,b,a\n1,2,3\n", "header=2", "", "in_a,in_b,out_a\n1,2,3\n"),
     ('a,b\n1,"x\n""y"",\t\\."\n2,""\n3,\n4,5" disk\n', "", "", 'a,b\n1,"x\n""y"",\t\\."\n2,""\n3,\n4,"5"" disk"\n'),
     ('a,b\n1,"x\\"y"\n2\n', "escape=backslash pad=yes", "", 'a,b\n1,"x""y"\n2,\n'),
+    ('a\tb\n1\t"x\n2\t7"\n', "", "add quote=none", 'a,b\n1,"x\n2\t7"\n'),
     ("firm,n\nShell,4\nTotal,3\n", "", "may be a total", "firm,n\nShell,4\nTotal,3\n"),
     ("a,b\n01/02/2024,13/02/2024\n", "", "is read as 2024-02-01", "a,b\n2024-02-01,2024-02-13\n"),
     ("a;b\n01/02/2024;1.234\n", "dates=mdy decimal=comma", "", "a,b\n2024-01-02,1234\n"),
@@ -119,6 +121,10 @@ class Imports(ShellTest):
         self.assertIn("Loaded 2 rows into my_people", self.shell("db", name).stderr)
         self.assertIn("already exists", self.shell("db", name, status=3).stderr)
         self.assertEqual(self.shell("db", name, "--table", "my_people", "-Atc", "select count(*) from my_people").stdout, "4\n")
+
+    def test_rounded_times_are_told(self) -> None:
+        name = self.write("times.csv", "id,at\n1,2024-01-01 10:00:00.7\n")
+        self.assertIn("does not keep", self.shell(name, given=f"create table t (id int, at timestamp(0));\n\\import {name} t").stderr)
 
     def test_table_that_exists(self) -> None:
         self.write("good.csv", "ZipCode;Day;ID\n1,50;01.02.2024;007\n2;infinity;8,0\n")

@@ -66,6 +66,9 @@ bool loses_part(std::string const& type, plain_value const& widest) {
     if (type == "date") return widest.type != form_type::date;
     if (type.starts_with("numeric("))
         return widest.fraction_digits > std::strtoul(type.c_str() + type.find(',') + 1, nullptr, 10);
+    if ((type.starts_with("time(") || type.starts_with("timestamp(")) &&
+        widest.fraction_digits > std::strtoul(type.c_str() + type.find('(') + 1, nullptr, 10))
+        return true;
     return type.ends_with("without time zone") && widest.type == form_type::timestamptz;
 }
 

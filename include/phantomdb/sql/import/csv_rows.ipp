@@ -211,9 +211,14 @@ bool repeats_header(file_row const& row, file_row const& header) {
     return std::equal(row.fields.begin(), row.fields.end(), header.fields.begin(), header.fields.end(),
                       [](file_field const& field, file_field const& name) {
                           std::string_view text = field.text;
-                          take_prefix(text, "\xef\xbb\xbf");
+                          if (take_prefix(text, "\xef\xbb\xbf") && text == '"' + name.text + '"') return true;
                           return text == name.text;
                       });
+}
+
+/// Many programs write tabs without quoting anything. Two stray quotes then make one value of the rows between them.
+bool may_hold_rows(file_field const& field) {
+    return field.text.find('\t') != std::string::npos && count_line_ends(field.text) > 0;
 }
 
 class table_finder {
@@ -323,12 +328,14 @@ private:
         }
         csv_reader reader = reader_;
         reader.empty_rows = 0;
-        std::size_t count = 0, empty_rows = 0, repetitions = 0;
+        std::size_t count = 0, empty_rows = 0, repetitions = 0, joined_line = 0;
         for (; count < row_count_ && reader.next(row); ++count) {
             std::size_t const size = row.fields.size();
             if (size != width && !(options_.pad && size < width) &&
                 !(has_habit && size == habit && used_width(row) <= width))
                 refuse_width(row);
+            if (joined_line == 0 && source_.separator == '\t' && std::ranges::any_of(row.fields, may_hold_rows))
+                joined_line = row.line;
             repetitions += repeats_header(row, repeated_);
             empty_rows = reader.empty_rows;
             std::swap(row, last);
@@ -337,6 +344,9 @@ private:
         if (empty_rows > 0) notes_.push_back("empty rows within the table are skipped: " + std::to_string(empty_rows));
         if (repetitions > 0)
             notes_.push_back("rows that repeat the header are skipped: " + std::to_string(repetitions));
+        if (joined_line != 0)
+            notes_.push_back("a quoted value in " + line_name(joined_line) +
+                             " holds line ends and tabs; if these are rows, add quote=none");
         if (reader.trimmed_line != 0)
             notes_.push_back("blanks around unquoted values are dropped, first in " + line_name(reader.trimmed_line));
         if (!options_.footer && is_labelled_total(last)) judge_total(last);
