@@ -129,6 +129,7 @@ step("a slow statement brings its plan, and after the index button the next plan
   await sees("Plan of the last slow run");
   await button("Create index").waitFor();
   await inspect("statement");
+  await admin.run("select pg_stat_statements_reset()"); // Profile alone has to bring the advice
   await open("Query");
   await run(sql, "Shift+Alt+Enter");
   await button("Create index").waitFor();
@@ -234,7 +235,7 @@ step("back up, check, change a setting, read the logs", async () => {
 
 step("the overview, a reload, the theme, a role without privileges", async () => {
   await open("Overview");
-  await eventually(() => admin.run("select 1 from phantom.history offset 2"));
+  await eventually(() => admin.run("select 1 from phantom.history offset 1"));
   await page.reload();
   await page.locator("canvas").first().waitFor();
   await inspect("overview");
@@ -245,6 +246,7 @@ step("the overview, a reload, the theme, a role without privileges", async () =>
   await page.locator("html[data-theme=dark]").waitFor();
   await button("Dark theme").click();
   await admin.run("create database other");
+  await page.reload();
   await Promise.all([page.waitForEvent("load"), field("Database").selectOption("other")]);
   await open("Tables");
   await sees("No tables.");
@@ -255,7 +257,6 @@ step("the overview, a reload, the theme, a role without privileges", async () =>
   await page.locator(".items").getByText("plays").click();
   await sees("permission denied for table plays");
   await admin.run(`alter role "${markup}" password 'y'`);
-  await open("Sessions");
   await sees("Your session has ended");
 });
 

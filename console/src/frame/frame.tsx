@@ -93,6 +93,7 @@ export function Frame({ who }: { who: Login }) {
   const main = useRef<HTMLElement>(null);
   useLayoutEffect(() => {
     document.title = `${title} · ${who.database} · PhantomDB`;
+    announcement.value = "";
     main.current?.scrollTo(0, 0);
     if (!main.current?.contains(document.activeElement)) main.current?.focus();
   }, [title, who]);

@@ -7,6 +7,7 @@ import { List, time } from "../parts/list";
 interface Filter {
   search: string;
   kind: string;
+  showsLogins: boolean;
   everySeconds?: number;
 }
 
@@ -15,6 +16,7 @@ interface LogEvent {
   at: number;
   level: string;
   event: string;
+  message: string | null;
   fields: Record<string, string> | null;
 }
 
@@ -25,12 +27,13 @@ interface AuditEntry
 
 const tones: Record<string, Tone> = { error: "bad", failed: "bad", warning: "warn", "rolled back": "warn" };
 
-function ServerLog({ search, kind, everySeconds }: Filter) {
+function ServerLog({ search, kind, showsLogins, everySeconds }: Filter) {
   const events = useRows<LogEvent>(
-    `select id, at, level, event, (select json_object_agg(key, value) from jsonb_each_text(fields)) as fields
+    `select id, at, level, event, message,
+       (select json_object_agg(key, value) from jsonb_each_text(fields - 'event' - 'message')) as fields
      from (select * from phantom.log where level ~ $1 and strpos(lower(concat_ws(' ', event, message, fields)), lower($2)) > 0
-           order by id desc limit 500) newest order by id desc`,
-    { parameters: [kind, search], everySeconds },
+           and ($3 or event not in ('session started', 'session ended')) order by id desc limit 500) newest order by id desc`,
+    { parameters: [kind, search, showsLogins], everySeconds },
   );
   return (
     <List<LogEvent>
@@ -44,24 +47,28 @@ function ServerLog({ search, kind, everySeconds }: Filter) {
         {
           title: "Details",
           kind: "wide",
-          show: ({ fields }) =>
-            Object.entries(fields ?? {}).map(([name, value]) => (
-              <code key={name}>
-                <span class="muted">{name}=</span>
-                {visible(value)}{" "}
-              </code>
-            )),
+          show: ({ message, fields }) => (
+            <>
+              {message && <p>{visible(message)}</p>}
+              {Object.entries(fields ?? {}).map(([name, value]) => (
+                <code key={name}>
+                  <span class="muted">{name}=</span>
+                  {visible(value)}{" "}
+                </code>
+              ))}
+            </>
+          ),
         },
       ]}
     />
   );
 }
 
-function AuditLog({ search, kind, everySeconds }: Filter) {
+function AuditLog({ search, kind, showsLogins, everySeconds }: Filter) {
   const entries = useRows<AuditEntry>(
     `select * from phantom.audit_log where kind ~ $1 and strpos(lower(concat_ws(' ', action, outcome, usename, client, statement)), lower($2)) > 0
-     order by at desc limit 500`,
-    { parameters: [kind, search], everySeconds: everySeconds && 10 },
+     and ($3 or $1 = 'login' or kind <> 'login' or outcome <> 'ok') order by at desc limit 500`,
+    { parameters: [kind, search, showsLogins], everySeconds: everySeconds && 10 },
   );
   return (
     <List<AuditEntry>
@@ -93,6 +100,7 @@ export function Logs() {
   const [{ tab, kind }, setView] = useState({ tab: "Server log", kind: "" });
   const [search, setSearch] = useState("");
   const [isLive, setLive] = useState(true);
+  const [showsLogins, setShowsLogins] = useState(false);
   const Log = tab === "Server log" ? ServerLog : AuditLog;
   const kinds: [string, string][] =
     Log === ServerLog
@@ -114,6 +122,7 @@ export function Logs() {
         onChange={(name) => setView({ tab: name, kind: "" })}
         tools={
           <>
+            <Check label="Successful logins" value={showsLogins} onChange={setShowsLogins} />
             <Check label="Live" value={isLive} onChange={setLive} />
             <Choice
               label="Kind"
@@ -125,7 +134,7 @@ export function Logs() {
           </>
         }
       >
-        <Log search={search} kind={kind} everySeconds={isLive ? 3 : undefined} />
+        <Log showsLogins={showsLogins} search={search} kind={kind} everySeconds={isLive ? 3 : undefined} />
       </Tabs>
     </div>
   );

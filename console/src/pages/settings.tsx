@@ -32,7 +32,8 @@ function useSettings(): Loaded<Setting> {
       .rows<Setting>(`set phantomdb.read_consistency = 'local';
       select *, case source when 'session' then reset_val else pg_catalog.current_setting(name) end as shown,
              pg_catalog.array_to_json(enumvals) as choices
-      from pg_catalog.pg_settings where name <> 'application_name'`)
+      from pg_catalog.pg_settings where name <> 'application_name'
+      order by short_desc like 'Accepted%', context = 'internal', lower(name)`)
       .then(
         (rows) => setLoaded({ rows }),
         (error) => setLoaded({ error }),
@@ -145,7 +146,7 @@ export function Settings() {
               </>
             ),
           },
-          { title: "Default", show: (row) => <code class="muted">{defaultOf(row)}</code> },
+          { title: "Default", show: (row) => <code class="muted">{row.source === "default" ? row.shown : defaultOf(row)}</code> },
           {
             title: "From",
             value: (row) => row.source,

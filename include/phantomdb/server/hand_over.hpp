@@ -4,6 +4,7 @@
 #include <phantomdb/cluster/replica.hpp>
 #include <phantomdb/server/event_log.hpp>
 
+#include <algorithm>
 #include <chrono>
 #include <thread>
 
@@ -24,7 +25,7 @@ inline cluster::node_id best_successor(cluster::replica_status const& status) {
 inline void hand_over(cluster::replica& replica, event_log& log) {
     auto const successor = best_successor(replica.status());
     if (successor == raft::nobody) return;
-    std::string problem = "no other node took over in time";
+    std::string problem = "no other node took over";
     try {
         replica.transfer_leadership(successor);
         auto const until = std::chrono::steady_clock::now() + std::chrono::seconds(2);
@@ -32,6 +33,9 @@ inline void hand_over(cluster::replica& replica, event_log& log) {
             auto const leader = replica.leader();
             if (leader.node != raft::nobody && !leader.is_self)
                 return log.write(log_level::info, "leadership handed over", {{"node", leader.node}});
+            // Where all nodes are stopped together, the successor goes, too.
+            auto const is_there = [&](auto const& member) { return member.node == successor && member.is_reachable; };
+            if (std::ranges::none_of(replica.status().members, is_there)) break;
             std::this_thread::sleep_for(std::chrono::milliseconds(2));
         }
     } catch (error const& failure) {

@@ -40,7 +40,7 @@ function Summary({ columns = [], rows, truncated, tag, microseconds }: Result) {
         </Badge>
       )}
       <span class="muted" role="status">
-        {plural(rows.length, "row")} in {duration(microseconds / 1000)}
+        {!truncated && `${plural(rows.length, "row")} `}in {duration(microseconds / 1000)}
       </span>
       <button type="button" class="small" onClick={() => download("rows.csv", toCsv(columns, rows))}>
         CSV

@@ -84,6 +84,7 @@ bool logins::is_valid(entry const& login) const {
 }
 
 std::shared_ptr<logins::entry> const& logins::find(std::string_view token) const {
+    if (is_stopping_) throw error(errc::admin_shutdown, "the database system is shutting down");
     auto const found = entries_.find(sql::sha256(token));
     if (found != entries_.end() && is_valid(*found->second)) return found->second;
     throw refusal(status::unauthorized,

@@ -1,5 +1,6 @@
 #include <phantomdb/plan/explain.hpp>
 #include <phantomdb/sql/define/ddl.hpp>
+#include <phantomdb/sql/monitor/records.hpp>
 #include <phantomdb/sql/parse/statement_option.hpp>
 #include <phantomdb/sql/session/compiled_query.hpp>
 #include <phantomdb/sql/session/core.hpp>
@@ -227,6 +228,9 @@ std::string run_explain(session_core& session, prepared_statement const& prepare
         touched.hits -= before.hits;
         touched.reads -= before.reads;
         actuals = actuals_of(counters);
+        if (session.settings.active().tracks_statements)
+            session.shared.monitored->large_scans.offer({session.watch.statement_id(), session.role, session.database},
+                                                        *query, counters, parameters);
     }
     auto shown = [](double ms) {
         char text[40];
