@@ -1,3 +1,9 @@
 # recovery.backups   incremental backups, the archive of the log and restores to a time, with real servers that are killed.
 add_test(NAME recovery.backups COMMAND Python3::Interpreter "${CMAKE_CURRENT_SOURCE_DIR}/backups.py" "${PROJECT_BINARY_DIR}")
 set_tests_properties(recovery.backups PROPERTIES TIMEOUT 600 SKIP_RETURN_CODE 77)
+
+if(NOT PHANTOMDB_SANITIZE)  # a sanitizer has to be the first library of its process
+    add_test(NAME recovery.outcomes
+             COMMAND Python3::Interpreter "${CMAKE_CURRENT_SOURCE_DIR}/outcomes.py" $<TARGET_FILE:phantomd> $<TARGET_FILE:stalling_disk>)
+    set_tests_properties(recovery.outcomes PROPERTIES TIMEOUT 120 SKIP_RETURN_CODE 77)
+endif()

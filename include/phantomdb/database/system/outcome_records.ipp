@@ -65,6 +65,18 @@ void erase_old(mvcc::local_shard& shard, exec::sql_transaction& transaction, std
     for (std::string const& key : keys) transaction.erase(key);
 }
 
+/// A commit that failed in the log's sync or in the store may be replayed by the next start. No commit succeeds after such a one.
+bool has_commit_in_doubt(mvcc::local_shard& shard, std::string const& absent_key) {
+    mvcc::commit_request probe;
+    probe.batch.erase(absent_key);
+    try {
+        shard.commit(std::move(probe));
+        return false;
+    } catch (error const&) {
+        return true;
+    }
+}
+
 }  // namespace
 
 std::string new_outcome_id(mvcc::local_shard& shard, exec::sql_transaction& transaction, std::int64_t now) {
@@ -95,6 +107,8 @@ std::optional<std::string> read_outcome(mvcc::local_shard& shard, std::string_vi
     if (has_committed) return "committed";
     if (!ended) return "in progress";
     if (number_of(id.substr(0, id_digits / 2)) < known_since(shard.view())) return std::nullopt;
+    bool const has_own_log = shard.moves_online();  // a node that fails so stops leading
+    if (has_own_log && has_commit_in_doubt(shard, key)) return std::nullopt;
     return "aborted";
 }
 
