@@ -4,6 +4,7 @@
 #     directories.tar.zst      directories that the release wrote, and programs.tar.zst those of its programs; *.expected: what is in them
 #                              (check_directories)
 #     backup.phantom.zst       a backup (check_backup) and cluster.tar.zst the nodes of a cluster (check_cluster) with what backup.expected says
+#     recovery.tar.zst         a full backup, an increment and an archive (check_recovery) with what directories.expected says
 file(GLOB releases CONFIGURE_DEPENDS LIST_DIRECTORIES true RELATIVE "${CMAKE_CURRENT_SOURCE_DIR}" *)
 add_custom_target(promises)
 foreach(release IN LISTS releases)
@@ -39,6 +40,11 @@ foreach(release IN LISTS releases)
         add_test(NAME promises.${release}.backup
                  COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/check_backup $<TARGET_FILE:phantomd> $<TARGET_FILE:phantomsql>
                          ${stored}/backup.phantom.zst ${stored}/backup.expected)
+    endif()
+    if(EXISTS "${stored}/recovery.tar.zst")
+        add_test(NAME promises.${release}.recovery
+                 COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/check_recovery $<TARGET_FILE:phantomd> $<TARGET_FILE:phantomsql>
+                         ${stored}/recovery.tar.zst ${stored}/directories.expected)
     endif()
     if(EXISTS "${stored}/cluster.tar.zst")
         add_test(NAME promises.${release}.cluster
