@@ -9,6 +9,7 @@ const server = await new Phantomd().ready();
 async function timeMs(selector, login) {
   const page = await browser.newPage();
   await page.goto(`${server.url}health`); // starts the tab's process
+  await page.waitForTimeout(1000); // the browser is busy with a new window for a while
   await page.addInitScript(`sessionStorage.setItem("login", ${JSON.stringify(login)});
     window.shown = new Promise(function look(resolve) {
       requestAnimationFrame(() => document.querySelector("${selector}") ? resolve(performance.now()) : look(resolve));
