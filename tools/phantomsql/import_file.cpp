@@ -6,6 +6,7 @@
 #include "result_output.hpp"
 
 #include <phantomdb/sql/import/file_import.hpp>
+#include <phantomdb/sql/import/target_columns.hpp>
 
 #include <cstdlib>
 #include <iostream>
@@ -32,15 +33,7 @@ struct import_feed final : result_output {
 std::vector<sql::import_column> columns_of_table(target& in, std::string const& table) {
     std::vector<sql::import_column> columns;
     all_or_nothing(in, [&] {
-        for (auto const& row : fetch(in, R"(
-            WITH RECURSIVE c (place, name, type, modifier) AS (
-                SELECT attnum, attname, atttypid, atttypmod FROM pg_catalog.pg_attribute
-                WHERE attnum > 0 AND NOT attisdropped AND attgenerated = '' AND attrelid = pg_catalog.to_regclass()" +
-                                             sql_string(table) + R"()
-                UNION ALL
-                SELECT place, name, t.typbasetype, t.typtypmod FROM c JOIN pg_catalog.pg_type t ON t.oid = type WHERE t.typtype = 'd')
-            SELECT name, pg_catalog.format_type(type, modifier) FROM c JOIN pg_catalog.pg_type t ON t.oid = type
-            WHERE t.typtype <> 'd' ORDER BY place)"))
+        for (auto const& row : fetch(in, sql::import_columns_query(sql_string(table))))
             columns.push_back({*row[0], {}, *row[1]});
     });
     return columns;

@@ -4,6 +4,7 @@
 #include <phantomdb/server/http/json.hpp>
 #include <phantomdb/sql/completion.hpp>
 #include <phantomdb/sql/import/file_import.hpp>
+#include <phantomdb/sql/import/target_columns.hpp>
 
 #include <charconv>
 
@@ -40,10 +41,7 @@ sql::import_options import_options_of(request const& head) {
 
 /// None where there is no such table.
 std::vector<sql::import_column> existing_columns(sql::session& session, std::string const& table) {
-    std::string const select =
-        "select attname, pg_catalog.format_type(atttypid, atttypmod) from pg_catalog.pg_attribute where attnum > 0 "
-        "and not attisdropped and attgenerated = '' and attrelid = pg_catalog.to_regclass(E" +
-        enclosed_in('\'', table) + ") order by attnum";
+    std::string const select = sql::import_columns_query('E' + enclosed_in('\'', table));
     std::vector<sql::import_column> columns;
     for (auto const& row : text_rows(session, select)) columns.push_back({row[0], {}, row[1]});
     return columns;
