@@ -1,0 +1,235 @@
+// The runner of the Go SDK: conform pgx|gorm. See ../README.md.
+package main
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"log"
+	"net"
+	"os"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/jackc/pgx/v5"
+	"github.com/jackc/pgx/v5/pgconn"
+	"gorm.io/gorm"
+	"gorm.io/gorm/logger"
+
+	phantomdb "github.com/phantomdb/phantomdb/sdk/go"
+	"github.com/phantomdb/phantomdb/sdk/go/gormphantom"
+)
+
+type object = phantomdb.M
+
+type request struct {
+	Op, URL, ID, Documents, Name, Within string
+	Size, Times                          int
+	Clients                              [][]string
+	Deadline                             float64
+	Isolation                            pgx.TxIsoLevel
+	ReadOnly                             bool `json:"read_only"`
+	Arguments                            []json.RawMessage
+	Options                              object
+}
+
+var (
+	db        *phantomdb.DB
+	orm       *gorm.DB
+	errThrown = &net.OpError{Op: "read", Err: errors.New("thrown by work")}
+)
+
+func main() {
+	input, output := json.NewDecoder(os.Stdin), json.NewEncoder(os.Stdout)
+	for input.More() {
+		var r request
+		if err := input.Decode(&r); err != nil {
+			log.Fatal(err)
+		}
+		if err := output.Encode(answer(r.obey(context.Background()))); err != nil {
+			log.Fatal(err)
+		}
+	}
+}
+
+func answer(value any, err error) object {
+	if err == nil || errors.Is(err, pgx.ErrNoRows) {
+		return object{"value": value}
+	}
+	fields := object{"kind": phantomdb.KindOf(err), "message": err.Error()}
+	var server *pgconn.PgError
+	if errors.As(err, &server) {
+		fields["sqlstate"], fields["constraint"], fields["hint"] = server.Code, server.ConstraintName, server.Hint
+	}
+	var unknown *phantomdb.OutcomeUnknown
+	if errors.As(err, &unknown) {
+		fields["transaction_id"] = unknown.TransactionID
+	}
+	return object{"error": fields}
+}
+
+func (r request) limit(ctx context.Context) (context.Context, context.CancelFunc) {
+	return context.WithTimeout(ctx, time.Duration(r.Deadline*float64(time.Second)))
+}
+
+func (r request) obey(ctx context.Context) (any, error) {
+	switch r.Op {
+	case "connect":
+		return nil, r.connect(ctx)
+	case "transact":
+		return r.transact(ctx), nil
+	case "outcome":
+		return db.Outcome(ctx, r.ID)
+	case "health":
+		ctx, stop := r.limit(ctx)
+		defer stop()
+		h := db.Health(ctx)
+		return object{"ok": h.OK, "leader": h.Leader, "nodes": len(h.Nodes), "connections": h.Connections, "idle": h.Idle}, nil
+	}
+	if r.Within == "" {
+		return r.documents(ctx, db)
+	}
+	return phantomdb.Transact(ctx, db, func(ctx context.Context, tx pgx.Tx) (any, error) {
+		value, err := r.documents(ctx, tx)
+		if err == nil && r.Within == "throw" {
+			err = errThrown
+		}
+		return value, err
+	})
+}
+
+func (r request) connect(ctx context.Context) (err error) {
+	if db != nil {
+		db.Close()
+	}
+	db, err = phantomdb.Connect(ctx, fmt.Sprint(r.URL, "&pool_max_conns=", r.Size))
+	if err == nil && os.Args[1] == "gorm" {
+		orm, err = gormphantom.Open(db, &gorm.Config{Logger: logger.Discard})
+	}
+	return err
+}
+
+func (r request) transact(ctx context.Context) [][]object {
+	results := make([][]object, len(r.Clients))
+	var clients sync.WaitGroup
+	for i, statements := range r.Clients {
+		clients.Go(func() {
+			for range r.Times {
+				ctx, cancel := r.limit(ctx)
+				s := script{statements: statements, cancel: cancel}
+				result := answer(r.run(ctx, &s))
+				cancel()
+				result["attempts"] = s.attempts
+				results[i] = append(results[i], result)
+			}
+		})
+	}
+	clients.Wait()
+	return results
+}
+
+func (r request) run(ctx context.Context, s *script) (string, error) {
+	options := []phantomdb.Option{phantomdb.Isolation(r.Isolation)}
+	if r.ReadOnly {
+		options = append(options, phantomdb.ReadOnly())
+	}
+	if orm != nil {
+		return gormphantom.Transact(ctx, orm, func(tx *gorm.DB) (string, error) {
+			return s.play(
+				func(sql string) error { return tx.Exec(sql).Error },
+				func(sql string) pgx.Row { return tx.Raw(sql).Row() })
+		}, options...)
+	}
+	return phantomdb.Transact(ctx, db, func(ctx context.Context, tx pgx.Tx) (string, error) {
+		return s.play(
+			func(sql string) error { _, err := tx.Exec(ctx, sql); return err },
+			func(sql string) pgx.Row { return tx.QueryRow(ctx, sql) })
+	}, options...)
+}
+
+type script struct {
+	statements []string
+	cancel     func()
+	attempts   int
+}
+
+func (s *script) play(execute func(string) error, query func(string) pgx.Row) (value string, err error) {
+	s.attempts++
+	for _, statement := range s.statements {
+		switch word, rest, _ := strings.Cut(statement, " "); word {
+		case "throw":
+			err = errThrown
+		case "cancel":
+			s.cancel()
+		case "sleep":
+			time.Sleep(300 * time.Millisecond)
+		case "try":
+			_ = execute(rest)
+		case "select":
+			err = query(statement).Scan(&value)
+		default:
+			err = execute(statement)
+		}
+		if err != nil {
+			break
+		}
+	}
+	return value, err
+}
+
+func argument[T any](r request, index int) (value T) {
+	if err := json.Unmarshal(r.Arguments[index], &value); err != nil {
+		log.Fatal(err)
+	}
+	return value
+}
+
+func (r request) documents(ctx context.Context, source phantomdb.Querier) (any, error) {
+	c := phantomdb.NewCollection[object](source, r.Name)
+	switch r.Documents {
+	case "insert":
+		return c.Insert(ctx, argument[object](r, 0))
+	case "insert_many":
+		return c.InsertMany(ctx, argument[[]object](r, 0))
+	case "get":
+		return c.Get(ctx, r.Arguments[0])
+	case "find":
+		return c.Find(ctx, argument[object](r, 0), r.documentOptions()...)
+	case "update":
+		return c.Update(ctx, argument[object](r, 0), r.Arguments[1], r.documentOptions()...)
+	case "update_one":
+		return c.UpdateOne(ctx, argument[object](r, 0), r.Arguments[1], r.documentOptions()...)
+	case "delete":
+		return c.Delete(ctx, argument[object](r, 0))
+	case "count":
+		return c.Count(ctx, argument[object](r, 0))
+	case "distinct":
+		return c.Distinct(ctx, argument[string](r, 0), argument[object](r, 1))
+	}
+	return c.Aggregate(ctx, argument[[]object](r, 0))
+}
+
+func (r request) documentOptions() (options []phantomdb.DocumentOption) {
+	for name, value := range r.Options {
+		switch name {
+		case "sort":
+			for _, entry := range value.([]any) {
+				pair := entry.([]any)
+				options = append(options, phantomdb.Sort(pair[0].(string), int(pair[1].(float64))))
+			}
+		case "fields":
+			options = append(options, phantomdb.Fields(value.(object)))
+		case "skip":
+			options = append(options, phantomdb.Skip(int(value.(float64))))
+		case "limit":
+			options = append(options, phantomdb.Limit(int(value.(float64))))
+		case "upsert":
+			options = append(options, phantomdb.Upsert())
+		case "give":
+			options = append(options, phantomdb.GiveBefore())
+		}
+	}
+	return options
+}

@@ -1,0 +1,114 @@
+/** The runner of the JavaScript SDK: conform.mjs pg|sequelize. See ../README.md. */
+import { createInterface } from 'node:readline';
+import { setTimeout as sleep } from 'node:timers/promises';
+import type pg from 'pg';
+import { collection, connect, type Database, type Isolation, kind, type TransactOptions } from 'phantomdb';
+import { optionsFromUrl, transact } from 'phantomdb/sequelize';
+import { Sequelize, type Transaction } from 'sequelize';
+
+interface Request {
+  op: keyof typeof operations;
+  url: string;
+  size: number;
+  clients: string[][];
+  times: number;
+  deadline: number;
+  isolation: Isolation | null;
+  read_only: boolean;
+  id: string;
+  documents: string;
+  name: string;
+  arguments: unknown[];
+  options: { sort?: [string, number][] };
+  within: 'commit' | 'throw' | null;
+}
+
+type Execute = (sql: string) => Promise<unknown[]>;
+
+let db: Database;
+let orm: Sequelize;
+const viaOrm = process.argv[2] === 'sequelize';
+const thrown = () => Object.assign(new Error('thrown by work'), { code: 'ECONNRESET', syscall: 'read' });
+
+function answer(result: Promise<unknown>): Promise<object> {
+  return result.then(
+    (value) => ({ value }),
+    (error) => {
+      const { code, constraint, hint, message, transactionId } = error.original ?? error;
+      return { error: { kind: kind(error), message, sqlstate: code, constraint, hint, transaction_id: transactionId } };
+    },
+  );
+}
+
+async function executeInOrm(sql: string, transaction: Transaction): Promise<unknown[]> {
+  if (!sql.startsWith('on commit ')) return (await orm.query(sql, { transaction }))[0];
+  transaction.afterCommit(async () => void (await orm.query(sql.slice('on commit '.length))));
+  return [];
+}
+
+function run(work: (execute: Execute) => unknown, options: TransactOptions): Promise<unknown> {
+  if (viaOrm) return transact(orm, (tx) => work((sql) => executeInOrm(sql, tx)), options);
+  return db.transact((tx) => work(async (sql) => (await tx.query(sql)).rows), options);
+}
+
+async function once(statements: string[], request: Request): Promise<object> {
+  const caller = new AbortController();
+  let attempts = 0;
+  const work = async (execute: Execute) => {
+    attempts++;
+    let value: unknown;
+    for (const statement of statements) {
+      if (statement === 'throw') throw thrown();
+      else if (statement === 'cancel') await new Promise(() => caller.abort());
+      else if (statement === 'sleep') await sleep(300);
+      else if (statement.startsWith('try ')) await execute(statement.slice(4)).catch(() => {});
+      else if (statement.startsWith('select')) value = Object.values((await execute(statement))[0] as object)[0];
+      else await execute(statement);
+    }
+    return value;
+  };
+  const options = {
+    deadline: request.deadline * 1000,
+    isolation: request.isolation ?? undefined,
+    readOnly: request.read_only,
+    signal: caller.signal,
+  };
+  return { ...(await answer(run(work, options))), attempts };
+}
+
+const operations = {
+  async connect({ url, size }: Request) {
+    void (viaOrm ? orm : db)?.close();
+    if (viaOrm) orm = new Sequelize({ ...optionsFromUrl(url), pool: { max: size }, logging: false });
+    else db = connect(url, { max: size });
+  },
+  transact(request: Request) {
+    const client = async (statements: string[]) => {
+      const results = [];
+      while (results.length < request.times) results.push(await once(statements, request));
+      return results;
+    };
+    return Promise.all(request.clients.map(client));
+  },
+  outcome: ({ id }: Request) => db.outcome(id),
+  async health({ deadline }: Request) {
+    const health = await db.health({ deadline: deadline * 1000 });
+    return { ...health, nodes: health.nodes.length };
+  },
+  documents(request: Request) {
+    const method = request.documents.replace(/_(.)/, (_, letter) => letter.toUpperCase());
+    const options = { ...request.options, sort: request.options.sort && Object.fromEntries(request.options.sort) };
+    const work = async (source: Database | pg.PoolClient) => {
+      const target = collection(source, request.name);
+      const value = await Reflect.get(target, method).call(target, ...request.arguments, options);
+      if (request.within === 'throw') throw thrown();
+      return value;
+    };
+    return request.within ? db.transact(work) : work(db);
+  },
+};
+
+for await (const line of createInterface({ input: process.stdin })) {
+  const request: Request = JSON.parse(line);
+  console.log(JSON.stringify(await answer(operations[request.op](request))));
+}

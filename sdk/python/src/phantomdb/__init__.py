@@ -1,0 +1,31 @@
+"""PhantomDB over psycopg: transactions that follow the leader and apply once, and documents.
+
+Queries, rows and the server's errors are psycopg's own. Start with `connect` and `Database.transact`.
+"""
+
+from ._collection import AsyncCollection, Collection, Document, collection
+from ._database import AsyncDatabase, Database, Health, Node, connect, connect_async
+from ._errors import DeadlineExceeded, Error, OutcomeUnknown, TransactionEnded, kind
+from ._retry import Isolation, Outcome
+from ._rules import Kind
+
+__all__ = [
+    "AsyncCollection",
+    "AsyncDatabase",
+    "Collection",
+    "Database",
+    "DeadlineExceeded",
+    "Document",
+    "Error",
+    "Health",
+    "Isolation",
+    "Kind",
+    "Node",
+    "Outcome",
+    "OutcomeUnknown",
+    "TransactionEnded",
+    "collection",
+    "connect",
+    "connect_async",
+    "kind",
+]

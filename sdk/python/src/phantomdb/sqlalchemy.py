@@ -1,0 +1,101 @@
+"""`transact` for SQLAlchemy's sessions, on `postgresql+psycopg://`."""
+
+from collections.abc import Callable
+from dataclasses import dataclass
+from typing import Any
+
+import psycopg
+from sqlalchemy import Engine, event
+from sqlalchemy.engine import ExceptionContext
+from sqlalchemy.orm import Session
+
+from . import _retry
+from ._backends import open_transaction, require_finished
+from ._database import connection_defaults
+from ._errors import TransactionEnded
+from ._retry import ASK, DEADLINE, Isolation, Outcome, Run, T
+
+__all__ = ["follow", "transact"]
+
+
+def follow(engine: Engine) -> Engine:
+    """Makes `engine` connect to the node that leads, and drop its connections to one that refuses writes."""
+
+    @event.listens_for(engine, "do_connect")
+    def find_leader(_dialect: object, _record: object, _arguments: object, parameters: dict[str, Any]) -> None:
+        parameters.update(connection_defaults() | parameters)
+
+    @event.listens_for(engine, "handle_error")
+    def leave_follower(context: ExceptionContext) -> None:
+        if isinstance(context.original_exception, psycopg.errors.ReadOnlySqlTransaction):
+            context.is_disconnect = True
+
+    return engine
+
+
+def transact(
+    sessions: Callable[[], Session],
+    work: Callable[[Session], T],
+    *,
+    deadline: float = DEADLINE,
+    isolation: Isolation | None = None,
+    read_only: bool = False,
+) -> T:
+    """As `Database.transact`, with a new session of the sessionmaker for each attempt.
+
+    The session is closed afterwards, so `work` should return plain values rather than mapped objects.
+    """
+    return _retry.transact(_Backend(sessions), work, Run(deadline, isolation, read_only))
+
+
+def _refuse_commit(_: object) -> None:
+    raise TransactionEnded
+
+
+@dataclass
+class _Backend:
+    sessions: Callable[[], Session]
+
+    def attempt(self, work: Callable[[Session], T], run: Run[T]) -> None:
+        with self.sessions() as session:
+            connection = session.connection()
+            driver = connection.connection.driver_connection
+            if not isinstance(driver, psycopg.Connection):
+                raise TypeError("transact needs an engine on postgresql+psycopg://")
+            with run.using(driver):
+                try:
+                    open_transaction(driver, run)
+                except psycopg.Error:
+                    connection.invalidate()  # SQLAlchemy has not seen the error
+                    raise
+                # A failed flush rolls back by itself, so a commit of `work` could not be told afterwards.
+                event.listen(connection, "commit", _refuse_commit)
+                try:
+                    value = require_finished(work(session))
+                    if connection.closed or not session.is_active:
+                        raise TransactionEnded
+                    session.flush()
+                    run.before_commit(driver, value)
+                except BaseException:
+                    if not connection.closed:
+                        self._roll_back(session, driver)
+                    raise
+                finally:
+                    event.remove(connection, "commit", _refuse_commit)
+                session.commit()
+
+    @staticmethod
+    def _roll_back(session: Session, driver: psycopg.Connection[Any]) -> None:
+        """Keeps the failure of a rollback from hiding the error that led to it."""
+        try:
+            driver.rollback()
+        except psycopg.Error:
+            session.invalidate()
+
+    def ask(self, tx: Session, transaction_id: str) -> Outcome:
+        answer: Outcome = tx.connection().exec_driver_sql(ASK, (transaction_id,)).scalar_one()
+        return answer
+
+    def drain(self) -> None:
+        with self.sessions() as session:
+            session.get_bind().engine.dispose()

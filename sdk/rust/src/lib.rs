@@ -1,0 +1,21 @@
+//! PhantomDB over tokio-postgres: transactions that follow the leader and apply once, and documents.
+//!
+//! Queries, rows and the server's errors are the driver's own. Start with [`connect`] and [`Database::transact`].
+
+mod collection;
+mod database;
+#[cfg(feature = "diesel")]
+pub mod diesel;
+mod error;
+mod hosts;
+mod rules;
+mod run;
+mod transaction;
+
+pub use collection::{Collection, DocumentOptions};
+pub use database::{Database, Health, Node, Options, connect, connect_tls};
+pub use error::{Error, Result};
+pub use rules::Kind;
+pub use run::{Isolation, Outcome, TransactOptions};
+pub use transaction::Tx;
+pub use {deadpool_postgres, serde_json::json, tokio_postgres};

@@ -1,0 +1,2 @@
+drop table orders, concerts, customers, tracks, albums, artists;
+drop type medium;

@@ -1,0 +1,2 @@
+alter table artists add country text;
+create index on artists (country);
