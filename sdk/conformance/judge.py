@@ -117,10 +117,8 @@ class Play:
         return bool(health["ok"] and 0 < health["idle"] == health["connections"] <= POOL_SIZE)
 
     def send_transact(self, clients: list[list[str]], step: Json) -> list[Json]:
-        options = {
-            name: step.get(name, default)
-            for name, default in [("times", 1), ("deadline", 60), ("isolation", None), ("read_only", False)]
-        }
+        defaults: Json = {"times": 1, "deadline": 60, "isolation": None, "read_only": False}
+        options: Json = {name: step.get(name, default) for name, default in defaults.items()}
         answer = self.runner.send("transact", clients=clients, **options)
         check_answer(answer, {})
         results: list[Json] = [result for client in answer["value"] for result in client]
@@ -182,7 +180,7 @@ class Play:
         self.connect({})
 
     def documents(self, step: Json) -> None:
-        request = {"name": "people", "options": {}, "within": None} | step
+        request: Json = {"name": "people", "options": {}, "within": None, **step}
         check_answer(self.runner.send("documents", **request), step)
 
     def filters(self, step: Json) -> None:

@@ -201,7 +201,7 @@ class Go(Language):
         # A module cache of its own: the user's must not learn a version whose contents change.
         self.environment |= {
             "GOMODCACHE": str(self.cache),
-            "GOFLAGS": "-modcacherw -buildvcs=false -ldflags=-s '-gcflags=all=-N -l -dwarf=false'",
+            "GOFLAGS": "-modcacherw -buildvcs=false -ldflags=-s",
             "CGO_ENABLED": "0",
             "GOWORK": "off",
         }
