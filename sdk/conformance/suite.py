@@ -70,7 +70,8 @@ class Suite:
             return
         self.check(name, "package", "passes its linters", self.language.lint)
         self.check(name, "package", "has the shared rules and the manual's program", self.compare_copies)
-        for on in ["postgres"] if self.options.postgres else ["cluster", "server"]:
+        # The server comes last, as its last check damages the installed package.
+        for on in ["postgres", "cluster", "server"] if self.options.postgres else ["cluster", "server"]:
             with tempfile.TemporaryDirectory(prefix="phantomdb-stage-") as folder, servers.ending_all():
                 self.run_on(Stage(on, self.options.phantomd.resolve(), Path(folder)))
 
@@ -171,7 +172,7 @@ def main() -> int:
     parser.add_argument("--phantomd", type=Path, default=SDK.parent / "build/test/phantomd")
     parser.add_argument("--cache", type=Path, default=SDK.parent / "build/sdk", help="keeps the dependencies")
     parser.add_argument("--only", default="", metavar="REGEX", help="the checks whose line matches")
-    parser.add_argument("--postgres", action="store_true", help="the samples on a private PostgreSQL instead")
+    parser.add_argument("--postgres", action="store_true", help="the samples on a private PostgreSQL, too")
     options = parser.parse_args()
     if unknown := set(options.languages) - LANGUAGES.keys():
         parser.error(f"there is no SDK for {', '.join(unknown)}")

@@ -4,7 +4,6 @@ go 1.25.0
 
 require (
 	github.com/go-gormigrate/gormigrate/v2 v2.1.7
-	github.com/jackc/pgx/v5 v5.13.0
 	github.com/lib/pq v1.12.3
 	github.com/phantomdb/phantomdb/sdk/go v0.1.0
 	github.com/phantomdb/phantomdb/sdk/go/gormphantom v0.1.0
@@ -15,6 +14,7 @@ require (
 require (
 	github.com/jackc/pgpassfile v1.0.0 // indirect
 	github.com/jackc/pgservicefile v0.0.0-20240606120523-5a60cdf6a761 // indirect
+	github.com/jackc/pgx/v5 v5.13.0 // indirect
 	github.com/jackc/puddle/v2 v2.2.3 // indirect
 	github.com/jinzhu/inflection v1.0.0 // indirect
 	github.com/jinzhu/now v1.1.5 // indirect

@@ -10,9 +10,9 @@ import (
 	"strings"
 	"sync/atomic"
 
-	"github.com/jackc/pgx/v5"
 	"golang.org/x/sync/errgroup"
 	"gorm.io/gorm"
+	"gorm.io/gorm/clause"
 	"gorm.io/gorm/logger"
 
 	phantomdb "github.com/phantomdb/phantomdb/sdk/go"
@@ -143,7 +143,7 @@ var errSoldOut = errors.New("sold out")
 func buy(ctx context.Context, db *gorm.DB, concertID, customerID int) (*Order, error) {
 	return gormphantom.Transact(ctx, db, func(tx *gorm.DB) (*Order, error) {
 		var concert Concert
-		if err := tx.First(&concert, concertID).Error; err != nil {
+		if err := tx.Clauses(clause.Locking{Strength: "UPDATE"}).First(&concert, concertID).Error; err != nil {
 			return nil, err
 		}
 		if concert.Tickets == 0 {
@@ -154,7 +154,7 @@ func buy(ctx context.Context, db *gorm.DB, concertID, customerID int) (*Order, e
 		}
 		order := &Order{CustomerID: customerID, ConcertID: concertID}
 		return order, tx.Create(order).Error
-	}, phantomdb.Isolation(pgx.Serializable))
+	})
 }
 
 func sell(db *gorm.DB) error {

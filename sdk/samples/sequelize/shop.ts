@@ -70,7 +70,7 @@ async function browse() {
 }
 
 async function buy(concertId: number, customerId: number, transaction: Transaction) {
-  const concert = await Concert.findByPk(concertId, { transaction, rejectOnEmpty: true });
+  const concert = await Concert.findByPk(concertId, { transaction, lock: true, rejectOnEmpty: true });
   if (!concert.tickets) return false;
   await concert.update({ tickets: concert.tickets - 1 }, { transaction });
   await Order.create({ customerId, concertId }, { transaction });
@@ -80,7 +80,7 @@ async function buy(concertId: number, customerId: number, transaction: Transacti
 async function buyer(concertId: number, name: string) {
   const customer = await transact(sequelize, (transaction) => Customer.create({ name }, { transaction }));
   let tickets = 0;
-  while (await transact(sequelize, (tx) => buy(concertId, customer.id, tx), { isolation: 'serializable' })) tickets++;
+  while (await transact(sequelize, (tx) => buy(concertId, customer.id, tx))) tickets++;
   return tickets;
 }
 

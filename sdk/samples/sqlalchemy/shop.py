@@ -95,7 +95,7 @@ def create(model: type[Base], **values: object) -> int:
 
 
 def buy(concert_id: int, customer_id: int, session: Session) -> bool:
-    concert = session.get_one(Concert, concert_id)
+    concert = session.get_one(Concert, concert_id, with_for_update=True)
     if not concert.tickets:
         return False
     concert.tickets -= 1
@@ -105,7 +105,7 @@ def buy(concert_id: int, customer_id: int, session: Session) -> bool:
 
 def buyer(concert_id: int, number: int) -> int:
     customer_id, tickets = create(Customer, name=f"Buyer {number}"), 0
-    while transact(sessions, partial(buy, concert_id, customer_id), isolation="serializable"):
+    while transact(sessions, partial(buy, concert_id, customer_id)):
         tickets += 1
     return tickets
 

@@ -9,8 +9,8 @@ use diesel::prelude::*;
 use diesel::r2d2::ConnectionManager;
 use diesel::{insert_into, update};
 use diesel_migrations::{EmbeddedMigrations, MigrationHarness, embed_migrations};
-use phantomdb::diesel::{Pool, transact, transact_with};
-use phantomdb::{Isolation, Result, TransactOptions};
+use phantomdb::Result;
+use phantomdb::diesel::{Pool, transact};
 use serde_json::json;
 
 use models::{Album, Medium, NewTrack, Track};
@@ -100,7 +100,7 @@ fn browse(db: &mut PgConnection) -> Result<()> {
 }
 
 fn tickets_left(db: &mut PgConnection, concert: i32) -> Result<i32> {
-    Ok(concerts::table.find(concert).select(concerts::tickets).first(db)?)
+    Ok(concerts::table.find(concert).select(concerts::tickets).for_update().first(db)?)
 }
 
 fn buy(db: &mut PgConnection, concert: i32, customer: i32) -> Result<bool> {
@@ -117,9 +117,8 @@ fn buyer(pool: &Pool, concert: i32, name: &str) -> Result<u32> {
     let customer = transact(pool, |db| {
         Ok(insert_into(customers::table).values(customers::name.eq(name)).returning(customers::id).get_result(db)?)
     })?;
-    let serializable = TransactOptions { isolation: Some(Isolation::Serializable), ..Default::default() };
     let mut tickets = 0;
-    while transact_with(pool, serializable, |db| buy(db, concert, customer))? {
+    while transact(pool, |db| buy(db, concert, customer))? {
         tickets += 1;
     }
     Ok(tickets)

@@ -30,7 +30,7 @@ def add_music() -> None:
 
 
 def buy(concert_id: int, customer: Customer) -> bool:
-    concert = Concert.objects.get(pk=concert_id)
+    concert = Concert.objects.select_for_update().get(pk=concert_id)
     if not concert.tickets:
         return False
     concert.tickets -= 1
@@ -41,7 +41,7 @@ def buy(concert_id: int, customer: Customer) -> bool:
 
 def buyer(concert_id: int, number: int) -> int:
     customer, tickets = transact(lambda: Customer.objects.create(name=f"Buyer {number}")), 0
-    while transact(partial(buy, concert_id, customer), isolation="serializable"):
+    while transact(partial(buy, concert_id, customer)):
         tickets += 1
     connection.close()
     return tickets
