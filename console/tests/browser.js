@@ -210,7 +210,7 @@ step("back up, check, change a setting, read the logs", async () => {
   await field("File on the server's machine").fill(`${scratch}/<marquee>.phantom`);
   await press("Enter");
   await sees("written and verified");
-  await sees((await admin.run("select file from phantom.backups")) || "No backup");
+  await sees(`${scratch}/<marquee>.phantom`);
   await inspect("backups");
   await admin.run("insert into artists values (100, 'Ahead of the sequence')");
   await open("Checks");

@@ -106,6 +106,9 @@ test("files become tables, whole or not at all; words are completed", async () =
   await admin.run("alter table people add check (id < 4)");
   await answers(admin.post("import?table=people", Buffer.from("id,name\n3,a\n4,b\n")), 400, /line 3 of the file/);
   assert.equal(await admin.run("select name from people order by id"), "Jürgen\nZoë");
+  await admin.run("create domain birthday as date; create table births (id int, day birthday)");
+  await answers(admin.post("import?table=births", Buffer.from("id;day\n1;01.02.2024\n")), 200);
+  assert.equal(await admin.run("select day from births"), "2024-02-01");
   for (const _ of ["creates", "appends"]) await answers(admin.post(`import?table=${encodeURIComponent(`a'"\\;b`)}`, file), 200);
   await answers(
     admin.post("complete", { sql: "select '😀', p.na from people p", cursor: 16 }),

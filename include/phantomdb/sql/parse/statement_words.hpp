@@ -34,8 +34,8 @@ inline std::string statement_words(std::string_view kind) {
         {"AlterExtensionContents", "ALTER EXTENSION ... ADD or DROP"},
         {"Define", "CREATE OPERATOR, CREATE TEXT SEARCH, or CREATE TYPE of a base type"}};
     if (kind.ends_with("Stmt")) kind.remove_suffix(4);
-    for (auto const& [node, text] : irregular) {
-        if (node == kind) return text;
+    for (auto const& [name, text] : irregular) {
+        if (name == kind) return text;
     }
     std::string words;
     for (char const c : kind) {
