@@ -73,6 +73,9 @@ foreach(folder IN LISTS folders)
     target_link_libraries(${program} PRIVATE test_support phantomdb_strict $<TARGET_NAME_IF_EXISTS:phantomdb_sql>
                           PkgConfig::libpq)
     use_prelude(${program})
+    if(TARGET test_prelude AND folder MATCHES "^(database|chinook|phantomd|phantomsql|sql_|server|mvcc|codec|documents)")
+        target_compile_options(${program} PRIVATE -Og -Wno-maybe-uninitialized)  # these compile far longer than they run
+    endif()
     if(folder STREQUAL "torture")
         target_link_libraries(${program} PRIVATE failing_new)
     endif()
