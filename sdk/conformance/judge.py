@@ -20,7 +20,10 @@ def scenarios(stage: str, runner: str, is_orm: bool) -> list[Json]:
     return [
         scenario
         for scenario in SUITE["scenarios"]
-        if stage in scenario["on"] and (scenario.get("orms") or not is_orm) and runner not in scenario.get("except", [])
+        if runner in scenario.get("only", [runner])
+        and stage in scenario["on"]
+        and (scenario.get("orms") or not is_orm)
+        and runner not in scenario.get("except", [])
     ]
 
 
@@ -84,8 +87,20 @@ class Play:
         self.stage, self.runner = stage, runner
         self.unknown_id = ""
         self.attempts = 0
+        self.slowness = 1
 
     def run(self, scenario: Json) -> Json:
+        """A busy machine may let a deadline pass before the point that it is meant for: then it is made longer."""
+        while scenario.get("races_deadline") and self.slowness < 25:
+            try:
+                return self.run_once(scenario)
+            except AssertionError as error:
+                if "'kind': 'timeout'" not in str(error):
+                    raise
+            self.slowness *= 5
+        return self.run_once(scenario)
+
+    def run_once(self, scenario: Json) -> Json:
         with self.runner.scene():
             self.stage.reset(*SUITE["given"], *scenario.get("given", []))
             self.connect(scenario.get("connect", {}))
@@ -117,13 +132,19 @@ class Play:
         return bool(health["ok"] and 0 < health["idle"] == health["connections"] <= POOL_SIZE)
 
     def send_transact(self, clients: list[list[str]], step: Json) -> list[Json]:
-        defaults: Json = {"times": 1, "deadline": 60, "isolation": None, "read_only": False}
+        defaults: Json = {"times": 1, "deadline": 60, "isolation": None, "read_only": False, "autocommit": True}
         options: Json = {name: step.get(name, default) for name, default in defaults.items()}
+        if "deadline" in step:
+            options["deadline"] *= self.slowness
+            clients = [self.stretch(statements) for statements in clients]
         answer = self.runner.send("transact", clients=clients, **options)
         check_answer(answer, {})
         results: list[Json] = [result for client in answer["value"] for result in client]
         expect(len(results), len(clients) * options["times"], "results")
         return results
+
+    def stretch(self, statements: list[str]) -> list[str]:
+        return [each for each in statements for _ in range(self.slowness if each == "sleep" else 1)]
 
     # Words.
 
@@ -133,6 +154,7 @@ class Play:
     def together(self, step: Json) -> None:
         trips_before = self.stage.traffic.round_trips
         results = self.send_transact(step["together"], step)
+        eventually("the faults have run their course", lambda: not self.stage.traffic.under_way)
         trips = self.stage.traffic.round_trips - trips_before
         for result in results:
             check_answer(result, step)

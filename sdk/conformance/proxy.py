@@ -13,6 +13,8 @@ import wire
 
 ASKS_FOR_ENCRYPTION = (b"\x04\xd2\x16\x2f", b"\x04\xd2\x16\x30")
 COMMIT = re.compile(r"(^|; )commit;?$", re.IGNORECASE)
+TRANSACTION_ID = re.compile(rb"(?<=['\x20])[0-9a-f]{32}")  # after a quote, or the length of a parameter
+ANCIENT_ID = b"1".zfill(32)
 
 
 @dataclass
@@ -35,10 +37,12 @@ class Traffic:
     """What the proxies of one stage share."""
 
     faults: dict[int, Fault] = field(default_factory=dict)  # by the number of the COMMIT
+    under_way: list[Fault] = field(default_factory=list)
     commits: int = 0  # of transactions that have an id
     round_trips: int = 0
     statements: list[str] = field(default_factory=list)
     muted: bool = False  # whether new connections are stranded
+    forgetful: bool = False  # whether questions are changed so that the server answers null
     told_in_progress: threading.Event = field(default_factory=threading.Event)
     lock: threading.Lock = field(default_factory=threading.Lock)
 
@@ -126,9 +130,13 @@ class Link:
         for message in wire.messages(stream):
             fault = self.note(message)
             if fault:
-                self.inflict(fault, message)
+                self.traffic.under_way.append(fault)
+                try:
+                    self.inflict(fault, message)
+                finally:
+                    self.traffic.under_way.remove(fault)
             else:
-                self.send(message)
+                self.send(TRANSACTION_ID.sub(ANCIENT_ID, message) if self.traffic.forgetful else message)
 
     def send(self, message: bytes) -> None:
         if not self.stranded:
@@ -160,7 +168,7 @@ class Link:
         if fault.wire == "late":
             self.traffic.told_in_progress.clear()
             cut(self.client)
-            self.traffic.told_in_progress.wait(10)
+            self.traffic.told_in_progress.wait(50)
         if fault.wire != "cut before":
             self.send(commit)
             if self.loses_answer:

@@ -110,6 +110,7 @@ class Stage:
         while self.events:
             self.events.pop(0).result()
         self.unmute()
+        self.traffic.forgetful = False
         for node in self.nodes:
             if node.process.poll() is not None:
                 node.launch()
@@ -130,6 +131,9 @@ class Stage:
         self.traffic.muted = False
         for proxy in self.proxies:
             proxy.cut_stranded()
+
+    def forget_outcomes(self) -> None:
+        self.traffic.forgetful = True
 
     def end_sessions(self) -> None:
         self.query(

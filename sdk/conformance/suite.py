@@ -35,7 +35,7 @@ SYMPTOMS = {"the answer to COMMIT is lost": "got [['44']]", "a conflict is repea
 def damaged_rules() -> str:
     """Without the rule for conflicts, and repeating where it should ask."""
     table = json.loads((SDK / "rules.json").read_text())
-    table["rules"] = [rule | {"after_commit": "again"} for rule in table["rules"] if rule["name"] != "conflict"]
+    table["rules"] = [rule | {"ask": False} for rule in table["rules"] if rule["name"] != "conflict"]
     return json.dumps(table)
 
 

@@ -56,7 +56,15 @@ func setDefaults(config *pgxpool.Config, url string) {
 	if !strings.Contains(url, "load_balance_hosts=disable") {
 		config.BeforeConnect = shuffleHosts
 	}
+	config.BeforeClose = cutBroken
 	delete(conn.RuntimeParams, "load_balance_hosts") // pgx would send it to the server
+}
+
+// cutBroken frees a broken connection's place in the pool: pgx would wait 15 seconds for a silent server to hang up.
+func cutBroken(conn *pgx.Conn) {
+	if conn.IsClosed() {
+		_ = conn.PgConn().Conn().Close()
+	}
 }
 
 // shuffleHosts keeps the entries of one host in their order: with TLS first, then without.

@@ -153,6 +153,7 @@ type script struct {
 	statements []string
 	cancel     func()
 	attempts   int
+	kept       func(string) error
 }
 
 func (s *script) play(execute func(string) error, query func(string) pgx.Row) (value string, err error) {
@@ -165,6 +166,11 @@ func (s *script) play(execute func(string) error, query func(string) pgx.Row) (v
 			s.cancel()
 		case "sleep":
 			time.Sleep(300 * time.Millisecond)
+		case "stale":
+			if s.kept != nil {
+				_ = s.kept(rest)
+			}
+			s.kept = execute
 		case "try":
 			_ = execute(rest)
 		case "select":

@@ -24,6 +24,7 @@ interface Request {
 }
 
 type Execute = (sql: string) => Promise<unknown[]>;
+type Keep = () => Promise<Execute>;
 
 let db: Database;
 let orm: Sequelize;
@@ -46,21 +47,28 @@ async function executeInOrm(sql: string, transaction: Transaction): Promise<unkn
   return [];
 }
 
-function run(work: (execute: Execute) => unknown, options: TransactOptions): Promise<unknown> {
-  if (viaOrm) return transact(orm, (tx) => work((sql) => executeInOrm(sql, tx)), options);
-  return db.transact((tx) => work(async (sql) => (await tx.query(sql)).rows), options);
+/** `keep` gives a handle for later. Sequelize's is a nested transaction, which it does not end by itself. */
+function run(work: (execute: Execute, keep: Keep) => unknown, options: TransactOptions): Promise<unknown> {
+  const inOrm = (tx: Transaction) => (sql: string) => executeInOrm(sql, tx);
+  const inDriver = (tx: pg.PoolClient) => async (sql: string) => (await tx.query(sql)).rows;
+  const nest = (transaction: Transaction) => () => orm.transaction({ transaction }).then(inOrm);
+  if (viaOrm) return transact(orm, (tx) => work(inOrm(tx), nest(tx)), options);
+  return db.transact((tx) => work(inDriver(tx), async () => inDriver(tx)), options);
 }
 
 async function once(statements: string[], request: Request): Promise<object> {
   const caller = new AbortController();
   let attempts = 0;
-  const work = async (execute: Execute) => {
+  let kept: Execute | undefined;
+  const work = async (execute: Execute, keep: Keep) => {
     attempts++;
     let value: unknown;
     for (const statement of statements) {
       if (statement === 'throw') throw thrown();
       else if (statement === 'cancel') await new Promise(() => caller.abort());
       else if (statement === 'sleep') await sleep(300);
+      else if (statement.startsWith('stale ') && kept) await kept(statement.slice(6)).catch(() => {});
+      else if (statement.startsWith('stale ')) kept = await keep();
       else if (statement.startsWith('try ')) await execute(statement.slice(4)).catch(() => {});
       else if (statement.startsWith('select')) value = Object.values((await execute(statement))[0] as object)[0];
       else await execute(statement);

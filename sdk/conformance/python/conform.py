@@ -7,7 +7,7 @@ import threading
 import time
 from collections.abc import Callable, Coroutine
 from concurrent.futures import ThreadPoolExecutor
-from contextlib import suppress
+from contextlib import closing, suppress
 from typing import Any
 
 import phantomdb
@@ -36,8 +36,9 @@ def answer(action: Callable[[], object]) -> Json:
 class Script:
     """The statements of one `transact`."""
 
-    def __init__(self, statements: list[str]) -> None:
-        self.statements = statements
+    def __init__(self, statements: list[str], autocommit: bool) -> None:
+        self.statements, self.autocommit = statements, autocommit
+        self.kept: Callable[[str], Any] | None = None
         self.attempts = 0
 
     def play(self, execute: Callable[[str], Any]) -> object:
@@ -50,6 +51,11 @@ class Script:
                 raise KeyboardInterrupt
             elif statement == "sleep":
                 time.sleep(0.3)
+            elif statement.startswith("stale "):
+                if self.kept:
+                    with suppress(psycopg.InterfaceError):
+                        self.kept(statement[6:])
+                self.kept = execute
             elif statement.startswith("try "):
                 with suppress(Exception):
                     execute(statement[4:])
@@ -70,6 +76,11 @@ class Script:
                 await asyncio.Future()
             elif statement == "sleep":
                 await asyncio.sleep(0.3)
+            elif statement.startswith("stale "):
+                if self.kept:
+                    with suppress(psycopg.InterfaceError):
+                        await self.kept(statement[6:])
+                self.kept = tx.cursor().execute
             elif statement.startswith("try "):
                 with suppress(Exception):
                     await tx.execute(statement[4:])
@@ -117,7 +128,7 @@ class Blocking:
             return answer(lambda: self.run(script, options)) | {"attempts": script.attempts}
 
         def client(statements: list[str]) -> list[Json]:
-            return [once(Script(statements)) for _ in range(request["times"])]
+            return [once(Script(statements, request["autocommit"])) for _ in range(request["times"])]
 
         clients = [self.threads[number].submit(client, each) for number, each in enumerate(request["clients"])]
         return [each.result() for each in clients]
@@ -172,9 +183,21 @@ class SqlAlchemy(Blocking):
 
     def run(self, script: Script, options: Json) -> object:
         from phantomdb.sqlalchemy import transact
-        from sqlalchemy import orm, text
+        from sqlalchemy import event, orm, text
 
-        return transact(orm.sessionmaker(self.db), lambda tx: script.play(lambda sql: tx.execute(text(sql))), **options)
+        sessions = orm.sessionmaker(self.db)
+
+        def execute_apart(sql: str) -> None:
+            with self.db.begin() as connection:
+                connection.execute(text(sql))
+
+        def execute(tx: orm.Session, sql: str) -> object:
+            if not sql.startswith("on commit "):
+                return tx.execute(text(sql))
+            event.listen(sessions, "after_commit", lambda _: execute_apart(sql.removeprefix("on commit ")))
+            return None
+
+        return transact(sessions, lambda tx: script.play(lambda sql: execute(tx, sql)), **options)
 
 
 class Django(Blocking):
@@ -198,7 +221,11 @@ class Django(Blocking):
                 cursor.execute(sql)
             return cursor
 
-        return transact(lambda: script.play(execute), **options)
+        if script.autocommit:
+            return transact(lambda: script.play(execute), **options)
+        with closing(connection):
+            transaction.set_autocommit(False)
+            return transact(lambda: script.play(execute), **options)
 
 
 def main() -> None:

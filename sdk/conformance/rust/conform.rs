@@ -11,7 +11,7 @@ use diesel::{PgConnection, RunQueryDsl};
 use phantomdb::diesel::{Pool, transact_with};
 use phantomdb::{Collection, Database, DocumentOptions, Error, Isolation, Options, Result, TransactOptions, Tx};
 use serde_json::{Map, Value, from_value, json};
-use tokio::sync::Notify;
+use tokio::sync::{Mutex, Notify};
 
 const NAP: Duration = Duration::from_millis(300);
 
@@ -141,6 +141,7 @@ struct Script {
     statements: Vec<String>,
     attempts: AtomicU32,
     cancelled: Notify,
+    kept: Mutex<Option<Tx>>,
 }
 
 impl Script {
@@ -152,12 +153,20 @@ impl Script {
             }
         };
         tokio::select! {
-            result = db.transact(async |tx| self.play(tx).await) => result,
+            result = db.transact(async |tx| self.play_and_keep(tx).await) => result,
             () = self.cancelled.notified() => Err(Error::other("cancelled")),
         }
     }
 
-    async fn play(&self, tx: Tx) -> Result<String> {
+    async fn play_and_keep(&self, tx: Tx) -> Result<String> {
+        let result = self.play(&tx).await;
+        if result.is_err() && self.statements.iter().any(|statement| statement.starts_with("stale ")) {
+            *self.kept.lock().await = Some(tx);
+        }
+        result
+    }
+
+    async fn play(&self, tx: &Tx) -> Result<String> {
         self.attempts.fetch_add(1, Relaxed);
         let mut value = String::new();
         for statement in &self.statements {
@@ -168,6 +177,11 @@ impl Script {
                     std::future::pending().await
                 }
                 ("sleep", _) => tokio::time::sleep(NAP).await,
+                ("stale", sql) => {
+                    if let Some(kept) = self.kept.lock().await.take() {
+                        drop(kept.batch_execute(sql).await);
+                    }
+                }
                 ("try", sql) => drop(tx.batch_execute(sql).await),
                 ("select", _) => value = tx.query_one(statement, &[]).await?.get(0),
                 _ => tx.batch_execute(statement).await?,

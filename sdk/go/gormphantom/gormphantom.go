@@ -73,6 +73,9 @@ func Transact[T any](ctx context.Context, orm *gorm.DB, work func(tx *gorm.DB) (
 func afterWork(ctx context.Context, attempt *retry.Attempt, conn *sql.Conn, err error) error {
 	// Raw must not be given the error: for ErrBadConn it would wait for the open transaction to end.
 	gone := conn.Raw(func(driver any) error {
+		if ctx.Err() != nil { // database/sql rolls back by itself then, so the status says nothing of work
+			return ctx.Err()
+		}
 		err = attempt.AfterWork(ctx, driver.(*stdlib.Conn).Conn().PgConn(), err)
 		return nil
 	})

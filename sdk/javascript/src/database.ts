@@ -37,6 +37,24 @@ export interface Health {
 const NODES =
   'select node::float8 as id, role, clients as address, reachable, lag::float8 from phantom.cluster order by 1';
 
+/** Stands in for `query`, whose forms with a callback or a cursor give no promise. */
+function refuse(query: Partial<pg.Submittable>, ...rest: unknown[]): Promise<never> {
+  const error = new Error('the transaction is over: work has returned or failed');
+  if (query.submit || typeof rest.at(-1) === 'function') throw error;
+  return Promise.reject(error);
+}
+
+/** Gives `work` a handle that ends with it: what is left of a failed `Promise.all` would write after ROLLBACK. */
+async function lend<T>(client: pg.PoolClient, work: Work<pg.PoolClient, T>): Promise<T> {
+  let isOver = false;
+  const query = (...values: unknown[]) => Reflect.apply(isOver ? refuse : client.query, client, values);
+  try {
+    return await work(new Proxy(client, { get: (_, name) => (name === 'query' ? query : Reflect.get(client, name)) }));
+  } finally {
+    isOver = true;
+  }
+}
+
 class PoolBackend implements Backend<pg.PoolClient> {
   constructor(private readonly pool: pg.Pool) {}
 
@@ -44,7 +62,7 @@ class PoolBackend implements Backend<pg.PoolClient> {
     const client = await this.pool.connect();
     let broken = false;
     try {
-      await run.perform(this.clientOf(client), 'begin; ', () => work(client));
+      await run.perform(this.clientOf(client), 'begin; ', () => lend(client, work));
       await client.query('commit');
     } catch (error) {
       await client.query('rollback').catch(() => {

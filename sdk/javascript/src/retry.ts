@@ -2,8 +2,8 @@
  * The loop behind every `transact`.
  *
  * 1. A backend makes one attempt, and notes in the `Run` how far it got.
- * 2. After a failure the rules say: hand the error on, run again, or ask what became of the COMMIT.
- * 3. After asking, only "aborted" leads to another attempt.
+ * 2. After a failure the rules say whether to run again or hand the error on, and whether to ask a server first.
+ * 3. After asking, only "aborted" leads to another attempt: even before COMMIT, work may have sent its own.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import type pg from 'pg';
@@ -12,6 +12,8 @@ import { CONNECTION_LOST, nextStep, type Step } from './table.js';
 
 const ISOLATIONS = ['read committed', 'repeatable read', 'serializable'] as const;
 const LONGEST_TIMEOUT_MS = 2 ** 31 - 1;
+/** Past the deadline, to learn whether `work` has committed by itself. */
+const LAST_QUESTION_MS = 1000;
 
 export type Isolation = (typeof ISOLATIONS)[number];
 export type Outcome = 'committed' | 'aborted' | 'in progress' | 'unknown';
@@ -46,6 +48,8 @@ export class Run<T> {
   value!: T;
   /** Whether the server answered COMMIT with ROLLBACK. */
   rolledBack = false;
+  /** Whether the attempt that failed last had sent COMMIT. */
+  sentCommit = false;
   readonly #stop = new AbortController();
   readonly signal: AbortSignal = this.#stop.signal;
   readonly #abort = () => this.#stop.abort();
@@ -124,6 +128,8 @@ export class Run<T> {
     const sentCommit = phase === 'committing';
     const sqlstate = sqlstateOf(error) || (sentCommit || this.signal.aborted ? CONNECTION_LOST : '');
     const step = nextStep(sqlstate, sentCommit, this.options.readOnly ?? false);
+    this.sentCommit = sentCommit;
+    step.ask &&= !this.options.readOnly && (sentCommit || phase === 'working');
     // Slow work, a busy pool and a caller that gives up say nothing against the server.
     const blameless = phase === 'connecting' || phase === 'working' || this.options.signal?.aborted;
     return this.signal.aborted && blameless ? { ...step, drain: false } : step;
@@ -162,10 +168,10 @@ async function repeat<Tx, T>(backend: Backend<Tx>, work: Work<Tx, T>, run: Run<T
     try {
       await run.race(backend.attempt(work, run));
     } catch (error) {
-      const { action, drain } = run.failed(error);
-      if (action === 'fail') throw error;
+      const { again, ask, drain } = run.failed(error);
       if (drain) backend.drain();
-      if (action === 'ask' && (await hasCommitted(backend, run, error))) return run.value;
+      if (ask && (await hasCommitted(backend, run, error))) return run.value;
+      if (!again) throw error;
       if (!run.signal.aborted) lastFailure = error;
       continue;
     }
@@ -185,13 +191,20 @@ export async function outcome<Tx>(backend: Backend<Tx>, transactionId: string, l
 
 async function hasCommitted<Tx, T>(backend: Backend<Tx>, run: Run<T>, cause: unknown): Promise<boolean> {
   let answer: Outcome = 'in progress';
-  while (answer === 'in progress' && (await run.pause())) {
+  while (answer === 'in progress' && !run.signal.aborted) {
     try {
       answer = await outcome(backend, run.transactionId, { signal: run.signal });
     } catch {
       backend.drain(); // handed on, the error would read as "nothing was committed"
     }
+    if (answer === 'in progress') await run.pause();
   }
-  if (answer !== 'committed' && answer !== 'aborted') throw new OutcomeUnknown(run.transactionId, cause);
+  if (answer === 'in progress' && !run.sentCommit) {
+    answer = await outcome(backend, run.transactionId, { deadline: LAST_QUESTION_MS }).catch(() => answer);
+  }
+  if (answer === 'committed' && !run.sentCommit) throw new TransactionEnded(cause);
+  if (answer === 'unknown' || (answer === 'in progress' && run.sentCommit)) {
+    throw new OutcomeUnknown(run.transactionId, cause);
+  }
   return answer === 'committed';
 }

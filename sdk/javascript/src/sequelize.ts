@@ -38,11 +38,25 @@ export async function transact<T>(
     transaction.afterCommit = (hook) => {
       hooks.push(() => hook.call(transaction, transaction));
     };
-    return { hooks, value: await work(transaction) };
+    try {
+      return { hooks, value: await work(transaction) };
+    } finally {
+      finishSavepoints(transaction);
+    }
   };
   const { hooks, value } = await retry.transact(new SequelizeBackend(sequelize), workAndHooks, options);
   for (const hook of hooks) await hook();
   return value;
+}
+
+type Nesting = Transaction & { savepoints?: Nesting[]; finished?: string };
+
+/** Sequelize refuses queries in a finished transaction, but would run those of its nested ones after ROLLBACK. */
+function finishSavepoints(transaction: Nesting): void {
+  for (const nested of transaction.savepoints ?? []) {
+    nested.finished ??= 'rollback';
+    finishSavepoints(nested);
+  }
 }
 
 type AttemptOptions = TransactionOptions & { phantomdbAttach?: (tx: Transaction) => void };

@@ -15,16 +15,16 @@ export type Kind =
 export const CONNECTION_LOST = '08006';
 
 export interface Step {
-  action: 'again' | 'ask' | 'fail';
+  again: boolean;
+  /** Whether a server has to tell the outcome first. */
+  ask: boolean;
   /** Whether the pool's idle connections are to be closed. */
   drain: boolean;
 }
 
 export function nextStep(sqlstate: string, sentCommit: boolean, readOnly: boolean): Step {
   const rule = table.rules.find((each) => each.codes.includes(sqlstate) && (each.if_read_only || !readOnly));
-  if (!rule) return { action: 'fail', drain: false };
-  const action = sentCommit && !readOnly ? rule.after_commit : rule.before_commit;
-  return { action: action as Step['action'], drain: rule.drain };
+  return rule ? { again: true, ask: rule.ask, drain: rule.drain } : { again: false, ask: sentCommit, drain: false };
 }
 
 export function kindOfSqlstate(sqlstate: string): Kind {

@@ -5,14 +5,15 @@
 //! `tcp_user_timeout` and `keepalives_idle` bound that for a machine that is gone.
 
 use std::thread::sleep;
+use std::time::Duration;
 
-use diesel::connection::{AnsiTransactionManager, TransactionManager};
+use diesel::connection::{AnsiTransactionManager, SimpleConnection, TransactionManager};
 use diesel::prelude::*;
-use diesel::r2d2::{ConnectionManager, PooledConnection};
+use diesel::r2d2::ConnectionManager;
 use diesel::result::{DatabaseErrorKind, Error as DieselError};
 
-use crate::rules::{Action, CONNECTION_LOST};
-use crate::run::{Phase, Run};
+use crate::rules::CONNECTION_LOST;
+use crate::run::{COMMIT, LAST_QUESTION, Phase, ROLLBACK, Run, SAVEPOINT, error_at_end};
 use crate::{Error, Outcome, Result, TransactOptions};
 
 /// Diesel's usual pool.
@@ -20,15 +21,11 @@ pub type Pool = diesel::r2d2::Pool<ConnectionManager<PgConnection>>;
 
 mod functions {
     use diesel::define_sql_function;
-    use diesel::sql_types::{Bool, Text};
+    use diesel::sql_types::Text;
 
     define_sql_function!(#[sql_name = "phantom.transaction_id"] fn transaction_id() -> Text);
     define_sql_function!(#[sql_name = "phantom.transaction_status"] fn transaction_status(id: Text) -> Nullable<Text>);
-    define_sql_function!(fn current_setting(name: Text, missing_ok: Bool) -> Nullable<Text>);
 }
-
-/// A setting that lasts as long as the transaction that `transact` began.
-const MARK: &str = "transact.is_open";
 
 /// As [`Database::transact`](crate::Database::transact), with the default options.
 pub fn transact<T>(pool: &Pool, work: impl FnMut(&mut PgConnection) -> Result<T>) -> Result<T> {
@@ -48,11 +45,13 @@ pub fn transact_with<T>(
         if step.drain {
             drain(pool);
         }
-        match step.action {
-            Action::Fail => return Err(error),
-            Action::Ask if has_committed(pool, &mut run)? => return Ok(run.into_value()),
-            _ => sleep(run.pause()),
+        if step.ask && has_committed(pool, &mut run)? {
+            return Ok(run.into_value());
         }
+        if !step.again {
+            return Err(error);
+        }
+        sleep(run.pause());
         if run.is_overdue() {
             return Err(Error::DeadlineExceeded(Some(Box::new(error))));
         }
@@ -66,59 +65,68 @@ pub fn outcome(connection: &mut PgConnection, transaction_id: &str) -> Result<Ou
     Ok(Outcome::from_status(status.as_deref()))
 }
 
-fn acquire<T>(pool: &Pool, run: &Run<T>) -> Result<PooledConnection<ConnectionManager<PgConnection>>> {
-    pool.get_timeout(run.time_left()).map_err(|error| Error::Unavailable(error.into()))
-}
-
 fn attempt<T>(pool: &Pool, work: impl FnOnce(&mut PgConnection) -> Result<T>, run: &mut Run<T>) -> Result<()> {
     run.phase = Phase::Connecting;
-    let connection = &mut *acquire(pool, run)?;
+    let connection = &mut *pool.get_timeout(run.time_left()).map_err(|error| Error::Unavailable(error.into()))?;
     run.phase = Phase::Beginning;
-    let begin = format!("{}; set local {MARK} = 'yes'", run.begin_sql());
-    AnsiTransactionManager::begin_transaction_sql(connection, &begin).inspect_err(|_| discard(connection))?;
-    run.phase = Phase::Working;
-    let worked = work(connection);
-    // The id is asked for last, so that the same round trip shows whether the transaction is still alive.
-    let ready = match (worked, identify(connection, run.needs_id())) {
-        (Ok(value), Ok(id)) => {
-            run.transaction_id = id;
-            run.before_commit(value)
-        }
-        (_, Err(Error::TransactionEnded)) => Err(Error::TransactionEnded),
-        (Ok(_), Err(error)) if error.sqlstate().as_deref() == Some("25P02") => Err(Error::TransactionEnded),
-        // Diesel does not name every lost connection as one, but then the second query has failed without a SQLSTATE.
-        (Ok(_) | Err(Error::Diesel(_)), Err(error)) if error.sqlstate().is_none_or(|code| code == CONNECTION_LOST) => {
-            Err(Error::Unavailable(error.into()))
-        }
-        (Err(error), _) | (_, Err(error)) => Err(error),
-    };
-    if ready.is_err() && AnsiTransactionManager::rollback_transaction(connection).is_err() {
+    if let Err(error) = begin(connection, run) {
         discard(connection);
+        return Err(if is_lost(&error) { Error::Unavailable(error.into()) } else { error });
     }
-    ready?;
-    Ok(AnsiTransactionManager::commit_transaction(connection)?)
+    run.phase = Phase::Working;
+    let Err(error) = work(connection).and_then(|value| run.before_commit(value)) else {
+        return end(connection, COMMIT);
+    };
+    match end(connection, ROLLBACK) {
+        Err(failure) if is_lost(&failure) && matches!(error, Error::Diesel(_)) => Err(Error::Unavailable(error.into())),
+        rollback => Err(run.after_rollback(error, rollback)),
+    }
 }
 
-fn identify(connection: &mut PgConnection, needs_id: bool) -> Result<String> {
-    let mark = functions::current_setting(MARK, true);
-    let (mark, id): (Option<String>, String) = if needs_id {
-        diesel::select((mark, functions::transaction_id())).get_result(connection)?
+/// Diesel does not name every lost connection as one, but nothing else fails our own statements without a SQLSTATE.
+fn is_lost(error: &Error) -> bool {
+    matches!(error, Error::Diesel(_)) && error.sqlstate().is_none_or(|code| code == CONNECTION_LOST)
+}
+
+fn begin<T>(connection: &mut PgConnection, run: &mut Run<T>) -> Result<()> {
+    AnsiTransactionManager::begin_transaction_sql(connection, &format!("{}; {SAVEPOINT}", run.begin_sql()))?;
+    if run.needs_id() {
+        run.transaction_id = diesel::select(functions::transaction_id()).get_result(connection)?;
+    }
+    Ok(())
+}
+
+/// Diesel takes no SQL of ours to end a transaction, so it is told afterwards that none is open.
+fn end(connection: &mut PgConnection, sql: &str) -> Result<()> {
+    let result = connection.batch_execute(sql).map_err(error_at_end);
+    if result.is_ok() || connection.batch_execute("rollback").is_ok() {
+        *AnsiTransactionManager::transaction_manager_status_mut(connection) = Default::default();
     } else {
-        (diesel::select(mark).get_result(connection)?, String::new())
-    };
-    if mark.as_deref() == Some("yes") { Ok(id) } else { Err(Error::TransactionEnded) }
+        discard(connection);
+    }
+    result
 }
 
 fn has_committed<T>(pool: &Pool, run: &mut Run<T>) -> Result<bool> {
     let mut answer = Outcome::InProgress;
     while answer == Outcome::InProgress && !run.is_overdue() {
-        sleep(run.pause());
-        match acquire(pool, run).and_then(|mut connection| outcome(&mut connection, &run.transaction_id)) {
-            Ok(outcome) => answer = outcome,
-            Err(_) => drain(pool), // handed on, the error would read as "nothing was committed"
+        answer = ask_once(pool, &run.transaction_id, run.time_left());
+        if answer == Outcome::InProgress {
+            sleep(run.pause());
         }
     }
+    if answer == Outcome::InProgress && !run.sent_commit() {
+        answer = ask_once(pool, &run.transaction_id, LAST_QUESTION);
+    }
     run.is_committed(answer)
+}
+
+fn ask_once(pool: &Pool, transaction_id: &str, limit: Duration) -> Outcome {
+    let answer = pool.get_timeout(limit).ok().and_then(|mut connection| outcome(&mut connection, transaction_id).ok());
+    answer.unwrap_or_else(|| {
+        drain(pool);
+        Outcome::InProgress // handed on, the error would read as "nothing was committed"
+    })
 }
 
 /// Has the pool close the connection when it comes back.

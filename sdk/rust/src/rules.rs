@@ -31,16 +31,10 @@ pub enum Kind {
     Other,
 }
 
-#[derive(Clone, Copy, Deserialize, PartialEq)]
-#[serde(rename_all = "snake_case")]
-pub(crate) enum Action {
-    Again,
-    Ask,
-    Fail,
-}
-
 pub(crate) struct Step {
-    pub action: Action,
+    pub again: bool,
+    /// Whether a server has to tell the outcome first.
+    pub ask: bool,
     /// Whether the pool's idle connections are to be closed.
     pub drain: bool,
 }
@@ -48,8 +42,7 @@ pub(crate) struct Step {
 #[derive(Deserialize)]
 struct Rule {
     codes: Vec<String>,
-    before_commit: Action,
-    after_commit: Action,
+    ask: bool,
     drain: bool,
     if_read_only: bool,
 }
@@ -66,9 +59,8 @@ static TABLE: LazyLock<Table> =
 pub(crate) fn next_step(sqlstate: &str, sent_commit: bool, read_only: bool) -> Step {
     let applies = |rule: &&Rule| rule.codes.iter().any(|code| code == sqlstate) && (rule.if_read_only || !read_only);
     match TABLE.rules.iter().find(applies) {
-        Some(rule) if sent_commit && !read_only => Step { action: rule.after_commit, drain: rule.drain },
-        Some(rule) => Step { action: rule.before_commit, drain: rule.drain },
-        None => Step { action: Action::Fail, drain: false },
+        Some(rule) => Step { again: true, ask: rule.ask, drain: rule.drain },
+        None => Step { again: false, ask: sent_commit, drain: false },
     }
 }
 

@@ -5,6 +5,24 @@ use std::time::{Duration, Instant};
 use crate::rules::{self, CONNECTION_LOST, Step};
 use crate::{Error, Result};
 
+/// The time past the deadline to learn whether `work` has committed by itself.
+pub(crate) const LAST_QUESTION: Duration = Duration::from_secs(1);
+
+// The drivers hide a connection's status, so a savepoint shows that the transaction is still the same, and alive.
+pub(crate) const SAVEPOINT: &str = "savepoint phantomdb_transact";
+pub(crate) const COMMIT: &str = "release phantomdb_transact; commit";
+pub(crate) const ROLLBACK: &str = "rollback to phantomdb_transact; rollback";
+
+/// What a failure of [`COMMIT`] or [`ROLLBACK`] means.
+pub(crate) fn error_at_end(error: impl Into<Error>) -> Error {
+    let error = error.into();
+    if matches!(error.sqlstate().as_deref(), Some("25P01" | "25P02" | "3B001")) {
+        Error::TransactionEnded
+    } else {
+        error
+    }
+}
+
 /// The isolation level of a transaction.
 #[derive(Clone, Copy, Debug, Eq, PartialEq)]
 pub enum Isolation {
@@ -62,6 +80,7 @@ pub(crate) enum Phase<T> {
     Connecting,
     Beginning,
     Working,
+    RolledBack,
     Committing(T),
 }
 
@@ -121,16 +140,33 @@ impl<T> Run<T> {
         Ok(())
     }
 
+    /// The attempt's error, from that of `work` and the answer to [`ROLLBACK`].
+    pub fn after_rollback(&mut self, error: Error, rollback: Result<()>) -> Error {
+        match rollback {
+            Ok(()) => self.phase = Phase::RolledBack,
+            Err(Error::TransactionEnded) => return Error::TransactionEnded, // it may have committed: never again
+            Err(_) => {}
+        }
+        error
+    }
+
+    pub fn sent_commit(&self) -> bool {
+        matches!(self.phase, Phase::Committing(_))
+    }
+
     pub fn step_after(&self, error: &Error) -> Step {
-        let sent_commit = matches!(self.phase, Phase::Committing(_));
+        let sent_commit = self.sent_commit();
         let sqlstate = match error {
             Error::TransactionEnded => None,
             Error::DeadlineExceeded(_) if self.is_overdue() => Some(CONNECTION_LOST.into()),
             _ => error.sqlstate().or(sent_commit.then(|| CONNECTION_LOST.into())),
         };
         let mut step = rules::next_step(&sqlstate.unwrap_or_default(), sent_commit, self.options.read_only);
+        let is_in_doubt = matches!(self.phase, Phase::Working) || (sent_commit && step.ask);
+        step.ask = is_in_doubt && self.needs_id() && !matches!(error, Error::TransactionEnded);
         // Slow work and a busy pool say nothing against the server.
-        step.drain &= !(self.is_overdue() && matches!(self.phase, Phase::Connecting | Phase::Working));
+        step.drain &=
+            !(self.is_overdue() && matches!(self.phase, Phase::Connecting | Phase::Working | Phase::RolledBack));
         step
     }
 
@@ -142,6 +178,8 @@ impl<T> Run<T> {
 
     pub fn is_committed(&self, outcome: Outcome) -> Result<bool> {
         match outcome {
+            Outcome::Committed if !self.sent_commit() => Err(Error::TransactionEnded),
+            Outcome::InProgress if !self.sent_commit() => Ok(false), // the deadline has passed
             Outcome::Committed => Ok(true),
             Outcome::Aborted => Ok(false),
             _ => Err(Error::OutcomeUnknown { transaction_id: self.transaction_id.clone() }),

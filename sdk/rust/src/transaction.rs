@@ -1,23 +1,25 @@
 //! The loop of `transact`.
 //!
 //! 1. An attempt notes in the `Run` how far it got.
-//! 2. After a failure the rules say: hand the error on, run again, or ask what became of the COMMIT.
-//! 3. After asking, only "aborted" leads to another attempt.
+//! 2. After a failure the rules say whether to run again or hand the error on, and whether to ask a server first.
+//! 3. After asking, only "aborted" leads to another attempt: even before COMMIT, work may have sent its own.
 
 use std::ops::Deref;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
+use std::time::Duration;
 
 use deadpool_postgres::{ClientWrapper, Object};
 use tokio::time::{sleep, timeout};
 use tokio_postgres::SimpleQueryMessage;
 use tokio_postgres::types::Type;
 
-use crate::rules::Action;
-use crate::run::{Phase, Run};
+use crate::run::{COMMIT, LAST_QUESTION, Phase, ROLLBACK, Run, SAVEPOINT, error_at_end};
 use crate::{Database, Error, Outcome, Result};
 
-/// The connection of a running transaction. Derefs to [`tokio_postgres::Client`]. Do not keep it beyond `work`.
+/// The connection of a running transaction. Derefs to [`tokio_postgres::Client`].
+///
+/// If it outlives `work`, the attempt is rolled back, and it can write no more.
 #[derive(Debug)]
 pub struct Tx(Arc<Lease>);
 
@@ -45,12 +47,15 @@ impl Deref for Tx {
 }
 
 impl Tx {
-    /// Runs `sql`, which names the opening's savepoint and then ends the transaction. The driver hides a connection's
-    /// status, so the savepoint is what shows that this is still the same transaction, and alive.
+    /// Rolls back while another task holds the connection. Its statements fall into a transaction that cannot write,
+    /// and the connection closes when it lets go.
+    async fn revoke(&self) -> Result<()> {
+        self.batch_execute(&format!("{ROLLBACK}; begin read only")).await.map_err(error_at_end)
+    }
+
     async fn end(&self, sql: &str) -> Result<()> {
-        let result = self.batch_execute(sql).await.map_err(Error::from);
+        let result = self.batch_execute(sql).await.map_err(error_at_end);
         let reusable = match result.as_ref().err().and_then(Error::sqlstate).as_deref() {
-            Some("25P01" | "25P02" | "3B001") => return Err(Error::TransactionEnded),
             Some("40001") => self.batch_execute("rollback").await.is_ok(), // too common to cost a connection
             _ => result.is_ok(),
         };
@@ -81,11 +86,13 @@ impl Database {
             if step.drain {
                 self.drain();
             }
-            match step.action {
-                Action::Fail => return Err(error),
-                Action::Ask if self.has_committed(&mut run).await? => return Ok(run.into_value()),
-                _ => sleep(run.pause()).await,
+            if step.ask && self.has_committed(&mut run).await? {
+                return Ok(run.into_value());
             }
+            if !step.again {
+                return Err(error);
+            }
+            sleep(run.pause()).await;
             if !matches!(error, Error::DeadlineExceeded(_)) {
                 last_failure = Some(Box::new(error));
             }
@@ -113,34 +120,45 @@ impl Database {
         let tx = Tx(Arc::new(Lease { connection: Some(self.pool().get().await?), reusable: AtomicBool::new(false) }));
         run.phase = Phase::Beginning;
         let id = if run.needs_id() { "select phantom.transaction_id(); " } else { "" };
-        let opening = format!("{}; {id}savepoint phantomdb_transact", run.begin_sql());
+        let opening = format!("{}; {id}{SAVEPOINT}", run.begin_sql());
         for message in tx.simple_query(&opening).await? {
             if let SimpleQueryMessage::Row(row) = message {
                 run.transaction_id = row.try_get(0)?.unwrap_or_default().into();
             }
         }
         run.phase = Phase::Working;
-        match work(Tx(tx.0.clone())).await.and_then(|value| run.before_commit(value)) {
-            Ok(()) => tx.end("release phantomdb_transact; commit").await,
-            Err(error) => match tx.end("rollback to phantomdb_transact; rollback").await {
-                Err(Error::TransactionEnded) => Err(Error::TransactionEnded), // it may have committed: never again
-                _ => Err(error),
-            },
+        let worked = work(Tx(tx.0.clone())).await;
+        if Arc::strong_count(&tx.0) > 1 {
+            let error = worked.err().unwrap_or_else(|| Error::other("work has returned, but its Tx is still in use"));
+            return Err(run.after_rollback(error, tx.revoke().await));
+        }
+        match worked.and_then(|value| run.before_commit(value)) {
+            Ok(()) => tx.end(COMMIT).await,
+            Err(error) => Err(run.after_rollback(error, tx.end(ROLLBACK).await)),
         }
     }
 
     async fn has_committed<T>(&self, run: &mut Run<T>) -> Result<bool> {
-        let id = run.transaction_id.clone();
         let mut outcome = Outcome::InProgress;
         while outcome == Outcome::InProgress && !run.is_overdue() {
-            sleep(run.pause()).await;
-            let mut question = Run::new(self.read_only().within(run.time_left()).options);
-            match self.timed_attempt(|tx| ask(tx, &id), &mut question).await {
-                Ok(()) => outcome = question.into_value(),
-                Err(_) => self.drain(), // handed on, the error would read as "nothing was committed"
+            outcome = self.ask_once(&run.transaction_id, run.time_left()).await;
+            if outcome == Outcome::InProgress {
+                sleep(run.pause()).await;
             }
         }
+        if outcome == Outcome::InProgress && !run.sent_commit() {
+            outcome = self.ask_once(&run.transaction_id, LAST_QUESTION).await;
+        }
         run.is_committed(outcome)
+    }
+
+    async fn ask_once(&self, transaction_id: &str, limit: Duration) -> Outcome {
+        let mut question = Run::new(self.read_only().within(limit).options);
+        if self.timed_attempt(|tx| ask(tx, transaction_id), &mut question).await.is_ok() {
+            return question.into_value();
+        }
+        self.drain();
+        Outcome::InProgress // handed on, the error would read as "nothing was committed"
     }
 
     fn drain(&self) {

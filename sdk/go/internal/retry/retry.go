@@ -1,8 +1,8 @@
 // Package retry is the loop behind every Transact.
 //
 //  1. The caller's function makes one attempt, and notes in the Attempt how far it got.
-//  2. After a failure the rules say: hand the error on, run again, or ask what became of the COMMIT.
-//  3. After asking, only "aborted" leads to another attempt.
+//  2. After a failure the rules say whether to run again or hand the error on, and whether to ask a server first.
+//  3. After asking, only "aborted" leads to another attempt: even before COMMIT, work may have sent its own.
 package retry
 
 import (
@@ -20,6 +20,9 @@ import (
 )
 
 const defaultDeadline = 30 * time.Second
+
+// lastQuestion is the time past the deadline to learn whether work has committed by itself.
+const lastQuestion = time.Second
 
 // ErrTransactionEnded is documented where package phantomdb exports it.
 var ErrTransactionEnded = errors.New("phantomdb: work ended the transaction itself, or ignored an error that aborted it")
@@ -71,10 +74,10 @@ func (a *Attempt) AfterWork(ctx context.Context, conn *pgconn.PgConn, err error)
 	a.Phase = Working
 	a.lost = conn == nil || conn.IsClosed()
 	switch {
+	case conn != nil && conn.TxStatus() == 'I': // it may have committed, so it must not run again
+		return ended(err)
 	case ctx.Err() != nil:
 		return errors.Join(ctx.Err(), err)
-	case conn != nil && conn.TxStatus() == 'I': // it may have committed, so it must not run again
-		return errors.Join(ErrTransactionEnded, err)
 	case err != nil:
 		return err
 	case a.lost:
@@ -88,15 +91,48 @@ func (a *Attempt) AfterWork(ctx context.Context, conn *pgconn.PgConn, err error)
 	return nil
 }
 
-func (a *Attempt) failed(ctx context.Context, err error) (next action, drain bool) {
+func (a *Attempt) failed(ctx context.Context, err error) step {
 	// In work, only the connection's own state counts: a network error may be that of any other service.
 	lost := a.lost || a.Phase == Beginning || a.Phase == Committing || a.Phase == Connecting && isOfNetwork(err)
-	next, drain = nextStep(sqlstateOf(err, lost), a.Phase == Committing, a.ReadOnly)
+	next := nextStep(sqlstateOf(err, lost), a.Phase == Committing, a.ReadOnly)
+	if a.TransactionID == "" || errors.Is(err, ErrTransactionEnded) {
+		next.ask = false
+	} else if a.Phase == Working && (a.lost || ctx.Err() != nil) {
+		next.ask = true
+	}
 	// Slow work, a busy pool and a caller that gives up say nothing against the server.
 	if ctx.Err() != nil && (a.Phase == Connecting || a.Phase == Working || errors.Is(ctx.Err(), context.Canceled)) {
-		drain = false
+		next.drain = false
 	}
-	return next, drain
+	return next
+}
+
+// hasCommitted asks about an attempt that failed with cause.
+func (a *Attempt) hasCommitted(ctx context.Context, pool *pgxpool.Pool, cause error) (bool, error) {
+	sentCommit := a.Phase == Committing
+	outcome := awaitOutcome(ctx, pool, a.TransactionID)
+	if outcome == "in progress" && !sentCommit {
+		last, stop := context.WithTimeout(context.WithoutCancel(ctx), lastQuestion)
+		defer stop()
+		if answer, err := Outcome(last, pool, a.TransactionID); err == nil {
+			outcome = answer
+		}
+	}
+	switch {
+	case outcome == "committed" && !sentCommit:
+		return false, ended(cause)
+	case outcome == "unknown" || outcome == "in progress" && sentCommit:
+		return false, &OutcomeUnknown{a.TransactionID, cause}
+	}
+	return outcome == "committed", nil
+}
+
+// ended does not wrap a context's error, which would read as "nothing was committed".
+func ended(cause error) error {
+	if errors.Is(cause, context.DeadlineExceeded) || errors.Is(cause, context.Canceled) {
+		return fmt.Errorf("%w: %v", ErrTransactionEnded, cause)
+	}
+	return errors.Join(ErrTransactionEnded, cause)
 }
 
 // Run calls try, which begins, works and commits on a connection of pool, until it has committed once.
@@ -113,19 +149,17 @@ func Run(ctx context.Context, pool *pgxpool.Pool, readOnly bool, try func(contex
 		if err == nil {
 			return nil
 		}
-		next, drain := attempt.failed(ctx, err)
-		if drain {
+		next := attempt.failed(ctx, err)
+		if next.drain {
 			pool.Reset()
 		}
-		switch next {
-		case fail:
-			return err
-		case ask:
-			if outcome := awaitOutcome(ctx, pool, attempt.TransactionID); outcome == "committed" {
-				return nil
-			} else if outcome != "aborted" {
-				return &OutcomeUnknown{attempt.TransactionID, err}
+		if next.ask {
+			if committed, err := attempt.hasCommitted(ctx, pool, err); committed || err != nil {
+				return err
 			}
+		}
+		if !next.again {
+			return err
 		}
 		if !pauses.wait(ctx) {
 			return fmt.Errorf("phantomdb: %w; nothing was committed; last failure: %w", ctx.Err(), err)
@@ -153,12 +187,12 @@ func Outcome(ctx context.Context, pool *pgxpool.Pool, id string) (outcome string
 
 func awaitOutcome(ctx context.Context, pool *pgxpool.Pool, id string) string {
 	var pauses backoff
-	for pauses.wait(ctx) {
+	for ; ctx.Err() == nil; pauses.wait(ctx) {
 		if outcome, err := Outcome(ctx, pool, id); err == nil && outcome != "in progress" {
 			return outcome
 		}
 	}
-	return "unknown"
+	return "in progress"
 }
 
 type backoff struct{ longest time.Duration }

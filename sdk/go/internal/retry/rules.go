@@ -13,12 +13,12 @@ import (
 
 const connectionLost = "08006"
 
-type action string
-
-const (
-	ask  action = "ask"
-	fail action = "fail"
-)
+// step is what follows a failure.
+type step struct {
+	again bool
+	ask   bool // a server has to tell the outcome first
+	drain bool // the pool's idle connections are to be closed
+}
 
 //go:embed rules.json
 var rulesJSON []byte
@@ -26,11 +26,10 @@ var rulesJSON []byte
 // table is what all SDKs share.
 var table struct {
 	Rules []struct {
-		Codes        []string
-		BeforeCommit action `json:"before_commit"`
-		AfterCommit  action `json:"after_commit"`
-		Drain        bool
-		IfReadOnly   bool `json:"if_read_only"`
+		Codes      []string
+		Ask        bool
+		Drain      bool
+		IfReadOnly bool `json:"if_read_only"`
 	}
 	Kinds map[string][]string
 }
@@ -41,18 +40,13 @@ func init() {
 	}
 }
 
-// nextStep says what follows a failure, and whether the pool's idle connections are to be closed.
-func nextStep(sqlstate string, sentCommit, readOnly bool) (next action, drain bool) {
+func nextStep(sqlstate string, sentCommit, readOnly bool) step {
 	for _, rule := range table.Rules {
-		if !slices.Contains(rule.Codes, sqlstate) || readOnly && !rule.IfReadOnly {
-			continue
+		if slices.Contains(rule.Codes, sqlstate) && (rule.IfReadOnly || !readOnly) {
+			return step{again: true, ask: rule.Ask, drain: rule.Drain}
 		}
-		if sentCommit && !readOnly {
-			return rule.AfterCommit, rule.Drain
-		}
-		return rule.BeforeCommit, rule.Drain
 	}
-	return fail, false
+	return step{ask: sentCommit}
 }
 
 // KindOf returns the table's kind for an error of the server or the network.

@@ -1,16 +1,19 @@
 """One attempt at a transaction on a connection of psycopg's pool."""
 
+import copy
 import inspect
-from collections.abc import Awaitable, Callable
-from contextlib import suppress
+from collections.abc import Awaitable, Callable, Iterator
+from contextlib import contextmanager, suppress
 from dataclasses import dataclass
-from typing import Any
+from typing import Any, NoReturn, TypeVar
 
-from psycopg import AsyncConnection, AsyncCursor, Connection, Cursor, Error
+from psycopg import AsyncConnection, AsyncCursor, Connection, Cursor, Error, InterfaceError
 from psycopg.rows import scalar_row, tuple_row
 from psycopg_pool import AsyncConnectionPool, ConnectionPool
 
 from ._retry import ASK, Outcome, Run, T, guard_repeat
+
+C = TypeVar("C", Connection[Any], AsyncConnection[Any])
 
 
 def open_transaction(connection: Connection[Any], run: Run[T]) -> None:
@@ -28,6 +31,23 @@ def require_finished(value: T) -> T:
     return value
 
 
+def _refuse(*_: object, **__: object) -> NoReturn:
+    raise InterfaceError("the transaction is over: work has returned or failed")
+
+
+@contextmanager
+def _lend(connection: C) -> Iterator[C]:
+    """A handle that ends with the block: tasks that outlive `work` would write outside its transaction.
+
+    The copy shares the socket and the lock. All that it and its cursors send goes through its `wait`.
+    """
+    handle = copy.copy(connection)
+    try:
+        yield handle
+    finally:
+        vars(handle)["wait"] = _refuse
+
+
 @dataclass
 class PoolBackend:
     pool: ConnectionPool[Connection[Any]]
@@ -36,8 +56,8 @@ class PoolBackend:
         with self.pool.connection(run.time_left()) as connection, run.using(connection):
             try:
                 open_transaction(connection, run)
-                with guard_repeat(connection):
-                    value = require_finished(work(connection))
+                with guard_repeat(connection), _lend(connection) as tx:
+                    value = require_finished(work(tx))
                 run.before_commit(connection, value)
                 connection.commit()
             except BaseException:
@@ -62,8 +82,8 @@ class AsyncPoolBackend:
             with run.using(connection):
                 try:
                     await self._open(connection, run)
-                    with guard_repeat(connection):
-                        value = await work(connection)
+                    with guard_repeat(connection), _lend(connection) as tx:
+                        value = await work(tx)
                     run.before_commit(connection, value)
                     await connection.commit()
                 except BaseException:

@@ -1,8 +1,8 @@
 """The loop behind every `transact`, blocking and async.
 
 1. A backend makes one attempt, and notes in the `Run` how far it got.
-2. After a failure the rules say: hand the error on, run again, or ask what became of the COMMIT.
-3. After asking, only "aborted" leads to another attempt.
+2. After a failure the rules say whether to run again or hand the error on, and whether to ask a server first.
+3. After asking, only "aborted" leads to another attempt: even before COMMIT, work may have sent its own.
 """
 
 import asyncio
@@ -10,7 +10,7 @@ import math
 import random
 import time
 from collections.abc import Awaitable, Callable, Iterator
-from contextlib import contextmanager
+from contextlib import contextmanager, suppress
 from typing import Any, Generic, Literal, Protocol, TypeVar, get_args
 
 from psycopg import BaseConnection
@@ -26,6 +26,7 @@ Isolation = Literal["read committed", "repeatable read", "serializable"]
 Outcome = Literal["committed", "aborted", "in progress", "unknown"]
 
 DEADLINE = 30.0
+LAST_QUESTION = 1.0  # seconds past the deadline, to learn whether `work` has committed by itself
 ASK = "select coalesce(phantom.transaction_status(%s), 'unknown')"
 
 
@@ -42,6 +43,8 @@ class Run(Generic[T]):
         self.read_only = read_only
         self.phase: Literal["connecting", "beginning", "working", "committing"] = "connecting"
         self.transaction_id = ""
+        self.sent_commit = False  # by the attempt that failed last
+        self.listener_error: Exception | None = None  # what an ORM raised beside COMMIT
         self._connection_lost = False
         self._longest_pause = 0.005
 
@@ -70,12 +73,13 @@ class Run(Generic[T]):
 
     def begun(self, row: tuple[Any, ...] | None) -> None:
         assert row is not None
-        self.transaction_id, self.phase = row[0], "working"
+        self.transaction_id, self.phase, self.listener_error = row[0], "working", None
 
     def before_commit(self, connection: BaseConnection[Any], value: T) -> None:
-        if not self.time_left():
+        status = connection.info.transaction_status
+        if not self.time_left() and status != TransactionStatus.IDLE:
             raise DeadlineExceeded
-        if connection.info.transaction_status != TransactionStatus.INTRANS:
+        if status != TransactionStatus.INTRANS:
             raise TransactionEnded
         self.value, self.phase = value, "committing"
 
@@ -84,7 +88,12 @@ class Run(Generic[T]):
         phase, self.phase = self.phase, "connecting"
         # In `work` only the connection's own state counts: the same error may come of misuse, or of another connection.
         sqlstate = sqlstate_of(error, may_be_lost=phase != "working" or self._connection_lost)
-        step = next_step(sqlstate, sent_commit=phase == "committing", read_only=self.read_only)
+        self.sent_commit = phase == "committing"
+        step = next_step(sqlstate, sent_commit=self.sent_commit, read_only=self.read_only)
+        if self.read_only or phase in ("connecting", "beginning") or isinstance(error, TransactionEnded):
+            step = step._replace(ask=False)
+        elif phase == "working" and (self._connection_lost or not self.time_left()):
+            step = step._replace(ask=True)
         if phase in ("connecting", "working") and not self.time_left():
             return step._replace(drain=False)  # slow work and a busy pool say nothing against the server
         return step
@@ -125,12 +134,12 @@ def transact(backend: Backend[Tx], work: Callable[[Tx], T], run: Run[T]) -> T:
             return run.value
         except Exception as error:
             step = run.failed(error)
-            if step.action == "fail":
-                raise
             if step.drain:
                 backend.drain()
-            if step.action == "ask" and _has_committed(backend, run):
+            if step.ask and _has_committed(backend, run):
                 return run.value
+            if not step.again:
+                raise
             time.sleep(run.pause())
             if not run.time_left():
                 raise DeadlineExceeded from error
@@ -143,16 +152,22 @@ def outcome(backend: Backend[Tx], transaction_id: str, deadline: float) -> Outco
 def _has_committed(backend: Backend[Tx], run: Run[T]) -> bool:
     answer: Outcome = "in progress"
     while answer == "in progress" and run.time_left():
-        time.sleep(run.pause())
         try:
             answer = outcome(backend, run.transaction_id, run.time_left())
         except Exception:  # handed on, it would read as "nothing was committed"
             backend.drain()
+        if answer == "in progress":
+            time.sleep(run.pause())
+    if answer == "in progress" and not run.sent_commit:
+        with suppress(Exception):
+            answer = outcome(backend, run.transaction_id, LAST_QUESTION)
     return _is_committed(answer, run)
 
 
 def _is_committed(answer: Outcome, run: Run[T]) -> bool:
-    if answer not in ("committed", "aborted"):
+    if answer == "committed" and not run.sent_commit:
+        raise TransactionEnded
+    if answer == "unknown" or (answer == "in progress" and run.sent_commit):
         raise OutcomeUnknown(run.transaction_id)
     return answer == "committed"
 
@@ -170,12 +185,12 @@ async def transact_async(backend: AsyncBackend[Tx], work: Callable[[Tx], Awaitab
             return run.value
         except Exception as error:
             step = run.failed(error)
-            if step.action == "fail":
-                raise
             if step.drain:
                 await backend.drain()
-            if step.action == "ask" and await _has_committed_async(backend, run):
+            if step.ask and await _has_committed_async(backend, run):
                 return run.value
+            if not step.again:
+                raise
             await asyncio.sleep(run.pause())
             if not run.time_left():
                 raise DeadlineExceeded from error
@@ -189,9 +204,13 @@ async def outcome_async(backend: AsyncBackend[Tx], transaction_id: str, deadline
 async def _has_committed_async(backend: AsyncBackend[Tx], run: Run[T]) -> bool:
     answer: Outcome = "in progress"
     while answer == "in progress" and run.time_left():
-        await asyncio.sleep(run.pause())
         try:
             answer = await outcome_async(backend, run.transaction_id, run.time_left())
         except Exception:  # handed on, it would read as "nothing was committed"
             await backend.drain()
+        if answer == "in progress":
+            await asyncio.sleep(run.pause())
+    if answer == "in progress" and not run.sent_commit:
+        with suppress(Exception):
+            answer = await outcome_async(backend, run.transaction_id, LAST_QUESTION)
     return _is_committed(answer, run)

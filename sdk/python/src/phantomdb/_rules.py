@@ -15,12 +15,13 @@ KINDS: dict[str | None, Kind] = {code: kind for kind, codes in _TABLE["kinds"].i
 
 
 class Step(NamedTuple):
-    action: Literal["again", "ask", "fail"]
+    again: bool
+    ask: bool  # whether a server has to tell the outcome first
     drain: bool  # whether the pool's idle connections are to be closed
 
 
 def next_step(sqlstate: str | None, *, sent_commit: bool, read_only: bool) -> Step:
     for rule in _TABLE["rules"]:
         if sqlstate in rule["codes"] and (rule["if_read_only"] or not read_only):
-            return Step(rule["after_commit" if sent_commit and not read_only else "before_commit"], rule["drain"])
-    return Step("fail", False)
+            return Step(True, rule["ask"], rule["drain"])
+    return Step(False, sent_commit, False)

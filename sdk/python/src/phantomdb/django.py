@@ -21,7 +21,7 @@ def transact(
     isolation: Isolation | None = None,
     read_only: bool = False,
 ) -> T:
-    """As `Database.transact`, over `atomic(durable=True)`: it cannot stand inside another atomic block.
+    """As `Database.transact`, over `atomic(durable=True)`: it needs autocommit, and no atomic block around it.
 
     The `on_commit` callbacks of the attempt that committed run once, also if the answer to COMMIT was lost.
     """
@@ -46,6 +46,8 @@ class _Backend:
 
     def attempt(self, work: Callable[[None], T], run: Run[T]) -> None:
         self.connection.ensure_connection()
+        if not self.connection.get_autocommit() and not self.connection.in_atomic_block:
+            raise transaction.TransactionManagementError("transact needs autocommit: without it, atomic never commits")
         driver = self.connection.connection
         with run.using(driver), transaction.atomic(self.connection.alias, durable=True):
             open_transaction(driver, run)

@@ -17,6 +17,8 @@ from ._retry import ASK, DEADLINE, Isolation, Outcome, Run, T
 
 __all__ = ["follow", "transact"]
 
+_IS_QUESTION = "phantomdb.is_question"
+
 
 def follow(engine: Engine) -> Engine:
     """Makes `engine` connect to the node that leads, and drop its connections to one that refuses writes."""
@@ -44,8 +46,13 @@ def transact(
     """As `Database.transact`, with a new session of the sessionmaker for each attempt.
 
     The session is closed afterwards, so `work` should return plain values rather than mapped objects.
+    The error of an `after_commit` listener is handed on, and the transaction stays committed.
     """
-    return _retry.transact(_Backend(sessions), work, Run(deadline, isolation, read_only))
+    run = Run[T](deadline, isolation, read_only)
+    value = _retry.transact(_Backend(sessions), work, run)
+    if run.listener_error:
+        raise run.listener_error
+    return value
 
 
 def _refuse_commit(_: object) -> None:
@@ -82,7 +89,15 @@ class _Backend:
                     raise
                 finally:
                     event.remove(connection, "commit", _refuse_commit)
-                session.commit()
+                if session.info.pop(_IS_QUESTION, False):
+                    driver.commit()  # past the session's listeners, which may be what has failed
+                    return
+                try:
+                    session.commit()
+                except Exception as error:
+                    if connection.get_transaction() is None:  # a failed COMMIT would have left it there
+                        run.listener_error = error
+                    raise
 
     @staticmethod
     def _roll_back(session: Session, driver: psycopg.Connection[Any]) -> None:
@@ -94,6 +109,7 @@ class _Backend:
 
     def ask(self, tx: Session, transaction_id: str) -> Outcome:
         answer: Outcome = tx.connection().exec_driver_sql(ASK, (transaction_id,)).scalar_one()
+        tx.info[_IS_QUESTION] = True
         return answer
 
     def drain(self) -> None:
