@@ -67,7 +67,10 @@ class Proxy:
             threading.Thread(target=self.serve, args=[self.listener.accept()[0]], daemon=True).start()
 
     def serve(self, client: socket.socket) -> None:
-        with suppress(OSError), client, socket.create_connection(("127.0.0.1", self.server_port)) as server:
+        with suppress(OSError), client, socket.socket() as server:
+            if server.connect_ex(("127.0.0.1", self.server_port)):
+                turn_away(client)
+                return
             link = Link(client, server, self.traffic)
             self.links.add(link)
             link.run()
@@ -81,6 +84,19 @@ class Proxy:
         for link in self.links.copy():
             if link.stranded:
                 cut(link.client, link.server)
+
+
+def read_greeting(client: socket.socket, stream: io.BufferedReader) -> bytes:
+    while (greeting := wire.read_sized(stream))[4:8] in ASKS_FOR_ENCRYPTION:
+        client.sendall(b"N")
+    return greeting
+
+
+def turn_away(client: socket.socket) -> None:
+    """Stands in for a dead server's refusal. After a host that accepts and hangs up, libpq would try no other."""
+    with client.makefile("rb") as stream:
+        read_greeting(client, stream)
+    client.sendall(b"E" + wire.sized(b"SFATAL\0VFATAL\0C57P03\0Mthe server is down\0\0"))
 
 
 def cut(*ends: socket.socket) -> None:
@@ -124,9 +140,7 @@ class Link:
             cut(self.client)
 
     def pass_requests(self, stream: io.BufferedReader) -> None:
-        while (greeting := wire.read_sized(stream))[4:8] in ASKS_FOR_ENCRYPTION:
-            self.client.sendall(b"N")
-        self.send(greeting)
+        self.send(read_greeting(self.client, stream))
         for message in wire.messages(stream):
             fault = self.note(message)
             if fault:
