@@ -15,6 +15,7 @@
 #include <memory>
 #include <mutex>
 #include <string>
+#include <vector>
 
 namespace phantomdb::sql::monitor {
 
@@ -24,6 +25,7 @@ public:
     explicit audit_log(std::string const& directory) : directory_(directory), folder_(directory + "/audit") {}
 
     /// Hands the entry to the operating system, if phantomdb.audit asks for its kind. `is_failing` tells if that went wrong.
+    /// A login that succeeds waits in memory for the next `sync`, `read` or other entry, so that a stalled disk keeps no client out.
     void append(audit_entry const& entry, configuration const& settings) noexcept;
     /// Makes what was appended durable. Does not hold up `append`.
     void sync() noexcept;
@@ -39,12 +41,18 @@ private:
     };
     std::string path_of(stream const& which, bool is_older = false) const;
     void open(stream& which);
+    /// Both with `mutex_`.
+    void write(stream& into, std::string const& line) noexcept;
+    void write_waiting_logins() noexcept;
 
     std::string const directory_, folder_;
     env::posix environment_;
     std::mutex mutex_;
     stream changes_{"changes"}, logins_{"logins"};
-    std::atomic<bool> is_failing_{false};
+    std::mutex waiting_mutex_;  // taken after the other, and never held while the disk works
+    std::vector<std::string> waiting_logins_;
+    std::atomic<std::uint64_t> file_limit_bytes_{0};
+    std::atomic<bool> is_failing_{false}, syncs_{true};
 };
 
 }  // namespace phantomdb::sql::monitor

@@ -50,18 +50,42 @@ void audit_log::open(stream& which) {
 
 void audit_log::append(audit_entry const& entry, configuration const& settings) noexcept {
     stream& into = entry.kind == "login" ? logins_ : changes_;
-    std::lock_guard const hold(mutex_);
     try {
         std::string const wanted = settings.value("phantomdb.audit");
         if (wanted == "off" || (wanted == "changes" && &into == &logins_)) return;
+        file_limit_bytes_ = static_cast<std::uint64_t>(settings.number("phantomdb.audit_file_size")) << 10;
+        syncs_ = settings.value("fsync") == "on";
+        std::string line = audit_line(entry);
+        if (&into == &logins_ && entry.code.empty()) {
+            constexpr std::size_t most_waiting = 10'000;
+            std::lock_guard const hold(waiting_mutex_);
+            if (waiting_logins_.size() < most_waiting) return waiting_logins_.push_back(std::move(line));
+        }
+        std::lock_guard const hold(mutex_);
+        write_waiting_logins();
+        write(into, line);
+    } catch (std::exception const&) {
+        is_failing_ = true;
+    }
+}
+
+void audit_log::write_waiting_logins() noexcept {
+    std::unique_lock hold(waiting_mutex_);
+    auto const lines = std::exchange(waiting_logins_, {});
+    hold.unlock();
+    for (std::string const& line : lines) write(logins_, line);
+}
+
+void audit_log::write(stream& into, std::string const& line) noexcept {
+    try {
         if (!into.file) open(into);
-        if (into.file->size() >= static_cast<std::uint64_t>(settings.number("phantomdb.audit_file_size")) << 10) {
+        if (into.file->size() >= file_limit_bytes_) {
             std::exchange(into.file, nullptr)->sync();
             environment_.rename(path_of(into), path_of(into, true));
             open(into);
         }
-        into.file->write_at(into.file->size(), audit_line(entry));
-        into.needs_sync = settings.value("fsync") == "on";
+        into.file->write_at(into.file->size(), line);
+        into.needs_sync = syncs_;
         is_failing_ = false;
     } catch (std::exception const&) {
         into.file.reset();
@@ -72,6 +96,7 @@ void audit_log::append(audit_entry const& entry, configuration const& settings) 
 void audit_log::sync() noexcept {
     for (stream* const which : {&changes_, &logins_}) {
         std::unique_lock hold(mutex_);
+        write_waiting_logins();
         if (!std::exchange(which->needs_sync, false) || !which->file) continue;
         auto const file = which->file;
         bool const is_new = std::exchange(which->is_new, false);
@@ -90,6 +115,7 @@ void audit_log::sync() noexcept {
 void audit_log::read(std::function<void(audit_entry const&)> const& visit) {
     for (stream const* const which : {&changes_, &logins_}) {
         std::unique_lock hold(mutex_);  // no renaming between the two
+        write_waiting_logins();
         std::ifstream files[] = {std::ifstream(path_of(*which, true)), std::ifstream(path_of(*which))};
         hold.unlock();
         for (std::ifstream& file : files) {
