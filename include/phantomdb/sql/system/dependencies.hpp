@@ -10,6 +10,7 @@
 #include <phantomdb/schema/target_index.hpp>
 #include <phantomdb/sql/index/definition.hpp>
 #include <phantomdb/sql/system/expression_uses.hpp>
+#include <phantomdb/sql/system/packed_types.hpp>
 #include <phantomdb/sql/system/rows.hpp>
 #include <phantomdb/sql/system/standard_body.hpp>
 
@@ -95,6 +96,9 @@ private:
             if (function_table[i].name.starts_with("phantom."))
                 add_member({table_of_functions, object_id_of(static_cast<function_id>(i))});
         }
+        each_packed_routine([&](schema::object_id id, function_signature const& signature, char const*) {
+            if (signature.name.starts_with("phantom.")) add_member({table_of_functions, id});
+        });
         for (auto const& extension : extensions_) {
             if (extension.schema != schema::pg_catalog_id)
                 add({pg_extension_id, extension.id}, {schema::pg_namespace_id, extension.schema}, normal);
