@@ -27,6 +27,7 @@
 #include <phantomdb/database/configuration.ipp>
 #include <phantomdb/database/data_directory.ipp>
 #include <phantomdb/database/explain.ipp>
+#include <phantomdb/database/prepared_transactions.ipp>
 #include <phantomdb/database/rule_services.ipp>
 #include <phantomdb/database/rule_surroundings.ipp>
 #include <phantomdb/database/settings.ipp>

@@ -137,7 +137,7 @@ TEST_CASE("scripts: every statement answers as PostgreSQL's, whatever keeps the 
     private_postgres* const oracle = private_postgres::shared();
     if (oracle == nullptr) PHANTOMDB_SKIP("PostgreSQL 15 is not installed");
     temporary_folder folder;
-    phantomd_server const phantom(folder / "data");
+    phantomd_server const phantom(folder / "data", {"--set", "max_prepared_transactions=4"});
     sql_client ours(phantom.connection()), theirs(oracle->connection());
 
     char const* const chosen = std::getenv("PHANTOMDB_SCRIPTS");

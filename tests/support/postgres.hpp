@@ -207,7 +207,7 @@ public:
         server_ =
             process({programs + "/postgres", "-D", folder_ / "cluster", "-p", std::to_string(port_), "-c", "fsync=off",
                      "-c", "listen_addresses=127.0.0.1", "-c", "unix_socket_directories=" + folder_.path().string(),
-                     "-c", "timezone=UTC", "-c", "max_connections=50"},
+                     "-c", "timezone=UTC", "-c", "max_connections=50", "-c", "max_prepared_transactions=4"},
                     options);
         for (int attempt = 0; PQping(connection().c_str()) != PQPING_OK; ++attempt) {
             if (attempt > 600 || !server_.running())

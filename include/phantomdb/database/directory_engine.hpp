@@ -7,6 +7,7 @@
 
 #include <phantomdb/database/configuration.hpp>
 #include <phantomdb/database/data_directory.hpp>
+#include <phantomdb/database/prepared_transactions.hpp>
 #include <phantomdb/database/rule_surroundings.hpp>
 #include <phantomdb/database/settings.hpp>
 #include <phantomdb/exec/call_context.hpp>
@@ -60,6 +61,7 @@ struct data_directory::engine {
     void read_catalog(std::function<void(schema::catalog_edit&)> add_system = {}) {
         catalog.emplace([this] { return begin({}); }, std::move(add_system));
         sequences.emplace([this](mvcc::transaction_options how) { return begin(how); });
+        heed_prepared_transactions(*this);
     }
     void close() {
         host = nullptr;

@@ -134,7 +134,7 @@ inline std::vector<setting_definition> const& setting_definitions() {
         {"max_parallel_maintenance_workers", integer, user, "2", empty, empty, false, 0, 1024, "Resource Usage / Asynchronous Behavior", unused},
         {"max_parallel_workers", integer, user, "8", empty, empty, false, 0, 1024, "Resource Usage / Asynchronous Behavior", unused},
         {"max_parallel_workers_per_gather", integer, user, "0", empty, empty, false, 0, 1024, "Resource Usage / Asynchronous Behavior", unused},
-        {"max_prepared_transactions", integer, internal, "0", empty, empty, false, 0, 0, "Resource Usage / Memory", "Always 0: there is no two-phase commit."},
+        {"max_prepared_transactions", integer, sighup, "0", empty, empty, false, 0, 262143, "Resource Usage / Memory", "Sets the maximum number of simultaneously prepared transactions."},
         {"max_replication_slots", integer, internal, "0", empty, empty, false, 0, 0, "Replication / Sending Servers", "Always 0: the replication protocol is not there."},
         {"max_stack_depth", integer, superuser, "2048", "kB", empty, false, 100, INT32_MAX, "Resource Usage / Memory", unused},
         {"max_wal_senders", integer, internal, "0", empty, empty, false, 0, 0, "Replication / Sending Servers", "Always 0: the replication protocol is not there."},

@@ -5,6 +5,9 @@
 /// 2. `due`: whoever applies (mvcc/applier.hpp) gets what comes next.
 /// 3. `applied`: a commit is forgotten once the store has it and no SERIALIZABLE transaction is left that began before it.
 ///
+/// A SERIALIZABLE transaction that is held (mvcc/held_transactions.hpp) cannot be refused any more. It is validated when it is prepared;
+/// from then on the others give way: `protect`.
+///
 /// Where the log is a group's, what other nodes commit does not come by here: a transaction commits only in the epoch in which it
 /// began, and in that time nobody else writes.
 #pragma once
@@ -33,6 +36,12 @@ struct queued_commit {
     std::shared_ptr<storage::write_batch const> batch;
 };
 
+/// What a held SERIALIZABLE transaction has read, and will write.
+struct held_footprint {
+    read_set reads;
+    storage::write_batch writes;
+};
+
 /// Any thread may call anything. There is one mutex, taken after all others of a shard; with it held, the log is appended to and
 /// asked what it knows, and the store gives snapshots.
 class commit_queue {
@@ -59,7 +68,7 @@ public:
                             read_set const* reads, Append&& append) {
         std::lock_guard const hold(mutex_);
         if (broken_ != nullptr) throw_broken();
-        if (reads != nullptr) validate(*reads, snapshot);
+        if (reads != nullptr) validate(*reads, snapshot, *batch);
         commits_.push_back({0, batch});  // needs memory, so before the log has it
         try {
             return commits_.back().lsn = append();
@@ -67,6 +76,25 @@ public:
             commits_.pop_back();
             throw;
         }
+    }
+
+    /// Validates as `enter` does. Until `unprotect`, no SERIALIZABLE transaction commits a change of what this one has read. Held ones
+    /// may commit in any order, so it must not have read what one of them writes, either. Throws serialization_failure.
+    void protect(std::shared_ptr<held_footprint const> const& footprint, storage::lsn_type snapshot) {
+        std::lock_guard const hold(mutex_);
+        validate(footprint->reads, snapshot, footprint->writes);
+        for (auto const& other : held_)
+            refuse_if_read(footprint->reads, other->writes, "A prepared transaction changes what this one has read.");
+        held_.push_back(footprint);
+    }
+    /// For one that was validated before a restart, or by another node.
+    void protect_again(std::shared_ptr<held_footprint const> const& footprint) {
+        std::lock_guard const hold(mutex_);
+        held_.push_back(footprint);
+    }
+    void unprotect(std::shared_ptr<held_footprint const> const& footprint) {
+        std::lock_guard const hold(mutex_);
+        std::erase(held_, footprint);
     }
 
     /// A SERIALIZABLE transaction begins and reads the snapshot that `newest()` gives. What is committed from then on is kept until
@@ -118,21 +146,27 @@ public:
     }
 
 private:
-    /// Refuses the commit of a transaction that has read what others have changed since its snapshot.
-    void validate(read_set const& reads, storage::lsn_type snapshot) {
+    /// Refuses a transaction that has read what others have changed since its snapshot, or that changes what a held one has read.
+    void validate(read_set const& reads, storage::lsn_type snapshot, storage::write_batch const& writes) {
         for (auto commit = commits_.rbegin(); commit != commits_.rend() && commit->lsn > snapshot; ++commit) {
-            auto const refuse_if = [&](bool was_read) {
-                if (!was_read) return;
-                serialization_failures_.fetch_add(1, std::memory_order_relaxed);
-                throw error(errc::serialization_failure,
-                            "could not serialize access due to read/write dependencies among transactions")
-                    .with_detail("A transaction that committed meanwhile has changed what this one has read.")
-                    .with_hint("The transaction might succeed if retried.");
-            };
-            auto const check = [&](std::string_view key, auto&&...) { refuse_if(reads.contains(key)); };
-            commit->batch->for_each(
-                check, check, [&](std::string_view from, std::string_view to) { refuse_if(reads.overlaps(from, to)); });
+            refuse_if_read(reads, *commit->batch,
+                           "A transaction that committed meanwhile has changed what this one has read.");
         }
+        for (auto const& other : held_)
+            refuse_if_read(other->reads, writes, "A prepared transaction has read what this one changes.");
+    }
+    void refuse_if_read(read_set const& reads, storage::write_batch const& writes, char const* detail) {
+        auto const refuse_if = [&](bool was_read) {
+            if (!was_read) return;
+            serialization_failures_.fetch_add(1, std::memory_order_relaxed);
+            throw error(errc::serialization_failure,
+                        "could not serialize access due to read/write dependencies among transactions")
+                .with_detail(detail)
+                .with_hint("The transaction might succeed if retried.");
+        };
+        auto const check = [&](std::string_view key, auto&&...) { refuse_if(reads.contains(key)); };
+        writes.for_each(check, check,
+                        [&](std::string_view from, std::string_view to) { refuse_if(reads.overlaps(from, to)); });
     }
 
     [[noreturn]] void throw_broken() const {
@@ -158,6 +192,7 @@ private:
     std::mutex mutex_;
     std::deque<queued_commit> commits_;                        // by LSN
     std::map<std::uint64_t, storage::lsn_type> serializable_;  // transactions at work, and what they read
+    std::vector<std::shared_ptr<held_footprint const>> held_;
     storage::lsn_type applied_ = 0;
     std::exception_ptr broken_;
     std::atomic<std::uint64_t> serialization_failures_{0};

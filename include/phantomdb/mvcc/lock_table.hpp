@@ -149,6 +149,28 @@ public:
         return true;
     }
 
+    /// Grants a lock at once, beside whoever holds it. For locks that are restored from the store.
+    void impose(lock_owner& owner, std::string_view key, lock_mode mode) {
+        std::lock_guard const hold(mutex_);
+        entry& e = entry_of(key);
+        reserve_for_one_more(e, owner, false);
+        grant(e, owner, mode);
+    }
+    /// From now on any thread may end `owner`, so the one that took its locks can wait for them.
+    void leave_thread(lock_owner& owner) {
+        std::lock_guard const hold(mutex_);
+        owner.thread_ = 0;
+    }
+    /// Each key that `owner` holds, with its strongest mode.
+    std::vector<std::pair<std::string, lock_mode>> held_by(lock_owner const& owner) const {
+        std::lock_guard const hold(mutex_);
+        std::vector<std::pair<std::string, lock_mode>> locks;
+        for (auto const& step : owner.held_) {
+            if (!step.was_held) locks.emplace_back(step.lock->key, holder_of(*step.lock, owner)->mode);
+        }
+        return locks;
+    }
+
     /// Whether `owner` holds `mode` or more on `key`.
     bool holds(lock_owner const& owner, std::string_view key, lock_mode mode) const {
         std::lock_guard const hold(mutex_);

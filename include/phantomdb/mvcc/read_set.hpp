@@ -61,10 +61,20 @@ public:
         });
     }
 
+    template <class Archive>
+    void serialize(Archive& a, unsigned) {
+        a & keys_ & spans_ & widened_ & least_ & greatest_;
+    }
+
 private:
     struct span {
         std::string from, to;
         bool used;
+
+        template <class Archive>
+        void serialize(Archive& a, unsigned) {
+            a & from & to & used;
+        }
     };
 
     void widen(std::string_view key) {

@@ -13,11 +13,12 @@
 /// Where the log is a group's (`storage::any_log`), 3 is done by the log: it hands over what the group has agreed on, of this
 /// process and of others, in order (`apply_log`).
 ///
-/// Mutexes, in the order in which they are taken: maintenance, moves, checkpoints, applying, the queue of commits. That of the
-/// background is held alone.
+/// Mutexes, in the order in which they are taken: maintenance, moves, checkpoints, applying, held transactions, the queue of commits.
+/// That of the background is held alone.
 #pragma once
 
 #include <phantomdb/base/assert.hpp>
+#include <phantomdb/base/config.hpp>
 #include <phantomdb/env/heap.hpp>
 #include <phantomdb/env/memory_gauge.hpp>
 #include <phantomdb/env/posix.hpp>
@@ -27,6 +28,7 @@
 #include <phantomdb/mvcc/commit_queue.hpp>
 #include <phantomdb/mvcc/directory_lock.hpp>
 #include <phantomdb/mvcc/engine_moves.hpp>
+#include <phantomdb/mvcc/held_transactions.hpp>
 #include <phantomdb/mvcc/shard_options.hpp>
 #include <phantomdb/mvcc/store_services.hpp>
 #include <phantomdb/mvcc/transaction.hpp>
@@ -211,6 +213,7 @@ public:
     Environment& environment() { return environment_; }
     std::string const& directory() const { return directory_; }
     Store const& store() const { return store_; }
+    held_transactions& held() { return held_; }
 
     // ---- transaction_host ----
 
@@ -248,17 +251,43 @@ public:
         return lsn;
     }
 
+    void hold(commit_request request, hold_request how) override {
+        held_content content{request.batch.bytes(), {}, {}};
+        request.batch = {};
+        if (how.locks != nullptr) content.locks = locks_.held_by(*how.locks);
+        if (request.reads != nullptr) content.reads = *std::exchange(request.reads, nullptr);
+        request.batch.put(held_label_key(how.label.name), codec::pack(how.label));
+        request.batch.put(held_content_key(how.label.name), codec::pack(content));
+        if (request.batch.bytes().size() > max_value_bytes) {
+            throw error(errc::program_limit_exceeded, "a transaction that is prepared holds at most 1 GiB")
+                .with_hint("Divide the work among several transactions.");
+        }
+        auto claim = held_.add(how.label, content, how.locks, request.snapshot, how.most_held);
+        content = {};
+        try {
+            commit(std::move(request));
+        } catch (...) {
+            // If the records arrive all the same, nothing is written before `restore` has read them.
+            claim.remove();
+            throw;
+        }
+    }
+
     // ---- for a log that applies; called one at a time ----
 
     /// Applies what the log hands over, in its order and above what was applied before, and makes it visible. Throws what the store
     /// throws; then nothing more can be applied until the database is opened again.
     void apply_log(std::span<storage::logged_batch const> batches) {
+        if (epoch() == 0) held_.forget_all();
         applier_.apply_log(batches);
         if (checkpoints_.is_log_long(*log_)) background_.wake();
     }
 
     /// This process is the only one that appends, from now on and until the epoch ends; everything before is applied.
-    void begin_epoch() { queue_.begin_epoch(); }
+    void begin_epoch() {
+        queue_.begin_epoch();
+        restore_held();
+    }
 
     /// Puts the content of an image in the place of all there is, visible in one step, as of `lsn`: that of the image, or of what
     /// came behind it in the log and is no batch. It was verified, and `lsn` is above `store().applied()`. Where this is
@@ -302,7 +331,12 @@ private:
                     [this](std::exception const& e) { background_.tell_failure(background_task::engine_move, e, {}); });
             }
         }
+        if (!log_applies()) restore_held();
         if (options_.background) background_.start();
+    }
+
+    void restore_held() {
+        held_.restore(view(), [this] { return next_transaction_.fetch_add(1, std::memory_order_relaxed); });
     }
 
     /// Whether there is more than the log in the directory.
@@ -456,6 +490,7 @@ private:
     std::atomic<std::uint64_t> next_transaction_{1};
 
     commit_queue queue_;
+    held_transactions held_{locks_, queue_};
     applier<Store> applier_;
     checkpointer<Store> checkpoints_;
     engine_moves<Store> moves_;

@@ -43,6 +43,15 @@ struct commit_request {
     std::uint64_t epoch = 0;  ///< in which it began
 };
 
+struct held_label;
+
+/// What a transaction hands to its host to be held.
+struct hold_request {
+    held_label const& label;
+    std::unique_ptr<lock_owner>& locks;  ///< may be null; the host takes them
+    std::size_t most_held = 0;
+};
+
 /// From here on, the memory that the writes and locks of a transaction took is worth giving back to the system.
 inline constexpr std::uint64_t large_transaction_bytes = std::uint64_t{128} << 20;
 
@@ -56,6 +65,8 @@ public:
     virtual typename Store::snapshot_type newest() const = 0;
     /// Validates, makes durable, applies. Returns once the batch is visible to `newest`; on error nothing is.
     virtual storage::lsn_type commit(commit_request request) = 0;
+    /// Validates, and makes the commit durable without applying it: mvcc/held_transactions.hpp.
+    virtual void hold(commit_request request, hold_request how) = 0;
     /// A SERIALIZABLE transaction begins, and the snapshot it reads; it says so again when it ends.
     virtual typename Store::snapshot_type begin_serializable(std::uint64_t id) = 0;
     virtual void end_serializable(std::uint64_t id) = 0;
@@ -282,6 +293,21 @@ public:
         }
         finish();
         return lsn;
+    }
+
+    /// The first phase of a commit: writes and locks are kept under `label.name`, across restarts, until somebody decides. The
+    /// transaction is over, also when this throws: as `commit`; duplicate_object; out_of_memory where `most_held` are held already.
+    void hold(held_label const& label, std::size_t most_held) {
+        PHANTOMDB_ASSERT(is_active());
+        try {
+            commit_request request{{}, snapshot_.lsn(), nullptr, true, epoch_};
+            if (has_writes()) request.batch = own_batch(), request.reads = reads_.get();
+            host_->hold(std::move(request), {label, owner_, most_held});
+        } catch (...) {
+            rollback();
+            throw;
+        }
+        finish();
     }
 
     /// Forgets the writes and gives back the locks.

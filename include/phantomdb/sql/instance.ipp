@@ -100,7 +100,7 @@ instance::shared_state::shared_state(data_directory::engine& opened, std::string
     opened_at = duration_cast<microseconds>(shard->environment().now().time_since_epoch()).count() - from_1970_to_2000;
     engine.let_definitions_change();
     if (replicated) {
-        replicated->keep({&catalog, &numbers, &sequences});
+        replicated->keep(engine);
         tell_group_rules();
         return;
     }

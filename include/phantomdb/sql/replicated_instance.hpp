@@ -5,10 +5,7 @@
 #pragma once
 
 #include <phantomdb/cluster/replica.hpp>
-#include <phantomdb/exec/table/row_numbers.hpp>
-#include <phantomdb/exec/table/sequences.hpp>
-#include <phantomdb/exec/table/stored_catalog.hpp>
-#include <phantomdb/mvcc/local_shard.hpp>
+#include <phantomdb/database/directory_engine.hpp>
 
 #include <atomic>
 #include <functional>
@@ -20,36 +17,31 @@ namespace phantomdb::sql {
 
 class replicated_instance final : public cluster::state_machine {
 public:
-    /// What is kept in memory.
-    struct kept {
-        exec::stored_catalog* catalog = nullptr;
-        exec::row_numbers* numbers = nullptr;
-        exec::sequence_states* sequences = nullptr;
-    };
-
     replicated_instance(mvcc::local_shard& shard, cluster::replica& replica) : shard_(shard), replica_(replica) {}
     replicated_instance(replicated_instance const&) = delete;
     replicated_instance& operator=(replicated_instance const&) = delete;
     ~replicated_instance() override { replica_.stop(); }  // also where opening fails half-way
 
-    /// From now on `what` follows; it catches up first.
-    void keep(kept what) {
-        kept_ = what;
+    /// From now on the catalog and the counters of `parts` follow; they catch up first.
+    void keep(data_directory::engine& parts) {
+        kept_ = &parts;
         ready_.store(true, std::memory_order_release);
-        what.catalog->follow([this] { return shard_.begin(); }, [] {});
+        parts.catalog->follow([this] { return shard_.begin(); }, [] {});
+        heed_prepared_transactions(parts);
     }
     /// For `shard_options::around_foreign`.
     void around_foreign(std::function<bool(std::string_view)> const& changes, std::function<void()> const& apply) {
         if (!ready_.load(std::memory_order_acquire) || !changes(exec::stored_catalog::change_key())) return apply();
-        kept_.catalog->follow([this] { return shard_.begin(); }, apply);
+        kept_->catalog->follow([this] { return shard_.begin(); }, apply);
     }
 
     void apply(std::span<storage::logged_batch const> batches) override { shard_.apply_log(batches); }
     void begin_epoch() override {
         shard_.begin_epoch();
         if (!ready_.load(std::memory_order_acquire)) return;
-        kept_.numbers->catch_up(shard_.begin());
-        kept_.sequences->forget_all();
+        kept_->numbers.catch_up(shard_.begin());
+        kept_->sequences->forget_all();
+        heed_prepared_transactions(*kept_);
     }
     void install(std::string const& file, storage::lsn_type lsn) override {
         shard_.install_image(file, lsn);
@@ -63,7 +55,7 @@ public:
 private:
     mvcc::local_shard& shard_;
     cluster::replica& replica_;
-    kept kept_;
+    data_directory::engine* kept_ = nullptr;
     std::atomic<bool> ready_{false};
 };
 

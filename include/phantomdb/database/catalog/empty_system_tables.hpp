@@ -27,7 +27,6 @@ inline constexpr system_view empty_catalog_tables[] = {
         label text)"},
     {12302, "pg_policies", R"(schemaname; tablename; policyname; permissive text; roles _name; cmd text; qual text; with_check text)"},
     {12303, "pg_rules", R"(schemaname; tablename; rulename; definition text)"},
-    {12304, "pg_prepared_xacts", R"(transaction xid; gid text; prepared timestamptz; owner; database)"},
     {3602, "pg_ts_config", R"(oid oid; cfgname; cfgnamespace oid; cfgowner oid; cfgparser oid)"},
     {3603, "pg_ts_config_map", R"(mapcfg oid; maptokentype int4; mapseqno int4; mapdict oid)"},
     {3600, "pg_ts_dict", R"(oid oid; dictname; dictnamespace oid; dictowner oid; dicttemplate oid; dictinitoption text)"},

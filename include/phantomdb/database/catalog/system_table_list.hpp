@@ -28,6 +28,7 @@
     X(2964, "pg_db_role_setting", "setdatabase oid, setrole oid, setconfig _text", fill_db_role_setting) \
     X(12360, "pg_cursors", "name text, statement text, is_holdable bool, is_binary bool, is_scrollable bool, creation_time timestamptz", fill_cursors) \
     X(12361, "pg_prepared_statements", "name text, statement text, prepare_time timestamptz, parameter_types _regtype, from_sql bool, generic_plans int8, custom_plans int8", fill_prepared_statements) \
+    X(12304, "pg_prepared_xacts", "transaction xid, gid text, prepared timestamptz, owner name, database name", fill_prepared_transactions) \
     X(12011, "pg_stat_progress_cluster", "pid int4, datid oid, datname name, relid oid, command text, phase text, cluster_index_relid oid, heap_tuples_scanned int8, heap_tuples_written int8, heap_blks_total int8, heap_blks_scanned int8, index_rebuild_count int8", fill_progress_cluster) \
     X(12035, "pg_stat_progress_vacuum", "pid int4, datid oid, datname name, relid oid, phase text, heap_blks_total int8, heap_blks_scanned int8, heap_blks_vacuumed int8, index_vacuum_count int8, max_dead_tuples int8, num_dead_tuples int8", fill_progress_vacuum) \
     X(12036, "pg_stat_progress_create_index", "pid int4, datid oid, datname name, relid oid, index_relid oid, command text, phase text, lockers_total int8, lockers_done int8, current_locker_pid int8, blocks_total int8, blocks_done int8, tuples_total int8, tuples_done int8, partitions_total int8, partitions_done int8", fill_progress_create_index) \

@@ -15,6 +15,7 @@
 #include <phantomdb/exec/table/row_errors.hpp>
 #include <phantomdb/exec/table/sequences.hpp>
 #include <phantomdb/exec/table/unfinished_indexes.hpp>
+#include <phantomdb/mvcc/held_records.hpp>
 #include <phantomdb/schema/catalog.hpp>
 #include <phantomdb/schema/engine_records.hpp>
 #include <phantomdb/storage/hybrid/routes.hpp>
@@ -105,9 +106,9 @@ public:
 
     /// Every object that has keys must be known to the catalog.
     void check_objects() {
-        std::set<schema::object_id> known{schema::catalog_records_id, schema::sequence_states_id,
-                                          schema::engine_records_id, schema::transaction_outcomes_id,
-                                          schema::unfinished_indexes_id};
+        std::set<schema::object_id> known{schema::catalog_records_id,    schema::sequence_states_id,
+                                          schema::engine_records_id,     schema::transaction_outcomes_id,
+                                          schema::unfinished_indexes_id, mvcc::held_records_id};
         for (auto const& [id, table] : catalog_.tables()) {
             known.insert(id);
             for (auto const& index : table->indexes) {

@@ -29,24 +29,31 @@ public:
     /// Puts every counter behind the last row there is: others may have added some.
     void catch_up(sql_transaction const& transaction) {
         std::lock_guard hold(mutex_);
-        for (auto& [table, known] : counters_) {
-            std::uint64_t const least = after_last(transaction, table);
-            for (std::uint64_t now = known->load(); now < least && !known->compare_exchange_weak(now, least);) {
-            }
-        }
+        for (auto& [table, known] : counters_) raise(*known, after_last(transaction, table));
+    }
+    /// Puts a counter behind the row `key`, which is not in the table yet.
+    void skip(sql_transaction const& transaction, schema::object_id table, std::string_view key) {
+        raise(*of(transaction, table), after(key));
     }
 
 private:
+    static void raise(counter& number, std::uint64_t least) {
+        for (std::uint64_t now = number.load(); now < least && !number.compare_exchange_weak(now, least);) {
+        }
+    }
+    static std::uint64_t after(std::string_view key) {
+        if (key.size() != schema::id_bytes + 8) return 1;
+        std::uint64_t number = 0;
+        for (char byte : key.substr(schema::id_bytes)) number = number << 8 | static_cast<unsigned char>(byte);
+        return number + 1;
+    }
     static std::uint64_t after_last(sql_transaction const& transaction, schema::object_id table) {
         std::string from, to;
         schema::append_id(from, table);
         schema::append_id(to, table + 1);
         auto scan = transaction.latest_view().scan_backward(from, to);
         storage::slice last[1];
-        if (scan.next_chunk(last) == 0 || last[0].key.size() != schema::id_bytes + 8) return 1;
-        std::uint64_t number = 0;
-        for (char byte : last[0].key.substr(schema::id_bytes)) number = number << 8 | static_cast<unsigned char>(byte);
-        return number + 1;
+        return scan.next_chunk(last) == 0 ? 1 : after(last[0].key);
     }
 
     std::mutex mutex_;

@@ -193,6 +193,16 @@ public:
         ahead.commit();
     }
 
+    /// For a transaction that has records of the catalog among its writes, and no catalog of its own: calls `commit`, which commits it,
+    /// and publishes what the store then says.
+    template <class Begin, class Commit>
+    void commit_records(sql_transaction& transaction, Begin const& begin, Commit const& commit) {
+        follow(begin, [&] {
+            write_header(transaction, new_version());
+            commit();
+        });
+    }
+
     /// Commits a transaction that changed the catalog, and publishes what it made of it: `next`, with what others have defined since.
     /// Throws what `commit` throws; then nothing is published.
     void commit(sql_transaction& transaction, shared next, own_definitions const& own) {

@@ -212,6 +212,14 @@ std::string drop_database(session_core& session, ast node) {
     require_database_owner(session, *found);
     if (found->is_template) throw error(errc::wrong_object_type, "cannot drop a template database");
     if (id == session.database) throw error(errc::object_in_use, "cannot drop the currently open database");
+    auto const held =
+        std::ranges::count(mvcc::held_labels(session.shared.shard->view()), id, &mvcc::held_label::database);
+    if (held > 0) {
+        throw error(errc::object_in_use, "database \"" + name + "\" is being used by prepared transactions")
+            .with_detail(held == 1
+                             ? "There is 1 prepared transaction using the database."
+                             : "There are " + std::to_string(held) + " prepared transactions using the database.");
+    }
     auto const is_force = [](ast option) { return option.text("defname") == "force"; };
     await_sessions_of(session, name, std::ranges::any_of(node.list("options"), is_force));
     {

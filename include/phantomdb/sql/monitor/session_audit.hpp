@@ -54,6 +54,7 @@ public:
     void committed() noexcept {
         if (!pending_.empty()) settle(0, "ok");
     }
+    void held() noexcept { settle(0, "prepared"); }
     void commit_failed(error const& why) noexcept;
 
 private:

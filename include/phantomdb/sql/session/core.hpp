@@ -204,6 +204,8 @@ public:
     void ensure_transaction();
     /// Commits, or rolls back a failed block; false in that case. When the commit fails, all is rolled back and it throws.
     bool commit();
+    /// PREPARE TRANSACTION (two_phase.ipp). When it fails, all is rolled back and it throws.
+    void prepare(std::string const& name);
     void rollback();
     /// An error: the block is failed, and gives back the locks it took since its last savepoint; an implicit transaction is rolled back.
     void fail();
@@ -351,6 +353,12 @@ private:
     void settle_roles();
     void complete_held_cursors();
     void close_lazy_queries() noexcept;
+    /// Runs what was put off until the end of the transaction: triggers, checks, cursors WITH HOLD.
+    void complete_work();
+    /// Writes what a transaction leaves beside rows and definitions.
+    void write_last_records();
+    /// Rolls back after a commit that failed with the exception being handled, and throws what the client is to hear.
+    [[noreturn]] void fail_to_end(error const& wrong);
     void end_transaction();
     void forget_indexes();
 
@@ -367,9 +375,12 @@ private:
     std::set<lazy_query*> lazy_queries_;
 };
 
-// ---- transaction statements (transaction.ipp) ----
+// ---- transaction statements (transaction.ipp, two_phase.ipp) ----
 
 std::string run_transaction_statement(session_core& session, ast node, std::string_view text);
+std::string run_prepare_transaction(session_core& session, std::string const& name);
+/// COMMIT PREPARED or ROLLBACK PREPARED.
+std::string run_finish_prepared(session_core& session, std::string const& name, bool commits);
 /// Sets transaction_isolation, transaction_read_only or transaction_deferrable for the running transaction; false for any other
 /// name. 22023, and 25001 where it is too late.
 bool set_transaction_mode(session_core& session, std::string_view name, std::string_view text);

@@ -89,7 +89,8 @@ auto with_newest_catalog(session_core& session, Work const& work) {
 bool ends_transaction(ast node) {
     if (!node.is("TransactionStmt")) return false;
     std::string_view kind = node.text("kind");
-    return kind == "TRANS_STMT_COMMIT" || kind == "TRANS_STMT_ROLLBACK" || kind == "TRANS_STMT_ROLLBACK_TO";
+    return kind == "TRANS_STMT_COMMIT" || kind == "TRANS_STMT_ROLLBACK" || kind == "TRANS_STMT_ROLLBACK_TO" ||
+           kind == "TRANS_STMT_PREPARE";
 }
 
 /// Queries, and what begins and ends transactions; the latter by their whole text (two-phase transactions have names).

@@ -147,30 +147,45 @@ void session_core::close_lazy_queries() noexcept {
     while (!lazy_queries_.empty()) (*lazy_queries_.begin())->close();
 }
 
+void session_core::complete_work() {
+    if (!routines.deferred.empty()) pl::fire_deferred(*this, true);
+    complete_held_cursors();
+    close_lazy_queries();
+    merge_usage();
+    if (!transaction || checks->waiting.empty()) return;
+    exec::table_writer writer(writing());
+    writer.run_deferred();
+}
+
+void session_core::write_last_records() {
+    // READ ONLY may have been set after the definitions, whose last records are written now.
+    if (defined) transaction->set_read_only(false);
+    for (schema::object_id id : new_sequences) {
+        if (catalog().sequence(id)) shared.sequences.make_durable(*transaction, id);
+    }
+    record_outcome(*this);
+}
+
+void session_core::fail_to_end(error const& wrong) {
+    audit.commit_failed(wrong);
+    rollback();
+    // Leadership moved after BEGIN had looked.
+    if (has_led && wrong.code == errc::read_only_sql_transaction) throw stopped_leading();
+    throw;
+}
+
 bool session_core::commit() {
     if (block == block_state::failed) {
         rollback();
         return false;
     }
     try {
-        if (!routines.deferred.empty()) pl::fire_deferred(*this, true);
-        complete_held_cursors();
-        close_lazy_queries();
-        merge_usage();
+        complete_work();
         if (transaction) {
-            if (!checks->waiting.empty()) {
-                exec::table_writer writer(writing());
-                writer.run_deferred();
-            }
             temporary.before_commit();
-            // READ ONLY may have been set after the definitions, whose last records are written now.
-            if (defined) transaction->set_read_only(false);
             cancellable const to_its_end(nullptr);
             if (!is_lent) transaction->set_synchronous(settings.active().synchronous_commit);
-            for (schema::object_id id : new_sequences) {
-                if (catalog().sequence(id)) shared.sequences.make_durable(*transaction, id);
-            }
-            record_outcome(*this);
+            write_last_records();
             notifications.before_commit();
             bool const tells_numbers =
                 took_number && !transaction->has_writes() && settings.active().synchronous_commit;
@@ -183,11 +198,7 @@ bool session_core::commit() {
         }
     } catch (error const& wrong) {
         watch.end_commit(&wrong);
-        audit.commit_failed(wrong);
-        rollback();
-        // Leadership moved after BEGIN had looked.
-        if (has_led && wrong.code == errc::read_only_sql_transaction) throw stopped_leading();
-        throw;
+        fail_to_end(wrong);
     } catch (...) {
         rollback();
         throw;
@@ -453,11 +464,13 @@ std::string run_transaction_statement(session_core& session, ast node, std::stri
         apply_transaction_modes(session, node.list("options"), text);
         return kind == "TRANS_STMT_BEGIN" ? "BEGIN" : "START TRANSACTION";
     }
+    auto const require_own = [&] {
+        if (!session.is_lent) return;
+        throw error(sqlstate{"2D000"}, "invalid transaction termination")
+            .with_hint("The transaction belongs to the program, which commits it or rolls it back.");
+    };
     if (kind == "TRANS_STMT_COMMIT" || kind == "TRANS_STMT_ROLLBACK") {
-        if (session.is_lent) {
-            throw error(sqlstate{"2D000"}, "invalid transaction termination")
-                .with_hint("The transaction belongs to the program, which commits it or rolls it back.");
-        }
+        require_own();
         bool committing = kind == "TRANS_STMT_COMMIT";
         if (!in_block) {
             session.note(severity::warning, errc::no_active_sql_transaction, "there is no transaction in progress");
@@ -505,7 +518,10 @@ std::string run_transaction_statement(session_core& session, ast node, std::stri
         session.block = block_state::block;
         return "ROLLBACK";
     }
-    throw error(errc::feature_not_supported, "prepared transactions are not supported");
+    name = node.text("gid");
+    if (kind != "TRANS_STMT_PREPARE") return run_finish_prepared(session, name, kind == "TRANS_STMT_COMMIT_PREPARED");
+    require_own();
+    return run_prepare_transaction(session, name);
 }
 
 }  // namespace phantomdb::sql

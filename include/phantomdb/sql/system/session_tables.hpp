@@ -1,4 +1,4 @@
-/// @file Defines the rows of pg_cursors, pg_prepared_statements and pg_db_role_setting. Private to the library.
+/// @file Defines the rows of pg_cursors, pg_prepared_statements, pg_prepared_xacts and pg_db_role_setting. Private to the library.
 #pragma once
 
 #include <phantomdb/schema/temporary_schema.hpp>
@@ -56,6 +56,16 @@ inline void fill_prepared_statements(system_rows& rows) {
         for (sql_type const type : one->given_types) types.add(datum{static_cast<std::int64_t>(oid_of(type))});
         rows.add(name, one->uncommented ? one->commented_text : one->text(), one->named_at, types.take(),
                  one->is_from_sql, (one->uncommented ? one->uncommented : one)->runs, 0);
+    }
+}
+
+inline void fill_prepared_transactions(system_rows& rows) {
+    for (mvcc::held_label const& label : mvcc::held_labels(rows.session.transaction->latest_view())) {
+        auto const owner = rows.catalog.role(label.owner);
+        auto const database = rows.catalog.database(label.database);
+        rows.add(static_cast<std::uint32_t>(label.transaction), label.name, label.prepared_at,
+                 owner ? std::optional(owner->name) : std::nullopt,
+                 database ? std::optional(database->name) : std::nullopt);
     }
 }
 
