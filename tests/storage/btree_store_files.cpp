@@ -209,6 +209,27 @@ TEST_CASE("inner pages stay in the cache while leaves are scanned") {
     REQUIRE(s.statistics().cache_misses - before <= 1000);  // the leaf, and nothing above it
 }
 
+TEST_CASE("rising keys fill their leaves, whatever lies behind them") {
+    auto const file_bytes = [](std::vector<std::uint64_t> const& beginnings, std::uint64_t keys_behind) {
+        memory_environment environment;
+        store s(environment, "data", with_cache(16 << 20));
+        lsn_type lsn = 1;
+        fill(s, 9'000'000, 9'000'000 + keys_behind, lsn, "");
+        std::uint64_t const keys = 24'000 / beginnings.size();
+        for (std::uint64_t at = 0; at < keys; at += 50) {
+            for (std::uint64_t const first : beginnings) fill(s, first + at, first + at + 50, ++lsn, "");
+        }
+        s.checkpoint();
+        REQUIRE(contents(s).size() == 24'000 + keys_behind);
+        laws::check_sound(s);
+        return s.statistics().file_bytes;
+    };
+    std::uint64_t const alone = file_bytes({0}, 0);
+    CHECK(file_bytes({0}, 1) < alone * 11 / 10);
+    CHECK(file_bytes({0}, 100) < alone * 11 / 10);
+    CHECK(file_bytes({0, 1'000'000, 2'000'000}, 10) < alone * 11 / 10);
+}
+
 TEST_CASE("space is used again") {
     memory_environment environment;
     store s(environment, "data", with_cache(1 << 20));

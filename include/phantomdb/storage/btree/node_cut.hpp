@@ -20,8 +20,20 @@ inline std::string_view shortest_between(std::string_view below, std::string_vie
     return above.substr(0, common_prefix(below, above) + 1);
 }
 
-/// As if the new entry were there already, at slot `at`, before or in place of what is there: half the bytes to each side, or
-/// where keys come in rising order the new one alone to the right. A side may be left empty, for the new entry.
+/// Bytes of the entries just before slot `at` that were the last to be inserted, in the order of their keys. Records are written
+/// downwards, so their places tell.
+inline std::size_t rising_bytes_before(tree_node const& node, unsigned at) {
+    std::size_t bytes = 0, offset = node.heap;
+    while (at > 0 && node.slots()[--at].offset == offset) {
+        bytes += node.weight(at);
+        offset += node.weight(at) - sizeof(tree_node::slot);
+    }
+    return bytes;
+}
+
+/// As if the new entry were there already, at slot `at`, before or in place of what is there: half the bytes to each side. Where keys
+/// come in rising order nothing will fill the left half later, so the cut is beside the new entry. That holds in the middle of a leaf,
+/// too: all tables share one tree, and the keys of the next one follow. A side may be left empty, for the new entry.
 inline node_cut cut_leaf(tree_node const& node, unsigned at, std::string_view key, std::size_t bytes, bool replaces) {
     unsigned const n = node.count - (replaces ? 1u : 0u);  // the last entry, as if
     auto const slot_of = [&](unsigned i) { return replaces || i < at ? i : i - 1; };
@@ -30,7 +42,11 @@ inline node_cut cut_leaf(tree_node const& node, unsigned at, std::string_view ke
     std::size_t const room = node.capacity - sizeof(tree_node);
     std::size_t const all = node.used() - sizeof(tree_node) + bytes - (replaces ? node.weight(at) : 0);
     unsigned first_right = n;
-    if (at < n || node.appended == 0) {
+    if (at < n && !replaces && rising_bytes_before(node, at) >= room / 4) {
+        std::size_t left = bytes;
+        for (unsigned i = 0; i < at; ++i) left += node.weight(i);
+        first_right = left <= room ? at + 1 : at;
+    } else if (at < n || node.appended == 0) {
         std::size_t left = 0;
         first_right = 0;
         while (first_right < n && left < all / 2) left += weight(first_right++);
