@@ -8,7 +8,6 @@
 #include <phantomdb/value/interval_text.hpp>
 #include <phantomdb/value/named_time_zone.hpp>
 
-#include <boost/algorithm/string/case_conv.hpp>
 #include <boost/algorithm/string/predicate.hpp>
 
 #include <charconv>
@@ -21,7 +20,12 @@ namespace {
 
 using boost::algorithm::iequals;
 
-std::string lower(std::string_view text) { return boost::algorithm::to_lower_copy(std::string(text)); }
+/// Without a locale, which would be asked for each letter of each setting of each new session.
+std::string lower(std::string_view text) {
+    std::string folded(text);
+    for (char& c : folded) c = c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c;
+    return folded;
+}
 
 struct unit_factor {
     std::string_view name;
