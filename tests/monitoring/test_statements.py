@@ -61,6 +61,13 @@ class Statements(Served):
         failed = scan_of(*self.rows("select plan from phantom.slow_statements where sqlstate = '22012'"))
         self.assertGreaterEqual(failed["Actual Rows"], 9000)
 
+    def test_a_slow_lookup_has_its_rows(self) -> None:
+        self.make_plays()
+        self.root.execute("set phantomdb.slow_plan = 50")
+        self.root.execute("select pg_sleep(0.06) from plays where id = 7")
+        scan = scan_of(*self.rows("select plan from phantom.slow_statements where query like '%plays where id = 7'"))
+        self.assertEqual([scan[key] for key in ("Relation Name", "Actual Rows", "Actual Loops")], ["plays", 1, 1])
+
     def test_advised_indexes_are_used(self) -> None:
         self.make_plays()
         queries = ['select * from plays where "Day" = 7', 'select count(*) from plays where "Day" in (1, 2)',

@@ -24,9 +24,11 @@ struct duration_histogram {
     std::int64_t sum_ns = 0;
     std::array<std::uint64_t, bounds_ns.size()> buckets{};
 
-    static std::size_t bucket_of(std::int64_t ns) {
-        return static_cast<std::size_t>(std::lower_bound(bounds_ns.begin(), bounds_ns.end() - 1, ns) -
-                                        bounds_ns.begin());
+    /// Searches from the bucket `guess` on.
+    static std::size_t bucket_of(std::int64_t ns, std::size_t guess) {
+        while (guess + 1 < bounds_ns.size() && ns > bounds_ns[guess]) ++guess;
+        while (guess > 0 && ns <= bounds_ns[guess - 1]) --guess;
+        return guess;
     }
     void add(std::int64_t ns, std::size_t bucket) {
         ++count;

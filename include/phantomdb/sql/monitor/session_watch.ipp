@@ -33,6 +33,14 @@ bool is_point_operator(plan::plan_node const& node) {
     }
 }
 
+bool only_looks_up(plan::plan const& plan) {
+    auto const passes_all = [](plan::plan_node const& node) {
+        using kind = plan::operator_kind;
+        return node.filter.count == 0 && (node.kind == kind::project || node.kind == kind::table_scan);
+    };
+    return plan.subplans.size() == 0 && std::all_of(plan.nodes.begin(), plan.nodes.end(), passes_all);
+}
+
 /// Whether plans are wanted of runs that last only a few ticks of the coarse clock.
 bool wants_short_plans(session_settings::active_values const& settings) {
     auto const is_short = [](std::int64_t ms) { return ms >= 0 && ms < 50; };
@@ -124,15 +132,20 @@ std::uint64_t session_watch::run_plan(std::shared_ptr<compiled_query const> cons
     if (is_counting_ || !run_.identity || !run_.identity->has_plan || state.counters != nullptr ||
         session_.routines.innermost != nullptr)
         return query->run(state, call, sink);
-    if (!query->is_timed)
+    if (!query->is_timed) {
         query->is_timed = !std::all_of(query->plan.nodes.begin(), query->plan.nodes.end(), is_point_operator);
+        query->is_lookup = only_looks_up(query->plan);
+    }
     timing_ = wants_short_plans(session_.settings.active()) ? exec::operator_clock::exact
               : *query->is_timed                            ? exec::operator_clock::coarse
                                                             : exec::operator_clock::stopped;
-    counters_.assign(query->plan.nodes.size(), {});
     query_ = query;
-    state.counters = &counters_;
-    state.timing = timing_;
+    counters_.clear();
+    if (timing_ != exec::operator_clock::stopped || !query->is_lookup) {
+        counters_.resize(query->plan.nodes.size());
+        state.counters = &counters_;
+        state.timing = timing_;
+    }
     // Also after an error: a statement that always runs out of time needs its index most.
     struct ending {
         session_watch& watch;
@@ -184,6 +197,7 @@ void session_watch::report(std::string_view failure, bool is_slow, bool logs_pla
     entry.text = shown_statement(statement_text_);
     if (query_) {
         query_->is_timed = true;
+        if (counters_.empty()) counters_.assign(query_->plan.nodes.size(), {.rows = run_.rows, .loops = 1});
         entry.plan = plan_of_run(session_, *query_,
                                  {counters_, as_ms(run_.duration_ns), timing_ != exec::operator_clock::stopped,
                                   may_hold_password(statement_text_)});

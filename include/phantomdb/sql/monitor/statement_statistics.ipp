@@ -7,15 +7,22 @@ namespace phantomdb::sql::monitor {
 
 void statement_statistics::add(std::uint32_t database, std::span<finished_run const> runs) {
     std::lock_guard const hold(mutex_);
+    // A session mostly runs one statement again and again, in about the same time.
+    finished_run const* before = nullptr;
+    statement_figures* figures = nullptr;  // of `before`
+    std::size_t bucket = 0;
     for (finished_run const& run : runs) {
-        std::size_t const bucket = duration_histogram::bucket_of(run.duration_ns);
+        bucket = duration_histogram::bucket_of(run.duration_ns, bucket);
         if (!run.identity) {
             totals_.commits.add(run.duration_ns, bucket);
             continue;
         }
         if (!run.is_later_fetch)
             totals_.by_kind[static_cast<std::size_t>(run.identity->kind)].add(run.duration_ns, bucket);
-        statement_figures& entry = entry_for(database, run);
+        if (before == nullptr || before->identity != run.identity || before->role != run.role)
+            figures = &entry_for(database, run);
+        before = &run;
+        statement_figures& entry = *figures;
         entry.first_call = std::min(entry.first_call, run.at);
         entry.last_call = std::max(entry.last_call, run.at);
         if (run.has_failed) {

@@ -36,7 +36,8 @@ struct compiled_query {
     mutable std::shared_ptr<compiled_query const> portal_plan;
     mutable std::uint64_t uses = 0;
     mutable bool is_running = false;
-    mutable std::optional<bool> is_timed;      ///< whether its operators read a clock: monitor::session_watch decides
+    mutable std::optional<bool> is_timed;  ///< whether its operators read a clock: monitor::session_watch decides
+    mutable bool is_lookup = false;  ///< each of its operators gives the rows of the result, and so needs no counter
     mutable schema::object_id allowed_to = 0;  ///< the role whose rights on the tables were found to be enough
     plan_assumptions assumptions;
     query::query_builder as_written;  ///< before the rewrites; empty unless the assumptions depend on the execution
