@@ -77,12 +77,13 @@ def pgbench(port: int, *arguments: str) -> str:
 
 def server_speeds(port: int, seconds: float) -> dict[str, float]:
     speeds = {}
-    for protocol, clients in PGBENCH_RUNS:
-        told = pgbench(port, "-n", "-S", "-M", protocol, "-c", str(clients), "-T", str(max(1, round(seconds))))
+    runs = [("select-only", *run) for run in PGBENCH_RUNS] + [("tpcb-like", "prepared", clients) for clients in (1, 8)]
+    for script, protocol, clients in runs:
+        told = pgbench(port, "-n", "-b", script, "-M", protocol, "-c", str(clients), "-T", str(max(1, round(seconds))))
         found = re.search(r"tps = ([0-9.]+)", told)
         if not found:
             raise SystemExit(told)
-        speeds[f"pgbench -S, {protocol}, {clients} clients"] = float(found[1])
+        speeds[f"pgbench {script}, {protocol}, {clients} clients"] = float(found[1])
     return speeds
 
 
@@ -92,6 +93,7 @@ def main() -> None:
     options.add_argument("new", type=pathlib.Path)
     options.add_argument("--rounds", type=int, default=11)
     options.add_argument("--seconds", type=float, default=1)
+    options.add_argument("--scale", type=int, default=10, help="of pgbench's tables; at 1 they are all in the cache")
     chosen = options.parse_args()
 
     builds = {"old": chosen.old, "new": chosen.new, "old again": chosen.old}
@@ -103,7 +105,7 @@ def main() -> None:
             folder = scratch / name.replace(" ", "_")
             folder.mkdir()
             ports[name] = running.enter_context(server(build.resolve(), folder))
-            pgbench(ports[name], "-i", "-s", "10")
+            pgbench(ports[name], "-i", "-s", str(chosen.scale))
         for number in range(chosen.rounds):
             print(f"round {number + 1} of {chosen.rounds}", flush=True)
             turn = list(builds) if number % 2 == 0 else list(reversed(builds))
