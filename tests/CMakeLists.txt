@@ -3,6 +3,7 @@
 
 set(CMAKE_RUNTIME_OUTPUT_DIRECTORY "${CMAKE_CURRENT_BINARY_DIR}")
 find_package(Catch2 REQUIRED)
+include(joined_tests)
 
 add_library(test_support STATIC support/main.cpp)
 target_include_directories(test_support PUBLIC "${CMAKE_CURRENT_SOURCE_DIR}")
@@ -69,7 +70,11 @@ foreach(folder IN LISTS folders)
         continue()
     endif()
     set(program test_${folder})
-    add_executable(${program} ${sources})
+    set(units ${sources})
+    if(PHANTOMDB_BUILD_ONCE)
+        join_tests(${folder} "${sources}" units)
+    endif()
+    add_executable(${program} ${units})
     target_link_libraries(${program} PRIVATE test_support phantomdb_strict $<TARGET_NAME_IF_EXISTS:phantomdb_sql>
                           PkgConfig::libpq)
     use_prelude(${program})
