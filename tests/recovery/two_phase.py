@@ -21,7 +21,8 @@ PHANTOMD = pathlib.Path(sys.argv.pop(1)).resolve() / "phantomd"
 TABLES = """create table accounts (id int primary key, balance int); insert into accounts values (1, 100), (2, 100), (3, 100);
             create table entries (amount int); insert into entries values (0)"""
 WORK = """begin isolation level serializable; select from accounts where id = 3; update accounts set balance = 90 where id = 1;
-          insert into entries values (-10); create table notes (id serial primary key); insert into notes default values;
+          insert into entries values (-10), (-1); delete from entries where amount = -1;
+          create table notes (id serial primary key); insert into notes default values;
           prepare transaction 'pay'"""
 
 
@@ -91,6 +92,7 @@ class TwoPhase(unittest.TestCase):
         self.refused(server, "begin; prepare transaction 'b'", "53200")
         self.refused(server, "commit prepared 'a'", "0A000")
         self.refused(server, "drop database other", "55006")
+        self.refused(server, "create sequence s; begin; alter sequence s restart; prepare transaction 's'", "0A000")
         self.sql(server, "alter system reset max_prepared_transactions; select pg_reload_conf()")
         self.sql(server, "commit prepared 'a'", "other")
         self.sql(server, "drop database other")
@@ -107,6 +109,16 @@ class TwoPhase(unittest.TestCase):
         (self.folder / "copy").mkdir()
         subprocess.run([PHANTOMD, "--data", self.folder / "copy/data", "--restore", self.folder / "backup"], check=True, capture_output=True)
         self.finish_work(self.start("copy"))
+
+    def test_tables_that_are_written_anew_keep_their_rows(self):
+        server = self.start("one")
+        self.sql(server, f"""create table keyed (a int8 not null); insert into keyed values (1), (2), ({2**63 - 2}); create table emptied (a int);
+                             begin; alter table keyed add primary key (a); prepare transaction 'key';
+                             begin; truncate emptied; insert into emptied values (1), (2); prepare transaction 'empty'""")
+        self.crash(server)
+        self.sql(server, """rollback prepared 'key'; insert into keyed select generate_series(3, 6);
+                            commit prepared 'empty'; insert into emptied values (3)""")
+        self.assertEqual(self.sql(server, "select count(*) from keyed; select count(*) from emptied"), ["7", "3"])
 
     def test_the_next_leader_has_it(self):
         nodes = servers.cluster(PHANTOMD, self.folder)

@@ -91,8 +91,6 @@ select pg_try_advisory_xact_lock(7);
 select * from accounts;
 
 -- Definitions.
-create sequence tickets;
-select nextval('tickets'), nextval('tickets');
 begin;
 create table notes (id serial primary key, body text);
 insert into notes (body) values ('one'), ('two');
@@ -100,7 +98,6 @@ alter table accounts add column note int references notes;
 create index on accounts (balance);
 truncate entries;
 insert into entries values (3, 3);
-alter sequence tickets restart with 50;
 prepare transaction 'defines';
 select * from notes;
 create table beside (a int);
@@ -115,7 +112,6 @@ insert into entries values (6, 6);
 select * from accounts where balance = 6;
 select * from entries;
 select * from beside;
-select nextval('tickets');
 begin;
 drop table notes cascade;
 prepare transaction 'drops';

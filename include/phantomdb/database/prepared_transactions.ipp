@@ -6,6 +6,8 @@
 
 #include <algorithm>
 #include <set>
+#include <utility>
+#include <vector>
 
 namespace phantomdb {
 
@@ -17,7 +19,7 @@ inline storage::write_batch held_writes(exec::sql_view const& view, std::string_
 
 /// What writes do to the things that are kept in memory beside the store.
 struct held_effects {
-    bool defines = false;
+    bool defines = false, rewrites = false;
     std::set<schema::object_id> sequences;
 
     void note(std::string_view key) {
@@ -29,9 +31,10 @@ struct held_effects {
 
 inline held_effects write_again(storage::write_batch const& writes, exec::sql_transaction& into) {
     held_effects effects;
-    writes.for_each([&](std::string_view key, std::string_view value) { effects.note(key), into.put(key, value); },
-                    [&](std::string_view key) { effects.note(key), into.erase(key); },
-                    [&](std::string_view from, std::string_view to) { into.erase_span(from, to); });
+    writes.for_each(
+        [&](std::string_view key, std::string_view value) { effects.note(key), into.put(key, value); },
+        [&](std::string_view key) { effects.note(key), into.erase(key); },
+        [&](std::string_view from, std::string_view to) { effects.rewrites = true, into.erase_span(from, to); });
     return effects;
 }
 
@@ -41,15 +44,19 @@ void heed_prepared_transactions(data_directory::engine& parts) {
     exec::sql_transaction const reader = parts.begin({.read_only = true});
     exec::sql_view const view = reader.view();
     auto const catalog = parts.catalog->current();
-    auto const skip_number = [&](std::string_view key, std::string_view) {
-        auto const table = catalog->table(storage::object_of(key));
-        if (table && std::ranges::none_of(table->indexes, &schema::index_descriptor::primary))
-            parts.numbers.skip(reader, table->id, key);
-    };
-    auto const ignore = [](auto...) {};
     for (mvcc::held_label const& label : mvcc::held_labels(view)) {
         parts.let_definitions_change();
-        detail::held_writes(view, label.name).for_each(skip_number, ignore, ignore);
+        // A table that is written anew is locked whole, and may get other keys. Spans come first in a batch.
+        std::vector<std::pair<std::string_view, std::string_view>> rewritten;
+        auto const note_span = [&](std::string_view from, std::string_view to) { rewritten.emplace_back(from, to); };
+        // Erased keys count, too: a row that was inserted and deleted again would take its successor along.
+        auto const skip_number = [&](std::string_view key, auto...) {
+            auto const has_key = [&](auto span) {
+                return span.first <= key && (span.second.empty() || key < span.second);
+            };
+            if (std::ranges::none_of(rewritten, has_key)) parts.numbers.skip(reader, *catalog, key);
+        };
+        detail::held_writes(view, label.name).for_each(skip_number, skip_number, note_span);
     }
 }
 
@@ -69,9 +76,9 @@ void finish_prepared_transaction(data_directory::engine& parts, std::string_view
         claim.remove();
         for (schema::object_id const sequence : effects.sequences) parts.sequences->forget(sequence);
     };
-    if (!effects.defines) return commit();
-    parts.catalog->commit_records(outcome, [&] { return parts.begin({}); }, commit);
-    parts.numbers.catch_up(parts.begin({.read_only = true}));  // a table may have been written anew
+    if (effects.defines) parts.catalog->commit_records(outcome, [&] { return parts.begin({}); }, commit);
+    else commit();
+    if (effects.rewrites) parts.numbers.catch_up(parts.begin({.read_only = true}), *parts.catalog->current());
 }
 
 }  // namespace phantomdb

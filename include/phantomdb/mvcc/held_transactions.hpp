@@ -10,7 +10,9 @@
 #include <phantomdb/mvcc/held_records.hpp>
 #include <phantomdb/mvcc/lock_table.hpp>
 
+#include <algorithm>
 #include <cstddef>
+#include <cstdint>
 #include <map>
 #include <memory>
 #include <mutex>
@@ -84,20 +86,23 @@ public:
         return claim(*this, found->second);
     }
 
-    /// Replaces all by those whose records `view` sees; `new_id()` numbers the owners of their locks. Transactions that hold locks on
-    /// the same keys must be unable to commit. Throws data_corrupted.
-    template <class View, class NewId>
-    void restore(View const& view, NewId const& new_id) {
+    /// Replaces all by those whose records `view` sees; gives the highest number of a transaction among them. Transactions that
+    /// hold locks on the same keys must be unable to commit. Throws data_corrupted.
+    template <class View>
+    std::uint64_t restore(View const& view) {
         entry_map restored;
+        std::uint64_t highest = 0;
         for (held_label const& label : held_labels(view)) {
             held_content const content = held_content_of(view, label.name);
             auto& made = restored[label.name] = make_entry(label, content);
-            made->owner = std::make_unique<lock_owner>(new_id());
+            made->owner = std::make_unique<lock_owner>(label.transaction);
+            highest = std::max(highest, label.transaction);
             for (auto const& [key, mode] : content.locks) locks_.impose(*made->owner, key, mode);
             if (made->footprint) queue_.protect_again(made->footprint);
         }
         std::lock_guard const hold(mutex_);
         entries_.swap(restored);
+        return highest;
     }
 
     /// For a node that takes no writes any more: another one may decide, and nobody here would hear of it.

@@ -267,7 +267,7 @@ public:
         try {
             commit(std::move(request));
         } catch (...) {
-            // If the records arrive all the same, nothing is written before `restore` has read them.
+            // A commit in doubt ends the epoch or the log; `restore` finds the records before anybody writes again.
             claim.remove();
             throw;
         }
@@ -336,7 +336,9 @@ private:
     }
 
     void restore_held() {
-        held_.restore(view(), [this] { return next_transaction_.fetch_add(1, std::memory_order_relaxed); });
+        std::uint64_t const highest = held_.restore(view());
+        for (auto next = next_transaction_.load(); next <= highest;)
+            next_transaction_.compare_exchange_weak(next, highest + 1);
     }
 
     /// Whether there is more than the log in the directory.

@@ -39,7 +39,7 @@ public:
     void begin_epoch() override {
         shard_.begin_epoch();
         if (!ready_.load(std::memory_order_acquire)) return;
-        kept_->numbers.catch_up(shard_.begin());
+        kept_->numbers.catch_up(shard_.begin(), *kept_->catalog->current());
         kept_->sequences->forget_all();
         heed_prepared_transactions(*kept_);
     }

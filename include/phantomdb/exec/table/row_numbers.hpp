@@ -2,8 +2,10 @@
 #pragma once
 
 #include <phantomdb/exec/table/sql_transaction.hpp>
+#include <phantomdb/schema/catalog.hpp>
 #include <phantomdb/schema/table_layout.hpp>
 
+#include <algorithm>
 #include <atomic>
 #include <cstdint>
 #include <map>
@@ -27,16 +29,23 @@ public:
     }
 
     /// Puts every counter behind the last row there is: others may have added some.
-    void catch_up(sql_transaction const& transaction) {
+    void catch_up(sql_transaction const& transaction, schema::catalog const& catalog) {
         std::lock_guard hold(mutex_);
-        for (auto& [table, known] : counters_) raise(*known, after_last(transaction, table));
+        for (auto& [table, known] : counters_) {
+            if (is_numbered(catalog, table)) raise(*known, after_last(transaction, table));
+        }
     }
-    /// Puts a counter behind the row `key`, which is not in the table yet.
-    void skip(sql_transaction const& transaction, schema::object_id table, std::string_view key) {
-        raise(*of(transaction, table), after(key));
+    /// Where `key` is that of a numbered row, its number is not given out any more.
+    void skip(sql_transaction const& transaction, schema::catalog const& catalog, std::string_view key) {
+        schema::object_id const table = storage::object_of(key);
+        if (is_numbered(catalog, table)) raise(*of(transaction, table), after(key));
     }
 
 private:
+    static bool is_numbered(schema::catalog const& catalog, schema::object_id id) {
+        auto const table = catalog.table(id);
+        return table && std::ranges::none_of(table->indexes, &schema::index_descriptor::primary);
+    }
     static void raise(counter& number, std::uint64_t least) {
         for (std::uint64_t now = number.load(); now < least && !number.compare_exchange_weak(now, least);) {
         }

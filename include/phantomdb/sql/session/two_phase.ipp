@@ -47,6 +47,10 @@ void require_detachable_work(session_core const& session) {
     if (std::ranges::any_of(session.portals, is_new_held_cursor)) throw refusal("created a cursor WITH HOLD");
     if (has_changed_temporary_objects(session)) throw refusal("operated on temporary objects");
     if (session.notifications.mark() != 0) throw refusal("executed LISTEN, UNLISTEN, or NOTIFY");
+    // nextval takes no lock, so others would count on, and the commit would set them back.
+    auto const is_old = [&](schema::object_id id) { return session.committed_catalog().sequence(id) != nullptr; };
+    if (std::ranges::any_of(session.new_sequences, is_old))
+        throw refusal("restarted a sequence").with_hint("Restart it in a transaction of its own.");
     if (!session.unfinished.empty())
         throw refusal("built a large index").with_hint("Create the index in a transaction of its own.");
 }
@@ -85,6 +89,7 @@ void session_core::prepare(std::string const& name) {
     for (schema::object_id const id : new_sequences) shared.sequences.forget(id);
     new_sequences.clear();
     settings.commit();
+    if (!changed.empty()) shared.usage.changed(changed, shared.shard->checkpoints());
     std::erase_if(portals, [](auto const& named) { return !named.second->hold; });
     if (defined) current_catalog = shared.catalog.current();
     end_transaction();
