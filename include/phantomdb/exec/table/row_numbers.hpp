@@ -2,8 +2,10 @@
 #pragma once
 
 #include <phantomdb/exec/table/sql_transaction.hpp>
+#include <phantomdb/schema/catalog.hpp>
 #include <phantomdb/schema/table_layout.hpp>
 
+#include <algorithm>
 #include <atomic>
 #include <cstdint>
 #include <map>
@@ -27,26 +29,40 @@ public:
     }
 
     /// Puts every counter behind the last row there is: others may have added some.
-    void catch_up(sql_transaction const& transaction) {
+    void catch_up(sql_transaction const& transaction, schema::catalog const& catalog) {
         std::lock_guard hold(mutex_);
         for (auto& [table, known] : counters_) {
-            std::uint64_t const least = after_last(transaction, table);
-            for (std::uint64_t now = known->load(); now < least && !known->compare_exchange_weak(now, least);) {
-            }
+            if (is_numbered(catalog, table)) raise(*known, after_last(transaction, table));
         }
+    }
+    /// Where `key` is that of a numbered row, its number is not given out any more.
+    void skip(sql_transaction const& transaction, schema::catalog const& catalog, std::string_view key) {
+        schema::object_id const table = storage::object_of(key);
+        if (is_numbered(catalog, table)) raise(*of(transaction, table), after(key));
     }
 
 private:
+    static bool is_numbered(schema::catalog const& catalog, schema::object_id id) {
+        auto const table = catalog.table(id);
+        return table && std::ranges::none_of(table->indexes, &schema::index_descriptor::primary);
+    }
+    static void raise(counter& number, std::uint64_t least) {
+        for (std::uint64_t now = number.load(); now < least && !number.compare_exchange_weak(now, least);) {
+        }
+    }
+    static std::uint64_t after(std::string_view key) {
+        if (key.size() != schema::id_bytes + 8) return 1;
+        std::uint64_t number = 0;
+        for (char byte : key.substr(schema::id_bytes)) number = number << 8 | static_cast<unsigned char>(byte);
+        return number + 1;
+    }
     static std::uint64_t after_last(sql_transaction const& transaction, schema::object_id table) {
         std::string from, to;
         schema::append_id(from, table);
         schema::append_id(to, table + 1);
         auto scan = transaction.latest_view().scan_backward(from, to);
         storage::slice last[1];
-        if (scan.next_chunk(last) == 0 || last[0].key.size() != schema::id_bytes + 8) return 1;
-        std::uint64_t number = 0;
-        for (char byte : last[0].key.substr(schema::id_bytes)) number = number << 8 | static_cast<unsigned char>(byte);
-        return number + 1;
+        return scan.next_chunk(last) == 0 ? 1 : after(last[0].key);
     }
 
     std::mutex mutex_;
