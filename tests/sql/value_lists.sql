@@ -101,3 +101,19 @@ insert into marks select i, nullif(i % 100, 0) from generate_series(1, 2000) i;
 create index on marks using hash (mark);
 select count(*) from marks where mark in (1, 2, 2, null);
 select count(*) from marks where mark = 1 or mark is null;
+
+-- Lists on the inner side of a join: each value once, nulls never.
+create table picks(id int primary key, one int, other bigint, many int[], names text[]);
+insert into picks values (1, 5, 5, '{7,7,null,9}', '{n7,n7,none}'), (2, 6, null, '{}', null), (3, null, 9000, null, '{n1}'), (4, 1, 2, '{{1,2},{3,9000}}', '{}');
+create table goods(id int primary key, shelf int, name text unique);
+insert into goods select i, i % 500, 'n' || i from generate_series(1, 2000) i;
+create index on goods (shelf, name);
+analyze picks, goods;
+select p.id, g.id from picks p join goods g on g.id in (p.one, p.other, 11);
+select p.id, g.id from picks p left join goods g on g.id = any (p.many) and g.id <> 2;
+select p.id, g.name from picks p join goods g on g.name = any (p.names);
+select p.id, g.id from picks p join goods g on g.shelf = p.one or g.shelf = p.other;
+select p.id, g.id from picks p join goods g on g.shelf = p.one and g.name in ('n5', 'n505', 'n' || p.id * 503);
+select p.id, q.id, g.id from picks p join picks q on q.id = p.id + 1 join goods g on g.id in (p.one, q.one);
+select id from picks p where exists (select from goods g where g.shelf = any (p.many));
+select id from picks p where not exists (select from goods g where g.id in (p.one, p.other));

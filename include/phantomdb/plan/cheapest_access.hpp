@@ -18,7 +18,7 @@ struct priced_access {
 /// The ways into one table under some conjuncts. Borrows its arguments.
 class access_paths {
 public:
-    /// `unbound`: the sources whose columns are not known when the scan starts. A lookup of a join reads one span of keys, never a list.
+    /// `unbound`: the sources whose columns are not known when the scan starts. The bounds of a join's lookup are plain comparisons and lists.
     constexpr access_paths(query_view const& query, estimates const& estimate, table_facts const& table, node source,
                            growing_array<node> const& conjuncts, source_set const& unbound, bool is_lookup)
         : q(query),
@@ -27,13 +27,13 @@ public:
           source_(source),
           conjuncts_(conjuncts),
           unbound_(unbound),
-          takes_lists_(table.takes_any_bound && !is_lookup) {
+          takes_any_bound_(table.takes_any_bound && !is_lookup) {
         for (node c : conjuncts) {
-            if (auto compared = as_comparison(q, c, source, unbound, takes_lists_, table.expressions))
+            if (auto compared = as_comparison(q, c, source, unbound, takes_any_bound_, table.expressions))
                 usable_.push_back(*compared);
         }
         for (node c : conjuncts) {
-            if (takes_lists_ && q.expressions[c].kind == expression_kind::logical_or) add_bounds_of_or(c);
+            if (takes_any_bound_ && q.expressions[c].kind == expression_kind::logical_or) add_bounds_of_or(c);
         }
     }
 
@@ -65,10 +65,10 @@ public:
         }
         for (index_match& match : matches) {
             index_facts const& index = table_.indexes[match.choice.index];
-            if (takes_lists_ && order.empty()) for_each_list(match, consider);
+            if (table_.takes_any_bound && order.empty()) for_each_list(match, consider);
             if (index.hashed && match.fixed.size() < index.columns.size()) continue;
             auto const reverse = order_of_index(q, with_row_key(table_, index), source_, order, match.fixed);
-            if (!reverse || (match.bounding.empty() && order.empty() && !(index.partial && takes_lists_))) continue;
+            if (!reverse || (match.bounding.empty() && order.empty() && !(index.partial && takes_any_bound_))) continue;
             match.choice.reverse = *reverse;
             match.choice.skips_nulls = table_.takes_any_bound && refuses_nulls(index, match);
             if (match.bounding.empty() && index.primary) match.choice.kind = access::full;
@@ -162,7 +162,7 @@ private:
     node source_;
     growing_array<node> const& conjuncts_;
     source_set const& unbound_;
-    bool takes_lists_;
+    bool takes_any_bound_;
     growing_array<column_comparison> usable_;
 };
 

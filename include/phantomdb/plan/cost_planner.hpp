@@ -172,6 +172,7 @@ private:
             for (node e : {path.choice.lower.expression, path.choice.upper.expression}) {
                 if (e != none) bound_by |= graph.leaves_of(e);
             }
+            if (path.choice.any_of != none) bound_by |= graph.leaves_of(path.choice.any_of) & ~only(number);
             if (bound_by != 0)
                 prices.push_back({bound_by, path.cost + path.choice.visited * filtering, path.choice.visited});
         };
@@ -299,14 +300,18 @@ private:
 
     constexpr node priced_fixed_join(plan_node const& join, array_view<node> conditions, bool has_domain) {
         double const left = rows_of(join.left), right = rows_of(join.right);
-        double rows = left * right, each = costs::joined_row;
+        double rows = left * right, pairs = rows, each = costs::joined_row, before = 0;
+        growing_array<node> const tests(out.view().list(join.filter));
         for (node c : conditions) {
             rows *= estimate.share(c);
-            each += cost_per_row(c);
+            if (contains(tests, c)) each += cost_per_row(c);
+            else pairs *= estimate.share(c);
         }
-        double before = 0, during = (join.kind == operator_kind::hash_join ? rows : left * right) * each;
+        double during = pairs * each;
+        for (node key : growing_array<node>(out.view().list(join.left_keys))) during += left * cost_per_row(key);
+        for (node key : growing_array<node>(out.view().list(join.right_keys))) before += right * cost_per_row(key);
         if (join.kind == operator_kind::apply_join) during += left * (costs::subquery_run + cost_of(join.right));
-        else before = cost_of(join.right) + (has_domain ? 2 * left + right : right) * costs::hashed_row;
+        else before += cost_of(join.right) + (has_domain ? 2 * left + right : right) * costs::hashed_row;
         if (join.join == join_kind::single) rows = left;
         if (join.join == join_kind::left_outer) rows = larger(rows, left);
         if (join.join == join_kind::full_outer) rows = larger(rows, larger(left, right));

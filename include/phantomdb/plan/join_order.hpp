@@ -244,7 +244,8 @@ private:
         for (lookup_price const& lookup : lookups_of(right.set)) {
             if (!is_within(lookup.bound_by, left.set)) continue;
             double each = lookup.cost + lookup.visited * costs::joined_row;
-            each *= larger((pairs / left.rows + 1) / (lookup.visited + 1), 1);  // these keys have more rows than most
+            // These keys may have more rows than most. A range or a list is no key: it leaves `pairs` at all pairs.
+            if (edges.has_key) each *= larger((pairs / left.rows + 1) / (lookup.visited + 1), 1);
             // The first partner settles a test.
             if (tests && edges.only_keys) each = costs::seek + (each - costs::seek) / larger(pairs / left.rows / 16, 1);
             double const rest = lesser(pairs, left.rows * lookup.visited) * edges.other_cost;

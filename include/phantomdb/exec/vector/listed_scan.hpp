@@ -14,21 +14,60 @@
 
 namespace phantomdb::exec {
 
-/// Every value is looked for once, however often the list has it, in rising order; NULL finds nothing. The rows come in no order that
-/// anybody may rely on.
+/// The values that a key column is searched for. Every value is looked for once, however often the list has it, in rising order; NULL finds nothing.
+class value_list {
+public:
+    /// `values` has the values, or where `in_array` an array of them.
+    value_list(expression_row values, bool in_array, type_id column)
+        : values_(std::move(values)), in_array_(in_array), column_(column) {}
+
+    void prepare(dynamic_context& context, chunk const& rows) { values_.prepare(context, rows); }
+
+    /// Valid until the next call: they outlive the memory of the call, which each batch of rows takes back.
+    std::vector<datum> const& at(std::size_t row) {
+        kept_.reset();
+        distinct_.clear();
+        auto const add = [&](nullable_datum const& one) {
+            if (!one.null) distinct_.push_back(kept_in(kept_, column_, one.value));
+        };
+        for (nullable_datum const& one : values_.get(row)) {
+            if (!in_array_) {
+                add(one);
+            } else if (!one.null) {
+                array_value const elements(one.value.t);
+                for (std::size_t i = 0; i < elements.size(); ++i) add(elements[i]);
+            }
+        }
+        auto const is_less = [&](datum const& a, datum const& b) { return compare(column_, a, b) < 0; };
+        auto const is_equal = [&](datum const& a, datum const& b) { return compare(column_, a, b) == 0; };
+        std::sort(distinct_.begin(), distinct_.end(), is_less);
+        distinct_.erase(std::unique(distinct_.begin(), distinct_.end(), is_equal), distinct_.end());
+        return distinct_;
+    }
+
+private:
+    expression_row values_;
+    bool in_array_;
+    type_id column_;
+    arena kept_;
+    std::vector<datum> distinct_;
+};
+
+/// The rows come in no order that anybody may rely on.
 class listed_scan {
 public:
     using flow = chunk_flow;
     using one_scan = table_scan<table_reader, dynamic_bounds, stored_chunks>;
 
-    /// `values` has the values, or where `in_array` an array of them.
-    listed_scan(one_scan scan, expression_row values, bool in_array, type_id column)
-        : scan_(std::move(scan)), values_(std::move(values)), in_array_(in_array), column_(column) {}
+    listed_scan(one_scan scan, value_list values) : scan_(std::move(scan)), values_(std::move(values)) {}
 
     template <class Sink>
     flow_signal run(dynamic_context& context, Sink&& sink) {
         if (!scan_.bounds.may_read(context)) return flow_signal::more;
-        for (datum const& value : distinct_values(context)) {
+        chunk row;
+        row.count = 1;
+        values_.prepare(context, row);
+        for (datum const& value : values_.at(0)) {
             context.call.check_cancelled();
             scan_.bounds.one_of = nullable_datum{value};
             if (scan_.run(context, sink) == flow_signal::stop) return flow_signal::stop;
@@ -37,37 +76,8 @@ public:
     }
 
 private:
-    /// They outlive the memory of the call, which each batch of rows takes back.
-    std::vector<datum> distinct_values(dynamic_context& context) {
-        kept_.reset();
-        std::vector<datum> made;
-        auto const add = [&](nullable_datum const& one) {
-            if (one.null) return;
-            made.push_back(kept_in(kept_, column_, one.value));
-        };
-        chunk row;
-        row.count = 1;
-        values_.prepare(context, row);
-        for (nullable_datum const& one : values_.get(0)) {
-            if (!in_array_) {
-                add(one);
-            } else if (!one.null) {
-                array_value const elements(one.value.t);
-                for (std::size_t i = 0; i < elements.size(); ++i) add(elements[i]);
-            }
-        }
-        std::sort(made.begin(), made.end(), [&](datum const& a, datum const& b) { return compare(column_, a, b) < 0; });
-        made.erase(std::unique(made.begin(), made.end(),
-                               [&](datum const& a, datum const& b) { return compare(column_, a, b) == 0; }),
-                   made.end());
-        return made;
-    }
-
     one_scan scan_;
-    expression_row values_;
-    bool in_array_;
-    type_id column_;
-    arena kept_;
+    value_list values_;
 };
 
 }  // namespace phantomdb::exec

@@ -7,10 +7,13 @@
 #include <phantomdb/exec/operators/lookup_join.hpp>
 #include <phantomdb/exec/operators/loop_join.hpp>
 #include <phantomdb/exec/table/request_meter.hpp>
+#include <phantomdb/exec/vector/listed_scan.hpp>
 #include <phantomdb/exec/vector/plan_compiler.hpp>
+#include <phantomdb/plan/index_conditions.hpp>
 #include <phantomdb/plan/rewrite/properties.hpp>
 
 #include <chrono>
+#include <optional>
 
 namespace phantomdb::exec {
 
@@ -27,6 +30,7 @@ struct chunk_lookup {
     dynamic_bounds bounds;
     std::vector<std::size_t> columns;
     node plan_node;
+    std::optional<value_list> listed{};  ///< of the key column behind the equal ones
     usage_slot counted{};
 
     /// The key lies in a buffer that the next lookup fills again, the row in a page that is pinned for as long as it is visited.
@@ -42,9 +46,21 @@ struct chunk_lookup {
         }
     };
 
-    void prepare(dynamic_context& context, chunk const& unit) { bounds.prepare(context, unit); }
+    void prepare(dynamic_context& context, chunk const& unit) {
+        bounds.prepare(context, unit);
+        if (listed) listed->prepare(context, unit);
+    }
     template <class F>
     void visit(dynamic_context& context, chunk_row const& row, F&& f) {
+        if (!listed) return void(visit_span(context, row, f));
+        for (datum const& value : listed->at(row.number)) {
+            context.call.check_cancelled();
+            bounds.one_of = nullable_datum{value};
+            if (visit_span(context, row, f) == flow_signal::stop) return;
+        }
+    }
+    template <class F>
+    flow_signal visit_span(dynamic_context& context, chunk_row const& row, F& f) {
         operator_counters* const explained = context.shared.counters == nullptr
                                                  ? nullptr
                                                  : &(*context.shared.counters)[static_cast<std::size_t>(plan_node)];
@@ -55,13 +71,13 @@ struct chunk_lookup {
         auto const clock = [&] { return weight == 0 ? 0 : nanoseconds_now(); };
         std::uint64_t met = 0;
         std::int64_t spent = -clock(), startup = 0;
+        flow_signal signal = flow_signal::more;
         request_meter meter;
         reader.read(context.shared.view, bounds.at(row.number), [&](std::span<storage::slice const> found) {
             meter.pause();
             spent += clock();
             if (met == 0) startup = spent;
             met += found.size();
-            flow_signal signal = flow_signal::more;
             for (auto const& stored : found) {
                 signal = f(match{this, stored});
                 if (signal == flow_signal::stop) break;
@@ -77,11 +93,12 @@ struct chunk_lookup {
             explained->nanoseconds += weight * spent;
             explained->startup_nanoseconds += weight * (met == 0 ? spent : startup);
         }
-        if (context.shared.usage == nullptr) return;
+        if (context.shared.usage == nullptr) return signal;
         relation_usage& here = counted.of(*context.shared.usage, reader.counted_as());
         ++here.scans;
         here.rows_read += met;
         meter.add_to(here);
+        return signal;
     }
 };
 
@@ -157,7 +174,7 @@ compiled plan_compiler::joined(node number) {
         if (has_domain) inputs.add(q_.list(q_.relations[p.relation].partition));
         if (is_lookup) {
             inputs.add(plan_.list(inner.equal));
-            inputs.add(std::array{inner.lower.expression, inner.upper.expression});
+            inputs.add(std::array{inner.lower.expression, inner.upper.expression, inner.any_of});
         }
         left = compile(p.left);
         if (!is_lookup) right = compile(p.right, {.repeated = above_.repeated || is_apply});
@@ -179,6 +196,10 @@ compiled plan_compiler::looked_up(node number, compiled left) {
     std::vector<node> conjuncts(plan_.list(inner.filter).begin(), plan_.list(inner.filter).end());
     for (node c : plan_.list(p.filter)) conjuncts.push_back(c);
     detail::chunk_lookup lookup{reader_of(inner), bounds_of(inner, left.layout), std::move(ordinals), p.right};
+    if (inner.any_of != none) {
+        auto const [list, column] = plan::listed_values(q_, inner.any_of, table.source);
+        lookup.listed.emplace(row_of(list.values, left.layout), list.in_array, column);
+    }
     chunk_flow::joiners pairs{{p.join, false, std::move(left_columns), both.types, condition(conjuncts, both)}};
     using operation = lookup_join<any_operator, detail::chunk_lookup, chunk_flow::joiners>;
     return {detail::erased<operation>(number, std::move(left.run), std::move(lookup), std::move(pairs)),

@@ -126,8 +126,8 @@ compiled plan_compiler::scan(node number) {
         } else {
             auto const [list, column] = plan::listed_values(q_, p.any_of, r.source);
             operation one{reader_of(p), std::move(bounds), chunks_of(layout, r.source)};
-            made.run =
-                detail::erased<listed_scan>(number, std::move(one), row_of(list.values, {}), list.in_array, column);
+            made.run = detail::erased<listed_scan>(number, std::move(one),
+                                                   value_list(row_of(list.values, {}), list.in_array, column));
         }
     }
     return filtered(std::move(made), p.filter, number);
