@@ -150,6 +150,9 @@ TEST_CASE("who asks for a few rows reads a few") {
           "select * from o join c on c.id = o.cid order by placed limit 10",
           "select * from o left join c on c.id = o.cid order by placed desc limit 10",
           "select * from c join o on o.cid = c.id where c.id between 100 and 105",
+          "select * from c join o on o.id in (c.id, c.region) where c.id < 4",
+          "select * from c left join o on o.cid = any (array[c.id, c.region + 100]) where c.id < 4",
+          "select * from c join o on o.id between c.id and c.id + 2 where c.id < 4",
           "select max(placed) from o where placed > 5"}) {
         INFO(on.rows("explain " + query));
         CHECK(on.rows_read(query) < 100);
@@ -176,6 +179,21 @@ TEST_CASE("each rewrite spares rows, and can be switched off") {
               "select (with x as (select cid from o where n = c.id) select count(*) from x where cid = (select "
               "max(cid) from x)) "
               "from c where id < 50"},
+             {"unnest_subqueries",
+              "select * from (select * from c where id < 50) c full join c d "
+              "on d.id = c.id and d.region < (select sum(cid) from o where n = c.id)"},
+             {"unnest_subqueries",
+              "select * from (select * from c where id < 50) c full join (select * from c where id < 60) d "
+              "on d.id = (select min(cid) from o where n = c.id)"},
+             {"unnest_subqueries",
+              "select (with recursive r(id) as (select id from o where n = c.id union all select id * 2 from r "
+              "where id < 100) select count(*) from r) from c where id < 50"},
+             {"unnest_subqueries",
+              "with recursive r(id) as (select 1 union all select id + 1 from r where id < 50) "
+              "select id, (select sum(cid) from o where n = r.id) from r order by id"},
+             {"unnest_subqueries",
+              "update c set region = region where id < 50 returning (select sum(cid) from o where n = c.id)"},
+             {"unnest_subqueries", "select * from c where id < 50 and (id, region) not in (select cid, n from o)"},
              {"keep_cheap_subqueries",
               "select id from c where (select count(*) from o where cid = c.id) > 1 limit 3"}}) {
         on.run("reset phantomdb.skip_rewrites");
@@ -185,6 +203,16 @@ TEST_CASE("each rewrite spares rows, and can be switched off") {
         CHECK(on.rows_read(query) > 10 * with);
     }
     CHECK_FALSE(on.run("set phantomdb.skip_rewrites = 'push_condition'").ok());
+}
+
+TEST_CASE("NOT IN over several columns, and a subquery as the key of a join, are hashed") {
+    shop on;
+    CHECK_THAT(on.rows("explain select * from c where (id, region) not in (select cid, n from o)"),
+               phantomdb::test::contains("Hash Cond: (candidates.cid = domain.id) AND (candidates.n = domain.region)"));
+    std::string const plan =
+        on.rows("explain select * from c join c d on d.id = (select min(cid) from o where n = c.id)");
+    CHECK_THAT(plan, phantomdb::test::contains("Domain: c.id"));
+    CHECK(plan.find("Nested Loop") == std::string::npos);
 }
 
 TEST_CASE("joins of four tables are measured, where statistics of single ones mislead") {

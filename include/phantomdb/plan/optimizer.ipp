@@ -15,6 +15,7 @@
 #include <phantomdb/plan/rewrite/outer_joins.hpp>
 #include <phantomdb/plan/rewrite/pushed_conditions.hpp>
 #include <phantomdb/plan/rewrite/split_conditions.hpp>
+#include <phantomdb/plan/rewrite/split_row_tests.hpp>
 #include <phantomdb/plan/rewrite/spread_constants.hpp>
 #include <phantomdb/plan/rewrite/unnested_subqueries.hpp>
 #include <phantomdb/plan/rewrite/verify.hpp>
@@ -44,6 +45,8 @@ public:
         apply<condition_pusher>("push_conditions");
         apply<outer_join_simplifier>("simplify_outer_joins");  // conditions have reached joins below groups
         apply<index_end_reader>("read_index_ends");
+        auto const is_row_test = [&](expression const& e) { return is_row_membership(q_.view(), e); };
+        if (std::ranges::any_of(q_.expressions, is_row_test)) apply<row_test_splitter>("unnest_subqueries");
         bool const is_nested = has_subqueries() || std::ranges::any_of(q_.relations, &relation::lateral);
         if (!is_tree_ || !is_nested || is_skipped("unnest_subqueries")) return planned(q_, options_.probe);
         std::optional<variant> shared = copy_common_tables();

@@ -13,13 +13,11 @@ public:
 
     /// Returns whether there was such a CTE. The uses share their body until `compact` copies it.
     bool run() {
-        auto const is_recursion = [](relation const& r) { return r.kind == relation_kind::recursive; };
         nodes correlated;
         for (node number = 0; number < relation_count(); ++number) {
             relation const& r = rel(number);
             if (r.kind != relation_kind::common || uses_of_relation(view(), r.left).empty()) continue;
-            if (!has_effects(view(), r.left) && !has_relation(view(), r.left, is_recursion))
-                correlated.push_back(number);
+            if (!has_effects(view(), r.left)) correlated.push_back(number);
         }
         for (node number : correlated) {
             rel(number).kind = relation_kind::project;

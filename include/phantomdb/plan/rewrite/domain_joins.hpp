@@ -8,6 +8,7 @@
 ///     window                             one more partition key
 ///     LIMIT                              row_number() for each number
 ///     join                               the sides that use outer columns; their numbers must be equal
+///     recursion                          one more column, which each round hands on from the rows of the round before
 ///
 /// What uses no outer column is joined with the domain, and outer columns are read from there.
 #pragma once
@@ -74,9 +75,19 @@ public:
                 if (r.with_ties && (r.offset != none || rel(r.left).kind != relation_kind::sort)) break;
                 return lift_limit(r);
             case relation_kind::join: return lift_join(number);
+            case relation_kind::recursive: {
+                // Outer columns in the recursive part would have each round read the whole domain.
+                if (is_correlated(r.right) || !can_hand_on(r.right, r.detail)) break;
+                rel(number).left = lift_set_side(r.left);
+                nodes values = columns(result_source(view(), r.right));
+                values.push_back(hand_on(r.right, r.detail));
+                node const round = projected(r.right, values);
+                rel(number).right = round;
+                return {number, add_number_column(r.source)};
+            }
             default: break;
         }
-        // Functions, VALUES and recursions run once for each row of the domain.
+        // Functions, VALUES and other recursions run once for each row of the domain.
         numbered_rows const rows = beside_domain(number);
         rel(rows.relation).lateral = true;
         redirection(rows.domain).from_relation(number);
@@ -200,6 +211,24 @@ private:
         numbered_rows const rows = lift(side);
         values.push_back(copied(rows.number));
         return projected(rows.relation, values);
+    }
+
+    /// Whether only projects, filters and joins lie between a relation and the working rows of `recursion`.
+    bool can_hand_on(node number, node recursion) const {
+        relation const& r = rel(number);
+        if (r.kind == relation_kind::working) return r.detail == recursion;
+        if (r.kind == relation_kind::join) return can_hand_on(r.left, recursion) || can_hand_on(r.right, recursion);
+        return (r.kind == relation_kind::project || r.kind == relation_kind::filter) && can_hand_on(r.left, recursion);
+    }
+
+    /// Gives the working rows a number, and returns it as it is read above the relation.
+    node hand_on(node number, node recursion) {
+        relation const r = rel(number);
+        if (r.kind == relation_kind::working) return add_number_column(r.source);
+        node const below = hand_on(can_hand_on(r.left, recursion) ? r.left : r.right, recursion);
+        if (r.kind != relation_kind::project) return below;
+        rel(number).expressions = extended(r.expressions, below);
+        return add_number_column(r.source);
     }
 
     /// The aggregate becomes a project over a new one, so that its columns keep their numbers.

@@ -95,6 +95,35 @@ inline bool cannot_fail(query_view const& q, node number) {
     return is_safe;
 }
 
+/// Whether an expression is `(a, b) IN (subquery)`, which is bound as `true = any (select <comparison> …)`.
+inline bool is_row_membership(query_view const& q, expression const& test) {
+    if (test.kind != expression_kind::quantified || test.flag || signature_of(test.function).name != "=") return false;
+    node const operand = q.lists[test.arguments.first];
+    return q.expressions[operand].type.id == type_id::boolean && literal_count(q, operand) == 1;
+}
+
+/// Whether `r` may stop reading its inputs before their end. `may_stop`: whether the reader of `r` may.
+inline bool may_stop_inputs(relation const& r, bool may_stop) {
+    switch (r.kind) {
+        case relation_kind::limit: return true;
+        case relation_kind::aggregate:
+        case relation_kind::sort:
+        case relation_kind::insert:
+        case relation_kind::update:
+        case relation_kind::erase: return false;
+        default: return may_stop || r.join == join_kind::semi || r.join == join_kind::anti;
+    }
+}
+
+/// Whether a recursion that gives rows to a relation may be stopped before its end: then it need not have one. A CTE is computed whole.
+inline bool may_stop_recursion(query_view const& q, node number, bool may_stop) {
+    if (number == none || q.relations[number].kind == relation_kind::common) return false;
+    relation const& r = q.relations[number];
+    if (r.kind == relation_kind::recursive && may_stop) return true;
+    bool const below = may_stop_inputs(r, may_stop);
+    return may_stop_recursion(q, r.left, below) || may_stop_recursion(q, r.right, below);
+}
+
 /// The source whose columns are the result of a query.
 inline node result_source(query_view const& q, node number) {
     while (q.relations[number].source == none) number = q.relations[number].left;

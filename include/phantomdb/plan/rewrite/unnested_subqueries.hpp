@@ -4,11 +4,14 @@
 ///    NOT EXISTS an anti join, a LATERAL join an ordinary one.
 /// 2. Any other correlated subquery becomes a domain join (plan/rewrite/domain_joins.hpp), and its expression a column of that.
 /// 3. With a subquery in its ON, `a LEFT JOIN b ON c` is taken as `a LEFT JOIN LATERAL (b WHERE c)`, to which the above applies.
+/// 4. In the ON of a full join, a subquery in a key is joined to the key's side. Others move above it (plan/rewrite/split_full_joins.hpp).
+///    Any other join whose ON is such keys alone is treated alike.
 ///
 /// A subquery that runs for each row can be the cheaper way, where an index leads to its rows. So the caller says which ones are joined.
 #pragma once
 
 #include <phantomdb/plan/rewrite/domain_joins.hpp>
+#include <phantomdb/plan/rewrite/split_full_joins.hpp>
 
 #include <map>
 #include <set>
@@ -36,6 +39,7 @@ private:
     struct surroundings {
         bool is_positional = false;
         bool is_repeated = false;  ///< runs for each row of something
+        bool may_stop = true;      ///< its reader may not ask for all rows: a LIMIT, an EXISTS, a client
     };
 
     bool is_chosen(node subquery) {
@@ -48,12 +52,14 @@ private:
         relation const r = rel(number);
         if (r.kind == relation_kind::common) {
             auto const [body, is_new] = bodies_.try_emplace(r.left);
-            if (is_new) body->second = visit(r.left, {.is_positional = true});
+            if (is_new) body->second = visit(r.left, {.is_positional = true, .may_stop = false});
             rel(number).left = body->second;
             return number;
         }
         around.is_positional = has_positional_inputs(r, around.is_positional);
+        around.may_stop = may_stop_inputs(r, around.may_stop);
         if (r.kind == relation_kind::join && !around.is_positional) {
+            if (r.join == join_kind::full_outer || has_subquery_keys_only(r)) return visit_by_sides(number, around);
             if (node const join = unnest_outer_condition(r, around); join != none) return join;
         }
         if (r.left != none) rel(number).left = visit(r.left, around);
@@ -61,7 +67,8 @@ private:
         if (r.kind == relation_kind::filter && !around.is_positional)
             return with_conditions(rel(number).left, list(r.expressions), around);
         if (r.right != none) {
-            rel(number).right = visit(r.right, {true, around.is_repeated || r.kind == relation_kind::recursive});
+            rel(number).right =
+                visit(r.right, {true, around.is_repeated || r.kind == relation_kind::recursive, around.may_stop});
         }
         nodes per_row = list(r.expressions);
         append(per_row, list(r.aggregates));
@@ -82,15 +89,73 @@ private:
         node no_input = none;
         for (node c : on) visit_expression(c, no_input, {}, around);
         rel(number).expressions = q.add_list(on);
-        if (r.lateral) number = unnest_lateral(number);
+        if (r.lateral) number = unnest_lateral(number, around);
         bool const is_repeated = around.is_repeated || (rel(number).lateral && rel(number).detail == none);
-        rel(number).right = visit(rel(number).right, {around.is_positional, is_repeated});
+        rel(number).right = visit(rel(number).right, {around.is_positional, is_repeated, around.may_stop});
         return with_conditions(number, above, around);
     }
 
     /// People count on the order in which a function's rows follow their left row.
     bool has_function(node number) const {
         return has_relation(view(), number, [](relation const& r) { return r.kind == relation_kind::function_scan; });
+    }
+
+    /// The subqueries in a condition that use columns of `sources`, outer ones last.
+    nodes subqueries_over(node condition, source_set const& sources) const {
+        nodes subqueries;
+        auto const note = [&](node e) {
+            if (expr(e).relation != none && uses_of_relation(view(), expr(e).relation).touches(sources))
+                subqueries.push_back(e);
+        };
+        deep_walk(view(), [](relation const&) {}, note).from_expression(condition);
+        return subqueries;
+    }
+
+    /// The operands of `left value = right value` in this order; nothing for another conjunct.
+    nodes keys_of(node conjunct, relation const& join) const {
+        if (comparison_of(view(), expr(conjunct)) != comparison::equal) return {};
+        source_set const left = visible(view(), join.left), right = visible(view(), join.right);
+        nodes keys = arguments(conjunct);
+        if (uses(view(), keys[0]).touches(right)) std::swap(keys[0], keys[1]);
+        source_set const first = uses(view(), keys[0]), second = uses(view(), keys[1]);
+        bool const are_apart =
+            first.touches(left) && !first.touches(right) && second.touches(right) && !second.touches(left);
+        return are_apart ? keys : nodes();
+    }
+
+    /// Above such a join, its subqueries would see every pair of rows.
+    bool has_subquery_keys_only(relation const& join) const {
+        nodes const on = list(join.expressions);
+        auto const is_subquery_key = [&](node c) { return has_subquery(view(), c) && !keys_of(c, join).empty(); };
+        return !join.lateral && !on.empty() && std::ranges::all_of(on, is_subquery_key);
+    }
+
+    /// Step 4.
+    node visit_by_sides(node number, surroundings around) {
+        relation r = rel(number);
+        nodes kept, taken;
+        for (node c : list(r.expressions))
+            (has_subquery(view(), c) && keys_of(c, r).empty() ? taken : kept).push_back(c);
+        bool splits = false;
+        for (node c : taken) {
+            for (node e : subqueries_over(c, visible(view(), number)))
+                splits = (can_join(number, expr(e), around) && is_chosen(expr(e).relation)) || splits;
+        }
+        if (splits) return visit(full_join_splitter(q, number).split(kept, taken), around);
+
+        r.left = visit(r.left, around);
+        r.right = visit(r.right, around);
+        for (node c : list(r.expressions)) {
+            node no_input = none;
+            if (nodes const keys = keys_of(c, r); keys.empty()) {
+                visit_expression(c, no_input, {}, around);
+            } else {  // a key is computed for all rows of its side anyway
+                visit_expression(keys[0], r.left, {}, around);
+                visit_expression(keys[1], r.right, {}, around);
+            }
+        }
+        rel(number) = r;
+        return number;
     }
 
     /// Step 3, with both sides visited; none where it does not apply.
@@ -100,17 +165,13 @@ private:
         nodes const on = list(r.expressions);
         source_set sides = visible(view(), r.left);
         sides.add(visible(view(), r.right));
-        node subquery = none;
-        deep_walk search(
-            view(), [](relation const&) {},
-            [&](node e) {
-                node const rows = expr(e).relation;
-                if (rows != none && uses_of_relation(view(), rows).touches(sides)) subquery = rows;
-            });
-        for (node c : on) search.from_expression(c);
-        if (subquery == none || (r.lateral && has_function(r.right))) return none;
+        nodes subqueries;
+        for (node c : on) append(subqueries, subqueries_over(c, sides));
+        if (subqueries.empty() || (r.lateral && has_function(r.right))) return none;
         node const partners = filtered(r.right, on);
-        if (!can_join(r.left, partners) || !is_chosen(subquery)) return none;
+        if (!can_read_ahead(r.left, around) || !can_lift(r.left, partners, around.may_stop) ||
+            !is_chosen(expr(subqueries.back()).relation))
+            return none;
 
         node const left = visit(r.left, around);
         if (!uses_of_relation(view(), partners).touches(visible(view(), left)))
@@ -122,11 +183,14 @@ private:
         return join;
     }
 
-    node unnest_lateral(node number) {
+    node unnest_lateral(node number, surroundings around) {
         relation const r = rel(number);
-        if (domain_joiner::is_domain(rel(r.left))) return number;
-        if (has_function(r.right) || !can_join(r.left, r.right)) return number;
+        if (domain_joiner::is_domain(rel(r.left)) || has_function(r.right)) return number;
+        if (!can_read_ahead(r.left, around) || !can_lift(r.left, r.right, around.may_stop)) return number;
+        // The binder joins the changes in a WITH laterally, so that they run whatever the rest gives.
         source_set const outer = visible(view(), r.left);
+        if (!uses_of_relation(view(), r.right).touches(outer) && has_relation(view(), r.left, changes_or_locks))
+            return number;
         nodes ties, on = list(r.expressions);
         bool const can_pull = find_ties(r.right, outer, ties);
         if (!(can_pull && (ties.empty() || is_one_table(r.right))) && !is_chosen(r.right)) return number;
@@ -147,7 +211,7 @@ private:
         input = filtered(input, plain);
         for (node c : nested) {
             if (node const join = as_semi_join(input, c, around); join != none) {
-                rel(join).right = visit(rel(join).right, around);
+                rel(join).right = visit(rel(join).right, {around.is_positional, around.is_repeated});
                 input = join;
                 continue;
             }
@@ -162,18 +226,28 @@ private:
         return rel(below_filters(number, conditions)).kind == relation_kind::table;
     }
 
-    /// A domain join reads all outer rows first, and a recursion may be endless. A correlated CTE is left only where it could not be copied.
-    bool can_join(node input, node subquery) const {
+    /// A domain join reads all outer rows first. That must lock no further rows, and must end.
+    bool can_read_ahead(node input, surroundings around) const {
+        auto const locks = [](relation const& r) { return r.kind == relation_kind::lock_rows; };
+        return !has_relation(view(), input, locks) && !(around.may_stop && may_stop_recursion(view(), input, true));
+    }
+
+    /// A domain join computes all rows of its subquery. A correlated CTE is left only where it could not be copied.
+    bool can_lift(node input, node subquery, bool may_stop) const {
         source_set const outer = visible(view(), input);
-        auto const must_stream = [](relation const& r) {
-            return changes_or_locks(r) || r.kind == relation_kind::recursive;
+        auto const is_correlated_cte = [&](relation const& r) {
+            return r.kind == relation_kind::common && uses_of_relation(view(), r.left).touches(outer);
         };
-        auto const must_stay = [&](relation const& r) {
-            return r.kind == relation_kind::recursive ||
-                   (r.kind == relation_kind::common && uses_of_relation(view(), r.left).touches(outer));
-        };
-        return !has_effects(view(), subquery) && !has_relation(view(), subquery, must_stay) &&
-               !has_relation(view(), input, must_stream);
+        return !has_effects(view(), subquery) && !may_stop_recursion(view(), subquery, may_stop) &&
+               !has_relation(view(), subquery, is_correlated_cte);
+    }
+
+    /// EXISTS stops at its first row, a scalar subquery at its second.
+    bool can_join(node input, expression const& subquery, surroundings around) const {
+        bool const is_exists = subquery.kind == expression_kind::exists;
+        return can_read_ahead(input, around) &&
+               can_lift(input, subquery.relation, subquery.kind != expression_kind::quantified) &&
+               !(is_exists && may_stop_recursion(view(), deciding_rows(subquery.relation), true));
     }
 
     static bool holds_for_all_rows(relation const& r) {
@@ -234,9 +308,7 @@ private:
             value = copied(value, rel(rows).source, definitions);
             rows = rel(rows).left;
         }
-        // A row's IN is bound as `true = any (select <comparison> …)`.
-        bool const is_row = expr(operand).type.id == type_id::boolean && literal_count(view(), operand) == 1 &&
-                            signature_of(test.function).name == "=";
+        bool const is_row = is_row_membership(view(), test);
         nodes conjuncts;
         flatten(expression_kind::logical_and, is_row ? value : compared(test.function, operand, value), conjuncts);
         return conjuncts;
@@ -296,7 +368,7 @@ private:
         if (e.relation == none) return;
         source_set const used = uses_of_relation(view(), e.relation);
         nodes conditions;
-        bool const joins = input != none && used.touches(visible(view(), input)) && can_join(input, e.relation) &&
+        bool const joins = input != none && used.touches(visible(view(), input)) && can_join(input, e, around) &&
                            (e.arguments.count == 0 || is_movable(view(), arguments(number)[0])) &&
                            std::ranges::all_of(guards, [&](guard const& g) { return add_conditions(g, conditions); });
         if (joins && is_chosen(e.relation)) {
@@ -327,7 +399,17 @@ private:
             }
         }
         append(into, tests);
-        return std::ranges::all_of(tests, [&](node test) { return is_movable(view(), test); });
+        return std::ranges::all_of(tests, [&](node test) { return can_ask_again(test); });
+    }
+
+    /// A subquery that depends on no row is computed once, wherever it stands.
+    bool can_ask_again(node number) const {
+        expression const& e = expr(number);
+        if (!has_subquery(view(), number)) return !is_volatile(view(), number);
+        if (is_volatile(view(), number)) return false;
+        if (e.relation != none && (has_effects(view(), e.relation) || !uses_of_relation(view(), e.relation).empty()))
+            return false;
+        return std::ranges::all_of(arguments(number), [&](node operand) { return can_ask_again(operand); });
     }
 
     /// ANY and ALL as a relation of one row and column. One comparison decides, or else one that is null does.
