@@ -5,49 +5,30 @@
 #include <phantomdb/schema/expression_code.hpp>
 #include <phantomdb/schema/table_layout.hpp>
 
-#include <cstdint>
+#include <memory>
 #include <optional>
-#include <span>
-#include <vector>
 
 namespace phantomdb::exec {
 
-/// Immutable: any number of threads may run one. Text in a result lies in the memory of `call`, in the row, or in the program.
+namespace detail {
+struct program_part;
+}
+
+/// Immutable: any number of threads may run one, and its functions may run it again. Copies share their parts.
+/// Text in a result lies in the memory of `call`, in the row, or in the program.
 class row_program {
 public:
-    /// Nothing where a step or a function of it is not there.
-    static std::optional<row_program> of(schema::expression_code const& code);
+    /// Nothing where a step or a function of it is not there. With `ahead`, what depends on constants alone is computed now;
+    /// where that fails, the error is left to the run that gets there.
+    static std::optional<row_program> of(schema::expression_code const& code, call_context const* ahead = nullptr);
 
-    /// Whether it may give something else at another time, or to another session.
+    /// Whether it gives the same at any time, and to any session.
     bool is_settled() const { return settled_; }
     /// Throws what its functions throw.
-    nullable_datum run(call_context& call, schema::row_reference row) const {
-        return run(parts_.size() - 1, call, row);
-    }
+    nullable_datum run(call_context& call, schema::row_reference row) const;
 
 private:
-    struct part {
-        schema::expression_code::part said;
-        function_id function{};
-        scalar_call call = nullptr;
-        bool strict = false;
-    };
-
-    nullable_datum run(std::size_t at, call_context& call, schema::row_reference row) const;
-    nullable_datum run_logical(part const& one, call_context& call, schema::row_reference row) const;
-    nullable_datum run_case(part const& one, call_context& call, schema::row_reference row) const;
-    nullable_datum run_extreme(part const& one, call_context& call, schema::row_reference row) const;
-    nullable_datum run_in_list(part const& one, call_context& call, schema::row_reference row) const;
-    nullable_datum run_array_test(part const& one, call_context& call, schema::row_reference row) const;
-    /// Calls the function of `one` with these, which have the types of its operands.
-    nullable_datum ask(part const& one, call_context& call, std::span<nullable_datum const> values) const;
-    nullable_datum ask(part const& one, call_context& call, nullable_datum const& left, sql_type left_type,
-                       nullable_datum const& right, sql_type right_type) const;
-    sql_type type_of(part const& one, std::size_t operand) const {
-        return parts_[one.said.operands[operand]].said.type;
-    }
-
-    std::vector<part> parts_;
+    std::shared_ptr<detail::program_part const> result_;  ///< owns all parts
     bool settled_ = true;
 };
 

@@ -1,4 +1,7 @@
 /// @file Defines what exec/table/row_program.hpp declares.
+///
+/// A program is a tree of parts. What can be decided without a row is decided once: each part gets the function for its step and number of
+/// operands, casts that change nothing are left out, and operands are computed right into the arguments of their call.
 #pragma once
 
 #include <phantomdb/exec/table/row_program.hpp>
@@ -8,13 +11,68 @@
 #include <phantomdb/value/compare.hpp>
 
 #include <algorithm>
+#include <cstdint>
 #include <utility>
+#include <vector>
 
 #include <boost/container/small_vector.hpp>
 
 namespace phantomdb::exec {
 
 namespace detail {
+
+struct program_run {
+    call_context& call;
+    schema::row_reference row;
+};
+
+struct program_part {
+    /// A word is a column of eight bytes. It is read as such: reading sixteen of which eight were just written stalls the processor.
+    enum class form : std::uint8_t { word, constant, computed };
+    using computation = nullable_datum (*)(program_part const&, program_run const&);
+
+    form what = form::computed;
+    bool flag = false, strict = false;
+    std::int32_t number = 0;
+    sql_type type{};
+    computation compute = nullptr;
+    scalar_call call = nullptr;
+    program_part const* first_operands[3]{};  ///< again, to spare calls a load
+    std::vector<program_part const*> operands;
+    std::vector<kernel_input> types;  ///< of the operands
+    nullable_datum constant;          ///< borrows from `held`
+    value held;
+
+    [[gnu::always_inline]] nullable_datum operator()(program_run const& run) const {
+        if (what == form::computed) return compute(*this, run);
+        if (what == form::constant) return constant;
+        return word_of(run.row);
+    }
+    [[gnu::always_inline]] nullable_datum operand(std::size_t place, program_run const& run) const {
+        return (*operands[place])(run);
+    }
+    /// Calls its function with two values that need not be its operands.
+    nullable_datum ask(program_run const& run, nullable_datum const& left, nullable_datum const& right,
+                       sql_type right_type) const {
+        if (strict && (left.null || right.null)) return {};
+        nullable_datum const values[] = {left, right};
+        kernel_input const inputs[] = {types[0], {.type = right_type}};
+        return call(run.call, {values, inputs, 2});
+    }
+    void make_constant(sql_type of, nullable_datum const& cell) {
+        held.assign(of, cell);
+        constant = held.get();
+        what = form::constant;
+    }
+
+private:
+    [[gnu::always_inline]] nullable_datum word_of(schema::row_reference row) const {
+        nullable_datum cell;
+        std::memcpy(&cell.value.i, &row.values[number], sizeof cell.value.i);
+        cell.null = row.nulls[number] != 0;
+        return cell;
+    }
+};
 
 inline nullable_datum truth(bool value) { return nullable_datum{datum{std::int64_t{value}}}; }
 inline bool is_true(nullable_datum const& cell) { return !cell.null && cell.value.i != 0; }
@@ -36,179 +94,251 @@ inline std::optional<function_id> function_called(std::string_view name, std::ve
     return std::nullopt;
 }
 
-}  // namespace detail
+namespace steps {
 
-std::optional<row_program> row_program::of(schema::expression_code const& code) {
-    using step = schema::expression_code::step;
-    if (code.empty()) return std::nullopt;
-    row_program made;
-    for (auto const& said : code.parts) {
-        if (said.what == step::beyond || said.what > step::array_test) return std::nullopt;
-        if (std::ranges::any_of(said.operands, [&](std::uint32_t operand) { return operand >= made.parts_.size(); }))
-            return std::nullopt;
-        part one{said};
-        if (!said.function.empty()) {
-            auto const id = detail::function_called(said.function, said.signature);
-            if (id) one.call = scalar_call_of(*id);
-            if (one.call == nullptr) return std::nullopt;
-            one.strict = signature_of(*id).is_strict();
-            made.settled_ = made.settled_ && signature_of(*id).changes() == volatility::immutable;
-        }
-        // What a time is as text, and the other way, is said by settings; zones with names are known to SQL.
-        made.settled_ = made.settled_ && said.what != step::cast && said.function != "timezone";
-        made.parts_.push_back(std::move(one));
-    }
-    return made;
+inline nullable_datum column(program_part const& part, program_run const& run) {
+    return run.row.at(static_cast<std::size_t>(part.number));
 }
 
-nullable_datum row_program::run(std::size_t at, call_context& call, schema::row_reference row) const {
-    using step = schema::expression_code::step;
-    part const& one = parts_[at];
-    auto const operand = [&](std::size_t i) { return run(one.said.operands[i], call, row); };
-    switch (one.said.what) {
-        case step::column: return row.at(static_cast<std::size_t>(one.said.number));
-        case step::literal: return one.said.constant ? one.said.constant->get() : nullable_datum{};
-        case step::call: {
-            if (one.said.operands.size() == 2) {
-                nullable_datum const left = operand(0);
-                return ask(one, call, left, type_of(one, 0), operand(1), type_of(one, 1));
-            }
-            boost::container::small_vector<nullable_datum, 4> values;
-            for (std::size_t i = 0; i < one.said.operands.size(); ++i) values.push_back(operand(i));
-            return ask(one, call, {values.data(), values.size()});
-        }
-        case step::cast: {
-            nullable_datum const from = operand(0);
-            if (from.null) return {};
-            if (one.said.type.id == type_id::int8 && type_of(one, 0).id == type_id::int4) return from;
-            return cast(from.value, type_of(one, 0), one.said.type, call.memory, call.settings,
-                        one.said.flag ? cast_context::explicit_only : cast_context::assignment);
-        }
-        case step::logical_and:
-        case step::logical_or: return run_logical(one, call, row);
-        case step::logical_not: {
-            nullable_datum const value = operand(0);
-            return value.null ? value : detail::truth(value.value.i == 0);
-        }
-        case step::is_null: return detail::truth(operand(0).null);
-        case step::is_not_null: return detail::truth(!operand(0).null);
-        case step::is_truth: {
-            nullable_datum const value = operand(0);
-            bool const is_true = detail::is_true(value), is_false = !value.null && !is_true;
-            switch (static_cast<query::truth_test>(one.said.number)) {
-                case query::truth_test::is_true: return detail::truth(is_true);
-                case query::truth_test::is_not_true: return detail::truth(!is_true);
-                case query::truth_test::is_false: return detail::truth(is_false);
-                case query::truth_test::is_not_false: return detail::truth(!is_false);
-                case query::truth_test::is_unknown: return detail::truth(value.null);
-                case query::truth_test::is_not_unknown: return detail::truth(!value.null);
-            }
-            return {};
-        }
-        case step::is_distinct:
-        case step::nullif: {
-            nullable_datum const left = operand(0), right = operand(1);
-            bool const same = left.null || right.null
-                                  ? left.null && right.null
-                                  : detail::is_true(ask(one, call, left, type_of(one, 0), right, type_of(one, 1)));
-            if (one.said.what == step::nullif) return same ? nullable_datum{} : left;
-            return detail::truth(same == one.said.flag);
-        }
-        case step::case_when: return run_case(one, call, row);
-        case step::coalesce:
-            for (std::size_t i = 0; i < one.said.operands.size(); ++i) {
-                if (nullable_datum const value = operand(i); !value.null) return value;
-            }
-            return {};
-        case step::greatest:
-        case step::least: return run_extreme(one, call, row);
-        case step::in_list: return run_in_list(one, call, row);
-        case step::array_test: return run_array_test(one, call, row);
-        case step::beyond: break;
+template <std::size_t... Place>
+nullable_datum call_of_few(program_part const& part, program_run const& run) {
+    nullable_datum const values[] = {(*part.first_operands[Place])(run)...};
+    if ((... || values[Place].null) && part.strict) return {};
+    return part.call(run.call, {values, part.types.data(), sizeof...(Place)});
+}
+
+inline nullable_datum call_of_any(program_part const& part, program_run const& run) {
+    boost::container::small_vector<nullable_datum, 8> values;
+    bool has_null = false;
+    for (program_part const* const operand : part.operands) has_null |= values.emplace_back((*operand)(run)).null;
+    if (has_null && part.strict) return {};
+    return part.call(run.call, {values.data(), part.types.data(), values.size()});
+}
+
+inline nullable_datum any_cast(program_part const& part, program_run const& run) {
+    nullable_datum const from = part.operand(0, run);
+    if (from.null) return {};
+    return cast(from.value, part.types[0].type, part.type, run.call.memory, run.call.settings,
+                part.flag ? cast_context::explicit_only : cast_context::assignment);
+}
+
+/// Between two different types of numbers.
+inline nullable_datum number_cast(program_part const& part, program_run const& run) {
+    nullable_datum const from = part.operand(0, run);
+    if (from.null) return {};
+    datum const number =
+        phantomdb::detail::cast_number(from.value, part.types[0].type.id, part.type.id, run.call.memory);
+    return part.type.modifier < 0 ? number : apply_modifier(number, part.type, run.call.memory);
+}
+
+template <bool Any>
+nullable_datum logical(program_part const& part, program_run const& run) {
+    bool unknown = false;
+    for (program_part const* const operand : part.operands) {
+        nullable_datum const value = (*operand)(run);
+        if (value.null) unknown = true;
+        else if ((value.value.i != 0) == Any) return truth(Any);
+    }
+    return unknown ? nullable_datum{} : truth(!Any);
+}
+
+inline nullable_datum logical_not(program_part const& part, program_run const& run) {
+    nullable_datum const value = part.operand(0, run);
+    return value.null ? nullable_datum{} : truth(value.value.i == 0);
+}
+
+template <bool Null>
+nullable_datum null_test(program_part const& part, program_run const& run) {
+    return truth(part.operand(0, run).null == Null);
+}
+
+inline nullable_datum truth_test(program_part const& part, program_run const& run) {
+    nullable_datum const value = part.operand(0, run);
+    bool const holds = is_true(value), fails = !value.null && !holds;
+    switch (static_cast<query::truth_test>(part.number)) {
+        case query::truth_test::is_true: return truth(holds);
+        case query::truth_test::is_not_true: return truth(!holds);
+        case query::truth_test::is_false: return truth(fails);
+        case query::truth_test::is_not_false: return truth(!fails);
+        case query::truth_test::is_unknown: return truth(value.null);
+        case query::truth_test::is_not_unknown: return truth(!value.null);
     }
     return {};
 }
 
-nullable_datum row_program::run_logical(part const& one, call_context& call, schema::row_reference row) const {
-    bool const any = one.said.what == schema::expression_code::step::logical_or;
-    bool unknown = false;
-    for (std::uint32_t const operand : one.said.operands) {
-        nullable_datum const value = run(operand, call, row);
-        if (value.null) unknown = true;
-        else if ((value.value.i != 0) == any) return detail::truth(any);
-    }
-    return unknown ? nullable_datum{} : detail::truth(!any);
+/// IS DISTINCT FROM, or NULLIF.
+template <bool Nullif>
+nullable_datum sameness(program_part const& part, program_run const& run) {
+    nullable_datum const left = part.operand(0, run), right = part.operand(1, run);
+    bool const same =
+        left.null || right.null ? left.null && right.null : is_true(part.ask(run, left, right, part.types[1].type));
+    if (Nullif) return same ? nullable_datum{} : left;
+    return truth(same == part.flag);
 }
 
-nullable_datum row_program::run_case(part const& one, call_context& call, schema::row_reference row) const {
-    auto const& parts = one.said.operands;
-    if (one.said.flag) {  // the conditions are `number = 1`, `number = 2`, …
-        nullable_datum const number = run(parts_[parts[0]].said.operands[0], call, row);
-        return run(number.null ? parts.back() : parts.at(static_cast<std::size_t>(2 * number.value.i - 1)), call, row);
+inline nullable_datum case_when(program_part const& part, program_run const& run) {
+    std::size_t const count = part.operands.size();
+    if (part.flag) {  // the conditions are `number = 1`, `number = 2`, …
+        nullable_datum const number = part.operands[0]->operand(0, run);
+        return (*part.operands.at(number.null ? count - 1 : static_cast<std::size_t>(2 * number.value.i - 1)))(run);
     }
-    for (std::size_t i = 0; i + 1 < parts.size(); i += 2) {
-        if (detail::is_true(run(parts[i], call, row))) return run(parts[i + 1], call, row);
+    for (std::size_t i = 0; i + 1 < count; i += 2) {
+        if (is_true(part.operand(i, run))) return part.operand(i + 1, run);
     }
-    return parts.size() % 2 == 1 ? run(parts.back(), call, row) : nullable_datum{};
+    return count % 2 == 1 ? part.operand(count - 1, run) : nullable_datum{};
 }
 
-nullable_datum row_program::run_extreme(part const& one, call_context& call, schema::row_reference row) const {
-    bool const greatest = one.said.what == schema::expression_code::step::greatest;
+inline nullable_datum coalesce(program_part const& part, program_run const& run) {
+    for (program_part const* const operand : part.operands) {
+        if (nullable_datum const value = (*operand)(run); !value.null) return value;
+    }
+    return {};
+}
+
+template <bool Greatest>
+nullable_datum extreme(program_part const& part, program_run const& run) {
     nullable_datum best;
-    for (std::uint32_t const operand : one.said.operands) {
-        nullable_datum const value = run(operand, call, row);
+    for (program_part const* const operand : part.operands) {
+        nullable_datum const value = (*operand)(run);
         if (value.null) continue;
         if (!best.null) {
-            auto const order = compare(one.said.type.id, value.value, best.value);
-            if (greatest ? order <= 0 : order >= 0) continue;
+            auto const order = compare(part.type.id, value.value, best.value);
+            if (Greatest ? order <= 0 : order >= 0) continue;
         }
         best = value;
     }
     return best;
 }
 
-nullable_datum row_program::run_in_list(part const& one, call_context& call, schema::row_reference row) const {
-    nullable_datum const wanted = run(one.said.operands[0], call, row);
+inline nullable_datum in_list(program_part const& part, program_run const& run) {
+    nullable_datum const wanted = part.operand(0, run);
     bool unknown = false;
-    for (std::size_t i = 1; i < one.said.operands.size(); ++i) {
-        nullable_datum const same =
-            ask(one, call, wanted, type_of(one, 0), run(one.said.operands[i], call, row), type_of(one, i));
+    for (std::size_t i = 1; i < part.operands.size(); ++i) {
+        nullable_datum const same = part.ask(run, wanted, part.operand(i, run), part.types[i].type);
         if (same.null) unknown = true;
-        else if (same.value.i != 0) return detail::truth(!one.said.flag);
+        else if (same.value.i != 0) return truth(!part.flag);
     }
-    return unknown ? nullable_datum{} : detail::truth(one.said.flag);
+    return unknown ? nullable_datum{} : truth(part.flag);
 }
 
-nullable_datum row_program::run_array_test(part const& one, call_context& call, schema::row_reference row) const {
-    nullable_datum const left = run(one.said.operands[0], call, row), array = run(one.said.operands[1], call, row);
+inline nullable_datum array_test(program_part const& part, program_run const& run) {
+    nullable_datum const left = part.operand(0, run), array = part.operand(1, run);
     if (array.null) return {};
     array_value const elements(array.value.t);
-    sql_type const type{element_of(type_of(one, 1).id), type_of(one, 1).modifier};
-    bool const all = one.said.flag;
+    sql_type const type{element_of(part.types[1].type.id), part.types[1].type.modifier};
+    bool const all = part.flag;
     bool unknown = false;
     for (std::size_t i = 0; i < elements.size(); ++i) {
-        nullable_datum const held = ask(one, call, left, type_of(one, 0), elements[i], type);
+        nullable_datum const held = part.ask(run, left, elements[i], type);
         if (held.null) unknown = true;
-        else if ((held.value.i != 0) != all) return detail::truth(!all);
+        else if ((held.value.i != 0) != all) return truth(!all);
     }
-    return unknown ? nullable_datum{} : detail::truth(all);
+    return unknown ? nullable_datum{} : truth(all);
 }
 
-nullable_datum row_program::ask(part const& one, call_context& call, std::span<nullable_datum const> values) const {
-    bool const has_null = std::ranges::any_of(values, [](nullable_datum const& value) { return value.null; });
-    if (one.strict && has_null) return {};
-    boost::container::small_vector<kernel_input, 4> types(values.size());
-    for (std::size_t i = 0; i < types.size(); ++i) types[i].type = type_of(one, i);
-    return one.call(call, {values.data(), types.data(), values.size()});
+}  // namespace steps
+
+/// Null for constants, and for steps that this version does not know.
+inline program_part::computation computation_of(schema::expression_code::step what, program_part const& part) {
+    using step = schema::expression_code::step;
+    switch (what) {
+        case step::column: return steps::column;
+        case step::call:
+            switch (part.operands.size()) {
+                case 1: return steps::call_of_few<0>;
+                case 2: return steps::call_of_few<0, 1>;
+                case 3: return steps::call_of_few<0, 1, 2>;
+                default: return steps::call_of_any;
+            }
+        case step::cast: {
+            type_id const from = part.types[0].type.id, to = part.type.id;
+            return is_number(from) && is_number(to) && from != to ? steps::number_cast : steps::any_cast;
+        }
+        case step::logical_and: return steps::logical<false>;
+        case step::logical_or: return steps::logical<true>;
+        case step::logical_not: return steps::logical_not;
+        case step::is_null: return steps::null_test<true>;
+        case step::is_not_null: return steps::null_test<false>;
+        case step::is_truth: return steps::truth_test;
+        case step::is_distinct: return steps::sameness<false>;
+        case step::nullif: return steps::sameness<true>;
+        case step::case_when: return steps::case_when;
+        case step::coalesce: return steps::coalesce;
+        case step::greatest: return steps::extreme<true>;
+        case step::least: return steps::extreme<false>;
+        case step::in_list: return steps::in_list;
+        case step::array_test: return steps::array_test;
+        default: return nullptr;
+    }
 }
 
-nullable_datum row_program::ask(part const& one, call_context& call, nullable_datum const& left, sql_type left_type,
-                                nullable_datum const& right, sql_type right_type) const {
-    if (one.strict && (left.null || right.null)) return {};
-    nullable_datum const values[] = {left, right};
-    kernel_input types[2];
-    types[0].type = left_type, types[1].type = right_type;
-    return one.call(call, {values, types, 2});
+/// Makes a constant of a part whose operands are constants.
+inline void compute_ahead(program_part& part, call_context const& surroundings) {
+    auto const is_constant = [](program_part const* operand) { return operand->what == program_part::form::constant; };
+    if (!std::ranges::all_of(part.operands, is_constant)) return;
+    arena memory;
+    call_context call = surroundings.with_memory(memory);
+    call.services = nullptr;  // which refuses routines: one may call the routine that this program is made for
+    try {
+        part.make_constant(part.type, part({call, {}}));
+    } catch (error const&) {  // a run may never get here
+    }
 }
+
+}  // namespace detail
+
+std::optional<row_program> row_program::of(schema::expression_code const& code, call_context const* ahead) {
+    using step = schema::expression_code::step;
+    using detail::program_part;
+    if (code.empty()) return std::nullopt;
+    auto const parts = std::make_shared<std::vector<program_part>>(code.parts.size());
+    std::vector<program_part const*> givers;  // by part of the code: the part that gives its value
+    row_program program;
+    for (auto const& said : code.parts) {
+        program_part& part = (*parts)[givers.size()];
+        part.flag = said.flag, part.number = said.number, part.type = said.type;
+        for (std::uint32_t const operand : said.operands) {
+            if (operand >= givers.size()) return std::nullopt;
+            part.operands.push_back(givers[operand]);
+            part.types.push_back({.type = code.parts[operand].type});
+        }
+        std::copy_n(part.operands.begin(), std::min(part.operands.size(), std::size(part.first_operands)),
+                    part.first_operands);
+        givers.push_back(&part);
+        if (said.what == step::literal) {
+            if (said.constant) part.make_constant(said.constant->type(), said.constant->get());
+            else part.make_constant(said.type, {});
+            continue;
+        }
+        if (said.what == step::cast && said.operands.empty()) return std::nullopt;
+        part.compute = detail::computation_of(said.what, part);
+        if (part.compute == nullptr) return std::nullopt;
+        bool is_settled = true;
+        if (!said.function.empty()) {
+            auto const id = detail::function_called(said.function, said.signature);
+            if (id) part.call = scalar_call_of(*id);
+            if (part.call == nullptr) return std::nullopt;
+            part.strict = signature_of(*id).is_strict();
+            // Zones with names are known to SQL.
+            is_settled = signature_of(*id).changes() == volatility::immutable && said.function != "timezone";
+        }
+        if (said.what == step::cast) {
+            type_id const from = part.types[0].type.id, to = said.type.id;
+            bool const keeps_bytes = is_binary_coercible(from, to) && !is_catalog_type(to);
+            if (keeps_bytes && said.type.modifier < 0) givers.back() = part.operands[0];
+            // What a time is as text, and the other way, is said by settings.
+            is_settled = keeps_bytes || (is_number(from) && is_number(to));
+        }
+        program.settled_ = program.settled_ && is_settled;
+        if (said.what == step::column &&
+            (physical_of(said.type.id) == physical::integer || physical_of(said.type.id) == physical::floating))
+            part.what = program_part::form::word;
+        if (said.what != step::column && is_settled && ahead != nullptr) detail::compute_ahead(part, *ahead);
+    }
+    program.result_ = {parts, givers.back()};
+    return program;
+}
+
+nullable_datum row_program::run(call_context& call, schema::row_reference row) const { return (*result_)({call, row}); }
 
 }  // namespace phantomdb::exec

@@ -2,7 +2,6 @@
 #pragma once
 
 #include <phantomdb/exec/table/row_program.hpp>
-#include <phantomdb/sql/routine/integer_expression.hpp>
 #include <phantomdb/sql/routine/program.hpp>
 
 #include <algorithm>
@@ -17,10 +16,17 @@
 
 namespace phantomdb::sql::pl {
 
+/// Whether a value is eight bytes and no more. Such variables are read and written without the rest of a datum.
+constexpr bool is_word(sql_type type) {
+    return type.modifier < 0 &&
+           (physical_of(type.id) == physical::integer || physical_of(type.id) == physical::floating);
+}
+
 /// Holds as long as the records that it names keep their shapes. Stays where it was made: its statements point to it.
 class bound_text final : public variable_names {
 public:
     static constexpr int scalar = -1, presence = -2;
+    static constexpr std::size_t most_words = 12;
     struct parameter_source {
         std::size_t variable = 0;
         int field = scalar;
@@ -88,9 +94,10 @@ public:
     std::vector<parameter_source> sources;  ///< by parameter
     row_shape columns;                      ///< of its last result
     std::uint64_t catalog_version = 0, settings_version = 0;
-    std::optional<exec::row_program> simple;     ///< of one value that needs no tables: computed without a plan
-    std::optional<integer_expression> integers;  ///< the same, over scalar variables
+    std::optional<exec::row_program> simple;  ///< of one value that needs no tables: computed without a plan
     sql_type simple_type{};
+    bool reads_words = false;  ///< it is simple and settled, and its parameters are few scalar variables that `is_word`
+    bool sets_word = false;    ///< it is assigned to a variable of `simple_type` that `is_word` and has no domain
     bool is_plain_insert = false;  ///< `insert_values` takes it
     std::string cursor;            ///< the value of the variable behind WHERE CURRENT OF
 

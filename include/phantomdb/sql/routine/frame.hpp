@@ -10,7 +10,9 @@
 #include <phantomdb/base/function_ref.hpp>
 #include <phantomdb/exec/vector/chunk.hpp>
 #include <phantomdb/sql/routine/bound_text.hpp>
+#include <phantomdb/value/castable.hpp>
 
+#include <array>
 #include <cstdint>
 #include <functional>
 #include <memory>
@@ -29,6 +31,17 @@ struct typed_datum {
     nullable_datum cell{};
 };
 
+/// Whether an assignment needs no conversion.
+inline bool is_taken_as_it_is(sql_type from, sql_type to) {
+    return from == to || (from.id == to.id && to.modifier < 0);
+}
+
+inline bool has_assignment_cast(sql_type from, sql_type to) {
+    if (from.id == to.id) return oid_of(from) == oid_of(to);
+    cast_context const how = castable(from.id, to.id);
+    return how == cast_context::implicit || how == cast_context::assignment;
+}
+
 /// What a statement gave.
 struct query_result {
     row_shape columns;  ///< null: it returns no rows
@@ -39,7 +52,10 @@ struct query_result {
 /// Used by the session's thread. Serves one call after another.
 class frame {
 public:
-    frame(session_core& session, program& code) : session_(session), code_(code), slots_(code.variables.size()) {}
+    frame(session_core& session, program& code)
+        : session_(session), code_(code), slots_(code.variables.size()), settled_call_(session.call(memory_)) {}
+    frame(frame const&) = delete;
+    frame& operator=(frame const&) = delete;
 
     /// Makes the variables NULL.
     void reset();
@@ -84,7 +100,6 @@ private:
     void assign_record(std::size_t number, record_variable const& from);
     /// Row `row` of a result; NULLs where it has none.
     void assign_row(std::vector<destination> const& into, query_result const& from, std::size_t row);
-    void assign_expression(destination const& to, sql_text& text);
     /// The variable that a text with `records` means now.
     std::size_t chosen_record(sql_text const& text) const;
     void require_result_shape(std::vector<result_column> const& given);
@@ -94,13 +109,23 @@ private:
     std::optional<std::string> text_of(sql_text& text);
 
     // frame_queries
-    std::shared_ptr<bound_text> bound(sql_text& text);
-    std::shared_ptr<bound_text> bind_anew(sql_text& text);
-    nullable_datum parameter(bound_text::parameter_source source) const;
-    typed_datum evaluate(sql_text& text);
-    nullable_datum evaluate_as(sql_text& text, type_id type) { return converted(evaluate(text), {type}); }
-    /// Computes `text` if it is bound as an `integer_expression` of this type and meets no NULL; else null.
-    integer_expression const* run_integers(sql_text& text, type_id wanted);
+    /// Whether the text is bound, and for the catalog, the settings and the shapes of records as they are.
+    bool is_bound(sql_text const& text) const;
+    bool has_its_shapes(bound_text& known) const;
+    std::shared_ptr<bound_text> bound(sql_text& text) { return is_bound(text) ? text.bound : bind_anew(text); }
+    /// A simple expression includes the assignment cast to `wanted`, if there is one. A text is wanted as one type only.
+    std::shared_ptr<bound_text> bind_anew(sql_text& text, sql_type wanted = {});
+    inline nullable_datum parameter(bound_text::parameter_source source) const;
+    nullable_datum compute(bound_text const& known);
+    /// The result may be of the type `wanted` already.
+    typed_datum evaluate(sql_text& text, sql_type wanted = {});
+    typed_datum evaluate_query(sql_text& text);
+    nullable_datum evaluate_as(sql_text& text, type_id type) { return converted(evaluate(text, {type}), {type}); }
+    /// Whether `compute_words` may be asked. The two are the way that most steps of a loop take.
+    inline bool is_over_words(sql_text const& text) const;
+    inline nullable_datum compute_words(bound_text const& known);
+    void assign_expression(destination const& to, sql_text& text);
+    void assign_evaluated(destination const& to, sql_text& text);
     bool holds(sql_text& condition);
     void begin_statement();
     /// Keeps `most` rows. A query that only reads stops there, unless `most` is 0.
@@ -154,7 +179,12 @@ private:
     std::vector<slot> slots_;
     std::vector<datum> operands_;  ///< of the simple expression that is computed
     std::vector<std::uint8_t> operand_nulls_;
-    arena memory_;  ///< of one step
+    std::array<datum, bound_text::most_words> words_;  ///< the same, where it `reads_words`
+    std::array<std::uint8_t, bound_text::most_words> word_nulls_{};
+    arena memory_;                           ///< of one step
+    exec::call_context settled_call_;        ///< for expressions that do not ask for the time: its times are old
+    bound_text const* computing_ = nullptr;  ///< the latest simple expression
+    std::shared_ptr<bound_text> replaced_;   ///< keeps it alive where a recursive call has bound its text anew
     std::size_t returned_ = program::result;
     int aimed_depth_ = 0, guarded_blocks_ = 0;
     std::int64_t row_count_ = 0;

@@ -8,7 +8,6 @@
 #include <phantomdb/sql/routine/frame.hpp>
 #include <phantomdb/sql/routine/triggers.hpp>
 #include <phantomdb/sql/session/compiled_query.hpp>
-#include <phantomdb/value/castable.hpp>
 
 #include <boost/container/small_vector.hpp>
 
@@ -149,23 +148,28 @@ void add_statement_context(error& wrong, std::string const& line) {
 
 }  // namespace
 
-std::shared_ptr<bound_text> frame::bound(sql_text& text) {
+bool frame::is_bound(sql_text const& text) const {
     bound_text* const known = text.bound.get();
-    if (!known || known->catalog_version != session_.catalog().version() ||
-        known->settings_version != session_.settings.binding_version())
-        return bind_anew(text);
-    for (auto const source : known->sources) {
-        if (source.field == bound_text::scalar) continue;
-        row_shape& before = known->shapes[source.variable];
-        row_shape const& shape = slots_[source.variable].record.shape;
-        if (before == shape) continue;
-        if (!before || !shape || !have_same_fields(*before, *shape)) return bind_anew(text);
-        before = shape;
-    }
-    return text.bound;
+    return known && known->catalog_version == session_.catalog().version() &&
+           known->settings_version == session_.settings.binding_version() && has_its_shapes(*known);
 }
 
-std::shared_ptr<bound_text> frame::bind_anew(sql_text& text) {
+bool frame::has_its_shapes(bound_text& known) const {
+    for (auto const source : known.sources) {
+        if (source.field == bound_text::scalar) continue;
+        row_shape& before = known.shapes[source.variable];
+        row_shape const& shape = slots_[source.variable].record.shape;
+        if (before == shape) continue;
+        if (!before || !shape || !have_same_fields(*before, *shape)) return false;
+        before = shape;
+    }
+    return true;
+}
+
+std::shared_ptr<bound_text> frame::bind_anew(sql_text& text, sql_type wanted) {
+    for (frame* outer = caller; outer != nullptr && text.bound; outer = outer->caller) {
+        if (outer->computing_ == text.bound.get()) outer->replaced_ = text.bound;
+    }
     std::vector<row_shape> shapes;
     for (slot const& held : slots_) shapes.push_back(held.record.shape);
     auto next = std::make_shared<bound_text>(code_, text, std::move(shapes));
@@ -192,12 +196,22 @@ std::shared_ptr<bound_text> frame::bind_anew(sql_text& text) {
         next->is_plain_insert =
             consists_of(query, query::relation_kind::insert) && query.columns.empty() && !node.has("withClause");
         if (query.columns.size() == 1 && !node.has("fromClause") && consists_of(query, query::relation_kind::project)) {
-            schema::expression_code const steps = code_over_parameters(query.query.view());
-            next->simple = exec::row_program::of(steps);
-            if (next->simple &&
-                std::ranges::all_of(next->sources, [](auto source) { return source.field == bound_text::scalar; }))
-                next->integers = integer_expression::of(steps);
+            schema::expression_code steps = code_over_parameters(query.query.view());
             next->simple_type = query.columns[0].type;
+            if (wanted.id != type_id::unknown && !is_taken_as_it_is(next->simple_type, wanted) &&
+                has_assignment_cast(next->simple_type, wanted)) {
+                auto& conversion = steps.parts.emplace_back();
+                conversion.what = schema::expression_code::step::cast;
+                conversion.type = next->simple_type = wanted;
+                conversion.operands = {static_cast<std::uint32_t>(steps.parts.size() - 2)};
+            }
+            next->simple = exec::row_program::of(steps, &settled_call_);
+            next->reads_words = next->simple && next->simple->is_settled() &&
+                                next->sources.size() <= bound_text::most_words &&
+                                std::ranges::all_of(next->sources, [&](auto source) {
+                                    return source.field == bound_text::scalar &&
+                                           is_word(code_.variables[source.variable].declared.type);
+                                });
         }
     } catch (error& wrong) {
         add_statement_context(wrong, text.context);
@@ -206,53 +220,88 @@ std::shared_ptr<bound_text> frame::bind_anew(sql_text& text) {
     return text.bound = next;
 }
 
-nullable_datum frame::parameter(bound_text::parameter_source source) const {
+inline nullable_datum frame::parameter(bound_text::parameter_source source) const {
     slot const& held = slots_[source.variable];
     if (source.field == bound_text::scalar) return held.scalar.get();
     if (source.field == bound_text::presence) return datum{std::int64_t{held.record.is_present}};
     return held.record.fields[static_cast<std::size_t>(source.field)].get();
 }
 
-typed_datum frame::evaluate(sql_text& text) {
-    auto const known = bound(text);
-    auto const kept = [&](sql_type type, nullable_datum cell) {
-        if (!cell.null) cell.value = kept_in(memory_, type.id, cell.value);
-        return typed_datum{type, cell};
-    };
-    if (known->simple) {
-        std::size_t const count = known->sources.size();
-        if (operands_.size() < count) operands_.resize(count), operand_nulls_.resize(count);
-        for (std::size_t i = 0; i < count; ++i) {
-            nullable_datum const cell = parameter(known->sources[i]);
-            operands_[i] = cell.value, operand_nulls_[i] = cell.null;
-        }
-        exec::call_context call = session_.call(memory_);
-        nullable_datum const cell = known->simple->run(call, {operands_.data(), operand_nulls_.data()});
-        // A constant lies in `known`, which a recursive call may have replaced.
-        return known == text.bound ? typed_datum{known->simple_type, cell} : kept(known->simple_type, cell);
+nullable_datum frame::compute(bound_text const& known) {
+    computing_ = &known;
+    if (operand_nulls_.size() < known.sources.size())
+        operands_.resize(known.sources.size()), operand_nulls_.resize(known.sources.size());
+    schema::row_reference const row{operands_.data(), operand_nulls_.data()};
+    datum* operand = operands_.data();
+    std::uint8_t* null = operand_nulls_.data();
+    for (auto const& source : known.sources) {
+        nullable_datum const cell = parameter(source);
+        *operand++ = cell.value, *null++ = cell.null;
     }
+    if (known.simple->is_settled()) return known.simple->run(settled_call_, row);
+    exec::call_context call = session_.call(memory_);
+    return known.simple->run(call, row);
+}
+
+inline bool frame::is_over_words(sql_text const& text) const {
+    bound_text const* const known = text.bound.get();
+    return known && known->reads_words && known->catalog_version == session_.catalog().version() &&
+           known->settings_version == session_.settings.binding_version();
+}
+
+inline nullable_datum frame::compute_words(bound_text const& known) {
+    computing_ = &known;
+    slot const* const slots = slots_.data();
+    std::size_t place = 0;
+    for (auto const& source : known.sources) {
+        value const& held = slots[source.variable].scalar;
+        words_[place].i = held.raw_integer(), word_nulls_[place] = held.is_null();
+        ++place;
+    }
+    return known.simple->run(settled_call_, {words_.data(), word_nulls_.data()});
+}
+
+typed_datum frame::evaluate(sql_text& text, sql_type wanted) {
+    if (is_over_words(text)) return {text.bound->simple_type, compute_words(*text.bound)};
+    if (!is_bound(text)) bind_anew(text, wanted);
+    bound_text const& known = *text.bound;
+    if (!known.simple) return evaluate_query(text);
+    return {known.simple_type, compute(known)};
+}
+
+typed_datum frame::evaluate_query(sql_text& text) {
     query_result const answer = run_text(text, 2);
     if (answer.columns->size() != 1)
         throw error(errc::syntax_error, "query returned " + std::to_string(answer.columns->size()) + " columns");
     if (answer.rows.size() > 1) throw error(errc::cardinality_violation, "query returned more than one row");
-    return kept(answer.columns->front().type, answer.rows.size() == 0 ? nullable_datum{} : answer.rows.at(0, 0));
+    typed_datum result{answer.columns->front().type, answer.rows.size() == 0 ? nullable_datum{} : answer.rows.at(0, 0)};
+    if (!result.cell.null) result.cell.value = kept_in(memory_, result.type.id, result.cell.value);
+    return result;
 }
 
-integer_expression const* frame::run_integers(sql_text& text, type_id wanted) {
-    bound_text* const known = text.bound.get();
-    if (!known || !known->integers || known->simple_type.id != wanted ||
-        known->catalog_version != session_.catalog().version() ||
-        known->settings_version != session_.settings.binding_version())
-        return nullptr;
-    auto const source = [&](std::size_t number) -> value const& {
-        return slots_[known->sources[number].variable].scalar;
-    };
-    return known->integers->run(source) ? &*known->integers : nullptr;
+void frame::assign_expression(destination const& to, sql_text& text) {
+    if (!is_over_words(text) || !text.bound->sets_word) return assign_evaluated(to, text);
+    type_id const type = text.bound->simple_type.id;
+    nullable_datum const cell = compute_words(*text.bound);
+    if (cell.null) assign(to, {});
+    else slots_[to.variable].scalar.assign_integer(type, cell.value.i);
+}
+
+void frame::assign_evaluated(destination const& to, sql_text& text) {
+    schema::declared_type const& declared = code_.variables[to.variable].declared;
+    if (declared.is_row()) {
+        if (text.records.empty() || !to.field.empty()) return assign(to, evaluate(text));
+        return assign_record(to.variable, slots_[chosen_record(text)].record);
+    }
+    typed_datum const given = evaluate(text, declared.type);
+    if (given.cell.null || given.type != declared.type || declared.domain != 0) return assign(to, given);
+    text.bound->sets_word = text.bound->simple_type == declared.type && is_word(declared.type);
+    slots_[to.variable].scalar.assign(given.type, given.cell);
 }
 
 bool frame::holds(sql_text& condition) {
-    if (auto const* const quick = run_integers(condition, type_id::boolean)) return quick->result() != 0;
-    nullable_datum const truth = evaluate_as(condition, type_id::boolean);
+    bool const is_quick = is_over_words(condition) && condition.bound->simple_type.id == type_id::boolean;
+    nullable_datum const truth = is_quick ? compute_words(*condition.bound) : evaluate_as(condition, type_id::boolean);
     return !truth.null && truth.value.i != 0;
 }
 
@@ -425,9 +474,7 @@ void frame::require_sql_result(std::vector<result_column> const* columns) const 
     };
     auto const fits = [](sql_type from, sql_type to) {
         if (from.id == to.id && holds_records(to.id) && (from.modifier < 0 || to.modifier < 0)) return true;
-        cast_context const how = castable(from.id, to.id);
-        return from.id == to.id ? oid_of(from) == oid_of(to)
-                                : how == cast_context::implicit || how == cast_context::assignment;
+        return has_assignment_cast(from, to);
     };
     if (!columns || columns->empty())
         return refuse("Function's final statement must be SELECT or INSERT/UPDATE/DELETE RETURNING.");

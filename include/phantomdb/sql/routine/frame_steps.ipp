@@ -130,10 +130,11 @@ frame::outcome frame::for_range(step const& now) {
     std::int64_t at = number(0, "lower bound");
     std::int64_t const last = number(1, "upper bound"), by = now.arguments.size() > 2 ? number(2, "BY value") : 1;
     if (by <= 0) throw error(errc::invalid_parameter_value, "BY value of FOR loop must be greater than zero");
-    return iterate(now, [&] {
-        if (now.flag ? at < last : at > last) return false;
-        slots_[now.into[0].variable].scalar.assign_integer(type_id::int4, at);
-        at += now.flag ? -by : by;
+    value& counter = slots_[now.into[0].variable].scalar;
+    return iterate(now, [&counter, &at, last, by, is_reverse = now.flag] {
+        if (is_reverse ? at < last : at > last) return false;
+        counter.assign_integer(type_id::int4, at);
+        at += is_reverse ? -by : by;
         return true;
     });
 }

@@ -39,12 +39,10 @@ void frame::clear(std::size_t number) {
 
 /// By an assignment cast, or where there is none by way of text.
 nullable_datum frame::converted(typed_datum const& given, sql_type to) {
-    if (given.cell.null || given.type == to || (given.type.id == to.id && to.modifier < 0)) return given.cell;
+    if (given.cell.null || is_taken_as_it_is(given.type, to)) return given.cell;
     format_settings const& formats = session_.settings.active().formats;
-    cast_context const how = castable(given.type.id, to.id);
-    bool const has_cast = given.type.id == to.id ? oid_of(given.type) == oid_of(to)
-                                                 : how == cast_context::implicit || how == cast_context::assignment;
-    if (has_cast) return cast(given.cell.value, given.type, to, memory_, formats, cast_context::assignment);
+    if (has_assignment_cast(given.type, to))
+        return cast(given.cell.value, given.type, to, memory_, formats, cast_context::assignment);
     return parse_text(to, memory_.copy(to_text(given.type, given.cell.value, formats)), memory_, formats);
 }
 
@@ -164,15 +162,6 @@ void frame::assign_row(std::vector<destination> const& into, query_result const&
 std::size_t frame::chosen_record(sql_text const& text) const {
     return *std::find_if(text.records.begin(), text.records.end() - 1,
                          [&](std::size_t number) { return slots_[number].record.is_present; });
-}
-
-void frame::assign_expression(destination const& to, sql_text& text) {
-    if (!text.records.empty() && is_record(to)) return assign_record(to.variable, slots_[chosen_record(text)].record);
-    if (auto const& declared = code_.variables[to.variable].declared; declared.domain == 0 && !declared.is_row()) {
-        if (auto const* const quick = run_integers(text, declared.type.id))
-            return slots_[to.variable].scalar.assign_integer(declared.type.id, quick->result());
-    }
-    assign(to, evaluate(text));
 }
 
 nullable_datum frame::returned_value() {
