@@ -28,7 +28,7 @@ select id, v from a full join b on (select max(w) from c where c.k = b.k) = (sel
 select id, v from a join b on (select min(w) from c where c.k = a.k) = v;
 select id, v from a left join b on v = (select min(w) from c where c.k = a.k) and a.k = (select min(k) from c where c.w <= b.v);
 select id, v from a right join b on a.k = (select max(k) from c where c.w = b.v) where id is null or id > 1;
-select id, v from a left join b on a.k in (2, 3) and v = (select w + 1 from c where c.k = a.k);
+select id, v from a left join b on a.k in (2, 3) and v = (select max(w) + 1 from c where c.k = a.k);
 select id, (select count(*) * 100 + count(v) from c full join b on b.k = c.k and b.v > (select count(*) * o.id from a where a.k = c.k)) from a o;
 select id from a o where exists (select from c full join b on b.k = c.k and b.v > (select min(id) from a where a.k = c.k) where c.w = o.id and v is null);
 

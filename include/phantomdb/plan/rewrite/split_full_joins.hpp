@@ -45,9 +45,9 @@ public:
         node const copies =
             with_source({.kind = relation_kind::values, .width = 1, .expressions = q.add_list(truths)}, {truths[0]});
         copies_ = rel(copies).source;
-        node const gives_row = operation(
-            expression_kind::case_when, {column(pairs_, is_match), is_left_copy(), is_left_copy(),
-                                         is_first(by_left, left_row), is_first(by_right, right_row)});
+        node const gives_row =
+            operation(expression_kind::case_when, {column(pairs_, is_match), is_left_copy(), is_left_copy(),
+                                                   is_first(by_left, left_row), is_first(by_right, right_row)});
         return with_padding(filtered(joined(join_kind::inner, by_right, copies, {}), {gives_row}));
     }
 
@@ -100,8 +100,9 @@ private:
 
     relation const join_;
     source_set const left_sources_;
-    std::map<std::pair<node, node>, nodes> readers_;  ///< by source and column: the expressions above the join that read it
-    node pairs_ = none, copies_ = none;               ///< sources
+    std::map<std::pair<node, node>, nodes>
+        readers_;                        ///< by source and column: the expressions above the join that read it
+    node pairs_ = none, copies_ = none;  ///< sources
 };
 
 }  // namespace phantomdb::plan

@@ -47,8 +47,8 @@ private:
             if (uses(view(), sought.back()).touches(inner) || !uses(view(), fields.back()).within(inner)) return;
         }
         node const all_rows = projected(comparisons.left, fields), checked = use_of(all_rows);
-        node const rows_with_nulls = projected(filtered(checked, {has_null(columns(rel(checked).source))}),
-                                               columns(rel(checked).source));
+        node const rows_with_nulls =
+            projected(filtered(checked, {has_null(columns(rel(checked).source))}), columns(rel(checked).source));
         auto const has_row = [&](node body, bool is_equal) {
             node const rows = use_of(body);
             nodes parts;
@@ -56,16 +56,17 @@ private:
                 node const place = static_cast<node>(parts.size());
                 parts.push_back(compared(expr(c).function, copied(sought[place]), column(rel(rows).source, place)));
             }
-            if (!is_equal) parts = {operation(expression_kind::is_null, {combined(expression_kind::logical_and, parts)})};
+            if (!is_equal)
+                parts = {operation(expression_kind::is_null, {combined(expression_kind::logical_and, parts)})};
             return exists(filtered(rows, parts));
         };
         auto const truth = [&](bool value) { return constant(type_id::boolean, value); };
-        node const is_unknown = operation(expression_kind::case_when,
-                                          {has_null(sought), has_row(all_rows, false), has_row(rows_with_nulls, false)});
-        node const answer = operation(expression_kind::case_when,
-                                      {operation(expression_kind::logical_not, {exists(use_of(all_rows))}), truth(false),
-                                       has_row(all_rows, true), truth(true), is_unknown, null_of({type_id::boolean}),
-                                       truth(false)});
+        node const is_unknown = operation(
+            expression_kind::case_when, {has_null(sought), has_row(all_rows, false), has_row(rows_with_nulls, false)});
+        node const answer =
+            operation(expression_kind::case_when,
+                      {operation(expression_kind::logical_not, {exists(use_of(all_rows))}), truth(false),
+                       has_row(all_rows, true), truth(true), is_unknown, null_of({type_id::boolean}), truth(false)});
         expr(test) = expr(answer);
     }
 
