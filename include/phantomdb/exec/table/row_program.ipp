@@ -4,6 +4,8 @@
 /// operands, casts that change nothing are left out, and operands are computed right into the arguments of their call.
 #pragma once
 
+#include <phantomdb/exec/functions/arithmetic.hpp>
+#include <phantomdb/exec/functions/comparison.hpp>
 #include <phantomdb/exec/table/row_program.hpp>
 #include <phantomdb/query/ir.hpp>
 #include <phantomdb/value/array.hpp>
@@ -50,6 +52,14 @@ struct program_part {
     }
     [[gnu::always_inline]] nullable_datum operand(std::size_t place, program_run const& run) const {
         return (*operands[place])(run);
+    }
+    /// The value and whether it is null, without a datum in between.
+    template <class Number>
+    [[gnu::always_inline]] std::pair<Number, bool> as_number(program_run const& run) const {
+        if (what == form::word) return {unpack<Number>(run.row.values[number]), run.row.nulls[number] != 0};
+        if (what == form::constant) return {unpack<Number>(constant.value), constant.null};
+        nullable_datum const cell = compute(*this, run);
+        return {unpack<Number>(cell.value), cell.null};
     }
     /// Calls its function with two values that need not be its operands.
     nullable_datum ask(program_run const& run, nullable_datum const& left, nullable_datum const& right,
@@ -105,6 +115,15 @@ nullable_datum call_of_few(program_part const& part, program_run const& run) {
     nullable_datum const values[] = {(*part.first_operands[Place])(run)...};
     if ((... || values[Place].null) && part.strict) return {};
     return part.call(run.call, {values, part.types.data(), sizeof...(Place)});
+}
+
+/// A strict function of two `Number`s, inlined.
+template <function_id Function, class Number>
+nullable_datum number_operator(program_part const& part, program_run const& run) {
+    auto const [left, is_left_null] = part.first_operands[0]->as_number<Number>(run);
+    auto const [right, is_right_null] = part.first_operands[1]->as_number<Number>(run);
+    if (is_left_null || is_right_null) return {};
+    return pack(scalar<Function>::call(left, right));
 }
 
 inline nullable_datum call_of_any(program_part const& part, program_run const& run) {
@@ -272,6 +291,33 @@ inline program_part::computation computation_of(schema::expression_code::step wh
     }
 }
 
+/// For operators that take less time than a call of them does; else null.
+inline program_part::computation inlined(function_id id) {
+    switch (id) {
+#define X(name, number) \
+    case function_id::name: return steps::number_operator<function_id::name, number>;
+#define PHANTOMDB_ORDERED(type, number) \
+    X(type##_eq, number) \
+    X(type##_ne, number) X(type##_lt, number) X(type##_le, number) X(type##_gt, number) X(type##_ge, number)
+#define PHANTOMDB_COMPUTED(type, number) \
+    X(type##_add, number) X(type##_subtract, number) X(type##_multiply, number) X(type##_divide, number)
+        PHANTOMDB_ORDERED(int4, std::int64_t)
+        PHANTOMDB_ORDERED(int8, std::int64_t)
+        PHANTOMDB_ORDERED(int4_int8, std::int64_t)
+        PHANTOMDB_ORDERED(int8_int4, std::int64_t)
+        PHANTOMDB_ORDERED(float8, double)
+        PHANTOMDB_COMPUTED(int4, std::int64_t)
+        PHANTOMDB_COMPUTED(int8, std::int64_t)
+        PHANTOMDB_COMPUTED(float8, double)
+        X(int4_modulo, std::int64_t)
+        X(int8_modulo, std::int64_t)
+#undef PHANTOMDB_COMPUTED
+#undef PHANTOMDB_ORDERED
+#undef X
+        default: return nullptr;
+    }
+}
+
 /// Makes a constant of a part whose operands are constants.
 inline void compute_ahead(program_part& part, call_context const& surroundings) {
     auto const is_constant = [](program_part const* operand) { return operand->what == program_part::form::constant; };
@@ -319,6 +365,7 @@ std::optional<row_program> row_program::of(schema::expression_code const& code, 
             if (id) part.call = scalar_call_of(*id);
             if (part.call == nullptr) return std::nullopt;
             part.strict = signature_of(*id).is_strict();
+            if (auto const quick = detail::inlined(*id); quick && said.what == step::call) part.compute = quick;
             // Zones with names are known to SQL.
             is_settled = signature_of(*id).changes() == volatility::immutable && said.function != "timezone";
         }
