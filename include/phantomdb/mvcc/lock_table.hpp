@@ -16,16 +16,19 @@
 #include <phantomdb/mvcc/interrupt.hpp>
 #include <phantomdb/mvcc/options.hpp>
 
+#include <boost/container/small_vector.hpp>
+#include <boost/unordered/unordered_flat_set.hpp>
+
 #include <algorithm>
 #include <atomic>
 #include <chrono>
 #include <condition_variable>
 #include <cstdint>
 #include <functional>
+#include <memory>
 #include <mutex>
 #include <string>
 #include <string_view>
-#include <unordered_map>
 #include <utility>
 #include <vector>
 
@@ -87,8 +90,10 @@ struct lock_owner::entry {
         lock_owner* owner;
         lock_mode mode;
     };
-    std::string_view key;  // borrowed from the table's map
-    std::vector<holder> holders;
+    std::string key;
+    std::size_t hash = 0;  // of the key
+    using holder_list = boost::container::small_vector<holder, 1>;
+    holder_list holders;
     std::vector<lock_owner*> queue;
 };
 
@@ -174,9 +179,9 @@ public:
     /// Whether `owner` holds `mode` or more on `key`.
     bool holds(lock_owner const& owner, std::string_view key, lock_mode mode) const {
         std::lock_guard const hold(mutex_);
-        auto const at = entries_.find(key);
+        auto const at = entries_.find(hashed_key(key));
         if (at == entries_.end()) return false;
-        return std::any_of(at->second.holders.begin(), at->second.holders.end(),
+        return std::any_of(at->lock->holders.begin(), at->lock->holders.end(),
                            [&](auto const& h) { return h.owner == &owner && h.mode >= mode; });
     }
 
@@ -257,8 +262,8 @@ public:
     template <class Visit>
     void for_each_held(Visit visit) const {
         std::lock_guard const hold(mutex_);
-        for (auto const& [key, e] : entries_) {
-            for (auto const& h : e.holders) visit(h.owner->id_, e.key, h.mode);
+        for (slot const& one : entries_) {
+            for (auto const& h : one.lock->holders) visit(h.owner->id_, std::string_view(one.lock->key), h.mode);
         }
     }
     /// `key` as errors name it.
@@ -273,18 +278,34 @@ public:
 private:
     using entry = lock_owner::entry;
 
-    struct hash {
+    struct hashed_key {
+        explicit hashed_key(std::string_view bytes) : key(bytes), hash(std::hash<std::string_view>{}(bytes)) {}
+        explicit hashed_key(entry const& e) : key(e.key), hash(e.hash) {}
+        std::string_view key;
+        std::size_t hash;
+    };
+    /// Has the hash beside the pointer: among millions of locks each visit to an entry misses the cache, and growing visits none.
+    struct slot {
+        std::size_t hash;
+        std::unique_ptr<entry> lock;
+    };
+    struct slot_hash {
         using is_transparent = void;
-        std::size_t operator()(std::string_view key) const { return std::hash<std::string_view>{}(key); }
+        std::size_t operator()(auto const& hashed) const { return hashed.hash; }
+    };
+    struct same_key {
+        using is_transparent = void;
+        bool operator()(slot const& a, slot const& b) const { return (*this)(hashed_key(*a.lock), b); }
+        bool operator()(hashed_key const& a, slot const& b) const { return a.hash == b.hash && a.key == b.lock->key; }
     };
 
     entry& entry_of(std::string_view key) {
-        auto at = entries_.find(key);
-        if (at == entries_.end()) {
-            at = entries_.try_emplace(std::string(key)).first;
-            at->second.key = at->first;
-        }
-        return at->second;
+        hashed_key const wanted(key);
+        if (auto const at = entries_.find(wanted); at != entries_.end()) return *at->lock;
+        auto made = std::make_unique<entry>();
+        made->key = key;
+        made->hash = wanted.hash;
+        return *entries_.insert(slot{wanted.hash, std::move(made)}).first->lock;
     }
 
     /// Memory for `owner` and all who wait to become holders, so that granting, which is done while locks are given back, takes
@@ -305,7 +326,7 @@ private:
     }
 
     void drop_if_unused(entry& e) {
-        if (e.holders.empty() && e.queue.empty()) entries_.erase(entries_.find(e.key));
+        if (e.holders.empty() && e.queue.empty()) entries_.erase(entries_.find(hashed_key(e)));
     }
 
     static bool blocked_by_holder(entry const& e, lock_owner const& owner, lock_mode mode) {
@@ -317,7 +338,7 @@ private:
                            [&](lock_owner const* w) { return conflicts(w->wanted_, mode); });
     }
 
-    static std::vector<entry::holder>::iterator holder_of(entry& e, lock_owner const& owner) {
+    static entry::holder_list::iterator holder_of(entry& e, lock_owner const& owner) {
         return std::find_if(e.holders.begin(), e.holders.end(), [&](auto& h) { return h.owner == &owner; });
     }
 
@@ -452,7 +473,7 @@ private:
 
     describe_key describe_;
     mutable std::mutex mutex_;
-    std::unordered_map<std::string, entry, hash, std::equal_to<>> entries_;
+    boost::unordered_flat_set<slot, slot_hash, same_key> entries_;
     std::vector<lock_owner*> waiters_;
     std::uint64_t deadlocks_ = 0;
     std::uint64_t search_ = 0;  // number of the deadlock search under way
