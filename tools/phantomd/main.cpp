@@ -13,7 +13,10 @@
 #include <phantomdb/sql/scram_verifier.hpp>
 #include <phantomdb/value/named_time_zone.hpp>
 
+#include "first_password.hpp"
 #include "maintenance.hpp"
+#include "ping.hpp"
+#include "supervisor.hpp"
 
 #include <CLI/CLI.hpp>
 
@@ -42,7 +45,7 @@ using namespace phantomdb;
 using server::log_level;
 
 struct command_line {
-    std::filesystem::path data, port_file, tls_certificate, tls_key;
+    std::filesystem::path data, port_file, tls_certificate, tls_key, first_password_file;
     std::string backup, restore, check, since, archive, until;
     bool ends_archiving = false;
     server::listener_options listening;
@@ -53,7 +56,7 @@ struct command_line {
     log_level level = log_level::info;
     std::optional<std::int64_t> slow_ms;
     std::int64_t login_timeout_s = 60, drain_s = 0;
-    std::optional<std::string> http;
+    std::optional<std::string> http, ping;
     server::http::service_options web;
     bool synchronous_commit = true;
     std::vector<std::string> settings;
@@ -63,8 +66,8 @@ struct command_line {
 
 constexpr char const* more_help = R"help(
 Local clients (loopback and Unix socket) are trusted until a role has a password; from then on, and always for clients
-from other machines, SCRAM-SHA-256 is asked for. To set the first password, before the server starts or over a local
-connection:
+from other machines, SCRAM-SHA-256 is asked for. The first password comes from --first-password-file or the variable
+PHANTOMDB_FIRST_PASSWORD; or set it before the server starts, or over a local connection:
   phantomsql DIR -c "alter role postgres password '...'"
 
 A server that runs makes backups and checks itself, while it serves:
@@ -76,6 +79,7 @@ Three nodes that keep one database, each with a directory of its own; clients ma
 
 Signals: at SIGTERM or SIGINT /ready says 503, --drain passes, a leader hands over, all sessions end and the server stops;
 another one does not wait. SIGHUP has the configuration files read again.
+With NOTIFY_SOCKET set, systemd is told when clients can connect and when the server stops.
 Exit status: 0 after a clean stop, 1 if the server could not start or stop, as said on standard error.
 --backup and --restore: 0 done, 1 not. --check: 0 nothing found, 1 problems on standard output, 2 could not check.)help";
 
@@ -106,6 +110,11 @@ void describe_http(CLI::App& app, command_line& line) {
     app.add_option("--drain", line.drain_s, "seconds to go on serving after SIGTERM while /ready says 503")
         ->check(CLI::Range(0, 3600))
         ->capture_default_str()
+        ->group("HTTP");
+    app.add_option_function<std::string>(
+           "--ping", [&line](std::string const& address) { line.ping = address; },
+           "don't serve: ask /ready at host:port (default: 127.0.0.1:8432); exit status 0 if it is ready, else 1")
+        ->expected(0, 1)
         ->group("HTTP");
 }
 
@@ -141,6 +150,8 @@ void describe(CLI::App& app, command_line& line) {
                 {"trust", server::authentication::trust},
                 {"scram", server::authentication::scram}},
                "who needs a password: auto (see below; the default), trust (nobody local), scram (all)");
+    app.add_option("--first-password-file", line.first_password_file,
+                   "while no role has a password, give the first line of this file to the role postgres");
     app.add_option("--max-connections", line.max_connections, "sessions at a time (max_connections; default: 100)")
         ->check(CLI::Range(1, 100000));
     app.add_option("--login-timeout", line.login_timeout_s, "seconds a client may take to log in")
@@ -298,12 +309,14 @@ sql::instance open_store(command_line& line, server::event_log& log, server::bac
     options.settings["listen_addresses"] = addresses;
     auto last = std::chrono::steady_clock::now();
     options.progress = [&log, &web, last](std::string_view step, std::uint64_t done, std::uint64_t total) mutable {
-        web.set_obstacle(std::string(step) +
-                         (done == 0 || total == 0 ? "" : ' ' + std::to_string(done * 100 / total) + " %"));
+        std::string const obstacle =
+            std::string(step) + (done == 0 || total == 0 ? "" : ' ' + std::to_string(done * 100 / total) + " %");
+        web.set_obstacle(obstacle);
         auto const now = std::chrono::steady_clock::now();
         if (total == 0 || (now - last < std::chrono::seconds(1) && done != total)) return;
         last = now;
         log.write(log_level::info, "opening", {{"step", step}, {"done", done}, {"total", total}});
+        notify_supervisor("STATUS=" + obstacle);
     };
     options.on_background_event = [&background](mvcc::background_event const& event) { background.write(event); };
     return sql::instance::open(line.data, std::move(options));
@@ -338,11 +351,24 @@ void write_port_file(std::filesystem::path const& path, int port) {
     if (!file || failed) throw error(errc::io_error, "could not write the port file \"" + path.string() + "\"");
 }
 
+/// Where a missing password is in the way, also names the way to give one that suits a container.
+server::listener open_listener(server::server_context& context, command_line const& line) {
+    try {
+        return server::listener(context, line.listening);
+    } catch (error& failure) {
+        if (failure.code == errc::invalid_authorization)
+            failure.hint += " Or start with --first-password-file, or with the variable PHANTOMDB_FIRST_PASSWORD.";
+        throw;
+    }
+}
+
 int serve(command_line& line, server::event_log& log) {
     std::signal(SIGHUP, SIG_IGN);  // until clients are served there is nothing to read again
+    heed_signals_as_first_process();
     auto const begun = std::chrono::steady_clock::now();
     auto const data = std::filesystem::absolute(line.data).string();
     log.write(log_level::info, "starting", {{"version", version_text}, {"pid", ::getpid()}, {"data", data}});
+    auto const first_password = read_first_password(line.first_password_file);
     std::optional<server::tls_identity> identity;
     if (!line.tls_certificate.empty()) identity.emplace(line.tls_certificate, line.tls_key);
     configure_listening(line);
@@ -354,12 +380,14 @@ int serve(command_line& line, server::event_log& log) {
     line.listening.hands_over = true;
     line.listening.on_drain = [&] {
         web.set_obstacle(line.node_failed ? "node failed" : "stopping");
+        notify_supervisor("STOPPING=1\nSTATUS=stopping");
         return std::chrono::seconds(line.node_failed ? 0 : line.drain_s);
     };
 
     server::background_log background(log);
     server::cluster_log cluster_events(log);
     sql::instance store = open_store(line, log, background, cluster_events, web);
+    if (first_password) set_first_password(store, *first_password, log);
     server::server_context context{.store = store,
                                    .log = log,
                                    .who_must_authenticate = line.who_must_authenticate,
@@ -371,7 +399,7 @@ int serve(command_line& line, server::event_log& log) {
         log.write(log_level::warning, "TLS is required, and there is no certificate",
                   {{"next", "start with --tls-cert and --tls-key; until then clients are refused"}});
     }
-    server::listener listener(context, line.listening);
+    server::listener listener = open_listener(context, line);
     server::http::service::attachment const attachment(web, context);
     web.set_obstacle({});
     auto const took = std::chrono::steady_clock::now() - begun;
@@ -387,6 +415,7 @@ int serve(command_line& line, server::event_log& log) {
                {"console", web.console_url()},
                {"metrics", web.metrics_url()}});
     if (!line.port_file.empty()) write_port_file(line.port_file, listener.port());
+    notify_supervisor("READY=1\nSTATUS=serving at " + listener.addresses().front());
 
     bool const sessions_ended = listener.run();
     bool const clean = web.stop() && sessions_ended;
@@ -424,6 +453,8 @@ int main(int argument_count, char* arguments[]) {
     }
     std::signal(SIGPIPE, SIG_IGN);
     allow_descriptors();
+    if (line.ping)
+        return ping(line.ping->empty() ? "127.0.0.1:" + std::to_string(server::http::default_port) : *line.ping);
     if (!line.check.empty()) return check(line.check);
     if (line.data.empty()) {
         std::cerr << "phantomd: --data is required\nRun with --help for more information.\n";
