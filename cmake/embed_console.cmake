@@ -1,7 +1,7 @@
 # Writes the files of console/dist as C++ arrays, for server/http/console_files.ipp. Included by the build; alone:
 #     cmake -Dgenerated_folder=FOLDER -P cmake/embed_console.cmake
 
-function(embed_console dist folder)
+function(phantomdb_embed_console dist folder)
     file(MAKE_DIRECTORY "${folder}")
     set(output "${folder}/phantomdb_console.inc")
     # The page names assets by hashes of their content, so it changes whenever one of them does.
@@ -37,4 +37,4 @@ endfunction()
 
 get_filename_component(generated_folder "${generated_folder}" ABSOLUTE)
 get_filename_component(console_dist "${CMAKE_CURRENT_LIST_DIR}/../console/dist" ABSOLUTE)
-embed_console("${console_dist}" "${generated_folder}")
+phantomdb_embed_console("${console_dist}" "${generated_folder}")

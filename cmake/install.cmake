@@ -1,17 +1,23 @@
-# `cmake --install`: headers, the SQL library where it was built, and a package for find_package(phantomdb).
+# `cmake --install`, in two components.
+#     library   headers, the libraries that were built, and a package for find_package(phantomdb)
+#     server    phantomd, phantomsql and the systemd unit
 
 include(CMakePackageConfigHelpers)
 set(package_folder ${CMAKE_INSTALL_LIBDIR}/cmake/phantomdb)
 
+set(CMAKE_INSTALL_DEFAULT_COMPONENT_NAME library)
 install(DIRECTORY include/phantomdb DESTINATION ${CMAKE_INSTALL_INCLUDEDIR} FILES_MATCHING PATTERN "*.hpp" PATTERN "*.ipp")
 install(TARGETS phantomdb phantomdb_engine EXPORT phantomdb-core ARCHIVE DESTINATION ${CMAKE_INSTALL_LIBDIR})
 install(EXPORT phantomdb-core NAMESPACE phantomdb:: DESTINATION ${package_folder} FILE phantomdb-core.cmake)
 if(TARGET phantomdb_sql)
     install(TARGETS phantomdb_sql EXPORT phantomdb-sql ARCHIVE DESTINATION ${CMAKE_INSTALL_LIBDIR})
     install(EXPORT phantomdb-sql NAMESPACE phantomdb:: DESTINATION ${package_folder} FILE phantomdb-sql.cmake)
-    if(PgQuery_LIBRARY MATCHES "/dependencies/libpg_query-15/")  # ours, so nobody else installs it
-        install(FILES "${PgQuery_INCLUDE_DIR}/pg_query.h" DESTINATION ${CMAKE_INSTALL_LIBDIR}/cmake/libpg_query-15/include)
-        install(FILES "${PgQuery_LIBRARY}" DESTINATION ${CMAKE_INSTALL_LIBDIR}/cmake/libpg_query-15/lib)
+    get_target_property(pg_query_library PgQuery::PgQuery IMPORTED_LOCATION)
+    get_target_property(pg_query_headers PgQuery::PgQuery INTERFACE_INCLUDE_DIRECTORIES)
+    if(pg_query_library MATCHES "/dependencies/libpg_query-15/")  # ours, so nobody else installs it
+        set(brings_pg_query ON)
+        install(FILES "${pg_query_headers}/pg_query.h" DESTINATION ${CMAKE_INSTALL_LIBDIR}/cmake/libpg_query-15/include)
+        install(FILES "${pg_query_library}" DESTINATION ${CMAKE_INSTALL_LIBDIR}/cmake/libpg_query-15/lib)
     endif()
 endif()
 
@@ -20,3 +26,13 @@ configure_package_config_file(cmake/phantomdb-config.cmake.in "${PROJECT_BINARY_
 write_basic_package_version_file("${PROJECT_BINARY_DIR}/phantomdb-config-version.cmake" COMPATIBILITY SameMinorVersion)
 install(FILES "${PROJECT_BINARY_DIR}/phantomdb-config.cmake" "${PROJECT_BINARY_DIR}/phantomdb-config-version.cmake"
         cmake/dependencies.cmake cmake/FindPgQuery.cmake DESTINATION ${package_folder})
+install(FILES deploy/debian/copyright DESTINATION ${CMAKE_INSTALL_DATADIR}/doc/libphantomdb-dev)
+
+if(TARGET phantomd)
+    set(CMAKE_INSTALL_DEFAULT_COMPONENT_NAME server)
+    install(TARGETS phantomd phantomsql RUNTIME DESTINATION ${CMAKE_INSTALL_BINDIR})
+    # systemd reads lib/, whatever CMAKE_INSTALL_LIBDIR is.
+    install(FILES deploy/systemd/phantomdb.service DESTINATION lib/systemd/system)
+    install(FILES deploy/systemd/sysusers.conf DESTINATION lib/sysusers.d RENAME phantomdb.conf)
+    install(FILES deploy/debian/copyright DESTINATION ${CMAKE_INSTALL_DATADIR}/doc/phantomdb)
+endif()

@@ -3,7 +3,6 @@
 set(CMAKE_CXX_STANDARD 20)
 set(CMAKE_CXX_STANDARD_REQUIRED ON)
 set(CMAKE_CXX_EXTENSIONS OFF)
-set(CMAKE_EXPORT_COMPILE_COMMANDS ON)
 
 if(PROJECT_IS_TOP_LEVEL AND NOT CMAKE_BUILD_TYPE AND NOT CMAKE_CONFIGURATION_TYPES)
     set(CMAKE_BUILD_TYPE Release CACHE STRING "" FORCE)
@@ -15,21 +14,29 @@ elseif(CMAKE_CXX_COMPILER_ID MATCHES "Clang" AND CMAKE_CXX_COMPILER_VERSION VERS
     message(FATAL_ERROR "phantomdb needs clang 16 or newer, this one is ${CMAKE_CXX_COMPILER_VERSION}")
 endif()
 
-find_program(CCACHE ccache)
-if(CCACHE AND NOT CMAKE_CXX_COMPILER_LAUNCHER)
-    set(CMAKE_CXX_COMPILER_LAUNCHER ${CCACHE})
-endif()
+if(PROJECT_IS_TOP_LEVEL)  # Within another project, that one chooses.
+    set(CMAKE_EXPORT_COMPILE_COMMANDS ON)
 
-find_program(MOLD mold)
-find_program(LLD NAMES ld.lld ld.lld-19 ld.lld-18 ld.lld-17 ld.lld-16)
-if(MOLD)
-    add_link_options(-fuse-ld=mold)
-elseif(LLD AND CMAKE_CXX_COMPILER_ID MATCHES "Clang")
-    add_link_options(--ld-path=${LLD})
+    find_program(CCACHE ccache)
+    if(CCACHE AND NOT CMAKE_CXX_COMPILER_LAUNCHER)
+        set(CMAKE_CXX_COMPILER_LAUNCHER ${CCACHE})
+    endif()
+
+    find_program(MOLD mold)
+    find_program(LLD NAMES ld.lld ld.lld-19 ld.lld-18 ld.lld-17 ld.lld-16)
+    if(MOLD)
+        add_link_options(-fuse-ld=mold)
+    elseif(LLD AND CMAKE_CXX_COMPILER_ID MATCHES "Clang")
+        add_link_options(--ld-path=${LLD})
+    endif()
 endif()
 
 add_library(phantomdb_strict INTERFACE)
-set(strict_warnings -Wall -Wextra -Wpedantic -Wshadow -Werror)
+set(strict_warnings -Wall -Wextra -Wpedantic -Wshadow)
+option(PHANTOMDB_WERROR "Make warnings errors" ${PROJECT_IS_TOP_LEVEL})  # a newer compiler's warning must not stop a user
+if(PHANTOMDB_WERROR)
+    list(APPEND strict_warnings -Werror)
+endif()
 target_compile_options(phantomdb_strict INTERFACE ${strict_warnings})
 if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
     # g++ sees overruns in inlined std::string and std::vector that are not there.
