@@ -1,0 +1,39 @@
+# The image of deploy/image/Dockerfile, with its tag, where the cluster can pull it. Required.
+image: ""
+imagePullPolicy: IfNotPresent
+imagePullSecrets: []
+
+# 3 to 9. The first three found the cluster, the others join it. Before lowering it: select phantom.remove_node(N).
+replicas: 3
+
+storage:
+  size: 10Gi
+  className: ""  # the cluster's default
+
+# Secrets of your own. The chart makes those that are not named.
+passwordSecret: ""  # key: password
+tlsSecret: ""  # keys: ca.crt, tls.crt, tls.key
+
+# As in phantomdb.conf, for instance max_connections: 200.
+settings: {}
+
+# How long a pod that is told to stop goes on serving, so that the Service can take it out first.
+drainSeconds: 5
+
+backup:
+  claim: ""  # a PersistentVolumeClaim of your own; without one there are no backups
+  schedule: "0 3 * * *"
+  keep: 7
+  restore: ""  # a file on that claim, which `helm install` loads into the new cluster
+
+upgrade:
+  timeoutSeconds: 1800  # for replacing all pods
+
+resources:
+  requests:
+    cpu: 250m
+    memory: 512Mi
+podAnnotations: {}
+nodeSelector: {}
+tolerations: []
+affinity: {}  # by default, pods prefer different machines
