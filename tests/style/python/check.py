@@ -1,4 +1,4 @@
-"""Runs ruff over the project's Python, and mypy over what is no test. Ends with 77 where they cannot be installed.
+"""Runs ruff over the project's Python, and mypy over benchmarks and tests/packaging. Ends with 77 where they cannot be installed.
 
 check.py BUILD_FOLDER      installs both into BUILD_FOLDER/style, where they stay for the next run
 """
@@ -28,7 +28,7 @@ OLDER = {
 
 
 def checked_files() -> list[str]:
-    found = (path.relative_to(PROJECT) for folder in ("benchmarks", "tests") for path in (PROJECT / folder).rglob("*.py"))
+    found = (path.relative_to(PROJECT) for folder in ("benchmarks", "deploy", "tests") for path in (PROJECT / folder).rglob("*.py"))
     return sorted(str(path) for path in found if str(path) not in OLDER)
 
 
@@ -42,7 +42,7 @@ def main() -> int:
         print(f"skipped: {problem}")
         return 77
     files = checked_files()
-    sources = [name for name in files if not name.startswith("tests/")]
+    sources = [name for name in files if name.startswith(("benchmarks/", "tests/packaging/"))]
     commands = [
         [str(work / "packages" / "bin" / "ruff"), "check", "--no-cache", *files],
         [sys.executable, "-m", "mypy", "--strict", f"--cache-dir={work / 'mypy'}", *sources],
