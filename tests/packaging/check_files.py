@@ -21,7 +21,8 @@ def files(folders: Folders) -> None:
     need("dpkg-deb", "dpkg-shlibdeps", "file")
     work = folders.work
     step("packing the server")
-    run("cpack", "--config", folders.build / "CPackConfig.cmake", "-B", work, "-D", "CPACK_COMPONENTS_ALL=server", cwd=work)
+    run("cpack", "--config", folders.build / "CPackConfig.cmake", "-B", work, "-D", "CPACK_COMPONENTS_ALL=server",
+        "-D", "CPACK_DEBIAN_COMPRESSION_TYPE=zstd", cwd=work)  # sooner done than gzip
     [deb], [tgz] = work.glob("phantomdb_*.deb"), work.glob("phantomdb-*.tar.gz")
     (work / "tgz").mkdir()
     run("tar", "-C", work / "tgz", "-xzf", tgz)
