@@ -75,7 +75,7 @@ def parent(folders: Folders) -> None:
     commands = compiled(build)
     assert sorted(commands) == ["app/main.cpp", "engine/engine.cpp"], sorted(commands)
     assert not re.search(r" -(Wall|Wshadow|O\d|fPIC)", commands["app/main.cpp"]), commands
-    assert not re.search(r"-Werror|ccache|-fuse-ld|--ld-path", run("ninja", "-C", build, "-t", "commands"))
+    assert not re.search(r"-Werror|ccache |-fuse-ld|--ld-path", run("ninja", "-C", build, "-t", "commands"))
     assert "phantomd/main.cpp" in compiled(build, "phantomd")
 
     step("linking SQL brings its library, and no tool")

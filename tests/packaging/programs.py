@@ -38,4 +38,7 @@ def from_conda(build: pathlib.Path, package: str, program: str) -> pathlib.Path:
 
 
 def helm(build: pathlib.Path) -> pathlib.Path:
-    return pathlib.Path(shutil.which("helm") or from_conda(build, "kubernetes-helm", "helm") / "bin/helm")
+    found = shutil.which("helm")
+    if found and "--dry-run string" in attempt(found, "template", "--help").stdout:  # 3.13 or newer
+        return pathlib.Path(found)
+    return from_conda(build, "kubernetes-helm=4.2.0", "helm") / "bin/helm"

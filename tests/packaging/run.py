@@ -58,8 +58,10 @@ def check_apart(name: str, build: pathlib.Path, shared: pathlib.Path) -> int:
     if mounts and (os.geteuid() != 0 or attempt(*APART, "true").returncode):
         print(f"skipped: {name}: it needs root, and namespaces")
         return SKIPPED
-    # Servers and their clients must not follow what the user has set for others.
-    env = {key: value for key, value in os.environ.items() if not key.startswith(("PG", "NOTIFY_SOCKET", "PHANTOMDB_FIRST"))}
+    # Servers, their clients, git and CMake must not follow what the user has set for others.
+    foreign = ("PG", "NOTIFY_SOCKET", "PHANTOMDB_FIRST", "GIT_DIR", "GIT_WORK_TREE", "GIT_INDEX_FILE", "GIT_COMMON_DIR",
+               "CXXFLAGS", "LDFLAGS", "CMAKE_BUILD_TYPE", "CMAKE_CXX_", "CMAKE_EXPORT_")
+    env = {key: value for key, value in os.environ.items() if not key.startswith(foreign)}
     with tempfile.TemporaryDirectory(prefix=f"phantomdb-{name}-") as work:
         os.chmod(work, 0o755)
         command = [*(APART if mounts else []), sys.executable, __file__, "--here", name, str(build), work, str(shared)]
