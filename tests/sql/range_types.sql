@@ -80,3 +80,18 @@ create type initials as range (subtype = text, collation = "C");
 create table weight_classes (span weights primary key);
 create table boxers (span initials references weight_classes);
 create table boxers (span weights references weight_classes);
+
+-- Bounds of citext compare without case.
+create extension citext;
+create type word_range as range (subtype = citext);
+select word_range('a', 'C') @> 'B'::citext, word_range('a', 'C') = word_range('A', 'c'), '[b,D)'::word_range * '[C,e)', isempty('[a,A)'::word_range);
+select word_range('B', 'a');
+create table word_ranges (r word_range primary key);
+insert into word_ranges values ('[B,c)'), ('[a,c)');
+insert into word_ranges values ('[A,C)');
+select r, lower(r) = 'A' from word_ranges order by r;
+drop table word_ranges;
+-- any message
+drop extension citext;
+drop type word_range;
+drop extension citext;

@@ -4,6 +4,7 @@
 #include <phantomdb/value/letter_case.hpp>
 #include <phantomdb/value/packed.hpp>
 #include <phantomdb/value/packed/bits.hpp>
+#include <phantomdb/value/packed/citext.hpp>
 #include <phantomdb/value/packed/counters.hpp>
 #include <phantomdb/value/packed/hstore.hpp>
 #include <phantomdb/value/packed/json_path_forms.hpp>
@@ -18,15 +19,6 @@ namespace phantomdb {
 
 namespace packed {
 namespace {
-
-/// The text as it was given; its key is in lower case.
-constexpr forms citext_forms{
-    [](type_id, std::string_view text, format_settings const&) { return std::string(text); },
-    [](std::string& out, type_id, std::string_view text, format_settings const&) { out += text; },
-    [](type_id, std::string_view bytes) { return check_utf8(bytes), std::string(bytes); }, nullptr,
-    [](std::string& out, std::string_view text) {
-        for (std::size_t at = 0; at < text.size();) append_utf8(out, utf8::to_lower(utf8::next(text, at)));
-    }};
 
 forms const& forms_of(type_id type) {
     switch (type) {
@@ -157,6 +149,7 @@ datum cast_packed(datum value, type_id from, sql_type to, arena& memory, format_
 
 /// Those that `append_bound_key` orders, and whose text needs no catalog.
 bool can_bound_range(type_id type) {
+    if (type == type_id::citext) return true;
     if (!is_comparable(type) || is_array(type) || is_catalog_type(type) || is_object_reference(type) ||
         is_extension_type(type))
         return false;

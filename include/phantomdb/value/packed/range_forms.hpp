@@ -1,6 +1,7 @@
 /// @file Defines text, binary form and key of ranges and multiranges.
 #pragma once
 
+#include <phantomdb/value/packed/citext.hpp>
 #include <phantomdb/value/packed/forms.hpp>
 #include <phantomdb/value/packed/range.hpp>
 
@@ -201,6 +202,11 @@ inline void append_bound_key(std::string& out, type_id type, datum at) {
             return;
         case physical::uuid: out.append(reinterpret_cast<char const*>(at.u.octets), sizeof at.u.octets); return;
         case physical::text:
+            if (type == type_id::citext) {
+                std::string folded;
+                citext_forms.key(folded, at.t);
+                return append_bound_key(out, type_id::text, datum{std::string_view(folded)});
+            }
             for (char c : type == type_id::bpchar ? without_trailing_blanks(at.t) : at.t) {
                 out += c;
                 if (c == '\0') out += '\xff';
