@@ -159,6 +159,11 @@ void reply_buffer::notice(sql::notice const& what) {
     string(what.message);
     field('D', what.detail);
     field('H', what.hint);
+    field('W', what.context);
+    if (what.is_raised) {  // clients tell what a routine says from what the server says by the name of PostgreSQL's function
+        field('L', std::to_string(__LINE__));
+        field('R', "exec_stmt_raise");
+    }
     byte('\0');
     end(start);
 }

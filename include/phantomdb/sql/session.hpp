@@ -60,6 +60,8 @@ struct notice {
     severity level = severity::notice;
     sqlstate code{"00000"};
     std::string message, detail, hint;
+    std::string context{};   ///< of RAISE: the routines that were running, the innermost first
+    bool is_raised = false;  ///< by RAISE
 };
 
 /// Which way COPY moves data, and how it looks. Column list already resolved.

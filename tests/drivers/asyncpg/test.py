@@ -23,6 +23,13 @@ class Driver(unittest.IsolatedAsyncioTestCase):
         self.connection = await asyncpg.connect()
         self.addAsyncCleanup(self.connection.close)
 
+    async def test_raised_notice_says_where_it_comes_from(self):
+        notices = asyncio.Queue()
+        self.connection.add_log_listener(lambda _, notice: notices.put_nowait(notice))
+        await self.connection.execute("do $$ begin\n raise notice 'here'; end $$")
+        notice = await notices.get()
+        self.assertEqual((notice.context, notice.server_source_function), ("PL/pgSQL function inline_code_block line 2 at RAISE", "exec_stmt_raise"))
+
     async def test_parameters(self):
         await self.connection.set_type_codec("jsonb", schema="pg_catalog", encoder=json.dumps, decoder=json.loads)
         await self.connection.execute("""create table parameters (small int2, big int8, text text, missing text, at timestamptz,

@@ -116,7 +116,10 @@ void frame::raise(step const& now) {
         said.code = written_sqlstate(condition) ? *written_sqlstate(condition) : conditions_named(condition).front();
     if (!given.contains("message")) said.message = condition.empty() ? std::string(said.code.view()) : condition;
     if (now.number < 0) throw said;
-    session_.note(static_cast<severity>(now.number), said.code, said.message, said.detail, said.hint);
+    for (frame const* running = this; running != nullptr; running = running->caller)
+        add_context(said, running->context_line());
+    session_.note(
+        {static_cast<severity>(now.number), said.code, said.message, said.detail, said.hint, said.context, true});
 }
 
 void frame::assertion(step const& now) {

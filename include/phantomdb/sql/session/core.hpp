@@ -276,6 +276,7 @@ public:
     exec::writer_surroundings writing(exec::sql_transaction& in);
     exec::call_context call(arena& memory);
     void note(severity how, sqlstate code, std::string message, std::string detail = {}, std::string hint = {});
+    void note(notice said);
     std::vector<notice>* kept_notices = nullptr;  ///< where they go while it is open whether what they tell will stay
     using row_visitor = std::function<void(std::span<nullable_datum const>)>;
     /// Runs a query of our own within the current statement; what `row` gets is borrowed for the call. Its columns are converted

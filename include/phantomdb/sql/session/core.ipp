@@ -308,9 +308,12 @@ void session_core::merge_usage() {
 }
 
 void session_core::note(severity how, sqlstate code, std::string message, std::string detail, std::string hint) {
+    note({how, code, std::move(message), std::move(detail), std::move(hint)});
+}
+
+void session_core::note(notice said) {
     static constexpr int levels[] = {1, 2, 6, 3, 4};  // by `severity`; info always passes
-    if (!sink || levels[static_cast<int>(how)] < settings.active().client_min_level) return;
-    notice said{how, code, std::move(message), std::move(detail), std::move(hint)};
+    if (!sink || levels[static_cast<int>(said.level)] < settings.active().client_min_level) return;
     if (kept_notices != nullptr) kept_notices->push_back(std::move(said));
     else sink->on_notice(said);
 }
