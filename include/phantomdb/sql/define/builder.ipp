@@ -647,7 +647,22 @@ void table_builder::settle_expressions() {
     session_.edit().put(table);
 }
 
+namespace {
+
+/// `phantomdb.row_order = insertion`: a new primary key becomes a unique index, and the rows stay numbered.
+void keep_insertion_order(schema::table_descriptor& table, std::vector<schema::index_descriptor> const& new_indexes) {
+    if (!table.primary_key()) return;
+    schema::index_descriptor& key = table.indexes.front();
+    bool const is_collection = table.find_column("doc") >= 0 && key.keys[0].column == table.find_column("_id");
+    if (is_collection || std::ranges::count(new_indexes, key.id, &schema::index_descriptor::id) == 0) return;
+    key.primary = false;
+    key.stands_for_primary = true;
+}
+
+}  // namespace
+
 void table_builder::finish() {
+    if (session_.settings.raw("phantomdb.row_order") == "insertion") keep_insertion_order(table, new_indexes);
     for (waiting_key const& key : waiting_) add_foreign_key(key);
     session_.edit().put(table);
     settle_expressions();
