@@ -17,6 +17,7 @@
 #include <phantomdb/database/catalog/name_space.ipp>
 #include <phantomdb/database/catalog/object_lookup.ipp>
 #include <phantomdb/database/catalog/object_rights.ipp>
+#include <phantomdb/database/catalog/operator_text.ipp>
 #include <phantomdb/database/catalog/privilege_list.ipp>
 #include <phantomdb/database/catalog/quoting.ipp>
 #include <phantomdb/database/catalog/routine_text.ipp>

@@ -24,7 +24,7 @@ PROGRAMS = pathlib.Path("/usr/lib/postgresql/15/bin")
 LISTS = """d dA dAc dAf dAo dAp da db dc dconfig dC dd dD ddp dE des det deu dew df dF dFd dFp dFt dg di dl dL dm dn do dO dp dP
            drds dRp dRs ds dt dT du dv dx dX dy l"""
 SHOWN_ALIKE = ["d customer", 'd shop."Order"', "d tickets", "d paid", "dD+", "dd", "ddp", "dn+ shop", "dp", "du+", "dx", "dX shop.*",
-               "d archive", "d address", "dO shop.*", "dT address", "df shop.total", "sf shop.total"]
+               "d archive", "d address", "dO shop.*", "dT address", "df shop.total", "sf shop.total", "do", "do shop.*", "d fitting"]
 
 
 @dataclass(frozen=True)
@@ -81,10 +81,12 @@ def count_failures(build: pathlib.Path, folder: pathlib.Path) -> int:
     failures += differs("roles of pg_dumpall", theirs.run("pg_dumpall", "-g"), second.run("pg_dumpall", "-g"))
     cleaned = ours.copy_to(ours.sibling("cleaned"), custom=True)
     cleaned.psql(ours.run("pg_dump", "--clean", "--if-exists", "--inserts"))
+    ours.psql(b"create database copied template shop")
     sources = {
         "original": ours,
         "by_dumpall": Database(second.port, "shop"),
         "loaded_twice": cleaned,
+        "from_template": Database(ours.port, "copied"),
         "from_postgres": theirs.copy_to(ours.sibling("restored"), custom=True),
     }
     for name, source in sources.items():

@@ -175,3 +175,17 @@ create aggregate longest(text) (sfunc = longer, stype = text);
 create materialized view regulars as select id from visitor;
 create unique index on regulars (id);
 create view guests with (security_barrier) as select id from regulars;
+
+create function near(int, int) returns boolean language sql immutable as 'select abs($1 - $2) <= 1';
+create function has_length(text, int) returns boolean language sql immutable as 'select length($1) = $2';
+create operator === (leftarg = int, rightarg = int, function = near, commutator = ===, negator = !==, restrict = eqsel, join = eqjoinsel, hashes);
+create operator = (leftarg = text, rightarg = int, function = has_length);
+create operator shop.!! (rightarg = int, function = twice);
+create operator ^^ (leftarg = text, rightarg = text, function = starts_with);
+alter operator shop.!! (none, int) owner to keeper;
+comment on operator === (int, int) is 'at most one apart';
+create table fitting (word text check (word ^^ 'a'), size int default operator(shop.!!) 1, check (word || '!' = size + 1 or size === 0));
+insert into fitting (word) values ('ab');
+create view fits as select word = size * 1 as exact, size === any (array[3]) as nearly from fitting;
+create function is_small(int) returns boolean return $1 === 0;
+create type shop.words as range (subtype = citext);

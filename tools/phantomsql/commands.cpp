@@ -68,7 +68,7 @@ constexpr backslash_command command_list[] = {
     {"dv dm", commands::list, "\\dv[+], \\dm[+] [PATTERN]", "views, materialized views", "drop view "},
     {"di", commands::list, "\\di[+] [PATTERN]", "indexes", "drop index "},
     {"ds", commands::list, "\\ds[+] [PATTERN]", "sequences", "drop sequence "},
-    {"df", commands::list, "\\df [PATTERN]", "functions and procedures", "drop function "},
+    {"df do", commands::list, "\\df, \\do [PATTERN]", "functions and procedures, operators", "drop function "},
     {"dT dD", commands::list, "\\dT, \\dD [PATTERN]", "types, domains", "drop type "},
     {"dn", commands::list, "\\dn [PATTERN]", "schemas", "drop schema "},
     {"dp z", commands::list, "\\dp [PATTERN]", "owners and privileges", "table "},

@@ -141,6 +141,16 @@ listing list_functions(std::string const& pattern) {
                                      " ORDER BY 1, 2, 4"};
 }
 
+listing list_operators(std::string const& pattern) {
+    return {"List of operators", R"(
+        SELECT n.nspname AS "Schema", o.oprname AS "Name", pg_catalog.format_type(nullif(o.oprleft, 0), NULL) AS "Left arg type",
+               pg_catalog.format_type(o.oprright, NULL) AS "Right arg type", pg_catalog.format_type(o.oprresult, NULL) AS "Result type",
+               pg_catalog.obj_description(o.oid, 'pg_operator') AS "Description"
+        FROM pg_catalog.pg_operator o JOIN pg_catalog.pg_namespace n ON n.oid = o.oprnamespace
+        WHERE )" + matches_or_own(pattern, "o.oprname") +
+                                     " ORDER BY 1, 2, 3, 4"};
+}
+
 listing list_types(std::string const& pattern) {
     return {"List of data types", R"(
         SELECT n.nspname AS "Schema", pg_catalog.format_type(t.oid, NULL) AS "Name",

@@ -26,6 +26,7 @@ listing list_roles();
 listing list_privileges(std::string const& pattern);
 
 listing list_functions(std::string const& pattern);
+listing list_operators(std::string const& pattern);
 listing list_types(std::string const& pattern);
 listing list_domains(std::string const& pattern);
 listing list_extensions(std::string const& pattern);

@@ -61,6 +61,7 @@ listing listing_for(std::string const& name, std::string const& pattern, bool wi
     if (name == "du") return list_roles();
     if (name == "l" || name == "list") return list_databases();
     if (name == "df") return list_functions(pattern);
+    if (name == "do") return list_operators(pattern);
     if (name == "dT") return list_types(pattern);
     if (name == "dD") return list_domains(pattern);
     if (name == "dx") return list_extensions(pattern);

@@ -175,6 +175,11 @@ public:
     void add_privileges() {
         trial_ = nullptr;
         section("Owners and privileges", owners_and_privileges);
+        if (has_operators())
+            section("Owners of operators",
+                    "SELECT format('ALTER OPERATOR %s OWNER TO %I;', x.oid::regoperator, pg_get_userbyid(oprowner)) "
+                    "FROM pg_operator x JOIN pg_namespace n ON n.oid = oprnamespace WHERE oprcode::oid <> 0 AND" +
+                        made_by_user("pg_operator") + "ORDER BY x.oid");
     }
 
 private:
@@ -199,10 +204,17 @@ private:
         return found;
     }
 
+    /// Older versions have no pg_operator.
+    bool has_operators() {
+        return has_rows(" FROM pg_class WHERE oid = 2617") && has_rows(" FROM pg_operator WHERE oid >= 16384");
+    }
+
     void routines(routines_after stage) {
-        if (!has_rows(" FROM pg_proc WHERE oid >= 16384")) return;
-        if (stage == routines_after::enums) define("\nSET check_function_bodies = off;");
-        section("Routines", "SELECT pg_get_functiondef(x.oid) || ';'" + users_routines(stage) + " ORDER BY x.oid");
+        if (has_rows(" FROM pg_proc WHERE oid >= 16384")) {
+            if (stage == routines_after::enums) define("\nSET check_function_bodies = off;");
+            section("Routines", "SELECT pg_get_functiondef(x.oid) || ';'" + users_routines(stage) + " ORDER BY x.oid");
+        }
+        if (has_operators()) section("Operators", users_operators(stage));
     }
 
     void constraints(std::string_view name, std::string const& type) {

@@ -1,4 +1,4 @@
-/// @file Defines the queries whose rows are the statements that make collations, compound types, routines and triggers again.
+/// @file Defines the queries whose rows are the statements that make collations, compound types, routines, operators and triggers again.
 #pragma once
 
 #include "queries.hpp"
@@ -68,6 +68,21 @@ inline std::string users_aggregates() {
         FROM pg_aggregate JOIN pg_proc x ON x.oid = aggfnoid::oid JOIN pg_namespace n ON n.oid = pronamespace
         WHERE aggkind = 'n' AND)" +
            made_by_user("pg_proc") + "ORDER BY x.oid";
+}
+
+/// Those whose functions are made at this stage; those of built-in functions come first. Shells come with whoever names them.
+inline std::string users_operators(routines_after stage) {
+    return R"(SELECT format('CREATE OPERATOR %I.%s (%s);', nspname, oprname, concat_ws(', ', 'FUNCTION = ' || oprcode::text,
+        'LEFTARG = ' || format_type(nullif(oprleft, 0), NULL), 'RIGHTARG = ' || format_type(oprright, NULL),
+        (SELECT format('COMMUTATOR = OPERATOR(%s.%s)', o.oprnamespace::regnamespace, o.oprname) FROM pg_operator o WHERE o.oid = x.oprcom),
+        (SELECT format('NEGATOR = OPERATOR(%s.%s)', o.oprnamespace::regnamespace, o.oprname) FROM pg_operator o WHERE o.oid = x.oprnegate),
+        'RESTRICT = ' || nullif(oprrest::text, '-'), 'JOIN = ' || nullif(oprjoin::text, '-'),
+        CASE WHEN oprcanhash THEN 'HASHES' END, CASE WHEN oprcanmerge THEN 'MERGES' END)) ||
+        coalesce(' COMMENT ON OPERATOR ' || x.oid::regoperator::text || ' IS ' || quote_literal(obj_description(x.oid, 'pg_operator')) || ';', '')
+        FROM pg_operator x JOIN pg_namespace n ON n.oid = oprnamespace WHERE)" +
+           made_by_user("pg_operator") + "AND (oprcode::oid IN (SELECT x.oid" + users_routines(stage) + ")" +
+           (stage == routines_after::enums ? " OR oprcode::oid <> 0 AND oprcode::oid < 16384" : "") +
+           ") ORDER BY x.oid";
 }
 
 inline std::string users_triggers() {

@@ -5,6 +5,7 @@
 #include <phantomdb/sql/bind/coerce.ipp>
 #include <phantomdb/sql/bind/compare.ipp>
 #include <phantomdb/sql/bind/expression.ipp>
+#include <phantomdb/sql/bind/operator_call.ipp>
 #include <phantomdb/sql/bind/routine_call.ipp>
 #include <phantomdb/sql/bind/variables.ipp>
 #include <phantomdb/sql/bind/volatile_case.ipp>

@@ -1,3 +1,4 @@
+#include <phantomdb/sql/define/descriptions.ipp>
 #include <phantomdb/sql/define/materialized_view.ipp>
 #include <phantomdb/sql/define/other.ipp>
 #include <phantomdb/sql/define/role.ipp>

@@ -203,12 +203,17 @@ void serialize(Archive& a, schema::extension_descriptor& e, unsigned) {
     a & e.id & e.schema & e.name & e.comment;
 }
 template <class Archive>
+void serialize(Archive& a, schema::stray_comment& c, unsigned) {
+    a & c.address.object & c.address.system_table & c.address.column & c.text;
+}
+template <class Archive>
 void serialize(Archive& a, schema::database_descriptor& d, unsigned version) {
     a & d.id & d.name & d.owner & d.comment;
     serialize_access(a, d.access, version);
     if (version >= 2) a & d.settings & d.collation & d.extensions;
     if (version >= 3) a & d.is_template & d.allows_connections & d.connection_limit;
     else d.is_template = d.name == "template1";
+    if (version >= 4) a & d.stray_comments;
 }
 template <class Archive>
 void serialize(Archive& a, schema::default_privileges& d, unsigned) {
@@ -243,7 +248,7 @@ BOOST_CLASS_VERSION(phantomdb::schema::type_descriptor, 5)
 BOOST_CLASS_VERSION(phantomdb::schema::view_descriptor, 2)
 BOOST_CLASS_VERSION(phantomdb::schema::sequence_descriptor, 2)
 BOOST_CLASS_VERSION(phantomdb::schema::schema_descriptor, 2)
-BOOST_CLASS_VERSION(phantomdb::schema::database_descriptor, 3)
+BOOST_CLASS_VERSION(phantomdb::schema::database_descriptor, 4)
 BOOST_CLASS_VERSION(phantomdb::schema::role_descriptor, 3)
 
 namespace phantomdb::schema {

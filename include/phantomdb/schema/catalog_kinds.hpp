@@ -5,6 +5,7 @@
 #pragma once
 
 #include <phantomdb/schema/descriptor.hpp>
+#include <phantomdb/schema/operator_descriptor.hpp>
 #include <phantomdb/schema/routine_descriptor.hpp>
 
 #include <type_traits>
@@ -15,8 +16,9 @@ namespace phantomdb::schema {
 template <class... Descriptors>
 struct kind_list {};
 
-using catalog_kinds = kind_list<database_descriptor, schema_descriptor, table_descriptor, view_descriptor,
-                                sequence_descriptor, type_descriptor, role_descriptor, routine_descriptor>;
+using catalog_kinds =
+    kind_list<database_descriptor, schema_descriptor, table_descriptor, view_descriptor, sequence_descriptor,
+              type_descriptor, role_descriptor, routine_descriptor, operator_descriptor>;
 
 namespace detail {
 

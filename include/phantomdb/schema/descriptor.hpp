@@ -40,6 +40,7 @@ enum class record_kind : char {
     sequence = 'Q',
     type = 'Y',
     routine = 'F',
+    operator_ = 'O',
     role = 'R'
 };
 
@@ -358,6 +359,20 @@ struct extension_descriptor {
     std::string comment;
 };
 
+/// The key of a row of pg_description.
+struct comment_address {
+    object_id object = 0, system_table = 0;
+    std::int32_t column = 0;  ///< from 1; 0: the whole object
+
+    friend auto operator<=>(comment_address const&, comment_address const&) = default;
+};
+
+/// A row of pg_description that an UPDATE has pointed at no object. Kept with its database.
+struct stray_comment {
+    comment_address address;
+    std::string text;
+};
+
 struct database_descriptor {
     static constexpr record_kind kind = record_kind::database;
     static constexpr kind_terms terms{"database", 'd', pg_database_id};
@@ -373,6 +388,7 @@ struct database_descriptor {
     bool is_template = false;  ///< any role that creates databases may copy it, and none may drop it
     bool allows_connections = true;
     std::int32_t connection_limit = -1;  ///< sessions at a time; -1: any number
+    std::vector<stray_comment> stray_comments{};
 };
 
 /// That a role belongs to another one. Kept with the member.

@@ -22,7 +22,8 @@ struct taken_name {
         database = 'd',
         role = 'o',
         statistics = 'x',
-        routine = 'f'
+        routine = 'f',
+        operator_ = 'p'
     };
     space where = space::relation;
     object_id parent = 0;  ///< the schema, or a schema's database; else 0
@@ -59,10 +60,20 @@ inline std::set<taken_name> names_of(role_descriptor const& role) { return {{tak
 inline std::set<taken_name> names_of(routine_descriptor const& routine) {
     return {{taken_name::space::routine, routine.schema, routine.identity()}};
 }
+inline std::set<taken_name> names_of(operator_descriptor const& entry) {
+    return {{taken_name::space::operator_, entry.schema, entry.identity()}};
+}
 
 /// Who has the name; 0: nobody.
 inline object_id holder_of(catalog const& in, taken_name const& name) {
     auto const id_of = [](auto const& found) { return found ? found->id : object_id{0}; };
+    auto const overload_in = [&](auto const& all) {
+        for (auto const& [id, entry] : all) {
+            if (entry->schema == name.parent && name.text.starts_with(entry->name) && entry->identity() == name.text)
+                return id;
+        }
+        return object_id{0};
+    };
     switch (name.where) {
         case taken_name::space::relation: return id_of(in.find_relation(name.parent, name.text));
         case taken_name::space::type: return id_of(in.find_type(name.parent, name.text));
@@ -70,12 +81,8 @@ inline object_id holder_of(catalog const& in, taken_name const& name) {
         case taken_name::space::database: return id_of(in.find_database(name.text));
         case taken_name::space::role: return id_of(in.find_role(name.text));
         case taken_name::space::statistics: return id_of(find_statistics(in, name.parent, name.text));
-        case taken_name::space::routine:
-            for (auto const& [id, routine] : in.all<routine_descriptor>()) {
-                if (routine->schema == name.parent && name.text.starts_with(routine->name) &&
-                    routine->identity() == name.text)
-                    return id;
-            }
+        case taken_name::space::routine: return overload_in(in.all<routine_descriptor>());
+        case taken_name::space::operator_: return overload_in(in.all<operator_descriptor>());
     }
     return 0;
 }
@@ -111,6 +118,10 @@ inline void add_own_uses(std::set<object_id>& uses, routine_descriptor const& ro
     uses.insert({object_of_type(routine.result.used_type()), object_of_type(routine.aggregate.state.used_type()),
                  routine.aggregate.transition.routine, routine.aggregate.finish.routine});
     for (auto const& parameter : routine.parameters) uses.insert(object_of_type(parameter.declared.used_type()));
+}
+inline void add_own_uses(std::set<object_id>& uses, operator_descriptor const& entry) {
+    uses.insert({object_of_type(entry.result.used_type()), entry.function.id});
+    for (auto const& operand : entry.operands) uses.insert(object_of_type(operand.used_type()));
 }
 inline void add_own_uses(std::set<object_id>& uses, view_descriptor const& view) {
     uses.insert(view.uses.begin(), view.uses.end());

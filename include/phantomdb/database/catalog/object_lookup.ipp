@@ -1,9 +1,11 @@
 /// @file Defines what database/catalog/object_lookup.hpp declares.
 #pragma once
 
+#include <phantomdb/database/catalog/estimator_functions.hpp>
 #include <phantomdb/database/catalog/extension_types.hpp>
 #include <phantomdb/database/catalog/function_ids.hpp>
 #include <phantomdb/database/catalog/object_lookup.hpp>
+#include <phantomdb/database/catalog/operator_text.hpp>
 #include <phantomdb/database/catalog/quoting.hpp>
 #include <phantomdb/database/catalog/routine_text.hpp>
 #include <phantomdb/database/catalog/value_functions.hpp>
@@ -162,6 +164,10 @@ auto stored_routines(name_space const& names, std::vector<std::string> const& pa
     return routines_named(names, parts.size() > 1 ? parts[parts.size() - 2] : "", parts.back());
 }
 
+auto stored_operators(name_space const& names, std::vector<std::string> const& parts) {
+    return operators_named(names, parts.size() > 1 ? schema::split_name(parts[0]).back() : "", parts.back());
+}
+
 /// The one with exactly these arguments.
 std::optional<std::uint32_t> find_call(std::string_view written, bool operators, object_lookup const& scope) {
     written_call const call = split_call(written);
@@ -174,6 +180,9 @@ std::optional<std::uint32_t> find_call(std::string_view written, bool operators,
         if (types.back() == 0) throw error(errc::undefined_object, "type \"" + shown + "\" does not exist");
     }
     auto const parts = operators ? split_operator(call.name) : schema::split_name(call.name);
+    for (auto const& entry : operators ? stored_operators(scope.names, parts) : std::vector<shared_operator>()) {
+        if (entry->operand_ids() == types) return entry->id;
+    }
     for (routine const& one : routines_called(parts, operators)) {
         bool same = one.signature->argument_count == types.size();
         for (std::size_t i = 0; same && i < types.size(); ++i)
@@ -274,7 +283,12 @@ std::optional<std::uint32_t> object_lookup::look_up(type_id type, std::string_vi
                 parts.size() == 1 || parts[parts.size() - 2] == "pg_catalog" ? find_value_function(parts.back()) : 0;
             return !found && of_values != 0 ? std::optional(of_values) : found;
         }
-        case type_id::regoper: return only(routines_called(split_operator(written), true));
+        case type_id::regoper: {
+            auto const built_in = routines_called(split_operator(written), true);
+            auto const stored = stored_operators(names, split_operator(written));
+            if (stored.empty()) return only(built_in);
+            return stored.size() == 1 && built_in.empty() ? std::optional(stored[0]->id) : std::nullopt;
+        }
         case type_id::regprocedure: return find_call(written, false, *this);
         case type_id::regoperator: return find_call(written, true, *this);
         default: return std::nullopt;
@@ -287,7 +301,9 @@ std::uint32_t object_lookup::find(type_id type, std::string_view written) const 
         (type == type_id::regproc && routines_called(schema::split_name(written), false).size() +
                                              stored_routines(names, schema::split_name(written)).size() >
                                          1) ||
-        (type == type_id::regoper && routines_called(split_operator(written), true).size() > 1);
+        (type == type_id::regoper && routines_called(split_operator(written), true).size() +
+                                             stored_operators(names, split_operator(written)).size() >
+                                         1);
     if (type == type_id::regclass || type == type_id::regproc) {
         auto const parts = schema::split_name(written);
         if (parts.size() > 1 && !names.find_schema(parts[parts.size() - 2])) {
@@ -308,6 +324,14 @@ void object_lookup::append(std::string& out, type_id type, std::uint32_t id) con
         if (auto const entry = names.catalog->get<schema::routine_descriptor>(id))
             return void(out +=
                         type == type_id::regproc ? routine_name(names, *entry) : routine_signature(names, *entry));
+        if (auto const entry = names.catalog->get<schema::operator_descriptor>(id)) {
+            if (type == type_id::regoperator) return void(out += operator_signature(names, *entry));
+            if (look_up(type_id::regoper, entry->name) != id)
+                out += quote_name(names.catalog->schema(entry->schema)->name) + ".";
+            return void(out += entry->name);
+        }
+        auto const* const estimator = std::ranges::find(estimator_functions, id, &value_function::id);
+        if (estimator != std::end(estimator_functions)) return void(out += estimator->name);
         auto const* const of_values = std::ranges::find(value_functions, id, &value_function::id);
         if (of_values != std::end(value_functions)) return void(out += of_values->name);
         function_signature const* found = signature_with_id(id);

@@ -84,7 +84,7 @@
 #define PHANTOMDB_BUILT_IN_TABLES(X) \
     X(3079, "pg_extension", "oid oid, extname name, extowner oid, extnamespace oid, extrelocatable bool, extversion text, extconfig _oid, extcondition _text", fill_installed_extensions) \
     X(12200, "pg_available_extensions", "name name, default_version text, installed_version text, comment text", fill_available_extensions) \
-    X(2617, "pg_operator", "oid oid, oprname name, oprnamespace oid, oprowner oid, oprkind char, oprcanmerge bool, oprcanhash bool, oprleft oid, oprright oid, oprresult oid, oprcom oid, oprnegate oid, oprcode regproc, oprrest regproc, oprjoin regproc", fill_built_in_operators) \
+    X(2617, "pg_operator", "oid oid, oprname name, oprnamespace oid, oprowner oid, oprkind char, oprcanmerge bool, oprcanhash bool, oprleft oid, oprright oid, oprresult oid, oprcom oid, oprnegate oid, oprcode regproc, oprrest regproc, oprjoin regproc", fill_operators) \
     X(2605, "pg_cast", "oid oid, castsource oid, casttarget oid, castfunc oid, castcontext char, castmethod char", fill_built_in_casts) \
     X(12202, "phantomdb_identity_columns", "attrelid oid, attnum int2, seqrelid oid", fill_identity_columns) \
     X(12206, "phantomdb_updatable_columns", "attrelid oid, attnum int2", fill_updatable_columns) \

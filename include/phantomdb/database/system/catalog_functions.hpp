@@ -2,10 +2,11 @@
 #pragma once
 
 #include <phantomdb/database/catalog/catalog_text.hpp>
+#include <phantomdb/database/catalog/comment_places.hpp>
 #include <phantomdb/database/catalog/extension_types.hpp>
 #include <phantomdb/database/catalog/function_ids.hpp>
 #include <phantomdb/database/catalog/index_text.hpp>
-#include <phantomdb/database/catalog/part_comments.hpp>
+#include <phantomdb/database/catalog/operator_text.hpp>
 #include <phantomdb/database/catalog/valueless_types.hpp>
 #include <phantomdb/database/system/call.hpp>
 #include <phantomdb/schema/materialized.hpp>
@@ -104,8 +105,11 @@ public:
                 return boolean(place && schema::is_temporary_schema(place->id, place->name) &&
                                place->id != names().temporary);
             }
+            case function_id::pg_operator_is_visible: {
+                auto const entry = catalog_.get<schema::operator_descriptor>(oid(0));
+                return boolean(!entry || is_operator_visible(names(), *entry));
+            }
             case function_id::pg_collation_is_visible:
-            case function_id::pg_operator_is_visible:
             case function_id::pg_opclass_is_visible: return boolean(true);
             case function_id::regclass_text: {
                 std::string name;
@@ -262,6 +266,7 @@ private:
         if (auto sequence = catalog_.sequence(id)) return shown(sequence->comment);
         if (auto schema = catalog_.schema(id)) return shown(schema->comment);
         if (auto type = catalog_.type(id)) return shown(type->comment);
+        if (auto entry = catalog_.get<schema::operator_descriptor>(id)) return shown(entry->comment);
         if (auto statistics = schema::find_statistics(catalog_, id)) return shown(statistics->comment);
         for (auto const& [table_id, table] : catalog_.tables()) {
             for (auto const& index : table->indexes) {
@@ -269,10 +274,10 @@ private:
             }
         }
         nullable_datum found;
-        each_part_comment(catalog_, names().database,
-                          [&](schema::object_id part, schema::object_id, std::string const& comment) {
-                              if (part == id) found = made(comment);
-                          });
+        each_description(catalog_, names().database,
+                         [&](schema::comment_address const& address, std::string const& comment) {
+                             if (address.object == id && address.column == 0) found = made(comment);
+                         });
         return found;
     }
     nullable_datum column_comment() {

@@ -168,12 +168,14 @@ node binding::with_part(node before, ast_list steps, node value, ast assignment)
 /// x op ANY (array), x op ALL (array). What ARRAY[…] lists is compared as IN compares.
 node binding::any_node(ast e) {
     bool const all = e.text("kind") == "AEXPR_OP_ALL";
-    std::string_view const symbol = operator_symbol(e);
+    operator_name const name = written_operator(e);
     node value = expression(e["lexpr"]);
     node array = expression(e["rexpr"]);
     if (type(array) != type_id::unknown && !is_array(type(array))) {
         throw at(error(errc::wrong_object_type, "op ANY/ALL (array) requires array on right side"), e);
     }
+    if (node const test = defined_array_test(name, value, array, all, e.location()); test != none) return test;
+    std::string_view const symbol = built_in_symbol(name, value, array, e.location());
     type_id const types[] = {type(value), element_of(type(array))};
     if (auto const found = query::resolve_in_sql<function_id>(symbol, types, true);
         found && signature_of(found.id).result != type_id::boolean) {

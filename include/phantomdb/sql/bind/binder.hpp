@@ -121,7 +121,9 @@ struct bound_statement {
     std::vector<relation_use> uses;               ///< of tables and views, in the order in which rights are asked for
     std::vector<schema::collation_descriptor> collations;  ///< of `columns`; empty if all are the default
     std::uint64_t catalog_version = 0;
-    std::vector<bound_call> calls;  ///< inner ones first
+    std::vector<bound_call> calls;          ///< inner ones first
+    std::vector<bound_operator> operators;  ///< likewise
+    bool changes_descriptions = false;      ///< UPDATE or DELETE of pg_description: sql/define/descriptions.hpp runs it
     std::vector<document_request> document_requests;
 };
 

@@ -24,6 +24,7 @@
 ///     changed_view.ipp      changes through views
 ///     call.ipp              function and aggregate calls
 ///     routine_call.ipp      calls of functions and procedures of the catalog
+///     operator_call.ipp     operators of the catalog
 ///     call_notation.ipp     named and VARIADIC arguments of built-in functions
 ///     volatile_case.ipp     CASE over a subject that must be computed once
 ///     variables.ipp         variables of the routine that a statement stands in
@@ -31,6 +32,7 @@
 ///     coerce.ipp            literals, types, casts
 ///     insert.ipp            INSERT
 ///     change.ipp            UPDATE, DELETE
+///     description_change.ipp  UPDATE and DELETE of pg_description
 ///     merge.ipp             MERGE
 ///     sample.ipp            TABLESAMPLE
 ///
@@ -57,6 +59,18 @@
 namespace phantomdb::sql {
 
 struct inline_function;
+namespace pl {
+struct overload;
+}
+
+/// An operator as a statement names it.
+struct operator_name {
+    std::string_view symbol;
+    std::string_view schema{};
+    bool is_written = false;  ///< else IN, BETWEEN or their kin imply it
+
+    std::string text() const { return (schema.empty() ? "" : std::string(schema) + ".") + std::string(symbol); }
+};
 
 /// How willingly a value changes its type.
 enum class coercion : std::uint8_t { implicit, assignment, explicit_ };
@@ -305,8 +319,7 @@ private:
 
     // bind_compare
     node operator_node(ast e);
-    node row_operator(ast e, std::string_view symbol);
-    std::string_view operator_symbol(ast e) const;
+    node row_operator(ast e);
     node in_node(ast e);
     node between_node(ast e);
     node distinct_node(ast e);
@@ -315,7 +328,7 @@ private:
     node row_comparison(std::string_view symbol, std::vector<node> left, std::vector<node> right,
                         std::int64_t location);
     node sublink(ast e);
-    node quantified(ast e, std::vector<node> tests, std::string_view symbol, bool all);
+    node quantified(ast e, std::vector<node> tests, operator_name const& name, bool all);
     std::vector<node> row_of(ast e);
     bool is_row(ast e) const;
     query::resolution<function_id> comparison(std::string_view symbol, node& left, node& right, std::int64_t location);
@@ -345,9 +358,23 @@ private:
     // bind_routine_call
     ast function_item_;  ///< the function of FROM that is being bound
     node routine_call(ast e, std::vector<node> const& operands, bool is_call_statement = false);
+    node overload_call(pl::overload& match, ast e, std::vector<node> const& operands, std::int64_t location);
     node routine_scan(node called, std::vector<result_column> const& columns);
     bound_rows call_statement(ast statement);
     node collected_inputs(ast e, std::vector<node> inputs);
+
+    // operator_call.ipp
+    static operator_name written_operator(ast e, std::string_view field = "name");
+    std::shared_ptr<schema::operator_descriptor const> find_operator(operator_name const& name, node left, node right,
+                                                                     std::int64_t location);
+    void note_operator(schema::operator_descriptor const& entry, operator_name const& name, std::int64_t location);
+    node operator_call(schema::operator_descriptor const& entry, node& left, node& right, std::int64_t location);
+    node named_operation(operator_name const& name, node left, node right, std::int64_t location);
+    std::string_view built_in_symbol(operator_name const& name, node left, node right, std::int64_t location);
+    void refuse_volatile_operands(node left, node right, std::string_view construct, std::int64_t location);
+    node with_defined_equality(std::string_view construct, std::string_view body, node left, node right,
+                               std::int64_t location);
+    node defined_array_test(operator_name const& name, node value, node array, bool all, std::int64_t location);
 
     // bind_call_notation
     node built_in_notation(ast e, std::vector<node>& operands);
@@ -422,6 +449,10 @@ private:
     node assignment_value(ast value, schema::table_descriptor const& table, std::size_t column);
     std::size_t assigned_column(ast item, schema::table_descriptor const& table) const;
     node stored_expression(std::string_view sql, clause where, scope_item const* row);
+
+    // description_change.ipp
+    bool is_description_change(ast statement) const;
+    bound_rows description_change(ast statement);
 
     // bind_record
     sql_type type_of_shape(record_type const& shape);

@@ -31,37 +31,32 @@ node binding::operator_node(ast e) {
     }
     node value = none;
     if (chain.empty() || chain.back().identity() != e.identity()) {
-        value = row_operator(e, operator_symbol(e));
+        value = row_operator(e);
     } else if (e.has("lexpr")) {
         value = expression(e["lexpr"]);
     }
     while (!chain.empty()) {
         e = chain.back();
         chain.pop_back();
-        std::string_view symbol = operator_symbol(e);
-        value = operation(symbol, value, expression(e["rexpr"]), e.location());
+        value = named_operation(written_operator(e), value, expression(e["rexpr"]), e.location());
     }
     return value;
 }
 
-std::string_view binding::operator_symbol(ast e) const {
-    auto names = e.names("name");
-    if (names.size() > 1 && names[0] != "pg_catalog" && !query::is_of_packed_extension(names.back())) {
-        throw at(error(errc::undefined_function,
-                       "operator does not exist: " + std::string(names[0]) + "." + std::string(names.back())),
-                 e);
-    }
-    return names.back();
-}
-
 /// An operator with a row on at least one side.
-node binding::row_operator(ast e, std::string_view symbol) {
+node binding::row_operator(ast e) {
     ast left = e["lexpr"], right = e["rexpr"];
-    if (is_row(left) && is_row(right)) return row_comparison(symbol, row_of(left), row_of(right), e.location());
-    if (!is_row(left) || !right.is("SubLink") || right.text("subLinkType") != "EXPR_SUBLINK") {
+    operator_name const name = written_operator(e);
+    if (!is_row(left) || (!is_row(right) && (!right.is("SubLink") || right.text("subLinkType") != "EXPR_SUBLINK"))) {
         node const value = left ? expression(left) : none;
-        return operation(symbol, value, expression(right), e.location());
+        return named_operation(name, value, expression(right), e.location());
     }
+    std::string_view const symbol = name.symbol;
+    if (!name.schema.empty() && name.schema != "pg_catalog" && !query::is_of_packed_extension(symbol))
+        throw at(error(errc::feature_not_supported,
+                       "could not determine interpretation of row comparison operator " + std::string(symbol)),
+                 e);
+    if (is_row(right)) return row_comparison(symbol, row_of(left), row_of(right), e.location());
     // (a, b) = (SELECT x, y …): the comparison moves into the subquery, which gives null where there is no row.
     std::vector<node> tests = row_of(left);
     bound_rows rows = query_of(right["subselect"]);
@@ -160,7 +155,7 @@ node binding::between_node(ast e) {
     std::vector<node> const value = operand(e["lexpr"]), low = operand(bounds[0]);
     auto const against = [&](std::string_view symbol, std::vector<node> const& edge) {
         return of_rows ? row_comparison(symbol, value, edge, e.location())
-                       : operation(symbol, value[0], edge[0], e.location());
+                       : to_boolean(named_operation({symbol}, value[0], edge[0], e.location()), "AND");
     };
     auto pair = [&](std::vector<node> const& from, std::vector<node> const& to) {
         std::vector<node> sides{against(negative ? "<" : ">=", from), against(negative ? ">" : "<=", to)};
@@ -196,7 +191,11 @@ node binding::in_node(ast e) {
         bool has_column = contains(bound, [&](node part) { return expr(part).kind == expression_kind::column; });
         (has_column ? varying : fixed).push_back(bound);
     }
-    if (auto common = fixed.size() > 2 && type(value) != type_id::record ? try_common_type(fixed) : std::nullopt) {
+    bool const is_listed = fixed.size() > 2 && type(value) != type_id::record &&
+                           std::none_of(fixed.begin() + 1, fixed.end(), [&](node item) {
+                               return find_operator({symbol}, value, item, e.location()) != nullptr;
+                           });
+    if (auto common = is_listed ? try_common_type(fixed) : std::nullopt) {
         query::expression made;
         made.kind = expression_kind::in_list;
         made.type = {type_id::boolean};
@@ -218,7 +217,7 @@ node binding::in_node(ast e) {
     } else {
         varying.insert(varying.begin(), fixed.begin() + 1, fixed.end());
     }
-    for (node item : varying) tests.push_back(operation(symbol, value, item, e.location()));
+    for (node item : varying) tests.push_back(to_boolean(named_operation({symbol}, value, item, e.location()), "IN"));
     return combine(std::move(tests));
 }
 
@@ -226,6 +225,11 @@ node binding::distinct_node(ast e) {
     bool same = e.text("kind") == "AEXPR_NOT_DISTINCT";
     int position = static_cast<int>(e.location() + 1);
     auto test = [&](node left, node right) {
+        constexpr std::string_view body =
+            "case pg_catalog.num_nulls(arg1, arg2) when 0 then not arg3 when 1 then true else false end";
+        if (node const differs = with_defined_equality("IS DISTINCT FROM", body, left, right, e.location());
+            differs != none)
+            return same ? negated(differs, position) : differs;
         query::expression made;
         made.kind = expression_kind::is_distinct;
         made.type = {type_id::boolean};
@@ -251,6 +255,9 @@ node binding::distinct_node(ast e) {
 node binding::nullif_node(ast e) {
     node left = expression(e["lexpr"]);
     node right = expression(e["rexpr"]);
+    constexpr std::string_view body = "case when arg3 then null else arg1 end";
+    if (node const value = with_defined_equality("NULLIF", body, left, right, e.location()); value != none)
+        return value;
     query::expression made;
     made.kind = expression_kind::nullif;
     made.function = comparison("=", left, right, e.location()).id;
@@ -309,11 +316,10 @@ node binding::row_comparison(std::string_view symbol, std::vector<node> left, st
 node binding::sublink(ast e) {
     std::string_view kind = e.text("subLinkType");
     if (kind == "ANY_SUBLINK" || kind == "ALL_SUBLINK") {
-        auto names = e.names("operName");
-        std::string_view symbol = names.empty() ? "=" : names.back();
+        operator_name const name = e.has("operName") ? written_operator(e, "operName") : operator_name{"="};
         std::vector<node> tests =
             is_row(e["testexpr"]) ? row_of(e["testexpr"]) : std::vector<node>{expression(e["testexpr"])};
-        return quantified(e, std::move(tests), symbol, kind == "ALL_SUBLINK");
+        return quantified(e, std::move(tests), name, kind == "ALL_SUBLINK");
     }
     if (kind == "ARRAY_SUBLINK") return array_subquery(e);
     bound_rows rows = query_of(e["subselect"]);
@@ -337,7 +343,7 @@ node binding::sublink(ast e) {
     return q_.add(made);
 }
 
-node binding::quantified(ast e, std::vector<node> tests, std::string_view symbol, bool all) {
+node binding::quantified(ast e, std::vector<node> tests, operator_name const& name, bool all) {
     bound_rows rows = query_of(e["subselect"]);
     if (rows.columns.size() < tests.size()) throw at(error(errc::syntax_error, "subquery has too few columns"), e);
     if (rows.columns.size() > tests.size()) throw at(error(errc::syntax_error, "subquery has too many columns"), e);
@@ -348,15 +354,22 @@ node binding::quantified(ast e, std::vector<node> tests, std::string_view symbol
     made.position = static_cast<node>(e.location() + 1);
     node test = tests[0];
     node column = column_of(rows.source, 0);
-    if (tests.size() == 1) {
+    if (tests.size() == 1 && !find_operator(name, test, column, e.location())) {
         node given = column;
-        made.function = comparison(symbol, test, column, e.location()).id;
+        made.function = comparison(built_in_symbol(name, test, column, e.location()), test, column, e.location()).id;
         if (column != given) rows = projected(rows.relation, {{"", column}}, "");
     } else {
-        // A row against a subquery: whether TRUE equals any (all) of the rows' comparisons; nulls come out the same.
+        // A row, or an operator of the catalog: whether TRUE equals any (all) of the rows' comparisons; nulls come out the same.
         std::vector<node> columns;
         for (std::size_t i = 0; i < tests.size(); ++i) columns.push_back(column_of(rows.source, static_cast<int>(i)));
-        node compared = row_comparison(symbol, std::move(tests), std::move(columns), e.location());
+        if (tests.size() == 1) refuse_volatile_operands(test, test, "ANY and ALL", e.location());
+        node const compared = tests.size() == 1
+                                  ? named_operation(name, test, column, e.location())
+                                  : row_comparison(name.symbol, std::move(tests), std::move(columns), e.location());
+        if (type(compared) != type_id::boolean)
+            throw at(error(errc::datatype_mismatch,
+                           "row comparison operator must yield type boolean, not type " + shown_type(compared)),
+                     e);
         rows = projected(rows.relation, {{"", compared}}, "");
         test = add_literal({type_id::boolean}, datum{std::int64_t{1}}, e.location());
         node right = column_of(rows.source, 0);

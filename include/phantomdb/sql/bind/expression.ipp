@@ -208,8 +208,11 @@ node binding::case_node(ast e) {
     std::vector<node> conditions, results;
     for (ast branch : e.list("args")) {
         node when = expression(branch["expr"]);
-        conditions.push_back(subject == none ? to_boolean(when, "CASE/WHEN")
-                                             : operation("=", subject, when, branch.location()));
+        conditions.push_back(subject == none
+                                 ? to_boolean(when, "CASE/WHEN")
+                                 : to_boolean(named_operation({"="}, subject, when, branch.location()), "CASE/WHEN"));
+        if (subject != none && find_operator({"="}, subject, when, branch.location()))
+            refuse_volatile_operands(subject, subject, "CASE", branch.location());
         results.push_back(expression(branch["result"]));
     }
     node otherwise = e.has("defresult") ? expression(e["defresult"]) : add_null({type_id::unknown});

@@ -53,6 +53,7 @@ inline constexpr inline_function inline_functions[] = {
                 else 'composite type ' end from pg_class where oid = arg2) || arg2::regclass::text
         when 'pg_type' then 'type ' || nullif(format_type(arg2, null), repeat('?', 3))
         when 'pg_proc' then 'function ' || arg2::regprocedure::text
+        when 'pg_operator' then 'operator ' || arg2::regoperator::text
         when 'pg_namespace' then (select concat('schema ', nspname) from pg_namespace where oid = arg2)
         when 'pg_authid' then (select concat('role ', rolname) from pg_roles where oid = arg2)
         when 'pg_database' then (select concat('database ', datname) from pg_database where oid = arg2)

@@ -102,7 +102,7 @@ binding::from_item binding::from_join(ast item) {
             if (r->merged == none) note_read(r->prototype);
             node l_value = l->merged != none ? l->merged : q_.add(l->prototype);
             node r_value = r->merged != none ? r->merged : q_.add(r->prototype);
-            conjuncts.push_back(to_boolean(operation("=", l_value, r_value, -1), "JOIN/USING"));
+            conjuncts.push_back(to_boolean(named_operation({"="}, l_value, r_value, -1), "JOIN/USING"));
         }
     } else if (item.has("quals")) {
         // Only the two sides can be seen in ON.

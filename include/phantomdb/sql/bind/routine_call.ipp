@@ -168,28 +168,34 @@ node binding::routine_call(ast e, std::vector<node> const& operands, bool is_cal
     } catch (error& failed) {
         throw at(std::move(failed), e);
     }
-    schema::routine_descriptor const& entry = *match->routine;
+    return overload_call(*match, e, operands, e.location());
+}
+
+/// `e` is the call as it is written; there is none for the function of an operator.
+node binding::overload_call(pl::overload& match, ast e, std::vector<node> const& operands, std::int64_t location) {
+    schema::catalog const& catalog = *context_.names.catalog;
+    schema::routine_descriptor const& entry = *match.routine;
     if (entry.result.pseudo == schema::pseudo_type::trigger)
         throw error(errc::feature_not_supported, "trigger functions can only be called as triggers");
 
     std::vector<std::vector<node>> passed(entry.parameters.size());
-    for (std::size_t i = 0; i < operands.size(); ++i) passed[match->parameters[i]].push_back(operands[i]);
+    for (std::size_t i = 0; i < operands.size(); ++i) passed[match.parameters[i]].push_back(operands[i]);
     for (std::size_t p = 0; p < passed.size(); ++p) {
         schema::routine_parameter const& parameter = entry.parameters[p];
         if (!passed[p].empty() || !parameter.is_input()) continue;
         passed[p].push_back(stored_expression(parameter.default_expression, clause::stored_default, nullptr));
         if (parameter.declared.is_generic() &&
-            !pl::fit_argument(unmodified(expr(passed[p][0]).type), parameter.declared, match->site))
+            !pl::fit_argument(unmodified(expr(passed[p][0]).type), parameter.declared, match.site))
             throw error(errc::datatype_mismatch, "polymorphic arguments are not all alike");
     }
 
-    bound_call noted{entry.id, positions_ ? e.location() : -1};
+    bound_call noted{entry.id, positions_ && e ? location : -1};
     if (e.list("funcname").size() == 1) noted.missing_prefix = quote_name(catalog.schema(entry.schema)->name) + ".";
     std::vector<node> inputs{none};
     for (std::size_t p = 0; p < passed.size(); ++p) {
         schema::routine_parameter const& parameter = entry.parameters[p];
-        sql_type const wanted = type_in_call(match->site, parameter.declared).value_type();
-        bool const is_spread = parameter.mode == 'v' && match->spreads;
+        sql_type const wanted = type_in_call(match.site, parameter.declared).value_type();
+        bool const is_spread = parameter.mode == 'v' && match.spreads;
         for (node& given_value : passed[p])
             given_value = must_coerce(given_value, is_spread ? element_of(wanted) : wanted, coercion::assignment);
         if (is_spread) {
@@ -203,39 +209,41 @@ node binding::routine_call(ast e, std::vector<node> const& operands, bool is_cal
         bool const is_numbered = parameter.name.empty() && entry.result.is_row();
         noted.columns.push_back(
             {is_numbered ? "column" + std::to_string(noted.columns.size() + 1) : parameter.name, wanted, 0, 0});
-        auto const place = std::ranges::find(match->parameters, p);
-        noted.outputs.push_back(place == match->parameters.end() ? -1
-                                                                 : static_cast<int>(place - match->parameters.begin()));
+        auto const place = std::ranges::find(match.parameters, p);
+        noted.outputs.push_back(place == match.parameters.end() ? -1
+                                                                : static_cast<int>(place - match.parameters.begin()));
     }
 
     if (entry.is_aggregate()) inputs = {none, collected_inputs(e, {inputs.begin() + 1, inputs.end()})};
-    schema::declared_type const result = type_in_call(match->site, entry.result);
+    schema::declared_type const result = type_in_call(match.site, entry.result);
     noted.returns_row = result.is_row(), noted.row_type = result.row_type();
     record_type outputs;
     for (result_column const& column : noted.columns) outputs.fields.push_back({column.name, column.type});
 
-    bool const is_in_from =
-        function_item_ && function_item_.list("functions").front().list("items").front().identity() == e.identity();
+    bool const is_in_from = e && function_item_ &&
+                            function_item_.list("functions").front().list("items").front().identity() == e.identity();
     if (is_in_from) {
+        name_space space = context_.names;
+        if (!positions_) space.role = 0;
         ast_list const definitions = function_item_.has("coldeflist")
                                          ? function_item_.list("coldeflist")
                                          : function_item_.list("functions").front().list("items").back().list("items");
-        add_columns_in_from(space, text_, definitions, *match, noted.columns);
+        add_columns_in_from(space, text_, definitions, match, noted.columns);
     }
     query::expression called;
     called.kind = query::expression_kind::call;
-    called.position = static_cast<node>(e.location() + 1);
+    called.position = static_cast<node>(location + 1);
     called.function = is_in_from || entry.returns_set ? function_id::routine_rows
                       : entry.changes == 'v'          ? function_id::call_volatile_routine
                       : entry.changes == 's'          ? function_id::call_stable_routine
                                                       : function_id::call_immutable_routine;
-    called.type = is_call_statement           ? sql_type{type_id::void_}
+    called.type = entry.is_procedure          ? sql_type{type_id::void_}
                   : is_in_from                ? noted.columns[0].type
                   : outputs.fields.size() > 1 ? type_of_shape(outputs)
                                               : result.value_type();
     // The mark asks for one column of whole rows in place of their fields.
     bool const wants_whole_rows = entry.returns_set && result.is_row() && !is_in_from;
-    inputs[0] = add_text_literal({type_id::text}, match->site.text() + (wants_whole_rows ? "*" : ""), -1);
+    inputs[0] = add_text_literal({type_id::text}, match.site.text() + (wants_whole_rows ? "*" : ""), -1);
     called.arguments = q_.add_list(inputs);
     made_.calls.push_back(noted);
     if (is_in_from) return routine_scan(q_.add(called), noted.columns);

@@ -5,6 +5,7 @@
 ///     '1/2/2020', 'now'      dates, times and intervals in the one spelling that no setting and no clock changes
 ///     'a'::regclass          '16385'::regclass: the table may be renamed, and so may types and schemas
 ///     a, t, *                t.a, s.t, and the columns that the star stands for now (views)
+///     a === b                a OPERATOR(s.===) b, for an operator of the catalog
 ///     t.a                    a, where there is only the row of the table: the table may be renamed (CHECK, generated columns)
 #pragma once
 
@@ -25,6 +26,8 @@ public:
         edits_.try_emplace(at, length, std::move(text));
     }
     void insert(std::size_t at, std::string text) { replace(at, 0, std::move(text)); }
+    /// Puts [begin, end) in parentheses, around any edits within.
+    void enclose(std::size_t begin, std::size_t end) { ++parentheses_[begin].opening, ++parentheses_[end].closing; }
 
     /// The part [begin, end) of `text` with the edits in it.
     std::string apply(std::string_view text, std::size_t begin, std::size_t end) const;
@@ -34,11 +37,18 @@ private:
         std::size_t length;
         std::string text;
     };
+    struct parentheses {
+        std::size_t closing = 0, opening = 0;
+    };
     std::map<std::size_t, replacement> edits_;
+    std::map<std::size_t, parentheses> parentheses_;
 };
 
 /// Of the constants of `text`, which `bound` was made of. O(constants).
 void settle_constants(bound_statement const& bound, std::string_view text, text_edits& edits);
+
+/// Of the operators of the catalog in it. 0A000 where IN, BETWEEN or their kin imply one: they have no place for a schema.
+void settle_operators(bound_statement const& bound, std::string_view text, text_edits& edits);
 
 /// Of the names in it: bound with `bind_context::notes_names`.
 void settle_names(bound_statement const& bound, std::string_view text, text_edits& edits);

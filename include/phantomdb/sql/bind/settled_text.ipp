@@ -4,6 +4,7 @@
 #include <phantomdb/value/fixed_time_zone.hpp>
 #include <phantomdb/value/text_io.hpp>
 
+#include <algorithm>
 #include <set>
 
 namespace phantomdb::sql {
@@ -37,14 +38,25 @@ bool is_settled(std::string_view text, sql_type type, datum value) {
 std::string text_edits::apply(std::string_view text, std::size_t begin, std::size_t end) const {
     std::string made;
     std::size_t at = begin;
+    auto pair = parentheses_.lower_bound(begin);
+    auto const copy_up_to = [&](std::size_t place) {
+        for (; pair != parentheses_.end() && pair->first <= place; ++pair) {
+            if (pair->first > at) made.append(text.substr(at, pair->first - at));
+            at = std::max(at, pair->first);
+            made.append(pair->second.closing, ')').append(pair->second.opening, '(');
+        }
+        made.append(text.substr(at, place - at));
+    };
     // What is added at the very end of the text belongs to no clause behind it.
     std::size_t const limit = end == text.size() ? end + 1 : end;
     for (auto edit = edits_.lower_bound(begin); edit != edits_.end() && edit->first < limit; ++edit) {
         if (edit->first < at) continue;  // inside of one before
-        made.append(text.substr(at, edit->first - at)).append(edit->second.text);
+        copy_up_to(edit->first);
+        made.append(edit->second.text);
         at = edit->first + edit->second.length;
     }
-    return made.append(text.substr(at, end - at));
+    copy_up_to(end);
+    return made;
 }
 
 void settle_constants(bound_statement const& bound, std::string_view text, text_edits& edits) {

@@ -65,6 +65,7 @@ bound_statement binding::take(ast statement) {
     made_.output = rows.source;
     note_columns(rows);
     apply_collations(made_, context_.names, collations_);
+    if (made_.changes_descriptions) made_.columns.clear(), made_.collations.clear();  // they are not for the client
     return std::move(made_);
 }
 
@@ -76,6 +77,7 @@ bound_rows binding::query_of(ast statement, bool keep_unknown) {
     } const inside(query_depth_);
     if (statement.is("CallStmt")) return call_statement(statement);
     if (statement.is("InsertStmt")) return insert(statement);
+    if (is_description_change(statement)) return description_change(statement);
     if (statement.is("UpdateStmt")) return update(statement);
     if (statement.is("DeleteStmt")) return erase(statement);
     if (statement.is("MergeStmt")) return merge(statement);

@@ -58,4 +58,13 @@ struct bound_call {
     schema::object_id row_type = 0;  ///< of that row; 0: it is anonymous
 };
 
+/// A use of an operator of the catalog.
+struct bound_operator {
+    schema::object_id id = 0;
+    std::int64_t location = -1;  ///< -1 in stored text
+    std::string symbol{};
+    std::string missing_prefix{};  ///< `schema.` where that is not written
+    bool is_implied = false;       ///< by IN, BETWEEN and their kin in the statement's own text
+};
+
 }  // namespace phantomdb::sql

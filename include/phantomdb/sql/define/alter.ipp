@@ -434,6 +434,7 @@ private:
     void drop_views_using(std::int16_t ordinal, std::string const& what, bool cascade) {
         bind_context context = session_.binding();
         context.names.role = 0;  // whoever asks, views may read what they read
+        context.is_definition = true;
         auto const reads_it = [&](relation_use const& use) {
             return use.relation == id_ && std::ranges::find(use.read, ordinal) != use.read.end();
         };

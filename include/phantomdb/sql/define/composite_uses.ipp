@@ -1,6 +1,7 @@
 /// @file Implements the search for what uses a composite type or row type, and the changes that these uses forbid.
 #pragma once
 
+#include <phantomdb/database/catalog/quoting.hpp>
 #include <phantomdb/sql/define/composite.hpp>
 #include <phantomdb/sql/define/ddl.hpp>
 #include <phantomdb/sql/define/domain.hpp>
@@ -205,6 +206,7 @@ void check_uses_of_fields(session_core& session, schema::object_id type) {
         bind_context context = session.binding();
         context.names.catalog = &now;
         context.names.role = 0;
+        context.is_definition = true;
         bound_statement bound;
         try {
             bound = sql::bind(script.statements().front().node, user.query, context);

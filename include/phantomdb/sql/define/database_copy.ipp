@@ -28,7 +28,8 @@ public:
         each_object([&](auto const& object) { number(object); });
 
         database.extensions = model.extensions;
-        ids_.apply(database.extensions);
+        database.stray_comments = model.stray_comments;
+        ids_.apply(database.extensions, database.stray_comments);
         session_.edit().put(std::move(database));
         copy_schemas();
         copy_default_privileges();

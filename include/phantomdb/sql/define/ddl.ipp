@@ -30,6 +30,7 @@ std::optional<std::string> define(session_core& session, prepared_statement cons
     if (auto tag = run_vain_statement(session, node, text)) return tag;
     if (auto tag = define_extension(session, node)) return tag;
     if (auto tag = define_routine(session, prepared)) return tag;
+    if (auto tag = define_operator(session, node, text)) return tag;
     if (auto tag = define_trigger(session, node, text)) return tag;
     if (kind == "CreateStmt") return create_table(session, node, text);
     if (kind == "CreateTableAsStmt" || kind == "SelectStmt") return create_table_as(session, prepared, parameters);

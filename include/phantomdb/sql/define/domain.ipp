@@ -66,14 +66,15 @@ void set_condition(session_core& session, schema::check_descriptor& check, sql_t
                     "missing FROM-clause entry for table \"" + std::string(names[names.size() - 2]) + "\"")
             .at(character_position(text, ast(&fields).location()));
     });
+    std::string const settled =
+        settled_expression(session, "SELECT (", written, over_value(format_type(session.names(), type)));
     try {
-        check.code = code_over_value(session, written, type);
+        check.code = code_over_value(session, settled, type);
     } catch (error& wrong) {
         wrong.position = 0;
         throw;
     }
-    std::string const behind = over_value(format_type(session.names(), type));
-    check.expression = with_column_written(settled_expression(session, "SELECT (", written, behind), "value", "VALUE");
+    check.expression = with_column_written(settled, "value", "VALUE");
 }
 
 /// Throws unless the default is a value of the domain's type.

@@ -1,4 +1,5 @@
 #include <phantomdb/database/catalog/catalog_text.hpp>
+#include <phantomdb/database/catalog/operator_text.hpp>
 #include <phantomdb/database/catalog/quoting.hpp>
 #include <phantomdb/schema/access_methods.hpp>
 #include <phantomdb/schema/materialized.hpp>
@@ -67,6 +68,8 @@ std::string dropping::description(dropped_object const& object) const {
         case object_kind::index: return "index " + shown(now.table(object.id)->schema, object.name);
         case object_kind::collation: return "collation " + shown(object.id, object.name);
         case object_kind::routine: return routine_description(session_, object.id);
+        case object_kind::operator_:
+            return "operator " + operator_signature(names, *now.get<schema::operator_descriptor>(object.id));
         case object_kind::trigger: return "trigger " + object.name + " on table " + table_name(object.id);
         case object_kind::check:
         case object_kind::foreign_key: return "constraint " + object.name + " on table " + table_name(object.id);
@@ -151,7 +154,8 @@ std::vector<dropped_object> dropping::users_of(object_parts const& parts, droppe
             });
             return keys;
         }
-        case object_kind::routine: {
+        case object_kind::routine:
+        case object_kind::operator_: {
             auto const callers = callers_of(session_, object.id);
             return parts.users({object.id}, [&](object_part const& part) { return callers.contains(part.self); });
         }

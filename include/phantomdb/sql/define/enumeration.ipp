@@ -67,6 +67,7 @@ void rename_in_texts(session_core& session, schema::type_descriptor const& next)
         bind_context context = session.binding();
         context.names.catalog = &before;
         context.names.role = 0;  // whoever asks, definitions may name what they name
+        context.is_definition = true;
         bound_statement bound;
         try {
             bound = sql::bind(script.statements().front().node, text, context);

@@ -178,11 +178,14 @@ std::string settled_expression(session_core& session, std::string_view before, s
     bind_context context = session.binding();
     context.names.catalog = &session.edit().now();
     text_edits edits;
+    bound_statement bound;
     try {
-        settle_constants(sql::bind(query, text, context), text, edits);
+        bound = sql::bind(query, text, context);
+        settle_constants(bound, text, edits);
     } catch (error const&) {
         return expression;  // whoever binds it next says what is wrong
     }
+    settle_operators(bound, text, edits);
     settle_sequences(session, query, text, edits);
     settle_types(session, query, text, edits);
     walk(query, [&](std::string_view kind, boost::json::value const& fields) {

@@ -72,6 +72,7 @@ void fill_materialized(session_core& session, schema::table_descriptor const& ta
     source.is_definition = true;
     bind_context context = session.binding();
     context.names.role = 0;
+    context.is_definition = true;
     if (sql::bind(source.node(), source.text(), context).columns.size() != table.columns.size()) {
         throw error(errc::feature_not_supported,
                     "the query of materialized view \"" + table.name + "\" no longer returns its columns")

@@ -34,6 +34,7 @@ enum class object_kind : char {
     schema = static_cast<char>(schema::record_kind::schema),
     type = static_cast<char>(schema::record_kind::type),
     routine = static_cast<char>(schema::record_kind::routine),
+    operator_ = static_cast<char>(schema::record_kind::operator_),
 };
 
 /// An object or a part of one. A part has the `id` of the object that keeps it, and its own `name`; a statistics object its own id as name.
@@ -76,6 +77,7 @@ private:
     void add_parts(schema::schema_descriptor const& home);
     void add_parts(schema::database_descriptor const& database);
     void add_parts(schema::routine_descriptor const& routine);
+    void add_parts(schema::operator_descriptor const& entry);
     void add(object_part part);
 
     std::vector<object_part> parts_;

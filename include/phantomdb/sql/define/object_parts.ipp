@@ -108,7 +108,7 @@ void object_parts::add_parts(schema::sequence_descriptor const& sequence) {
 void object_parts::add_parts(schema::type_descriptor const& type) {
     dropped_object const self{object_kind::type, type.id, {}};
     add({self, {type.schema}});
-    if (type.range) add({self, {type.range->partner_of(type.id)}});
+    if (type.range) add({self, {type.range->partner_of(type.id), facts(type.range->subtype).oid}});
     if (type.attributes) {
         for (auto const& attribute : *type.attributes) {
             if (!attribute.dropped) add({{object_kind::attribute, type.id, attribute.name}, uses_of_column(attribute)});
@@ -138,6 +138,12 @@ void object_parts::add_parts(schema::routine_descriptor const& routine) {
     add({self, {routine.result.oid()}});  // that of an extension is no object of the catalog
     for (auto const& parameter : routine.parameters)
         add({self, {parameter.declared.oid()}, parameter.default_expression});
+}
+
+void object_parts::add_parts(schema::operator_descriptor const& entry) {
+    std::set<schema::object_id> uses = schema::uses_of(entry);
+    for (auto const& operand : entry.operands) uses.insert(operand.oid());
+    add({{object_kind::operator_, entry.id, {}}, std::move(uses)});
 }
 
 std::vector<dropped_object> object_parts::users(std::vector<schema::object_id> const& ids,

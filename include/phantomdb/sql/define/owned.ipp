@@ -1,4 +1,5 @@
 #include <phantomdb/database/catalog/object_rights.hpp>
+#include <phantomdb/database/catalog/operator_text.hpp>
 #include <phantomdb/database/catalog/role_rights.hpp>
 #include <phantomdb/sql/define/ddl.hpp>
 #include <phantomdb/sql/define/drop.hpp>
@@ -76,6 +77,8 @@ private:
     std::string shown_name(schema::catalog const& now, guarded_object const& object) const {
         if (object.schema == 0) return object.name;
         if (auto const type = now.type(object.id)) return sql::shown_name(session_.names(), *type);
+        if (auto const entry = now.get<schema::operator_descriptor>(object.id))
+            return operator_signature(session_.names(), *entry);
         auto const path = session_.names().search_path;
         bool const is_visible = std::ranges::find(path, object.schema) != path.end();
         return is_visible ? object.name : now.schema(object.schema)->name + "." + object.name;

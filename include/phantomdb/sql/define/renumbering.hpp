@@ -150,6 +150,11 @@ private:
         apply(routine.id, routine.schema, routine.parameters, routine.result, routine.aggregate.transition.routine,
               routine.aggregate.finish.routine, routine.aggregate.state);
     }
+    void change(schema::operator_descriptor& entry) const {
+        apply(entry.id, entry.schema, entry.operands, entry.result, entry.function.id, entry.commutator.id,
+              entry.negator.id);
+    }
+    void change(schema::stray_comment& comment) const { apply(comment.address.object); }
 
     std::unordered_map<schema::object_id, schema::object_id> ids_;
 };

@@ -82,6 +82,7 @@ std::string create_view(session_core& session, prepared_statement const& prepare
     bool const recursive = is_recursive(text, prepared.parsed->begin);
     settle_names(bound, text, edits);
     settle_constants(bound, text, edits);
+    settle_operators(bound, text, edits);
     settle_sequences(session, node["query"], text, edits);
     settle_types(session, node["query"], text, edits);
     view.query = edits.apply(text, begin, prepared.parsed->end);
@@ -199,6 +200,7 @@ std::vector<mention> mentions_of(session_core& session, parsed_script const& scr
                                  std::vector<noted_name>& noted) {
     bind_context context = session.binding();
     context.names.role = 0;  // whoever asks, views may read what they read
+    context.is_definition = true;
     std::vector<new_name> const wanted{relation};
     context.new_names = &wanted;
     ast const query = script.statements().front().node;
@@ -300,6 +302,7 @@ renamed_views rename_in_views(session_core& session, std::vector<new_name> const
         } else {
             bind_context context = session.binding();
             context.names.role = 0;  // whoever asks, views may read what they read
+            context.is_definition = true;
             context.new_names = &names;
             text_edits edits;
             rename_in_text(sql::bind(query, script.text(), context), query, script.text(), edits);
@@ -352,6 +355,7 @@ namespace {
 bool is_as_before(session_core& session, schema::view_descriptor const& view) {
     bind_context context = session.binding();
     context.names.role = 0;  // whoever asks, views may read what they read
+    context.is_definition = true;
     try {
         parsed_script const script = parse(view.query);
         auto const columns = columns_of(sql::bind(script.statements().front().node, script.text(), context));

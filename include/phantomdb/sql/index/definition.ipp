@@ -75,6 +75,7 @@ private:
         bind_context context = session_.binding();
         context.names.catalog = &session_.edit().now();
         context.names.role = 0;
+        context.is_definition = true;
         parsed_script const script = parse(text);
         return sql::bind(script.statements().front().node, {}, context);
     }

@@ -124,23 +124,14 @@ void move_routine(session_core& session, schema::routine_descriptor& entry, std:
     rename_in_callers(session, entry.id, quote_name(home) + "." + quote_name(name));
 }
 
-void give_routine(session_core& session, schema::routine_descriptor const& entry, schema::object_id owner) {
-    schema::catalog const& now = session.edit().now();
-    guarded_object const object = guarded_object_of(now, entry);
-    if (object.owner == owner) return;
-    if (!session.is_superuser()) {
-        require_membership(session, owner);
-        require_any_right(now, owner, guarded_object_of(now, *now.schema(entry.schema)), schema::rights::create);
-    }
-    give_to(session, object, owner);
-}
-
 void alter_routine(session_core& session, ast node, std::string_view type, std::string_view text) {
     schema::routine_descriptor entry =
         *named_routine(session, node[node.is("AlterFunctionStmt") ? "func" : "object"], type);
     require_routine_owner(session, entry);
     std::string const home = session.edit().now().schema(entry.schema)->name;
-    if (node.is("AlterOwnerStmt")) return give_routine(session, entry, role_of(session, node["newowner"])->id);
+    if (node.is("AlterOwnerStmt"))
+        return give_if_allowed(session, guarded_object_of(session.edit().now(), entry),
+                               role_of(session, node["newowner"])->id);
     if (node.is("AlterFunctionStmt") && entry.is_aggregate()) throw not_for_aggregate(entry);
     if (node.is("AlterFunctionStmt")) apply_routine_options(session, entry, node.list("actions"), text);
     else if (node.is("CommentStmt")) entry.comment = node.text("comment");
@@ -161,6 +152,16 @@ void require_routine_owner(session_core& session, schema::routine_descriptor con
     schema::catalog const& now = session.edit().now();
     if (!owns(now, session.role, guarded_object_of(now, entry)))
         throw error(errc::insufficient_privilege, "must be owner of " + entry.word() + " " + entry.name);
+}
+
+void give_if_allowed(session_core& session, guarded_object const& object, schema::object_id owner) {
+    if (object.owner == owner) return;
+    schema::catalog const& now = session.edit().now();
+    if (!session.is_superuser()) {
+        require_membership(session, owner);
+        require_any_right(now, owner, guarded_object_of(now, *now.schema(object.schema)), schema::rights::create);
+    }
+    give_to(session, object, owner);
 }
 
 std::vector<guarded_object> granted_routines(session_core& session, ast grant) {

@@ -1,4 +1,4 @@
-/// @file Defines the statements that make, change and drop routines and triggers, and what other definitions owe them.
+/// @file Defines the statements that make, change and drop routines, operators and triggers, and what other definitions owe them.
 #pragma once
 
 #include <phantomdb/sql/define/ddl.hpp>
@@ -34,6 +34,13 @@ void require_routine_owner(session_core& session, schema::routine_descriptor con
 bool is_routine_type(std::string_view object_type);
 /// The routines that a GRANT or REVOKE names, each once.
 std::vector<guarded_object> granted_routines(session_core& session, ast grant);
+/// ALTER … OWNER TO of what the session's role owns. 42501 unless it belongs to `owner`, who may create in the object's schema.
+void give_if_allowed(session_core& session, guarded_object const& object, schema::object_id owner);
+
+// --- operators (define_operator.ipp)
+
+/// Runs a statement about an operator and gives its tag; nothing for any other statement.
+std::optional<std::string> define_operator(session_core& session, ast node, std::string_view text);
 
 // --- triggers (define_trigger.ipp)
 
@@ -52,16 +59,18 @@ void refuse_triggers_on_column(schema::table_descriptor const& table, std::strin
 
 /// "function f(integer)".
 std::string routine_description(session_core& session, schema::object_id routine);
-/// The definitions whose stored SQL calls a routine.
-std::set<dropped_object> callers_of(session_core& session, schema::object_id routine);
-/// Each definition of the database that calls a routine, with that routine; for pg_depend.
+/// The definitions whose stored SQL calls a routine or uses an operator.
+std::set<dropped_object> callers_of(session_core& session, schema::object_id id);
+/// Each definition of the database that calls a routine or uses an operator, with the id of that; for pg_depend.
 std::vector<std::pair<dropped_object, schema::object_id>> stored_calls(session_core& session);
 /// Before a routine gets another name: writes `to`, which has its schema, into the definitions that call it.
 void rename_in_callers(session_core& session, schema::object_id id, std::string const& to);
+/// Before an operator moves to the schema `home`: writes that into the definitions that use it.
+void move_in_operator_users(session_core& session, schema::object_id id, std::string const& home);
 /// When an attribute, or a column of a row type, has got another name: writes that into the definitions that say `(value).from`.
 void rename_field_in_texts(session_core& session, schema::object_id type, std::string const& from,
                            std::string const& to);
-/// When a schema of this database gets another name: writes that into the definitions that call its routines.
+/// When a schema of this database gets another name: writes that into the definitions that use its routines and operators.
 void rename_schema_in_callers(session_core& session, std::string const& from, std::string const& to);
 
 }  // namespace phantomdb::sql::ddl

@@ -68,7 +68,9 @@ std::string trigger_condition(session_core& session, schema::table_descriptor co
     std::string const before = "SELECT WHERE (", query = before + condition + "\n)";
     parsed_script const script = parse(query);
     text_edits edits;
-    settle_constants(bind_over_trigger_rows(session, script, table.id), query, edits);
+    bound_statement const bound = bind_over_trigger_rows(session, script, table.id);
+    settle_constants(bound, query, edits);
+    settle_operators(bound, query, edits);
     settle_types(session, script.statements().front().node, query, edits);
     return edits.apply(query, before.size(), before.size() + condition.size());
 }

@@ -1,6 +1,7 @@
-/// @file Implements what depends on routines. Stored SQL names them with their schemas; which overload it means is found by binding it.
+/// @file Implements what depends on routines and operators. Stored SQL names them with their schemas; which overload it means is found by binding it.
 #pragma once
 
+#include <phantomdb/database/catalog/operator_text.hpp>
 #include <phantomdb/database/catalog/quoting.hpp>
 #include <phantomdb/database/catalog/routine_text.hpp>
 #include <phantomdb/database/catalog/token_reader.hpp>
@@ -109,17 +110,21 @@ std::vector<std::size_t> places_of_calls(parsed_script const& query, std::string
     return places;
 }
 
+bound_statement bind_calling_text(session_core& session, calling_text const& piece, parsed_script const& query) {
+    if (piece.owner.kind == object_kind::trigger) return bind_over_trigger_rows(session, query, piece.owner.id);
+    bind_context context = session.binding();
+    context.names.role = 0;
+    context.is_definition = true;
+    return sql::bind(query.statements().front().node, query.text(), context);
+}
+
 std::vector<std::size_t> places_of_calls(session_core& session, calling_text const& piece,
                                          schema::routine_descriptor const& entry) {
     parsed_script const query = parse(piece.query());
     auto places = places_of_calls(query, session.names().catalog->schema(entry.schema)->name, entry.name);
     if (places.empty()) return places;
-    bind_context context = session.binding();
-    context.names.role = 0;
     try {
-        bound_statement const bound = piece.owner.kind == object_kind::trigger
-                                          ? bind_over_trigger_rows(session, query, piece.owner.id)
-                                          : sql::bind(query.statements().front().node, query.text(), context);
+        bound_statement const bound = bind_calling_text(session, piece, query);
         for (bound_call const& call : bound.calls) {
             if (call.routine != entry.id) std::erase(places, static_cast<std::size_t>(call.location));
         }
@@ -128,6 +133,36 @@ std::vector<std::size_t> places_of_calls(session_core& session, calling_text con
         if (wrong.code == errc::ambiguous_function) places.clear();
     }
     return places;
+}
+
+/// Where the text itself, without `before`, uses an operator.
+std::vector<qualified_operator> places_of_operator(session_core& session, calling_text const& piece,
+                                                   schema::operator_descriptor const& entry) {
+    auto places = qualified_operators(piece.text);
+    std::string const& home = session.catalog().schema(entry.schema)->name;
+    std::erase_if(places, [&](qualified_operator const& one) {
+        return (one.symbol == "!=" ? "<>" : one.symbol) != entry.name || !one.is_in(home);
+    });
+    if (places.empty()) return places;
+    try {
+        bound_statement const bound = bind_calling_text(session, piece, parse(piece.query()));
+        std::erase_if(places, [&](qualified_operator const& one) {
+            return std::ranges::none_of(bound.operators, [&](bound_operator const& used) {
+                return used.id == entry.id &&
+                       used.location == static_cast<std::int64_t>(piece.before.size() + one.begin);
+            });
+        });
+    } catch (error const& wrong) {
+        if (wrong.code == errc::ambiguous_function) places.clear();  // as for calls
+    }
+    return places;
+}
+
+void rewrite_operators(calling_text const& piece, std::vector<qualified_operator> const& places,
+                       std::string const& home) {
+    text_edits edits;
+    for (qualified_operator const& one : places) edits.replace(one.schema_begin, one.schema.size(), quote_name(home));
+    piece.text = edits.apply(piece.text, 0, piece.text.size());
 }
 
 /// Replaces the names of calls; with `schema_only` all but their last parts.
@@ -152,6 +187,7 @@ bool misses_field_of(session_core& session, calling_text const& piece, parsed_sc
                      schema::object_id type) {
     bind_context context = session.binding();
     context.names.role = 0;
+    context.is_definition = true;
     try {
         if (piece.owner.kind == object_kind::trigger) bind_over_trigger_rows(session, trial, piece.owner.id);
         else sql::bind(trial.statements().front().node, trial.text(), context);
@@ -218,9 +254,14 @@ std::set<dropped_object> callers_of(session_core& session, schema::object_id id)
     schema::catalog const& now = session.edit().now();
     std::set<dropped_object> callers;
     auto const called = now.get<schema::routine_descriptor>(id);
-    if (now.schema(called->schema)->database != session.database) return callers;  // its whole database goes
+    auto const used = now.get<schema::operator_descriptor>(id);
+    if (now.schema(called ? called->schema : used->schema)->database != session.database)
+        return callers;  // its whole database goes
     each_calling_text(session, [&](calling_text const& piece) {
-        if (!piece.is_copy && !places_of_calls(session, piece, *called).empty()) callers.insert(piece.owner);
+        if (piece.is_copy) return;
+        if (called ? !places_of_calls(session, piece, *called).empty()
+                   : !places_of_operator(session, piece, *used).empty())
+            callers.insert(piece.owner);
     });
     return callers;
 }
@@ -228,8 +269,15 @@ std::set<dropped_object> callers_of(session_core& session, schema::object_id id)
 std::vector<std::pair<dropped_object, schema::object_id>> stored_calls(session_core& session) {
     std::vector<std::pair<dropped_object, schema::object_id>> calls;
     auto const& all = session.catalog().all<schema::routine_descriptor>();
-    if (all.begin() == all.end()) return calls;
+    auto const& operators = session.catalog().all<schema::operator_descriptor>();
+    if (all.begin() == all.end() && operators.begin() == operators.end()) return calls;
     each_calling_text(session, [&](calling_text const& piece) {
+        for (auto const& [id, entry] : operators) {
+            if (piece.is_copy) continue;
+            if (session.catalog().schema(entry->schema)->database == session.database &&
+                !places_of_operator(session, piece, *entry).empty())
+                calls.emplace_back(piece.owner, id);
+        }
         std::string const text = pl::in_capitals(piece.text);
         for (auto const& [id, entry] : all) {
             if (piece.is_copy || text.find(pl::in_capitals(entry->name)) == text.npos) continue;
@@ -248,9 +296,19 @@ void rename_in_callers(session_core& session, schema::object_id id, std::string 
     });
 }
 
+void move_in_operator_users(session_core& session, schema::object_id id, std::string const& home) {
+    auto const used = session.edit().now().get<schema::operator_descriptor>(id);
+    each_calling_text(session, [&](calling_text const& piece) {
+        rewrite_operators(piece, places_of_operator(session, piece, *used), home);
+    });
+}
+
 void rename_schema_in_callers(session_core& session, std::string const& from, std::string const& to) {
     each_calling_text(session, [&](calling_text const& piece) {
         rewrite_calls(piece, places_of_calls(parse(piece.query()), from, {}), quote_name(to) + ".", true);
+        auto places = qualified_operators(piece.text);
+        std::erase_if(places, [&](qualified_operator const& one) { return !one.is_in(from); });
+        rewrite_operators(piece, places, to);
     });
 }
 

@@ -97,7 +97,8 @@ inline void add_routine_dependencies(system_rows& rows) {
         using kind = ddl::object_kind;
         ddl::dropped_object const& user = call.first;
         auto const add = [&](schema::object_id system_table, schema::object_id id) {
-            rows.add(system_table, id, 0, pg_proc_id, call.second, 0, "n");
+            bool const is_operator = rows.catalog.get<schema::operator_descriptor>(call.second) != nullptr;
+            rows.add(system_table, id, 0, is_operator ? schema::pg_operator_id : pg_proc_id, call.second, 0, "n");
         };
         switch (user.kind) {
             case kind::view: add(pg_rewrite_id, rule_id_of(*rows.catalog.view(user.id))); break;

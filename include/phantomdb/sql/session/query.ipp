@@ -1,5 +1,6 @@
 #include <phantomdb/database/catalog/index_text.hpp>
 #include <phantomdb/exec/vector/executable.hpp>
+#include <phantomdb/sql/define/descriptions.hpp>
 #include <phantomdb/sql/documents/shapes.hpp>
 #include <phantomdb/sql/parse/source_text.hpp>
 #include <phantomdb/sql/parse/types.hpp>
@@ -235,6 +236,10 @@ std::string run_compiled(session_core& session, prepared_statement const& prepar
             " in a read-only transaction");
     }
     require_rights(session, *query);
+    if (query->bound.changes_descriptions) {
+        return ddl::change_descriptions(
+            session, query->bound, [&](row_forwarder& rows) { run_once(session, *query, parameters, rows, counters); });
+    }
     if (query->bound.read_only) {
         row_forwarder rows(sink, query->bound.columns, session.spare_block);
         try {

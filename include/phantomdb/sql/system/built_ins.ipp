@@ -4,6 +4,7 @@
 #include <phantomdb/database/catalog/extension_list.hpp>
 #include <phantomdb/sql/monitor/activity.hpp>
 #include <phantomdb/sql/system/information_sources.hpp>
+#include <phantomdb/sql/system/operators.hpp>
 #include <phantomdb/sql/system/rows.hpp>
 #include <phantomdb/value/castable.hpp>
 
@@ -31,7 +32,7 @@ void fill_available_extensions(system_rows& rows) {
     }
 }
 
-void fill_built_in_operators(system_rows& rows) {
+void fill_operators(system_rows& rows) {
     for (std::size_t i = 0; i < function_table.size(); ++i) {
         function_signature const& f = function_table[i];
         if (!f.is_operator()) continue;
@@ -40,6 +41,7 @@ void fill_built_in_operators(system_rows& rows) {
                  is_binary ? "b" : "l", false, f.name == "=", is_binary ? oid_of_declared(f.arguments[0]) : 0,
                  oid_of_declared(f.arguments[is_binary ? 1 : 0]), oid_of_declared(f.result), 0, 0, 0, 0, 0);
     }
+    add_operator_rows(rows);
 }
 
 /// As in PostgreSQL, without the casts to and from text that every type has.

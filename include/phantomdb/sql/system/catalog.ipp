@@ -1,6 +1,6 @@
+#include <phantomdb/database/catalog/comment_places.hpp>
 #include <phantomdb/database/catalog/extension_list.hpp>
 #include <phantomdb/database/catalog/extension_types.hpp>
-#include <phantomdb/database/catalog/part_comments.hpp>
 #include <phantomdb/database/catalog/role_rights.hpp>
 #include <phantomdb/database/catalog/system_view.hpp>
 #include <phantomdb/database/catalog/value_functions.hpp>
@@ -12,6 +12,7 @@
 #include <phantomdb/sql/system/composite_types.hpp>
 #include <phantomdb/sql/system/dependencies.hpp>
 #include <phantomdb/sql/system/indexes.hpp>
+#include <phantomdb/sql/system/operators.hpp>
 #include <phantomdb/sql/system/packed_types.hpp>
 #include <phantomdb/sql/system/planner_statistics.hpp>
 #include <phantomdb/sql/system/rows.hpp>
@@ -289,6 +290,7 @@ void fill_attrdef(system_rows& rows) {
 void fill_depend(system_rows& rows) {
     dependency_rows(rows).add_all();
     add_routine_dependencies(rows);
+    add_operator_dependencies(rows);
 }
 
 void fill_rewrite(system_rows& rows) {
@@ -301,29 +303,10 @@ void fill_rewrite(system_rows& rows) {
 }
 
 void fill_description(system_rows& rows) {
-    constexpr schema::object_id pg_statistic_ext_id = 3381;
-    auto add = [&](schema::object_id id, schema::object_id of, std::size_t part, std::string_view comment) {
-        if (!comment.empty()) rows.add(id, of, part, comment);
-    };
-    each_part_comment(rows.catalog, rows.session.database,
-                      [&](auto id, auto of, std::string const& comment) { add(id, of, 0, comment); });
-    schema::each_head(rows.catalog, [&](schema::object_head const& head) {
-        if (rows.is_here(head.kind == schema::record_kind::schema ? head.id : head.schema))
-            add(head.id, head.terms.system_table, 0, head.comment);
-    });
-    rows.each_table([&](schema::table_descriptor const& table) {
-        for (auto const& object : table.statistics) add(object.id, pg_statistic_ext_id, 0, object.comment);
-        for (auto const& trigger : table.triggers) add(trigger.id, pg_trigger_id, 0, trigger.comment);
-        for (std::size_t i = 0; i < table.columns.size(); ++i)
-            add(table.id, pg_class_id, i + 1, table.columns[i].comment);
-        for (auto const& index : table.indexes) {
-            add(index.constraint ? derived_id(table.id, index.name) : index.id,
-                index.constraint ? pg_constraint_id : pg_class_id, 0, index.comment);
-        }
-    });
-    rows.each_view([&](schema::view_descriptor const& view) {
-        for (std::size_t i = 0; i < view.columns.size(); ++i) add(view.id, pg_class_id, i + 1, view.columns[i].comment);
-    });
+    each_description(rows.catalog, rows.session.database,
+                     [&](schema::comment_address const& address, std::string const& comment) {
+                         rows.add(address.object, address.system_table, address.column, comment);
+                     });
 }
 
 void fill_shdescription(system_rows& rows) {

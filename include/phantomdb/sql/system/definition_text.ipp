@@ -111,6 +111,7 @@ std::string shown_view_query(session_core const& session, schema::view_descripto
     parsed_script const script = parse(stored);
     bind_context context = session.binding();
     context.names.role = 0;
+    context.is_definition = true;
     context.names.warn = nullptr;
     std::string const query =
         with_operator_schemas(context, "", with_extension_schemas(session.names(), script, 0), "");

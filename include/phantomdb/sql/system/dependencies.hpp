@@ -226,6 +226,7 @@ private:
         address const place{schema::pg_type_id, type.id};
         if (type.range && type.range->is_multirange)
             add(place, {schema::pg_type_id, type.range->partner_of(type.id)}, internal);
+        if (type.range && !type.range->is_multirange) add_type_use(place, {type.range->subtype}, 0);
         if (type.attributes) {
             add(relation_at(schema::relation_of_type(type.id)), place, internal);
             add_columns(schema::relation_of_type(type.id), *type.attributes);

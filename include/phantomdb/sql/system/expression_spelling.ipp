@@ -8,6 +8,7 @@
 #include <phantomdb/base/cancellation.hpp>
 #include <phantomdb/database/catalog/extension_list.hpp>
 #include <phantomdb/database/catalog/index_text.hpp>
+#include <phantomdb/database/catalog/operator_text.hpp>
 #include <phantomdb/database/catalog/quoting.hpp>
 #include <phantomdb/query/packed_resolution.hpp>
 #include <phantomdb/sql/bind/collations.hpp>
@@ -43,7 +44,7 @@ public:
             if (one.has("name")) give_up();
             pieces.push_back(typed(spell(one["val"]).text));
         }
-        return with_operator_schemas(context_, "SELECT ", listed(pieces), from_);
+        return without_visible_schemas(with_operator_schemas(context_, "SELECT ", listed(pieces), from_));
     }
 
 private:
@@ -320,9 +321,52 @@ private:
         return quantified(symbol, left, typed("ARRAY[" + listed(pieces) + "]"), is_negated);
     }
 
+    /// An operator of the catalog. It keeps its schema until all is spelled: the binder finds it by that alone.
+    piece qualified_operation(ast e) {
+        if (e.text("kind") != "AEXPR_OP") give_up();
+        auto const parts = e.names("name");
+        std::vector<piece> sides;
+        if (e.has("lexpr")) sides.push_back(spell(e["lexpr"]));
+        sides.push_back(spell(e["rexpr"]));
+        auto const text = [&] {
+            return enclosed((sides.size() == 2 ? operand(sides[0]) + " " : "") + "OPERATOR(" +
+                            quote_name(parts[parts.size() - 2]) + "." + std::string(parts.back()) + ") " +
+                            operand(sides.back()));
+        };
+        parsed_script const script = parse("SELECT " + text() + from_);
+        ast const select = script.statements().front().node;
+        auto const used = sql::bind(select, script.text(), context_).operators;
+        if (used.empty() || used.back().location != select.list("targetList").front()["val"].location()) give_up();
+        auto const entry = context_.names.catalog->get<schema::operator_descriptor>(used.back().id);
+        for (std::size_t i = 0; i < sides.size(); ++i) {
+            if (!entry->operands[i].is_generic() && !entry->operands[i].is_row() && entry->operands[i].domain == 0)
+                sides[i] = cast_to(sides[i], entry->operands[i].type);
+        }
+        return typed(text(), shape::operation);
+    }
+
+    /// Drops `OPERATOR(schema.` where the search path finds that very operator. Its operands are in parentheses already.
+    std::string without_visible_schemas(std::string const& text) const {
+        auto const written = qualified_operators(text);
+        if (written.empty()) return text;
+        std::string const before = "SELECT ";
+        parsed_script const script = parse(before + text + from_);
+        auto const used = sql::bind(script.statements().front().node, script.text(), context_).operators;
+        text_edits edits;
+        for (qualified_operator const& one : written) {
+            auto const found = std::ranges::find(used, static_cast<std::int64_t>(before.size() + one.begin),
+                                                 &bound_operator::location);
+            if (found != used.end() &&
+                is_operator_visible(context_.names,
+                                    *context_.names.catalog->get<schema::operator_descriptor>(found->id)))
+                edits.replace(one.begin, one.end - one.begin, found->symbol);
+        }
+        return edits.apply(text, 0, text.size());
+    }
+
     piece written_operator(ast e) {
         std::string_view const kind = e.text("kind");
-        if (e.names("name").size() > 1) give_up();
+        if (e.names("name").size() > 1) return qualified_operation(e);
         std::string const symbol(e.names("name").back());
         if (!e.has("lexpr")) return operation(symbol, {spell(e["rexpr"])});
         piece const left = spell(e["lexpr"]);

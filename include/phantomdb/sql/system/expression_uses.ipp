@@ -82,6 +82,7 @@ view_reads reads_of_view(session_core const& session, schema::view_descriptor co
         bind_context context = session.binding();
         context.names.catalog = &catalog;
         context.names.role = 0;
+        context.is_definition = true;
         context.names.warn = nullptr;
         try {
             return sql::bind(query, script.text(), context);
@@ -106,7 +107,7 @@ view_reads reads_of_view(session_core const& session, schema::view_descriptor co
         if (reads.columns.size() == before) reads.columns.emplace(id, -1);
 
         auto const table = session.catalog().table(id);
-        if (!bound || !has_groups || !table || !table->primary_key()) continue;
+        if (!bound || !has_groups || !table || !table->primary_constraint()) continue;
         schema::table_descriptor keyless = *table;
         keyless.indexes.clear();
         schema::catalog_edit trial(session.catalog());

@@ -13,6 +13,7 @@ namespace phantomdb::sql {
 inline void fill_updatable_columns(system_rows& rows) {
     bind_context context = rows.session.binding();
     context.names.role = 0;
+    context.is_definition = true;
     context.names.warn = nullptr;
     auto const binds = [&](std::string const& statement) {
         try {

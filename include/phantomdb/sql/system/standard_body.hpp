@@ -4,6 +4,7 @@
 /// bound at once: it has to name schemas, and to come after what it uses.
 #pragma once
 
+#include <phantomdb/database/catalog/operator_text.hpp>
 #include <phantomdb/database/catalog/routine_text.hpp>
 #include <phantomdb/database/settings.hpp>
 #include <phantomdb/schema/name_parts.hpp>
@@ -43,6 +44,8 @@ public:
             if (kind == "RangeVar" || kind == "relation") note_relation(ast(&fields));
             if (kind == "typeName") note_type(ast(&fields));
             if (kind == "FuncCall") note_call(ast(&fields));
+            if (kind == "A_Expr" || kind == "SubLink")
+                note_operator(ast(&fields), kind == "A_Expr" ? "name" : "operName");
         });
     }
 
@@ -91,6 +94,25 @@ private:
             if (called->id < id_ || (candidates.size() == 1 && called->id != id_))
                 uses_.objects.emplace(schema::pg_proc_id, called->id);
         }
+    }
+
+    void note_operator(ast use, std::string_view field) {
+        if (!use.has(field)) return;
+        ddl::written_name const name = ddl::name_of(use.list(field));
+        auto const candidates = operators_named(creator_, name.schema, name.name);
+        for (auto const& entry : candidates) {
+            // Older by its function: the copy of a database keeps the order of ids within each kind only.
+            if (!entry->is_shell() && entry->function.id < id_)
+                uses_.objects.emplace(schema::pg_operator_id, entry->id);
+        }
+        // Only the types tell whether the symbol of a built-in operator means that one.
+        std::size_t const at = ddl::place_of(use);
+        if (candidates.empty() || !name.schema.empty() || !script_.text().substr(at).starts_with(name.name) ||
+            !query::detail::functions_named(name.name).empty() || !packed_functions_named(name.name).empty())
+            return;
+        auto const home = reader_.catalog->schema(candidates.front()->schema);
+        if (std::ranges::count(reader_.search_path, home->id) == 0)
+            edits_.replace(at, name.name.size(), " OPERATOR(" + quote_name(home->name) + "." + name.name + ") ");
     }
 
     void note_sequence(ast call) {
