@@ -123,8 +123,8 @@ void settle_names(bound_statement const& bound, std::string_view text, text_edit
 void rename_in_text(bound_statement const& bound, ast statement, std::string_view text, text_edits& edits) {
     // Columns that stand in a select list by themselves give it their names.
     std::set<std::int64_t> outputs;
-    walk(statement, [&](std::string_view kind, boost::json::value const& node) {
-        ast const target(&node);
+    walk(statement, [&](std::string_view kind, boost::json::value const& fields) {
+        ast const target(&fields);
         if (kind != "SelectStmt" && kind != "larg" && kind != "rarg") return;  // the latter: sides of UNION and its kin
         for (ast one : target.list("targetList")) {
             if (!one.has("name") && one["val"].is("ColumnRef")) outputs.insert(one["val"].location());
