@@ -7,6 +7,7 @@
 #include <phantomdb/database/catalog/operator_text.hpp>
 #include <phantomdb/database/catalog/routine_text.hpp>
 #include <phantomdb/database/settings.hpp>
+#include <phantomdb/query/function_resolution.hpp>
 #include <phantomdb/schema/name_parts.hpp>
 #include <phantomdb/schema/object_head.hpp>
 #include <phantomdb/sql/bind/settled_text.hpp>
