@@ -210,11 +210,12 @@ private:
     }
 
     void routines(routines_after stage) {
-        if (has_rows(" FROM pg_proc WHERE oid >= 16384")) {
-            if (stage == routines_after::enums) define("\nSET check_function_bodies = off;");
-            section("Routines", "SELECT pg_get_functiondef(x.oid) || ';'" + users_routines(stage) + " ORDER BY x.oid");
-        }
-        if (has_operators()) section("Operators", users_operators(stage));
+        bool const with_operators = has_operators();
+        if (!with_operators && !has_rows(" FROM pg_proc WHERE oid >= 16384")) return;
+        if (stage == routines_after::enums) define("\nSET check_function_bodies = off;");
+        // By age, as an operator needs its function, and a body with RETURN may need an operator.
+        section("Routines", "SELECT pg_get_functiondef(x.oid) || ';', x.oid, 1" + users_routines(stage) +
+                                (with_operators ? " UNION ALL " + users_operators(stage) : "") + " ORDER BY 2, 3");
     }
 
     void constraints(std::string_view name, std::string const& type) {

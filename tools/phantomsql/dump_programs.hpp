@@ -71,6 +71,7 @@ inline std::string users_aggregates() {
 }
 
 /// Those whose functions are made at this stage; those of built-in functions come first. Shells come with whoever names them.
+/// Two more columns sort them among the routines.
 inline std::string users_operators(routines_after stage) {
     return R"(SELECT format('CREATE OPERATOR %I.%s (%s);', nspname, oprname, concat_ws(', ', 'FUNCTION = ' || oprcode::text,
         'LEFTARG = ' || format_type(nullif(oprleft, 0), NULL), 'RIGHTARG = ' || format_type(oprright, NULL),
@@ -78,11 +79,11 @@ inline std::string users_operators(routines_after stage) {
         (SELECT format('NEGATOR = OPERATOR(%s.%s)', o.oprnamespace::regnamespace, o.oprname) FROM pg_operator o WHERE o.oid = x.oprnegate),
         'RESTRICT = ' || nullif(oprrest::text, '-'), 'JOIN = ' || nullif(oprjoin::text, '-'),
         CASE WHEN oprcanhash THEN 'HASHES' END, CASE WHEN oprcanmerge THEN 'MERGES' END)) ||
-        coalesce(' COMMENT ON OPERATOR ' || x.oid::regoperator::text || ' IS ' || quote_literal(obj_description(x.oid, 'pg_operator')) || ';', '')
+        coalesce(' COMMENT ON OPERATOR ' || x.oid::regoperator::text || ' IS ' || quote_literal(obj_description(x.oid, 'pg_operator')) || ';', ''),
+        greatest(x.oid, oprcode::oid), 2
         FROM pg_operator x JOIN pg_namespace n ON n.oid = oprnamespace WHERE)" +
            made_by_user("pg_operator") + "AND (oprcode::oid IN (SELECT x.oid" + users_routines(stage) + ")" +
-           (stage == routines_after::enums ? " OR oprcode::oid <> 0 AND oprcode::oid < 16384" : "") +
-           ") ORDER BY x.oid";
+           (stage == routines_after::enums ? " OR oprcode::oid <> 0 AND oprcode::oid < 16384" : "") + ")";
 }
 
 inline std::string users_triggers() {
