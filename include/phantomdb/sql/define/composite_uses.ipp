@@ -206,6 +206,7 @@ void check_uses_of_fields(session_core& session, schema::object_id type) {
         bind_context context = session.binding();
         context.names.catalog = &now;
         context.names.role = 0;
+        context.is_definition = true;
         bound_statement bound;
         try {
             bound = sql::bind(script.statements().front().node, user.query, context);
