@@ -1,6 +1,7 @@
 /// @file Defines what database/settings.hpp declares.
 #pragma once
 
+#include <phantomdb/base/float_from_chars.hpp>
 #include <phantomdb/database/setting_table.hpp>
 #include <phantomdb/database/settings.hpp>
 #include <phantomdb/plan/rewrite_names.hpp>
@@ -68,7 +69,7 @@ std::string canonical_integer(setting_definition const& definition, std::string_
     if (begin == std::string_view::npos) throw_invalid(definition, text);
     std::string_view rest = text.substr(begin);
     double number = 0;
-    auto [end, problem] = std::from_chars(rest.data(), rest.data() + rest.size(), number);
+    auto [end, problem] = float_from_chars(rest.data(), rest.data() + rest.size(), number);
     if (problem != std::errc{}) throw_invalid(definition, text);
     rest.remove_prefix(static_cast<std::size_t>(end - rest.data()));
     while (!rest.empty() && rest.front() == ' ') rest.remove_prefix(1);
@@ -213,7 +214,7 @@ std::string canonical(setting_definition const& definition, std::string_view tex
         case setting_kind::integer: return canonical_integer(definition, text);
         case setting_kind::real: {
             double number = 0;
-            auto [end, problem] = std::from_chars(text.data(), text.data() + text.size(), number);
+            auto [end, problem] = float_from_chars(text.data(), text.data() + text.size(), number);
             if (problem != std::errc{}) throw_invalid(definition, text);
             std::string_view unit(end, static_cast<std::size_t>(text.data() + text.size() - end));
             while (unit.starts_with(' ')) unit.remove_prefix(1);

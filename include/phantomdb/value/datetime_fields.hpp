@@ -1,6 +1,7 @@
 /// @file Defines how the text of a date, time or timestamp falls into fields and what each field means.
 #pragma once
 
+#include <phantomdb/base/float_from_chars.hpp>
 #include <phantomdb/value/datetime_words.hpp>
 #include <phantomdb/value/format_settings.hpp>
 
@@ -38,7 +39,7 @@ struct datetime_token {
 /// `.fff` as microseconds, rounded.
 inline std::int64_t read_fraction(std::string_view text) {
     double fraction = 0;
-    if (text.size() > 1) std::from_chars(text.data(), text.data() + text.size(), fraction);
+    if (text.size() > 1) float_from_chars(text.data(), text.data() + text.size(), fraction);
     return std::llrint(fraction * 1'000'000);
 }
 
@@ -302,7 +303,7 @@ private:
             if (before_point < text.size()) {
                 have(time);
                 double part = 0;
-                std::from_chars(text.data() + before_point, text.data() + text.size(), part);
+                float_from_chars(text.data() + before_point, text.data() + text.size(), part);
                 fields_.time = static_cast<std::int64_t>(part * static_cast<double>(microseconds_per_day));
             }
             return;

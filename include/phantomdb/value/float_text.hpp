@@ -2,6 +2,7 @@
 #pragma once
 
 #include <phantomdb/base/error.hpp>
+#include <phantomdb/base/float_from_chars.hpp>
 #include <phantomdb/value/numeric_text.hpp>
 
 #include <charconv>
@@ -110,7 +111,7 @@ Float read_float(std::string_view text, std::string_view type) {
     auto digits = trimmed;
     if (digits.starts_with('+') && !digits.starts_with("+-")) digits.remove_prefix(1);
     Float value = 0;
-    auto [end, fault] = std::from_chars(digits.data(), digits.data() + digits.size(), value);
+    auto [end, fault] = float_from_chars(digits.data(), digits.data() + digits.size(), value);
     if (fault == std::errc::result_out_of_range) {
         throw error(errc::numeric_value_out_of_range,
                     "\"" + std::string(trimmed) + "\" is out of range for type " + std::string(type));

@@ -1,6 +1,7 @@
 /// @file Defines how `interval` is printed in PostgreSQL's own style and read in all its styles.
 #pragma once
 
+#include <phantomdb/base/float_from_chars.hpp>
 #include <phantomdb/value/datetime_fields.hpp>
 #include <phantomdb/value/format_settings.hpp>
 #include <phantomdb/value/interval.hpp>
@@ -253,7 +254,7 @@ private:
             std::size_t point = at++;
             while (at < digits.size() && is_digit(digits[at])) ++at;
             if (at - begin == 1) bad_format();
-            if (at - point > 1) std::from_chars(digits.data() + point, digits.data() + at, fraction);
+            if (at - point > 1) float_from_chars(digits.data() + point, digits.data() + at, fraction);
             if (negative) fraction = -fraction;
         } else if (at == begin) {
             bad_format();

@@ -1,6 +1,7 @@
 /// @file Defines how `numeric` is read from and printed as text, and converted from and to floating point.
 #pragma once
 
+#include <phantomdb/base/float_from_chars.hpp>
 #include <phantomdb/value/numeric.hpp>
 
 #include <charconv>
@@ -165,7 +166,7 @@ inline double to_double(numeric n) {
     }
     std::string text = to_text(n);
     double result = abs(n) < 1 ? 0 : n.is_negative() ? -HUGE_VAL : HUGE_VAL;  // stays where no double is near
-    std::from_chars(text.data(), text.data() + text.size(), result);
+    float_from_chars(text.data(), text.data() + text.size(), result);
     return result;
 }
 

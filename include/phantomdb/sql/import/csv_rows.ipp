@@ -7,6 +7,7 @@
 #pragma once
 
 #include <phantomdb/base/error.hpp>
+#include <phantomdb/base/float_from_chars.hpp>
 #include <phantomdb/sql/import/csv_reader.hpp>
 #include <phantomdb/sql/import/value_forms.hpp>
 
@@ -193,7 +194,7 @@ bool adds_up(row_reader rows, file_row const& total, char decimal) {
     auto const number_in = [&](file_field const& field) {
         double value = 0;
         if (auto const number = read_number(without_blanks(field.text), decimal))
-            std::from_chars(number->text.data(), number->text.data() + number->text.size(), value);
+            float_from_chars(number->text.data(), number->text.data() + number->text.size(), value);
         return value;
     };
     std::vector<double> sums(total.fields.size());

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <phantomdb/base/float_from_chars.hpp>
 #include <phantomdb/sql/import/file_text.hpp>
 #include <phantomdb/sql/import/value_forms.hpp>
 
@@ -67,7 +68,9 @@ bool take_whole_part(std::string_view& text, char decimal, std::string& digits) 
 
 template <class Number>
 bool fits_in(std::string_view text, Number& number) {
-    return std::from_chars(text.data(), text.data() + text.size(), number).ec == std::errc();
+    char const* const end = text.data() + text.size();
+    if constexpr (std::is_floating_point_v<Number>) return float_from_chars(text.data(), end, number).ec == std::errc();
+    else return std::from_chars(text.data(), end, number).ec == std::errc();
 }
 
 }  // namespace

@@ -1,6 +1,7 @@
 /// @file Defines the rows of phantom.metrics. Those that begin with pg_ have the names and labels that postgres_exporter gives them.
 #pragma once
 
+#include <phantomdb/base/float_from_chars.hpp>
 #include <phantomdb/exec/table/relation_size.hpp>
 #include <phantomdb/schema/temporary_schema.hpp>
 #include <phantomdb/sql/monitor/view_rows.hpp>
@@ -172,7 +173,7 @@ void add_setting_metrics(metric_families& out, configuration const& settings) {
         if (setting.kind == setting_kind::text || setting.kind == setting_kind::choice) continue;
         std::string const text = settings.value(setting.name);
         double number = text == "on";
-        std::from_chars(text.data(), text.data() + text.size(), number);
+        float_from_chars(text.data(), text.data() + text.size(), number);
         std::string name = "pg_settings_" + std::string(setting.name);
         std::ranges::replace(name, '.', '_');
         if (auto const unit = units.find(setting.unit); unit != units.end()) {

@@ -1,3 +1,4 @@
+#include <phantomdb/base/float_from_chars.hpp>
 #include <phantomdb/database/catalog/object_rights.hpp>
 #include <phantomdb/sql/session/core.hpp>
 #include <phantomdb/sql/statistics/table_statistics.hpp>
@@ -14,7 +15,7 @@ namespace {
 double numeric_setting(session_core const& session, std::string_view name) {
     std::string const text = session.settings.raw(name);
     double number = 0;
-    std::from_chars(text.data(), text.data() + text.size(), number);
+    float_from_chars(text.data(), text.data() + text.size(), number);
     return number;
 }
 
