@@ -2,6 +2,7 @@
 #pragma once
 
 #include <phantomdb/base/array_view.hpp>
+#include <phantomdb/base/per_thread.hpp>
 #include <phantomdb/database/migration.hpp>
 #include <phantomdb/database/schema_binding.hpp>
 #include <phantomdb/database/untyped_database.hpp>
@@ -38,7 +39,7 @@ struct untyped_database::state {
             std::uint64_t database = 0;
             std::shared_ptr<bound_schema const> bound;
         };
-        thread_local seen last;
+        seen& last = per_thread<seen>();
         auto& parts = directory->parts();
         if (parts.group.await_reads) parts.group.await_reads();
         exec::stored_catalog const& stored = *parts.catalog;

@@ -1,6 +1,7 @@
 /// @file Defines what value/packed.hpp declares: the table of the packed types, and the casts between them.
 #pragma once
 
+#include <phantomdb/base/per_thread.hpp>
 #include <phantomdb/value/letter_case.hpp>
 #include <phantomdb/value/packed.hpp>
 #include <phantomdb/value/packed/bits.hpp>
@@ -112,12 +113,12 @@ void append_packed_binary(std::string& out, type_id type, datum value) {
 }
 
 std::string_view packed_key(type_id type, std::string_view value) {
-    thread_local std::string room;
+    auto& room = per_thread<std::string, struct key_room>();
     return packed::key_in(room, type, value);
 }
 
 std::strong_ordering compare_packed(type_id type, std::string_view a, std::string_view b) {
-    thread_local std::string left, right;
+    auto& [left, right] = per_thread<std::pair<std::string, std::string>, struct compared_keys>();
     return packed::key_in(left, type, a).compare(packed::key_in(right, type, b)) <=> 0;
 }
 

@@ -1,6 +1,7 @@
 /// @file Registers the SQL functions over documents: those of docs/documents.md, and the parts that sql/documents/ writes statements of.
 #pragma once
 
+#include <phantomdb/base/per_thread.hpp>
 #include <phantomdb/exec/documents/change.hpp>
 #include <phantomdb/exec/documents/filter.hpp>
 #include <phantomdb/exec/documents/id.hpp>
@@ -25,7 +26,7 @@ std::string_view path_at(call in, std::size_t i) { return check_path(in.bytes(i)
 /// An argument that is mostly the same for all rows is checked once.
 template <void (*Check)(document_view)>
 document_view checked_at(call in, std::size_t i) {
-    thread_local std::string last;
+    auto& last = per_thread<std::string, struct last_checked>();
     if (last != in.bytes(i)) {
         Check(json_at(in, i));
         std::string(in.bytes(i)).swap(last);  // gives back the memory of a large one

@@ -1,6 +1,7 @@
 /// @file Defines what exec/documents/id.hpp declares.
 #pragma once
 
+#include <phantomdb/base/per_thread.hpp>
 #include <phantomdb/exec/documents/id.hpp>
 #include <phantomdb/exec/documents/path.hpp>
 #include <phantomdb/value/uuid.hpp>
@@ -29,7 +30,7 @@ uuid time_ordered_uuid(std::int64_t unix_microseconds, std::uint64_t random) {
 }
 
 std::string new_id() {
-    thread_local std::random_device entropy;
+    auto& entropy = per_thread<std::random_device>();
     auto const now = std::chrono::system_clock::now().time_since_epoch();
     return to_text(time_ordered_uuid(now / std::chrono::microseconds(1), std::uint64_t{entropy()} << 32 | entropy()));
 }

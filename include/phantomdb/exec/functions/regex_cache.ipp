@@ -2,6 +2,7 @@
 #pragma once
 
 #include <phantomdb/base/error.hpp>
+#include <phantomdb/base/per_thread.hpp>
 #include <phantomdb/exec/functions/regex_cache.hpp>
 #include <phantomdb/value/utf8.hpp>
 
@@ -51,7 +52,7 @@ std::shared_ptr<regex::matcher> compile_regex(std::string_view pattern, regex::o
         std::shared_ptr<regex::matcher> compiled;
     };
     static constexpr std::size_t most_entries = 32, most_memory = 16 << 20;
-    thread_local std::vector<entry> recent;  // the last one used in front
+    auto& recent = per_thread<std::vector<entry>>();  // the last one used in front
     auto const found = std::find_if(recent.begin(), recent.end(),
                                     [&](entry const& one) { return one.pattern == pattern && one.with == with; });
     if (found != recent.end()) {

@@ -1,6 +1,7 @@
 /// @file Defines the functions `jsonb_path_…(document, path [, variables [, silent]])` and the operators `@?` and `@@`.
 #pragma once
 
+#include <phantomdb/base/per_thread.hpp>
 #include <phantomdb/exec/packed/json_path_walk.hpp>
 
 namespace phantomdb::packed {
@@ -12,7 +13,7 @@ enum class path_caller : std::uint8_t { operator_, function, zone_function };
 
 /// Each thread remembers the last few, as a statement mostly has the same paths for all rows.
 std::shared_ptr<json_path const> parsed_path(std::string_view text) {
-    thread_local std::vector<std::pair<std::string, std::shared_ptr<json_path const>>> recent;
+    auto& recent = per_thread<std::vector<std::pair<std::string, std::shared_ptr<json_path const>>>>();
     for (auto const& [source, path] : recent) {
         if (source == text) return path;
     }

@@ -1,6 +1,7 @@
 /// @file Defines how characters are divided into letters.
 #pragma once
 
+#include <phantomdb/base/per_thread.hpp>
 #include <phantomdb/exec/regex/alphabet.hpp>
 
 #include <algorithm>
@@ -59,7 +60,7 @@ zones::ranges beyond_ascii(character_set const& set) {
 /// The zones of some sets; each thread remembers the last few it made.
 std::shared_ptr<zones const> zones_of(std::vector<zones::ranges> sets) {
     constexpr std::size_t most = 8;
-    thread_local std::vector<std::shared_ptr<zones const>> recent;
+    auto& recent = per_thread<std::vector<std::shared_ptr<zones const>>>();
     auto const found = std::find_if(recent.begin(), recent.end(), [&](auto const& one) { return one->sets() == sets; });
     if (found != recent.end()) {
         std::rotate(recent.begin(), found, found + 1);

@@ -9,6 +9,8 @@
 /// lock-freedom", 2004.
 #pragma once
 
+#include <phantomdb/base/per_thread.hpp>
+
 #include <atomic>
 #include <cstdint>
 
@@ -63,7 +65,7 @@ private:
     };
 
     static slot& register_thread() {
-        static thread_local owner ends_with_thread;
+        owner& ends_with_thread = per_thread<owner>();
         slot* found = first_.load(std::memory_order_acquire);
         for (; found != nullptr; found = found->next) {
             bool free = false;

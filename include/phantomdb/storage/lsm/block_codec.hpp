@@ -5,6 +5,7 @@
 #pragma once
 
 #include <phantomdb/base/error.hpp>
+#include <phantomdb/base/per_thread.hpp>
 
 #include <cstdint>
 #include <cstring>
@@ -92,7 +93,8 @@ inline bool decompress(std::uint8_t codec, std::string_view stored, char* into, 
             struct free_context {
                 void operator()(ZSTD_DCtx* context) const { ZSTD_freeDCtx(context); }
             };
-            thread_local std::unique_ptr<ZSTD_DCtx, free_context> const context(ZSTD_createDCtx());
+            auto& context = per_thread<std::unique_ptr<ZSTD_DCtx, free_context>>();
+            if (context == nullptr) context.reset(ZSTD_createDCtx());
             if (context == nullptr) throw error(errc::out_of_memory, "out of memory");
             return ZSTD_decompressDCtx(context.get(), into, size, stored.data(), stored.size()) == size;
         }

@@ -1,6 +1,7 @@
 /// @file Defines `run_file`, an open run: index and filter in memory, blocks through the cache.
 #pragma once
 
+#include <phantomdb/base/per_thread.hpp>
 #include <phantomdb/storage/lsm/block_cache.hpp>
 #include <phantomdb/storage/lsm/bloom_filter.hpp>
 #include <phantomdb/storage/lsm/run_format.hpp>
@@ -104,7 +105,8 @@ public:
 
 private:
     block load(std::size_t i) const {
-        thread_local std::string stored;  // so that the memory of one read serves the next
+        auto& stored =
+            per_thread<std::string, struct stored_block>();  // so that the memory of one read serves the next
         stored.resize(index_.offset(i + 1) - index_.offset(i));
         read(index_.offset(i), stored);
         block made = parse(i, stored);
