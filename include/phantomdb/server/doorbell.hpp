@@ -3,8 +3,13 @@
 
 #include <phantomdb/base/error.hpp>
 
+#if defined(__linux__)
 #include <sys/eventfd.h>
+#endif
+#include <fcntl.h>
 #include <unistd.h>
+
+#include <cstdint>
 
 namespace phantomdb::server {
 
@@ -12,24 +17,36 @@ namespace phantomdb::server {
 class doorbell {
 public:
     /// 53000 where the system gives no descriptor.
-    doorbell() : descriptor_(::eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK)) {
+    doorbell() {
+#if defined(__linux__)
+        ends_[0] = ends_[1] = ::eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK);
+#else
+        if (::pipe(ends_) == 0) {
+            for (int const end : ends_) ::fcntl(end, F_SETFD, FD_CLOEXEC), ::fcntl(end, F_SETFL, O_NONBLOCK);
+        }
+#endif
         constexpr sqlstate insufficient_resources{"53000"};
-        if (descriptor_ < 0)
-            throw error(insufficient_resources, "no file descriptor is left to wait for notifications");
+        if (ends_[0] < 0) throw error(insufficient_resources, "no file descriptor is left to wait for notifications");
     }
-    ~doorbell() { ::close(descriptor_); }
+    ~doorbell() {
+        ::close(ends_[0]);
+        if (ends_[1] != ends_[0]) ::close(ends_[1]);
+    }
     doorbell(doorbell const&) = delete;
     doorbell& operator=(doorbell const&) = delete;
 
-    void ring() const noexcept { ::eventfd_write(descriptor_, 1); }
-    void clear() const noexcept {
-        eventfd_t rings = 0;
-        ::eventfd_read(descriptor_, &rings);
+    void ring() const noexcept {
+        std::uint64_t const once = 1;
+        [[maybe_unused]] auto const written = ::write(ends_[1], &once, sizeof once);  // a full pipe is readable already
     }
-    int descriptor() const { return descriptor_; }
+    void clear() const noexcept {
+        std::uint64_t rings[64];  // an eventfd gives their sum in the first
+        while (::read(ends_[0], rings, sizeof rings) == sizeof rings) continue;
+    }
+    int descriptor() const { return ends_[0]; }
 
 private:
-    int descriptor_;
+    int ends_[2] = {-1, -1};  // to read and to write
 };
 
 }  // namespace phantomdb::server

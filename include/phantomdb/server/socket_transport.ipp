@@ -148,7 +148,7 @@ void socket_transport::encrypt_as_client() {
 }
 
 void socket_transport::limit_waiting(std::chrono::milliseconds limit) {
-    timeval const time{limit.count() / 1000, limit.count() % 1000 * 1000};
+    timeval const time{limit.count() / 1000, static_cast<suseconds_t>(limit.count() % 1000 * 1000)};
     ::setsockopt(descriptor_, SOL_SOCKET, SO_RCVTIMEO, &time, sizeof time);
     ::setsockopt(descriptor_, SOL_SOCKET, SO_SNDTIMEO, &time, sizeof time);
 }
