@@ -1,7 +1,7 @@
 #include <phantomdb/phantomdb.hpp>
 
 #include "support/catch.hpp"
-#include "support/process.hpp"
+#include "support/folder.hpp"
 
 #include <set>
 #include <thread>

@@ -3,6 +3,8 @@
 
 #include <phantomdb/phantomdb.hpp>
 
+#include <unistd.h>
+
 #include <atomic>
 #include <filesystem>
 #include <thread>

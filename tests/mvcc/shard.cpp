@@ -2,9 +2,11 @@
 #include <phantomdb/sim/environment.hpp>
 
 #include "support/catch.hpp"
-#include "support/process.hpp"
+#include "support/folder.hpp"
 
+#if !defined(_WIN32)
 #include <sys/wait.h>
+#endif
 #include <unistd.h>
 
 #if defined(__GLIBC__)
@@ -286,6 +288,9 @@ TEST_CASE("a loss of power at any call, checkpoints included, keeps whole commit
 }
 
 TEST_CASE("kill -9 under load: every acknowledged commit is there, none partial") {
+#if defined(_WIN32)
+    PHANTOMDB_SKIP("Windows has no fork; tests/platforms/windows/typed.cpp ends a process in its way");
+#else
     test::temporary_folder const folder;
     std::set<std::uint32_t> acknowledged;
     std::uint32_t base = 0;
@@ -339,6 +344,7 @@ TEST_CASE("kill -9 under load: every acknowledged commit is there, none partial"
         }
     }
     REQUIRE(acknowledged.size() > 50);
+#endif
 }
 
 TEST_CASE("many threads move money: no level loses any") {
@@ -545,8 +551,10 @@ TEST_CASE("a log without room is made shorter by a checkpoint, and the shard tel
     REQUIRE(contents(*db).size() == static_cast<std::size_t>(written));
 }
 
-#if defined(__GLIBC__)
 TEST_CASE("what a large transaction took goes back to the system with a checkpoint") {
+#if !defined(__GLIBC__)
+    PHANTOMDB_SKIP("only the heap of glibc is trimmed");
+#else
     if (::mallinfo2().arena == 0) return;  // a sanitizer has replaced malloc
     auto const resident = [] {
         std::size_t size = 0, pages = 0;
@@ -568,5 +576,5 @@ TEST_CASE("what a large transaction took goes back to the system with a checkpoi
     std::size_t const before = resident();
     db->checkpoint();
     REQUIRE(resident() + (std::size_t{64} << 20) < before);
-}
 #endif
+}

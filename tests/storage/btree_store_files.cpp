@@ -2,10 +2,10 @@
 #include <phantomdb/storage/btree/btree_store.hpp>
 
 #include <phantomdb/codec/crc32c.hpp>
-#include <phantomdb/env/posix.hpp>
+#include <phantomdb/env/native.hpp>
 
 #include "btree_stage.hpp"
-#include "support/process.hpp"
+#include "support/folder.hpp"
 
 #include <map>
 #include <optional>
@@ -92,15 +92,15 @@ TEST_CASE("a store opens as its last checkpoint left it") {
 
 TEST_CASE("a store works on real files") {
     test::temporary_folder const folder;
-    env::posix environment;
+    env::native environment;
     std::string const directory = (folder.path() / "deep/store").string();
     {
-        btree_store<env::posix> s(environment, directory, with_cache(1 << 20));
+        btree_store<env::native> s(environment, directory, with_cache(1 << 20));
         for (lsn_type lsn = 1; lsn <= 20; ++lsn) fill(s, lsn * 1000, lsn * 1000 + 3000, lsn, "x");
         REQUIRE(s.checkpoint() == 20);
         laws::check_sound(s);
     }
-    btree_store<env::posix> s(environment, directory, with_cache(1 << 20));
+    btree_store<env::native> s(environment, directory, with_cache(1 << 20));
     REQUIRE(s.applied() == 20);
     REQUIRE(s.snapshot().size() == 22'000);
     REQUIRE(contents(s).size() == 22'000);

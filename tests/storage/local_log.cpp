@@ -1,9 +1,9 @@
-#include <phantomdb/env/posix.hpp>
+#include <phantomdb/env/native.hpp>
 #include <phantomdb/sim/environment.hpp>
 #include <phantomdb/storage/local_log.hpp>
 
 #include "commit_log_laws.hpp"
-#include "support/process.hpp"
+#include "support/folder.hpp"
 
 #include <atomic>
 #include <random>
@@ -104,10 +104,10 @@ sqlstate code_of(F&& f) {
 }  // namespace
 
 TEST_CASE("local_log on files obeys the laws of commit_log") {
-    env::posix environment;
+    env::native environment;
     auto const open_in = [&](std::string const& directory) {
         return [&environment, directory](log_reader const& replay) {
-            return std::make_unique<local_log<env::posix>>(environment, directory, small_segments(), 0, replay);
+            return std::make_unique<local_log<env::native>>(environment, directory, small_segments(), 0, replay);
         };
     };
     test::temporary_folder const folder;
@@ -383,8 +383,8 @@ TEST_CASE("a log without its first records is refused, unless a checkpoint has t
 
 TEST_CASE("committers that come together share a sync") {
     test::temporary_folder const folder;
-    env::posix environment;
-    local_log<env::posix> log(environment, folder / "log");
+    env::native environment;
+    local_log<env::native> log(environment, folder / "log");
     std::vector<std::thread> threads;
     for (int t = 0; t < 16; ++t) {
         threads.emplace_back([&] {

@@ -45,7 +45,9 @@ CATCH_REGISTER_LISTENER(case_counter)
 void phantomdb::test::note_skip(std::string const& reason) { skip_reason = reason; }
 
 int main(int argument_count, char* arguments[]) {
+#if defined(SIGPIPE)
     std::signal(SIGPIPE, SIG_IGN);
+#endif
     int const result = Catch::Session().run(argument_count, arguments);
     std::printf("cases: %d passed, %d failed, %d skipped\n", passed, failed, skipped);
     if (result != 0) return 1;

@@ -1,6 +1,8 @@
 /// @file Programs that a test starts, and the folders and ports it gives them. All are gone when the test ends.
 #pragma once
 
+#include "support/folder.hpp"
+
 #include <arpa/inet.h>
 #include <fcntl.h>
 #include <netinet/in.h>
@@ -28,29 +30,6 @@
 #include <vector>
 
 namespace phantomdb::test {
-
-/// An empty folder that is removed with all its content.
-class temporary_folder {
-public:
-    temporary_folder() {
-        std::string pattern = (std::filesystem::temp_directory_path() / "phantomdb-test-XXXXXX").string();
-        if (!mkdtemp(pattern.data())) throw std::system_error(errno, std::generic_category(), pattern);
-        path_ = pattern;
-    }
-    temporary_folder(temporary_folder const&) = delete;
-    temporary_folder& operator=(temporary_folder const&) = delete;
-    ~temporary_folder() {
-        std::error_code ignored;
-        std::filesystem::remove_all(path_, ignored);
-    }
-
-    std::filesystem::path const& path() const { return path_; }
-    /// The path of `name` in it.
-    std::string operator/(std::string const& name) const { return (path_ / name).string(); }
-
-private:
-    std::filesystem::path path_;
-};
 
 /// A TCP port of the loopback interface that was free a moment ago, and that this process was not given before. Not one of those
 /// that the system gives to whoever calls somewhere: a server that is started again on it would find it taken.

@@ -1,7 +1,11 @@
 /// @file Defines `stack_left`, by which recursion knows when to give up.
 #pragma once
 
+#if defined(_WIN32)
+#include <phantomdb/base/windows_calls.hpp>
+#else
 #include <pthread.h>
+#endif
 
 #include <cstddef>
 
@@ -17,6 +21,12 @@ struct stack_bounds {
 #if defined(__APPLE__)
         end = static_cast<char const*>(::pthread_get_stackaddr_np(::pthread_self()));
         lowest = end - ::pthread_get_stacksize_np(::pthread_self());
+#elif defined(_WIN32)
+        constexpr std::size_t guard_bytes = 16384;  // touching the lowest pages is an overflow already
+        std::uintptr_t from = 0, to = 0;
+        win32::stack_limits(&from, &to);
+        lowest = reinterpret_cast<char const*>(from + guard_bytes);
+        end = reinterpret_cast<char const*>(to);
 #elif defined(__linux__)
         pthread_attr_t attributes;
         if (::pthread_getattr_np(::pthread_self(), &attributes) != 0) return;

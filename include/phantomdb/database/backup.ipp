@@ -5,6 +5,7 @@
 #include <phantomdb/database/archive/marks.hpp>
 #include <phantomdb/database/backup.hpp>
 #include <phantomdb/database/backup_steps.hpp>
+#include <phantomdb/env/paths.hpp>
 #include <phantomdb/value/json.hpp>
 
 namespace phantomdb::sql {
@@ -15,7 +16,7 @@ namespace {
 void list_backup(mvcc::local_shard& shard, std::string const& file, std::string const& kind,
                  storage::image_facts const& facts) {
     std::string line = "{\"file\":";
-    append_json_string(line, std::filesystem::absolute(file).string());
+    append_json_string(line, env::absolute_path(file));
     line += ",\"kind\":\"" + kind + "\",\"bytes\":" + std::to_string(facts.bytes) +
             ",\"position\":" + std::to_string(facts.lsn) +
             ",\"finished\":" + std::to_string(log_archive::now().time_since_epoch().count()) + "}\n";

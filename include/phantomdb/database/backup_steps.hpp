@@ -19,12 +19,12 @@ inline bool same_content(storage::image_facts const& a, storage::image_facts con
 }
 
 /// Reads a backup with all that it rests on.
-inline storage::image_facts verify_backup(env::posix& environment, std::string const& file,
+inline storage::image_facts verify_backup(env::native& environment, std::string const& file,
                                           storage::image_progress const& progress) {
     return storage::image_chain(environment, file).read_entries([](std::string_view, std::string_view) {}, progress);
 }
 
-inline void refuse_existing(env::posix& environment, std::string const& file) {
+inline void refuse_existing(env::native& environment, std::string const& file) {
     if (!environment.exists(file)) return;
     throw error(errc::duplicate_file, "file \"" + file + "\" already exists")
         .with_hint("A backup does not overwrite: give another name, or remove the file.");

@@ -10,7 +10,7 @@
 #pragma once
 
 #include <phantomdb/database/settings.hpp>
-#include <phantomdb/env/posix.hpp>
+#include <phantomdb/env/native.hpp>
 
 #include <atomic>
 #include <cstdint>
@@ -74,7 +74,7 @@ private:
 
     std::string directory_, file_, automatic_file_;
     std::map<std::string, std::string> command_line_;
-    mutable env::posix environment_;
+    mutable env::native environment_;
     mutable std::mutex mutex_;  // guards `current_`
     std::mutex writing_;        // one ALTER SYSTEM or reload at a time
     std::shared_ptr<snapshot const> current_;

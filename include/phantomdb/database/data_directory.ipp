@@ -3,18 +3,15 @@
 
 #include <phantomdb/database/archive/archive.hpp>
 #include <phantomdb/database/directory_engine.hpp>
+#include <phantomdb/env/paths.hpp>
 #include <phantomdb/storage/forgetful_log.hpp>
 
-#include <unistd.h>
-
 #include <condition_variable>
-#include <filesystem>
 #include <map>
 #include <memory>
 #include <mutex>
 #include <random>
 #include <string>
-#include <system_error>
 #include <utility>
 
 namespace phantomdb {
@@ -31,11 +28,8 @@ public:
 
     std::shared_ptr<data_directory> find_or_open(std::string const& directory,
                                                  function_ref<std::unique_ptr<data_directory>()> make) {
-        std::error_code ignored;
         // With the process, as a child that was forked has no threads to serve what its parent has open.
-        std::string const place =
-            std::to_string(::getpid()) + ":" +
-            std::filesystem::weakly_canonical(std::filesystem::absolute(directory, ignored), ignored).string();
+        std::string const place = std::to_string(env::process_id()) + ":" + env::real_path(directory);
         std::unique_lock hold(mutex_);
         for (;;) {
             auto const found = open_.find(place);
@@ -95,18 +89,16 @@ std::shared_ptr<data_directory> data_directory::open(std::string const& director
 
 std::shared_ptr<data_directory> data_directory::in_memory() {
     // The store wants a place, though nothing is written there unless a checkpoint is asked for.
-    std::error_code missing;
-    std::filesystem::path const base =
-        std::filesystem::is_directory("/dev/shm", missing) ? "/dev/shm" : std::filesystem::temp_directory_path();
     std::random_device seed;
-    auto const place = base / ("phantomdb-" + std::to_string(seed()) + std::to_string(seed()));
+    std::string const place =
+        env::join(env::scratch_directory(), "phantomdb-" + std::to_string(seed()) + std::to_string(seed()));
     mvcc::shard_options options;
     options.in_memory = true;
     options.background = false;
     options.open_log = [](storage::lsn_type applied) { return std::make_unique<storage::forgetful_log>(applied); };
     auto parts = std::make_unique<engine>();
     parts->temporary = place;
-    parts->use(mvcc::local_shard::open(place.string(), std::move(options)));
+    parts->use(mvcc::local_shard::open(place, std::move(options)));
     parts->read_catalog();
     return std::make_shared<data_directory>(std::move(parts));
 }

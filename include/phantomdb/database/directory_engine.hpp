@@ -9,6 +9,7 @@
 #include <phantomdb/database/data_directory.hpp>
 #include <phantomdb/database/rule_surroundings.hpp>
 #include <phantomdb/database/settings.hpp>
+#include <phantomdb/env/paths.hpp>
 #include <phantomdb/exec/call_context.hpp>
 #include <phantomdb/exec/table/domain_rules.hpp>
 #include <phantomdb/exec/table/row_numbers.hpp>
@@ -24,7 +25,6 @@
 #include <atomic>
 #include <chrono>
 #include <cstdint>
-#include <filesystem>
 #include <functional>
 #include <memory>
 #include <mutex>
@@ -48,8 +48,7 @@ struct data_directory::engine {
     ~engine() {
         sql_part.reset();
         close();
-        std::error_code ignored;
-        if (!temporary.empty()) std::filesystem::remove_all(temporary, ignored);
+        if (!temporary.empty()) env::remove_tree(temporary);
     }
 
     void use(std::unique_ptr<mvcc::local_shard> opened) {
@@ -71,7 +70,7 @@ struct data_directory::engine {
     /// What is committed now, to read without a transaction. No lock, no memory.
     exec::sql_view view() const { return {host->newest(), {}, nullptr}; }
 
-    std::filesystem::path temporary;  ///< removed at the end; empty for a directory that stays
+    std::string temporary;  ///< removed at the end; empty for a directory that stays
     std::string directory;  ///< where `phantomdb.conf` may be; empty where no program without SQL has opened it
     std::unique_ptr<mvcc::local_shard> shard;
     mvcc::transaction_host<exec::sql_transaction::store_type>* host = nullptr;  ///< the shard, as reads need it

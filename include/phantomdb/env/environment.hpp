@@ -1,9 +1,9 @@
 /// @file Defines the concept `environment`: files, clocks and randomness as everything above sees them.
 ///
 /// Nothing above this folder opens a file or asks for the time by itself, so that a model of this concept can stand in for the
-/// machine: `posix` is the machine; tests have one in memory that fails when told to and can lose power.
+/// machine: `native` is the machine, `posix` or `windows`; tests have one in memory that fails when told to and can lose power.
 /// Every failure is thrown as `error`: disk_full (53100) where space or quota ran out, io_error (58030) otherwise.
-/// Paths are UTF-8 with '/' between names. Environments may be used from any thread; a file by one writer at a time.
+/// Paths are UTF-8 with '/' between names, on Windows also '\'. Environments may be used from any thread; a file by one writer at a time.
 #pragma once
 
 #include <chrono>
@@ -64,12 +64,41 @@ inline std::string join(std::string_view directory, std::string_view name) {
     return path.append(name);
 }
 
+#if defined(_WIN32)
+
+/// Whether `path` names the same place whatever the current directory and drive are.
+inline bool is_absolute(std::string_view path) {
+    auto const separates = [&](std::size_t i) { return i < path.size() && (path[i] == '/' || path[i] == '\\'); };
+    return (separates(0) && separates(1)) || (separates(2) && path[1] == ':');
+}
+
+/// The directory that `path` is in, as `sync_directory` takes it. A root ("C:/", "//server/share") is its own.
+inline std::string parent(std::string_view path) {
+    constexpr std::string_view separators = "/\\";
+    std::size_t root = path.size() > 1 && path[1] == ':' ? 2 : 0;
+    if (root == 0 && is_absolute(path)) {
+        bool const is_long_share = path.substr(2).starts_with("?\\UNC\\");
+        std::size_t const share = std::min(path.find_first_of(separators, is_long_share ? 8 : 2), path.size());
+        root = std::min(path.find_first_of(separators, share + 1), path.size());
+    }
+    std::size_t const last = path.find_last_of(separators);
+    if (last == path.npos || last < root) return root == 0 ? "." : std::string(path.substr(0, root));
+    return std::string(path.substr(0, last == root ? last + 1 : last));
+}
+
+#else
+
+/// Whether `path` names the same place whatever the current directory is.
+inline bool is_absolute(std::string_view path) { return path.starts_with('/'); }
+
 /// The directory that `path` is in, as `sync_directory` takes it.
 inline std::string parent(std::string_view path) {
     std::size_t const slash = path.find_last_of('/');
     if (slash == std::string_view::npos) return ".";
     return std::string(path.substr(0, slash == 0 ? 1 : slash));
 }
+
+#endif
 
 /// Creates `path` with its parents where it does not exist, and makes sure that its name is durable in any case: an earlier
 /// attempt may have created it and failed then.

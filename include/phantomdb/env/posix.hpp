@@ -1,8 +1,9 @@
-/// @file Defines `posix`, the environment that is the machine.
+/// @file Defines `posix`, the environment that is a machine with Linux or macOS.
 #pragma once
 
 #include <phantomdb/base/error.hpp>
 #include <phantomdb/env/environment.hpp>
+#include <phantomdb/env/system_error.hpp>
 
 #include <dirent.h>
 #include <fcntl.h>
@@ -20,16 +21,19 @@
 
 namespace phantomdb::env {
 
-/// The error for `errno` after an attempt `to` do something to `path`: could not <to> "<path>": <reason>.
-[[noreturn]] inline void throw_system_error(std::string_view to, std::string_view path, int reason = errno) {
-    std::string message =
-        "could not " + std::string(to) + " \"" + std::string(path) + "\": " + std::generic_category().message(reason);
-    if (reason == ENOSPC || reason == EDQUOT) {
-        throw error(errc::disk_full, std::move(message))
-            .with_hint("Free space on the disk. Reading goes on meanwhile, and writing once there is space again.");
-    }
-    throw error(errc::io_error, std::move(message));
+namespace detail {
+
+/// As fsync, through the cache of the drive: on macOS fsync stops before it.
+inline int sync_fully(int descriptor) {
+#if defined(__APPLE__)
+    if (::fcntl(descriptor, F_FULLFSYNC) == 0) return 0;
+    // Only where the file system does not know the request, as on a network. After a real failure, fsync could report success.
+    if (errno != ENOTSUP && errno != ENOTTY && errno != EINVAL) return -1;
+#endif
+    return ::fsync(descriptor);
 }
+
+}  // namespace detail
 
 /// An open file descriptor and the name it was opened under. Models `random_access_file`.
 class posix_file {
@@ -72,7 +76,7 @@ public:
 
     void sync() {
 #if defined(__APPLE__)
-        if (::fcntl(descriptor_, F_FULLFSYNC) != 0) throw_system_error("sync file", path_);
+        if (detail::sync_fully(descriptor_) != 0) throw_system_error("sync file", path_);
 #else
         if (::fdatasync(descriptor_) != 0) throw_system_error("sync file", path_);
 #endif
@@ -153,7 +157,7 @@ public:
         if (descriptor < 0) throw_system_error("open directory", path);
         posix_file const closes(descriptor, path);
         // EINVAL: a file system whose directories cannot be synced.
-        if (::fsync(descriptor) != 0 && errno != EINVAL) throw_system_error("sync directory", path);
+        if (detail::sync_fully(descriptor) != 0 && errno != EINVAL) throw_system_error("sync directory", path);
     }
 
     void rename(std::string const& from, std::string const& to) {
@@ -171,12 +175,7 @@ public:
         posix_file held(descriptor, path);
         if (::flock(descriptor, LOCK_EX | LOCK_NB) != 0) {
             if (errno != EWOULDBLOCK) throw_system_error("lock file", path);
-            char holder[32]{};
-            std::size_t size = held.read_at(0, holder);
-            while (size > 0 && (holder[size - 1] < '0' || holder[size - 1] > '9')) --size;
-            throw error(errc::lock_file_exists, "lock file \"" + path + "\" is held by another process")
-                .with_detail("It is held by process " + std::string(holder, size) + ".")
-                .with_hint("Stop that process, or use another directory.");
+            throw_lock_is_held(held, path);
         }
         std::string const id = std::to_string(::getpid()) + "\n";
         held.truncate(0);
@@ -189,9 +188,15 @@ public:
 
     void fill_random(std::span<char> bytes) {
         while (!bytes.empty()) {
+#if defined(__APPLE__)
+            std::size_t const size = std::min(bytes.size(), std::size_t{256});  // it refuses more
+            if (::getentropy(bytes.data(), size) != 0) throw_system_error("get random bytes from", "getentropy");
+            bytes = bytes.subspan(size);
+#else
             ssize_t const n = ::getrandom(bytes.data(), bytes.size(), 0);
             if (n < 0 && errno != EINTR) throw_system_error("get random bytes from", "getrandom");
             if (n > 0) bytes = bytes.subspan(static_cast<std::size_t>(n));
+#endif
         }
     }
 

@@ -1,7 +1,7 @@
 /// @file Defines `local_shard`, a database in files of this machine: all engines, and a log that may be a group's.
 #pragma once
 
-#include <phantomdb/env/posix.hpp>
+#include <phantomdb/env/native.hpp>
 #include <phantomdb/mvcc/shard.hpp>
 #include <phantomdb/storage/any_log.hpp>
 #include <phantomdb/storage/database_store.hpp>

@@ -20,7 +20,7 @@
 #include <phantomdb/base/assert.hpp>
 #include <phantomdb/env/heap.hpp>
 #include <phantomdb/env/memory_gauge.hpp>
-#include <phantomdb/env/posix.hpp>
+#include <phantomdb/env/native.hpp>
 #include <phantomdb/mvcc/applier.hpp>
 #include <phantomdb/mvcc/background_work.hpp>
 #include <phantomdb/mvcc/checkpointer.hpp>
@@ -51,7 +51,7 @@
 namespace phantomdb::mvcc {
 
 /// One store with one log in one directory. All members from any thread. Transactions must be gone before it is.
-template <storage::ordered_store Store, class Log, env::environment Environment = env::posix>
+template <storage::ordered_store Store, class Log, env::environment Environment = env::native>
 class shard final : public transaction_host<Store> {
 public:
     using store_type = Store;

@@ -5,6 +5,7 @@
 /// exec/functions/compiled.hpp does not list need their header: regular expressions exec/functions/regex.hpp, which needs phantomdb::sql.
 #pragma once
 
+#include <phantomdb/base/windows_calls.hpp>
 #include <phantomdb/query/expression.hpp>
 #include <phantomdb/value/temporal.hpp>
 
@@ -61,8 +62,18 @@ struct current_time : query::expression_of<1, timestamptz> {
 
 private:
     static std::int64_t microseconds() {
+#if defined(_WIN32)  // msvcrt has no timespec_get
+        std::uint64_t ticks = 0;
+        win32::precise_time(&ticks);
+        constexpr std::int64_t seconds_from_1601_to_1970 = 11'644'473'600;
+        struct {
+            std::int64_t tv_sec, tv_nsec;
+        } const read{static_cast<std::int64_t>(ticks / 10'000'000) - seconds_from_1601_to_1970,
+                     static_cast<std::int64_t>(ticks % 10'000'000) * 100};
+#else
         std::timespec read{};
         static_cast<void>(std::timespec_get(&read, TIME_UTC));
+#endif
         return std::int64_t{read.tv_sec} * 1'000'000 + read.tv_nsec / 1'000 + unix_epoch_microseconds;
     }
 };

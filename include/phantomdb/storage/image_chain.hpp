@@ -8,12 +8,12 @@
 /// Changes are found by comparing with the base, so the store tracks nothing and any image can be a base.
 #pragma once
 
+#include <phantomdb/env/paths.hpp>
 #include <phantomdb/storage/image.hpp>
 
 #include <algorithm>
 #include <cstdint>
 #include <deque>
-#include <filesystem>
 #include <string>
 #include <string_view>
 #include <tuple>
@@ -94,9 +94,9 @@ private:
         if (!last.reader.next(head) || !head.key.empty() || head.value.size() <= 12) throw_mismatch();
         last.result.entries = codec::load_fixed<std::uint64_t>(head.value.data());
         last.result.checksum = codec::load_fixed<std::uint32_t>(head.value.data() + 8);
-        std::string const base = std::filesystem::weakly_canonical(
-                                     std::filesystem::weakly_canonical(file).parent_path() / head.value.substr(12))
-                                     .string();
+        std::string const named(head.value.substr(12));
+        std::string const base =
+            env::real_path(env::is_absolute(named) ? named : env::join(env::parent(env::real_path(file)), named));
         if (environment.exists(base)) return base;
         throw error(errc::undefined_file,
                     "backup \"" + file + "\" holds only the changes since \"" + base + "\", which is missing")
@@ -146,8 +146,7 @@ image_facts write_increment(Environment& environment, std::string const& path, s
     std::string head;
     codec::append_fixed(head, facts.entries);
     codec::append_fixed(head, facts.checksum);
-    head += std::filesystem::relative(std::filesystem::absolute(base), std::filesystem::absolute(path).parent_path())
-                .generic_string();
+    head += env::relative_path(base, env::parent(path));
 
     std::string const header = detail::image_header(facts.lsn, detail::increment_format);
     auto const differences = [&](auto&& use) {

@@ -1,6 +1,8 @@
 /// @file Defines `page_pool`, memory in pieces of one size, from blocks that suit huge pages.
 #pragma once
 
+#include <phantomdb/base/aligned.hpp>
+
 #include <algorithm>
 #include <cstddef>
 #include <cstdlib>
@@ -41,7 +43,7 @@ private:
         blocks_.reserve(blocks_.size() + 1);
         if (std::size_t const all = pages_ + bytes / PageBytes; free_.capacity() < all)
             free_.reserve(std::max(all, 2 * free_.capacity()));
-        void* const memory = bytes == largest_block ? std::aligned_alloc(bytes, bytes) : std::malloc(bytes);
+        void* const memory = bytes == largest_block ? allocate_for_pages(bytes, bytes) : std::malloc(bytes);
         if (memory == nullptr) throw std::bad_alloc();
         blocks_.emplace_back(memory);
         pages_ += bytes / PageBytes;

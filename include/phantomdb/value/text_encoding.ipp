@@ -1,13 +1,11 @@
 #pragma once
 
 #include <phantomdb/base/error.hpp>
+#include <phantomdb/value/code_page.hpp>
 #include <phantomdb/value/text_encoding.hpp>
 #include <phantomdb/value/utf8.hpp>
 
-#include <iconv.h>
-
 #include <algorithm>
-#include <cerrno>
 #include <cstdio>
 #include <map>
 #include <memory>
@@ -91,22 +89,11 @@ std::string plain(std::string_view name) {
 
 }  // namespace
 
-text_encoding::text_encoding(std::string_view name, char const* system_name) : name_(name) {
-    iconv_t const converter = ::iconv_open("UTF-8", system_name);
-    if (converter == reinterpret_cast<iconv_t>(-1)) throw std::system_error(errno, std::generic_category(), name_);
+text_encoding::text_encoding(std::string_view name, char const* system_name)
+    : name_(name), characters_(detail::upper_half_of(system_name)) {
     for (std::size_t i = 0; i < characters_.size(); ++i) {
-        char byte = static_cast<char>(128 + i), made[16];
-        char *from = &byte, *to = made;
-        std::size_t left = 1, room = sizeof made;
-        ::iconv(converter, nullptr, nullptr, nullptr, nullptr);
-        bool const stands_for_something =
-            ::iconv(converter, &from, &left, &to, &room) != static_cast<std::size_t>(-1) &&
-            ::iconv(converter, nullptr, nullptr, &to, &room) != static_cast<std::size_t>(-1);
-        if (!stands_for_something) continue;
-        characters_[i].assign(made, to);
-        bytes_.emplace_back(characters_[i], byte);
+        if (!characters_[i].empty()) bytes_.emplace_back(characters_[i], static_cast<char>(128 + i));
     }
-    ::iconv_close(converter);
     std::sort(bytes_.begin(), bytes_.end());
 }
 

@@ -11,12 +11,12 @@
 #include <phantomdb/database/archive/archive.hpp>
 #include <phantomdb/database/archive/files.hpp>
 #include <phantomdb/database/archive/marks.hpp>
+#include <phantomdb/env/paths.hpp>
 #include <phantomdb/mvcc/directory_lock.hpp>
 #include <phantomdb/storage/persistent_store.hpp>
 
 #include <algorithm>
 #include <condition_variable>
-#include <filesystem>
 #include <memory>
 #include <mutex>
 #include <optional>
@@ -35,7 +35,7 @@ struct note {
 };
 
 note read_note(std::string const& path) {
-    env::posix environment;
+    env::native environment;
     if (!environment.exists(path)) return {};
     std::string const text = storage::detail::read_whole(environment, path);
     std::size_t const end = text.find('\n');
@@ -47,15 +47,13 @@ note read_note(std::string const& path) {
 
 void write_note(std::string const& path, note const& content) {
     if (read_note(path) == content) return;
-    env::posix environment;
+    env::native environment;
     auto file = environment.open(path + ".unfinished", env::open_mode::create);
     file.write_at(0, content.identity + "\n" + content.other_path);
     file.sync();
     environment.rename(path + ".unfinished", path);
     environment.sync_directory(env::parent(path));
 }
-
-std::string real_path(std::string const& path) { return std::filesystem::canonical(path).string(); }
 
 class archived_log final : public storage::log_kind {
 public:
@@ -190,7 +188,7 @@ private:
 }  // namespace
 
 void choose(std::string const& directory, std::string const& folder) {
-    env::posix environment;
+    env::native environment;
     auto const alone = mvcc::lock_directory(environment, directory, true);
     std::string const own_note = env::join(directory, note_in_directory),
                       other_note = env::join(folder, note_in_archive);
@@ -205,7 +203,7 @@ void choose(std::string const& directory, std::string const& folder) {
     std::erase_if(names, [](std::string const& name) { return name == "lost+found" || name.ends_with(".unfinished"); });
     if (!names.empty()) {
         note const owner = read_note(other_note);
-        bool const is_copy = owner.other_path != real_path(directory) &&
+        bool const is_copy = owner.other_path != env::real_path(directory) &&
                              environment.exists(env::join(owner.other_path, note_in_directory));
         if (identity.empty() || owner.identity != identity || is_copy) {
             throw error(errc::duplicate_file,
@@ -218,8 +216,8 @@ void choose(std::string const& directory, std::string const& folder) {
         environment.fill_random(random);
         identity = std::to_string(codec::load_fixed<std::uint64_t>(random));
     }
-    write_note(own_note, {identity, real_path(folder)});
-    write_note(other_note, {identity, real_path(directory)});
+    write_note(own_note, {identity, env::real_path(folder)});
+    write_note(other_note, {identity, env::real_path(directory)});
 }
 
 std::string folder_of(std::string const& directory) {
@@ -230,7 +228,7 @@ mvcc::shard_options as_chosen(std::string const& directory, mvcc::shard_options 
     note const chosen = read_note(env::join(directory, note_in_directory));
     if (chosen.other_path.empty()) return options;
     options.log.segment_bytes = segment_bytes;  // the newest segment is read whole for each copy
-    options.wrap_log = [chosen, owner = real_path(directory),
+    options.wrap_log = [chosen, owner = env::real_path(directory),
                         listener = options.on_background_event](std::unique_ptr<storage::log_kind> log) {
         return std::make_unique<archived_log>(std::move(log), chosen.other_path, note{chosen.identity, owner},
                                               listener);

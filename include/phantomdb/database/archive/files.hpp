@@ -3,7 +3,7 @@
 /// They are segments as the commit log has them (storage/log_segment.hpp), with its LSNs. None is recycled, and the oldest may be removed.
 #pragma once
 
-#include <phantomdb/env/posix.hpp>
+#include <phantomdb/env/native.hpp>
 #include <phantomdb/storage/image.hpp>
 #include <phantomdb/storage/segment_files.hpp>
 
@@ -58,7 +58,7 @@ public:
     std::vector<storage::detail::segment> segments;
 
 private:
-    env::posix environment_;
+    env::native environment_;
     std::string folder_;
 };
 
@@ -118,8 +118,8 @@ public:
     }
 
 private:
-    env::posix environment_;
-    env::posix::lock_type lock_;
+    env::native environment_;
+    env::native::lock_type lock_;
     segment_list list_;
     storage::detail::segment segment_{};
     std::uint64_t end_ = 0;

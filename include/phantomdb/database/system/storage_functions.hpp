@@ -89,11 +89,11 @@ private:
 
     std::int64_t backup(std::string const& file, std::string since = {}) {
         require_superuser("write a backup");
-        if (!file.starts_with('/')) {
+        if (!env::is_absolute(file)) {
             throw error(errc::invalid_name,
                         "a backup is written to an absolute path on the server, not to \"" + file + "\"");
         }
-        if (!since.empty() && !since.starts_with('/')) since = env::join(env::parent(file), since);
+        if (!since.empty() && !env::is_absolute(since)) since = env::join(env::parent(file), since);
         std::unique_lock const alone(caller_.backup_mutex(), std::try_to_lock);
         if (!alone) throw error(errc::object_in_use, "another session is writing a backup");
         auto const progress = [&](std::string_view, std::uint64_t, std::uint64_t) { caller_.check_interrupts(); };

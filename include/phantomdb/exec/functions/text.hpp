@@ -3,6 +3,7 @@
 
 #include <phantomdb/base/cancellation.hpp>
 #include <phantomdb/base/config.hpp>
+#include <phantomdb/base/find_bytes.hpp>
 #include <phantomdb/exec/functions/collation.hpp>
 #include <phantomdb/exec/functions/kernel.hpp>
 #include <phantomdb/exec/functions/row_place.hpp>
@@ -126,9 +127,8 @@ inline std::size_t find_part(std::string_view text, std::string_view part, std::
     std::size_t const piece = std::max(std::size_t{1} << 20, part.size() * 4);
     for (; from < text.size() && text.size() - from >= part.size(); from += piece - part.size() + 1) {
         std::size_t const size = std::min(piece, text.size() - from);
-        if (void const* found = ::memmem(text.data() + from, size, part.data(), part.size())) {
-            return static_cast<std::size_t>(static_cast<char const*>(found) - text.data());
-        }
+        if (char const* found = find_bytes({text.data() + from, size}, part))
+            return static_cast<std::size_t>(found - text.data());
         if (size < piece) break;
         check_cancelled();
     }

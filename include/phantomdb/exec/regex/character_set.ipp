@@ -6,6 +6,10 @@
 
 #include <locale.h>
 #include <wctype.h>
+#if defined(__APPLE__)
+#include <xlocale.h>
+#endif
+
 #include <algorithm>
 #include <array>
 #include <cwctype>
@@ -19,6 +23,7 @@ namespace {
 
 constexpr char32_t last_of_unicode = 0x10ffff;
 
+#if !defined(_WIN32)  // its C library knows no characters beyond 16 bits
 /// The locale that knows Unicode; null where the machine has none, and then the tables of utf8.hpp have to do.
 locale_t unicode_locale() {
     static locale_t const locale = [] {
@@ -29,6 +34,7 @@ locale_t unicode_locale() {
     }();
     return locale;
 }
+#endif
 
 constexpr std::array<char const*, 14> set_names{"alnum", "alpha", "ascii", "blank", "cntrl", "digit",  "graph",
                                                 "lower", "print", "punct", "space", "upper", "xdigit", "word"};
@@ -37,11 +43,19 @@ character_set make_named_set(std::string_view name) {
     if (name == "ascii") return character_set({{0, 0x7f}});
     bool const word = name == "word";
     std::string const known(word ? "alnum" : name);
+    std::wctype_t const type = std::wctype(known.c_str());
+#if !defined(_WIN32)
     locale_t const locale = unicode_locale();
-    wctype_t const type = locale ? ::wctype_l(known.c_str(), locale) : std::wctype(known.c_str());
+    wctype_t const type_in_locale = locale ? ::wctype_l(known.c_str(), locale) : type;
+#endif
     auto const belongs = [&](char32_t c) {
         if (word && c == '_') return true;
-        if (locale) return ::iswctype_l(static_cast<wint_t>(c), type, locale) != 0;
+#if defined(_WIN32)
+        if (c == '\t') return known == "blank" || known == "space" || known == "cntrl";  // not printable, as on POSIX
+        if (known == "blank") return c == ' ';                                           // unknown to its wctype
+#else
+        if (locale) return ::iswctype_l(static_cast<wint_t>(c), type_in_locale, locale) != 0;
+#endif
         if (c < 0x80) return std::iswctype(static_cast<wint_t>(c), type) != 0;
         if (known == "lower") return utf8::to_upper(c) != c;
         if (known == "upper") return utf8::to_lower(c) != c;
@@ -147,15 +161,21 @@ character_set const* named_set(std::string_view name) {
 char32_t lower_case(char32_t c) {
     if (c < 0x80) return c >= 'A' && c <= 'Z' ? c + 32 : c;
     if (c > last_of_unicode) return c;
-    locale_t const locale = unicode_locale();
-    return locale ? static_cast<char32_t>(::towlower_l(static_cast<wint_t>(c), locale)) : utf8::to_lower(c);
+#if !defined(_WIN32)
+    if (locale_t const locale = unicode_locale())
+        return static_cast<char32_t>(::towlower_l(static_cast<wint_t>(c), locale));
+#endif
+    return utf8::to_lower(c);
 }
 
 char32_t upper_case(char32_t c) {
     if (c < 0x80) return c >= 'a' && c <= 'z' ? c - 32 : c;
     if (c > last_of_unicode) return c;
-    locale_t const locale = unicode_locale();
-    return locale ? static_cast<char32_t>(::towupper_l(static_cast<wint_t>(c), locale)) : utf8::to_upper(c);
+#if !defined(_WIN32)
+    if (locale_t const locale = unicode_locale())
+        return static_cast<char32_t>(::towupper_l(static_cast<wint_t>(c), locale));
+#endif
+    return utf8::to_upper(c);
 }
 
 std::optional<char32_t> character_of_name(std::string_view name) {

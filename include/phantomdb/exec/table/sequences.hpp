@@ -141,10 +141,10 @@ public:
         next.is_called = true;
         if (!found->uncommitted && found->reserved <= 0) {
             sequence_state ahead = next;
-            int128 far =
+            int128 farthest =
                 static_cast<int128>(next.last_value) + static_cast<int128>(sequence.increment) * reserved_ahead;
-            bool fits = far <= sequence.maximum && far >= sequence.minimum;
-            if (fits) ahead.last_value = static_cast<std::int64_t>(far);
+            bool fits = farthest <= sequence.maximum && farthest >= sequence.minimum;
+            if (fits) ahead.last_value = static_cast<std::int64_t>(farthest);
             store(sequence.id, ahead, found->epoch);
             found->reserved = fits ? reserved_ahead + 1 : 1;
         }

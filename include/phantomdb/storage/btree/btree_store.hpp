@@ -151,8 +151,8 @@ public:
         std::optional<std::uint32_t> const first = first_to_move(most_bytes);
         if (!first) return false;
         bool moved = false;
-        for (far_pages<pages_type> far(*first, PageBytes); !far.is_done();) {
-            auto const found = far.next(tree_.snapshot());
+        for (far_pages<pages_type> walk(*first, PageBytes); !walk.is_done();) {
+            auto const found = walk.next(tree_.snapshot());
             as_writer([&] {
                 if (found.empty()) return;
                 change([&] {

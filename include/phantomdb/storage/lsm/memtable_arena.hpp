@@ -1,6 +1,7 @@
 /// @file Defines `memtable_arena`, memory that is given out in pieces and taken back all at once.
 #pragma once
 
+#include <phantomdb/base/aligned.hpp>
 #include <phantomdb/base/assert.hpp>
 
 #include <algorithm>
@@ -28,7 +29,7 @@ public:
         if (size < bytes) size = (bytes + 4095) & ~std::size_t{4095};
         blocks_.reserve(blocks_.size() + 1);
         std::size_t const alignment = size % largest_block == 0 ? largest_block : std::size_t{4096};
-        void* const memory = std::aligned_alloc(alignment, size);
+        void* const memory = allocate_for_pages(alignment, size);
         if (memory == nullptr) throw std::bad_alloc();
 #if defined(__linux__) && defined(MADV_HUGEPAGE)
         if (alignment == largest_block) ::madvise(memory, size, MADV_HUGEPAGE);  // advice: failing costs only speed
