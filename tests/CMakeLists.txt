@@ -125,6 +125,7 @@ endif()
 
 find_package(Python3 REQUIRED COMPONENTS Interpreter)
 add_subdirectory(docs)
+add_subdirectory(platforms)
 if(TARGET phantomd)
     add_subdirectory(recovery)
     add_subdirectory(analytics)

@@ -45,10 +45,11 @@ using board = pdb::schema_of<projects, tasks, remarks, events>;
 
 constexpr auto finish =
     pdb::from<tasks> | pdb::where(pdb::col<&task::project_id> == "project"_arg) | pdb::assign<&task::status>("done");
-constexpr auto pay_rise = pdb::from<tasks> | pdb::where(pdb::between(pdb::col<&task::priority>, "from"_arg, 1000)) |
-                          pdb::assign<&task::priority>(pdb::col<&task::priority> + 10) |
-                          pdb::assign<&task::status>(pdb::cast<std::string>(pdb::col<&task::priority>)) |
-                          pdb::select(pdb::col<&task::id>, pdb::col<&task::priority>, pdb::col<&task::status>);
+constexpr auto raise_priority = pdb::from<tasks> |
+                                pdb::where(pdb::between(pdb::col<&task::priority>, "from"_arg, 1000)) |
+                                pdb::assign<&task::priority>(pdb::col<&task::priority> + 10) |
+                                pdb::assign<&task::status>(pdb::cast<std::string>(pdb::col<&task::priority>)) |
+                                pdb::select(pdb::col<&task::id>, pdb::col<&task::priority>, pdb::col<&task::status>);
 constexpr auto drop = pdb::from<tasks> | pdb::where(pdb::col<&task::id> == "id"_arg) | pdb::erase();
 constexpr auto drop_project = pdb::from<projects> | pdb::where(pdb::col<&project::id> == "id"_arg) | pdb::erase() |
                               pdb::select(pdb::col<&project::name>);
@@ -77,7 +78,7 @@ std::string refusal_of(Call&& call) {
 
 TEST_CASE("an update gives the number of its rows, or what it selects of them") {
     static_assert(not pdb::scans<drop>);
-    static_assert(pdb::must_use_index<pay_rise, "tasks_by_priority">);
+    static_assert(pdb::must_use_index<raise_priority, "tasks_by_priority">);
     auto db = filled();
     std::size_t const done = db.run<finish>("project"_arg = 1);
     CHECK(done == 2);
@@ -86,7 +87,7 @@ TEST_CASE("an update gives the number of its rows, or what it selects of them") 
     CHECK(db.run<finish>("project"_arg = 3) == 0);
 
     // Rows move up in the very index they are found by: each is met once, and both values are made of the row as it was.
-    auto const raised = db.run<pay_rise>("from"_arg = 2).to_vector();
+    auto const raised = db.run<raise_priority>("from"_arg = 2).to_vector();
     using row = std::tuple<int, int, std::optional<std::string>>;
     REQUIRE(raised.size() == 3);
     CHECK(raised[0] == row(3, 12, "2"));
@@ -94,9 +95,9 @@ TEST_CASE("an update gives the number of its rows, or what it selects of them") 
     CHECK(raised[2] == row(4, 17, "7"));
     CHECK(db.find<tasks>(1)->priority == 15);
     CHECK(db.find<tasks>(2)->priority == 1);
-    CHECK(db.run<pay_rise>("from"_arg = 12).size() == 3);
+    CHECK(db.run<raise_priority>("from"_arg = 12).size() == 3);
 
-    auto const named = db.run<pay_rise>("from"_arg = 27);
+    auto const named = db.run<raise_priority>("from"_arg = 27);
     CHECK(named.size() == 1);
 }
 

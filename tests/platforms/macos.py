@@ -1,0 +1,68 @@
+"""Compiles PhantomDB against the headers of macOS and libc++, which zig carries. Nothing is linked or run.
+
+macos.py short FOLDER     the page's program and the engine, for Apple silicon
+macos.py long FOLDER      those for Intel; every header and the SQL library for Apple silicon
+"""
+
+from __future__ import annotations
+
+import pathlib
+import subprocess
+import sys
+
+import common
+
+ZIG = "ziglang==0.14.1"  # the SDK of macOS 15.1, libc++ 19
+OLDEST_MACOS = "13.4"  # the first whose libc++ has to_chars for floats
+SYSTEM_HEADERS = ["libcxx/include", "libcxxabi/include", "include", "libc/include/any-macos-any"]
+# What the __config_site of an installed libc++ would say.
+LIBCXX_SETTINGS = ["ABI_VERSION=1", "ABI_NAMESPACE=__1", "HARDENING_MODE=_LIBCPP_HARDENING_MODE_NONE", "PSTL_BACKEND_SERIAL"]
+INCLUDE = pathlib.Path("/usr/include")
+CORE_LIBRARIES = ["lz4.h", "zstd.h", "zstd_errors.h"]
+SQL_LIBRARIES = ["unicode", "fmt", "spdlog", "pg_query.h", "crypt.h"]
+
+
+def compiles(work: pathlib.Path, processor: str, name: str, sources: list[str], *options: str) -> bool:
+    """Whether `sources` compile as one unit, in which names of one file may hide those of another."""
+    zig = common.pip_install(work, ZIG) / "ziglang"
+    common.write(work / name, "".join(f'#include "{source}"\n' for source in sources))
+    command = [str(zig / "zig"), "clang", "-x", "c++", f"--target={processor}-apple-macos{OLDEST_MACOS}", "-nostdinc"]
+    command += [f"-isystem{zig / 'lib' / folder}" for folder in SYSTEM_HEADERS]
+    command += [f"-D_LIBCPP_{setting}" for setting in LIBCXX_SETTINGS]
+    command += ["-std=c++20", "-fsyntax-only", *common.WARNINGS.split(), "-Wno-shadow", "-Iinclude", "-isystemdeps", "-ferror-limit=50"]
+    command += ["-DPHANTOMDB_HAS_LZ4", "-DPHANTOMDB_HAS_ZSTD", *options, name]
+    is_well = subprocess.run(command, cwd=work).returncode == 0
+    print(f"macOS, {processor}: {name} {'compiles' if is_well else 'does not compile'} ({len(sources)} files)", flush=True)
+    return is_well
+
+
+def link_libraries(work: pathlib.Path, names: list[str]) -> None:
+    """Linux's headers of other libraries stand in for those that a Mac would have."""
+    folders = [INCLUDE, common.PROJECT / "build/dependencies/libpg_query-15/include"]
+    for name in names:
+        common.link(work / "deps" / name, next((one for one in folders if (one / name).exists()), folders[0]) / name)
+
+
+def core_compiles(work: pathlib.Path, processor: str) -> bool:
+    common.users_folder(work)
+    link_libraries(work, CORE_LIBRARIES)
+    return compiles(work, processor, "core.cpp", ["phantomdb/phantomdb.ipp", "app.cpp"])
+
+
+def everything_compiles(work: pathlib.Path) -> bool:
+    common.users_folder(work)
+    link_libraries(work, CORE_LIBRARIES + SQL_LIBRARIES)
+    for header in (*INCLUDE.glob("openssl/*.h"), *INCLUDE.glob("*-linux-gnu/openssl/*.h")):
+        common.link(work / "deps" / "openssl" / header.name, header)
+    headers = sorted(str(path.relative_to(work)) for path in (work / "include").rglob("*.hpp"))
+    units = sorted(str(path) for path in (common.PROJECT / "tools").glob("*engine/*.cpp"))
+    subprocess.run(["cmake", "-Dgenerated_folder=deps", "-P", common.PROJECT / "cmake/embed_console.cmake"], cwd=work, check=True)
+    return compiles(work, "arm64", "everything.cpp", headers + units, "-D__THROW=")  # Debian's crypt.h expects that of glibc
+
+
+def long_form(work: pathlib.Path) -> bool:
+    return all([everything_compiles(work), core_compiles(work, "x86_64")])
+
+
+if __name__ == "__main__":
+    sys.exit(common.run_form("macos", lambda work: core_compiles(work, "arm64"), long_form))
