@@ -86,3 +86,7 @@ select id, (select count(*) from pairs where (x, a.id) not in (select k, v from 
 select x, (1 / (x - 1), y) not in (select * from pairs p where x > 5) from pairs;
 select id, case when exists (select from b where v > 50) then (select w from c where c.k <= a.k) else (select count(*) from c where c.k = a.k) end from a;
 delete from pairs where (x, y) not in (select * from pairs where x < 3 and y = 'a') returning *;
+
+-- The recursive part reads its working rows twice, through a CTE.
+select i, (with recursive r(n) as (select i union select m from (values (8), (9)) v(g),
+    lateral (with x as (select n from r where n <= g) select x.n + y.n m from x, x y) s) select sum(n) from r) from generate_series(1, 6) i;

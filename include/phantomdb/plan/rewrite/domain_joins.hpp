@@ -77,7 +77,7 @@ public:
             case relation_kind::join: return lift_join(number);
             case relation_kind::recursive: {
                 // Outer columns in the recursive part would have each round read the whole domain.
-                if (is_correlated(r.right) || !can_hand_on(r.right, r.detail)) break;
+                if (is_correlated(r.right) || !reads_once(r.right, r.detail) || !can_hand_on(r.right, r.detail)) break;
                 rel(number).left = lift_set_side(r.left);
                 nodes values = columns(result_source(view(), r.right));
                 values.push_back(hand_on(r.right, r.detail));
@@ -211,6 +211,16 @@ private:
         numbered_rows const rows = lift(side);
         values.push_back(copied(rows.number));
         return projected(rows.relation, values);
+    }
+
+    /// Each copy of a CTE over the working rows of `recursion` reads them again.
+    bool reads_once(node number, node recursion) const {
+        int reads = 0;
+        auto const count = [&](relation const& r) {
+            reads += r.kind == relation_kind::working && r.detail == recursion;
+        };
+        deep_walk(view(), count, [](node) {}).from_relation(number);
+        return reads == 1;
     }
 
     /// Whether only projects, filters and joins lie between a relation and the working rows of `recursion`.
