@@ -10,8 +10,33 @@
 #include <phantomdb/query/function_resolution.hpp>
 
 #include <algorithm>
+#include <initializer_list>
 
 namespace phantomdb::sql {
+
+namespace {
+
+/// Whether PostgreSQL's pg_catalog has an operator for exactly these operands. Here one for wider types may serve them.
+bool has_built_in_twin(schema::operator_descriptor const& entry) {
+    if (find_built_in(entry.name, entry.operand_ids())) return true;
+    if (entry.is_prefix()) return false;
+    auto const is_any_of = [&](std::initializer_list<std::string_view> symbols) {
+        return std::ranges::count(symbols, std::string_view(entry.name)) > 0;
+    };
+    auto const are_among = [&](std::initializer_list<type_id> family) {
+        return std::ranges::all_of(entry.operands, [&](schema::declared_type const& operand) {
+            return operand.domain == 0 && std::ranges::count(family, operand.type.id) > 0;
+        });
+    };
+    if (is_any_of({"+", "-", "*", "/"})) return are_among({type_id::int2, type_id::int4, type_id::int8});
+    if (is_any_of({"~~", "!~~", "~~*", "!~~*"})) return are_among({type_id::name, type_id::text});
+    return is_any_of({"=", "<>", "<", "<=", ">", ">="}) &&
+           (are_among({type_id::char_}) || are_among({type_id::oidvector}) ||
+            are_among({type_id::name, type_id::text}) ||
+            are_among({type_id::date, type_id::timestamp, type_id::timestamptz}));
+}
+
+}  // namespace
 
 std::vector<shared_operator> operators_named(name_space const& names, std::string_view schema_name,
                                              std::string_view symbol) {
@@ -34,7 +59,7 @@ std::vector<shared_operator> operators_named(name_space const& names, std::strin
     for (schema::object_id const home : path) {
         follows_built_ins |= home == schema::pg_catalog_id;
         for (shared_operator const& entry : all) {
-            if (entry->schema != home || (follows_built_ins && find_built_in(symbol, entry->operand_ids()))) continue;
+            if (entry->schema != home || (follows_built_ins && has_built_in_twin(*entry))) continue;
             auto const hides = [&](shared_operator const& earlier) { return earlier->identity() == entry->identity(); };
             if (std::ranges::none_of(visible, hides)) visible.push_back(entry);
         }

@@ -62,6 +62,7 @@ void rule_check::run(schema::table_descriptor const& table, std::function<void(s
     bind_context context;
     context.names = {&catalog_, home->database, {schema::pg_catalog_id, home->id}};
     context.formats = &settings;
+    context.is_definition = true;
     auto bound = [&](std::string const& text) {
         parsed_script const script = parse(text);
         return sql::bind(script.statements().front().node, script.text(), context);

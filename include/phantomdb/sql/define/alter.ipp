@@ -130,6 +130,7 @@ private:
 
     bool is_volatile(std::string const& expression) {
         bind_context context = session_.binding();
+        context.is_definition = true;
         parsed_script script = parse("SELECT " + expression);
         bound_statement bound = sql::bind(script.statements().front().node, {}, context);
         return std::any_of(bound.query.expressions.begin(), bound.query.expressions.end(),
@@ -195,14 +196,15 @@ private:
         std::size_t added = builder.table.columns.size() - 1;
         if (needs_rewrite) {
             // Bound and put in place first; then every row is written with its value.
-            auto new_checks = builder.new_checks;
             auto new_keys = builder.new_foreign_keys;
             builder.finish();
             session_.finish_edit();
             schema::table_descriptor after = *session_.catalog().table(id_);
+            expression = after.columns[added].default_expression;  // settled by now
             rewrite(session_, before, after,
-                    reading(after, [&](std::size_t i) { return i == added ? "(" + expression + ")" : std::string(); }));
-            for (auto const& check : new_checks) verify_check(session_, after, check);
+                    reading(after, [&](std::size_t i) { return i == added ? "(" + expression + ")" : std::string(); }),
+                    {}, true);
+            for (auto const& check : builder.new_checks) verify_check(session_, after, check);
             for (auto const& key : new_keys) verify_foreign_key(session_, after, key);
             return;
         }
@@ -547,7 +549,7 @@ private:
         }
         if (!column.default_expression.empty() && column.sequence == 0) {
             std::string& expression = column.default_expression;
-            type_id given = type_of_expression(expression);
+            type_id given = type_of_expression(expression, true);
             if (given == type_id::unknown) {  // a constant in quotes, which has meant a value of the old type
                 given = from.id;
                 bool const keeps_label = is_catalog_type(from.id) && is_string(to.id);  // whatever becomes of the enum
@@ -589,8 +591,9 @@ private:
     }
 
     /// The type of an expression over the table; unknown for a constant in quotes.
-    type_id type_of_expression(std::string const& expression) {
+    type_id type_of_expression(std::string const& expression, bool is_definition = false) {
         bind_context context = session_.binding();
+        context.is_definition = is_definition;
         context.keep_unknown = true;
         parsed_script script = parse("SELECT (" + expression + ") FROM " + written());
         return sql::bind(script.statements().front().node, {}, context).columns.front().type.id;

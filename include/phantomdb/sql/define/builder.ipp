@@ -432,8 +432,7 @@ void table_builder::add_like(ast clause) {
             if (check.origin) continue;  // comes with its column
             if (!(options & comments)) check.comment.clear();
             check.validated = true;
-            table.checks.push_back(check);
-            new_checks.push_back(std::move(check));
+            table.checks.push_back(std::move(check));  // settled already, and there are no rows
         }
     }
     if (options & statistics) {

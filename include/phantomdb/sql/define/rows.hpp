@@ -27,7 +27,7 @@ using value_change = std::function<nullable_datum(sql_type, nullable_datum const
 /// as INSERT would. 23505 "could not create unique index".
 /// The entries' keys are in the newest form.
 void rewrite(session_core& session, schema::table_descriptor const& before, schema::table_descriptor const& after,
-             std::string const& query, value_change const& change = {});
+             std::string const& query, value_change const& change = {}, bool is_definition = false);
 /// The same for the rows as they are.
 void rewrite(session_core& session, schema::table_descriptor const& table, value_change const& change = {});
 /// Writes every key that begins with this id again, as it is: what takes an object to another engine where the store

@@ -74,15 +74,16 @@ void fill_index(session_core& session, schema::table_descriptor const& table, st
 
 void verify_check(session_core& session, schema::table_descriptor const& table, schema::check_descriptor const& check) {
     require_newest_rows(session, table.id);
-    session.query("SELECT 1 FROM " + written(table) + " WHERE NOT (" + check.expression + ") LIMIT 1",
-                  [&](std::span<nullable_datum const>) {
-                      if (auto const& origin = check.origin)
-                          throw exec::outside_domain(origin.domain_name, origin.rule);
-                      throw error(errc::check_violation, "check constraint \"" + check.name + "\" of relation \"" +
-                                                             table.name + "\" is violated by some row")
-                          .on_table(table.schema_name, table.name)
-                          .on_constraint(check.name);
-                  });
+    session.query(
+        "SELECT 1 FROM " + written(table) + " WHERE NOT (" + check.expression + ") LIMIT 1",
+        [&](std::span<nullable_datum const>) {
+            if (auto const& origin = check.origin) throw exec::outside_domain(origin.domain_name, origin.rule);
+            throw error(errc::check_violation, "check constraint \"" + check.name + "\" of relation \"" + table.name +
+                                                   "\" is violated by some row")
+                .on_table(table.schema_name, table.name)
+                .on_constraint(check.name);
+        },
+        {}, true);
 }
 
 void verify_foreign_key(session_core& session, schema::table_descriptor const& table,
@@ -186,7 +187,7 @@ void each_row_of(session_core& session, prepared_statement const& source, std::s
 }
 
 void rewrite(session_core& session, schema::table_descriptor const& before, schema::table_descriptor const& after,
-             std::string const& query, value_change const& change) {
+             std::string const& query, value_change const& change, bool is_definition) {
     require_newest_rows(session, before.id);
     // The new rows are made first: writing them while reading would mix the two.
     exec::tuple_store rows([&] {
@@ -210,7 +211,7 @@ void rewrite(session_core& session, schema::table_descriptor const& before, sche
             rows.push(cells);
             memory.reset();
         },
-        std::move(types));
+        std::move(types), is_definition);
     erase_all(session, before.id);
     for (auto const& index : before.indexes) {
         if (!index.primary) erase_all(session, index.id);

@@ -221,6 +221,10 @@ void create_operator(session_core& session, ast node, std::string_view text) {
     }
     check_operator_clauses(entry, options.contains("commutator"), options.contains("negator"));
     refuse_hidden_domain_operator(entry);
+    // Those of extensions answer to any schema's name, so this one would take their place in stored text.
+    if (std::ranges::any_of(entry.operands, [](auto const& operand) { return is_extension_type(operand.type.id); }) &&
+        find_built_in(entry.name, entry.operand_ids()))
+        throw error(pl::duplicate_function, "operator " + entry.name + " already exists");
 
     if (auto const before = operator_in_place_of(session, entry)) {
         if (!before->is_shell()) throw error(pl::duplicate_function, "operator " + entry.name + " already exists");

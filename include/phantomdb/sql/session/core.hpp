@@ -282,8 +282,9 @@ public:
     std::vector<notice>* kept_notices = nullptr;  ///< where they go while it is open whether what they tell will stay
     using row_visitor = std::function<void(std::span<nullable_datum const>)>;
     /// Runs a query of our own within the current statement; what `row` gets is borrowed for the call. Its columns are converted
-    /// to the types of `assigned_to`, as INSERT would, where there are any.
-    void query(std::string const& text, row_visitor const& row, std::vector<sql_type> assigned_to = {});
+    /// to the types of `assigned_to`, as INSERT would, where there are any. `is_definition`: as in `prepared_statement`.
+    void query(std::string const& text, row_visitor const& row, std::vector<sql_type> assigned_to = {},
+               bool is_definition = false);
     /// The same for a query that is kept.
     void query(prepared_statement const& own, std::span<nullable_datum const> parameters, row_visitor const& row);
     /// For who has waited for locks on `used`, without taking the catalog: whether others have changed definitions meanwhile, so that

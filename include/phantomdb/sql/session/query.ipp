@@ -344,8 +344,10 @@ bool session_core::catch_up_with_definitions(std::vector<std::shared_ptr<schema:
     return false;
 }
 
-void session_core::query(std::string const& text, row_visitor const& row, std::vector<sql_type> assigned_to) {
+void session_core::query(std::string const& text, row_visitor const& row, std::vector<sql_type> assigned_to,
+                         bool is_definition) {
     prepared_statement own;
+    own.is_definition = is_definition;
     own.script = parse(text);
     own.parsed = own.script.statements().front();
     own.assigned_to = std::move(assigned_to);
