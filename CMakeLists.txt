@@ -61,6 +61,9 @@ target_include_directories(phantomdb_engine PRIVATE include)
 target_link_libraries(phantomdb_engine PUBLIC Boost::headers Threads::Threads PkgConfig::phantomdb_lz4 PkgConfig::phantomdb_zstd
                                        PRIVATE $<BUILD_INTERFACE:phantomdb_strict>)
 target_compile_definitions(phantomdb_engine PUBLIC PHANTOMDB_HAS_LZ4 PHANTOMDB_HAS_ZSTD)
+if(APPLE)
+    target_link_libraries(phantomdb_engine PUBLIC iconv)
+endif()
 
 # SQL and the server: the templates that only they need are instantiated here, one object file per heavy layer.
 file(GLOB sql_sources CONFIGURE_DEPENDS tools/sqlengine/*.cpp)
