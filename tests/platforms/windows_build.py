@@ -1,7 +1,7 @@
 """Writes the Ninja file that builds programs for Windows.
 
 The engine and the page's program are built by the commands of docs/platforms.md, with mingw-w64's g++. The tests are compiled by
-clang against the same libraries, in a third of the time, and linked with that engine. Run by itself, this prints the name of that clang.
+clang against the same libraries, which is quicker, and linked with that engine. Run by itself, this prints the name of that clang.
 """
 
 from __future__ import annotations
