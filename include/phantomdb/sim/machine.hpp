@@ -4,8 +4,7 @@
 /// Several threads may use it at once (a mutex), and then their order decides.
 #pragma once
 
-#include <phantomdb/env/environment.hpp>
-#include <phantomdb/env/system_error.hpp>
+#include <phantomdb/env/native.hpp>
 #include <phantomdb/sim/allocation.hpp>
 #include <phantomdb/sim/disk.hpp>
 #include <phantomdb/sim/fault.hpp>
