@@ -92,7 +92,7 @@ function(phantomdb_add_tool name)
     target_link_libraries(${name} PRIVATE phantomdb_sql phantomdb_strict ${ARGN})
 endfunction()
 if(PHANTOMDB_TOOLS)
-    phantomdb_add_tool(phantomd CLI11::CLI11)
+    phantomdb_add_tool(phantomd CLI11::CLI11 PkgConfig::phantomdb_libpq)
     phantomdb_add_tool(phantomsql CLI11::CLI11 PkgConfig::phantomdb_readline PkgConfig::phantomdb_libpq)
 endif()
 

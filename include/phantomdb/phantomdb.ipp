@@ -36,6 +36,7 @@
 #include <phantomdb/database/system/outcome_records.ipp>
 #include <phantomdb/database/text.ipp>
 #include <phantomdb/database/untyped_database.ipp>
+#include <phantomdb/database/untyped_feed.ipp>
 #include <phantomdb/database/untyped_work.ipp>
 #include <phantomdb/exec/documents/change.ipp>
 #include <phantomdb/exec/documents/filter.ipp>
@@ -82,6 +83,8 @@
 #include <phantomdb/exec/regex/program.ipp>
 #include <phantomdb/exec/row_chains.ipp>
 #include <phantomdb/exec/sorted_keys.ipp>
+#include <phantomdb/exec/table/change_feed.ipp>
+#include <phantomdb/exec/table/feed_reader.ipp>
 #include <phantomdb/exec/table/index_rows.ipp>
 #include <phantomdb/exec/table/path_entries.ipp>
 #include <phantomdb/exec/table/path_scan.ipp>

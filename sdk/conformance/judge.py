@@ -85,7 +85,7 @@ class Play:
 
     def __init__(self, stage: Stage, runner: Runner) -> None:
         self.stage, self.runner = stage, runner
-        self.unknown_id = ""
+        self.unknown_id = self.position = ""
         self.attempts = 0
         self.slowness = 1
 
@@ -204,6 +204,13 @@ class Play:
     def documents(self, step: Json) -> None:
         request: Json = {"name": "people", "options": {}, "within": None, **step}
         check_answer(self.runner.send("documents", **request), step)
+
+    def watch(self, step: Json) -> None:
+        since = self.position if step["since"] == "last" else step["since"]
+        answer = self.runner.send("watch", name=step["watch"], since=since, times=len(step.get("value", [])))
+        if "value" in answer:
+            self.position, answer["value"] = answer["value"]["position"], answer["value"]["changes"]
+        check_answer(answer, step)
 
     def filters(self, step: Json) -> None:
         suite = json.loads((HERE.parents[1] / step["filters"]).read_text())

@@ -66,6 +66,8 @@ TEST_CASE("the first members of a cluster know each other") {
 TEST_CASE("a later one joins") {
     auto const made = read({{"node-id", "4"}, {"join", "localhost:7001"}, {"cluster-listen", "127.0.0.1:7004"}});
     CHECK(made.join == "localhost:7001");
+    CHECK(read({{"node-id", "4"}, {"join", "localhost:1,localhost:4,localhost:2"}, {"cluster-listen", "localhost:4"}})
+              .join == "localhost:1,localhost:2");
     CHECK(made.peers.empty());
     CHECK(made.advertise == "127.0.0.1:7004");
     auto const hidden = read({{"node-id", "4"},

@@ -318,6 +318,8 @@ TEST_CASE("every function about the system answers a rule as it does in a sessio
     std::vector<std::string> calls;
     for (pdb::function_id const id : functions) {
         if (pdb::calls_routine(id)) continue;  // only the binder writes those
+        if (id >= pdb::function_id::read_time && id <= pdb::function_id::forget_rejected_changes)
+            continue;  // of sessions
         std::string_view const name = pdb::signature_of(id).name;
         if (name != "crypt" && name != "gen_salt") calls.push_back(sample_call(id));  // their library comes with SQL
     }

@@ -16,6 +16,7 @@
 #include "first_password.hpp"
 #include "maintenance.hpp"
 #include "ping.hpp"
+#include "subscriptions.hpp"
 #include "supervisor.hpp"
 
 #include <CLI/CLI.hpp>
@@ -417,7 +418,9 @@ int serve(command_line& line, server::event_log& log) {
     if (!line.port_file.empty()) write_port_file(line.port_file, listener.port());
     notify_supervisor("READY=1\nSTATUS=serving at " + listener.addresses().front());
 
+    auto subscriptions = std::make_optional<subscription_runner>(store, log);
     bool const sessions_ended = listener.run();
+    subscriptions.reset();
     bool const clean = web.stop() && sessions_ended;
     auto const stored = store.counters();
     log.write(log_level::info, "stopped",

@@ -9,6 +9,7 @@
 #include <boost/asio/steady_timer.hpp>
 
 #include <deque>
+#include <set>
 
 namespace phantomdb::cluster {
 
@@ -113,8 +114,28 @@ private:
                                 [self = shared_from_this(), attempt = attempt_](error_code failed, auto const& found) {
                                     if (self->attempt_ != attempt) return;
                                     if (failed) return self->fail("its name is not known: " + failed.message());
-                                    self->connect_to(found);
+                                    self->connect_to(self->node_ == raft::nobody ? self->next_of(found) : found);
                                 });
+    }
+
+    /// A name with several addresses may stand for several nodes, among them this one and others that know nobody yet: each is asked.
+    tcp::resolver::results_type next_of(tcp::resolver::results_type const& found) {
+        unasked_ = {found.begin(), found.end()};
+        asked_.reset();
+        if (unasked_.size() < 2) return found;
+        for (tcp::endpoint const& endpoint : answered_) unasked_.erase(endpoint);
+        if (unasked_.empty()) return found;
+        asked_ = *std::next(unasked_.begin(), static_cast<std::ptrdiff_t>(turns_++ % unasked_.size()));
+        return tcp::resolver::results_type::create(*asked_, found.begin()->host_name(), "");
+    }
+    void hear_answer(hello_reply const& reply) {
+        std::string const address =
+            asked_ ? env::text_of(env::host_and_port{asked_->address().to_string(), asked_->port()}) : address_;
+        if (reply.why == refusal::none && shared_.handlers.met) shared_.handlers.met(address, reply);
+        if (!asked_ || unasked_.size() == 1) return end();
+        answered_.insert(*asked_);
+        drop_connection("asked");
+        connect();
     }
 
     void connect_to(tcp::resolver::results_type const& endpoints) {
@@ -168,6 +189,7 @@ private:
     /// False where the connection is gone for it.
     bool hear(frame const& got) {
         if (auto const* reply = std::get_if<hello_reply>(&got); reply && at_ == stage::calling) {
+            if (asked_ && reply->why == refusal::same_node) return hear_answer(*reply), false;
             if (reply->why != refusal::none || reply->protocol < oldest_protocol_version ||
                 reply->protocol > protocol_version) {
                 shared_.tell(transport_event::kind::refused, node_,
@@ -177,8 +199,7 @@ private:
                 return false;
             }
             if (node_ == raft::nobody) {  // that was the question
-                if (shared_.handlers.met) shared_.handlers.met(address_, *reply);
-                end();
+                hear_answer(*reply);
                 return false;
             }
             at_ = stage::open;
@@ -347,6 +368,10 @@ private:
     node_id node_;
     lane use_;
     std::string address_;
+    // Where `address_` is a name for several, and the node is not known:
+    std::optional<tcp::endpoint> asked_;
+    std::set<tcp::endpoint> unasked_, answered_;
+    std::size_t turns_ = 0;
     asio::steady_timer pause_timer_;
     tcp::resolver resolver_;
     std::shared_ptr<wire> wire_;

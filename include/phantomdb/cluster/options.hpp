@@ -9,6 +9,7 @@
 #include <phantomdb/cluster/transport.hpp>
 #include <phantomdb/env/address.hpp>
 
+#include <algorithm>
 #include <array>
 #include <charconv>
 #include <cstdint>
@@ -17,6 +18,7 @@
 #include <string>
 #include <string_view>
 #include <system_error>
+#include <vector>
 
 namespace phantomdb::cluster {
 
@@ -35,7 +37,8 @@ struct cluster_option {
 inline constexpr std::array<cluster_option, 10> cluster_option_table{{
     {"node-id", "this node's number in its cluster, above 0"},
     {"peers", "the first members of the cluster, this node among them: 1=host:port,2=host:port,..."},
-    {"join", "host:port of a member of the cluster that this node is to join"},
+    {"join",
+     "host:port of members of the cluster that this node is to join, divided by commas; a name may stand for several"},
     {"cluster-name", "the cluster's name; nodes of another name are refused (default: phantomdb)"},
     {"cluster-listen", "host:port to listen on for other nodes (default: this node's address in --peers)"},
     {"cluster-advertise",
@@ -87,7 +90,7 @@ struct cluster_options {
     node_id node = raft::nobody;
     std::string name = "phantomdb";
     std::map<node_id, std::string> peers;  ///< with this node; empty where it joins
-    std::string join;                      ///< empty where it is one of the first
+    std::string join;                      ///< addresses divided by commas; empty where it is one of the first
     std::string listen, advertise;
     std::string clients;  ///< empty: to be told otherwise
     std::optional<tls_files> tls;
@@ -167,6 +170,16 @@ inline bool is_local_host(std::string const& host) {
 
 }  // namespace detail
 
+/// The parts of `cluster_options::join`.
+inline std::vector<std::string> join_addresses(std::string_view list) {
+    std::vector<std::string> addresses;
+    for (std::size_t begin = 0, end = 0; begin <= list.size(); begin = end + 1) {
+        end = std::min(list.find(',', begin), list.size());
+        addresses.emplace_back(list.substr(begin, end - begin));
+    }
+    return addresses;
+}
+
 /// Judges what was said. Nothing where nothing was said; 22023, with what to do about it, where it makes no sense.
 inline std::optional<cluster_options> read_cluster_options(cluster_words const& words) {
     using namespace detail;
@@ -196,6 +209,7 @@ inline std::optional<cluster_options> read_cluster_options(cluster_words const& 
         made.name = *name;
     }
 
+    std::vector<std::string> members;
     if (peers) {
         made.peers = read_peers(*peers, words.called("peers"));
         if (!made.peers.contains(made.node)) {
@@ -203,7 +217,8 @@ inline std::optional<cluster_options> read_cluster_options(cluster_words const& 
         }
         made.listen = made.advertise = made.peers[made.node];
     } else {
-        made.join = env::text_of(read_node_address(*join, words.called("join"), false));
+        for (std::string const& address : join_addresses(*join))
+            members.push_back(env::text_of(read_node_address(address, words.called("join"), false)));
         if (!words.find("cluster-listen")) {
             wrong_option(words.called("join") + " needs --cluster-listen",
                          "Say where this node listens for the others.");
@@ -237,7 +252,10 @@ inline std::optional<cluster_options> read_cluster_options(cluster_words const& 
         wrong_option("others cannot reach " + me + " at \"" + made.listen + "\"",
                      "Say where they can: --cluster-advertise host:port.");
     }
-    if (!made.join.empty() && (made.join == made.listen || made.join == made.advertise)) {
+    // All nodes may be given the same list.
+    std::erase_if(members, [&](auto const& address) { return address == made.listen || address == made.advertise; });
+    for (std::string const& address : members) made.join += (made.join.empty() ? "" : ",") + address;
+    if (join && members.empty()) {
         wrong_option(me + " cannot join itself", "Give the address of a member: --join host:port.");
     }
 
@@ -253,10 +271,11 @@ inline std::optional<cluster_options> read_cluster_options(cluster_words const& 
         made.tls = tls_files{*ca, *certificate, *key};
         return made;
     }
-    for (auto const* address : {&made.listen, &made.advertise, &made.join}) {
-        auto const target = env::parse_address(*address);  // empty: none
+    members.insert(members.begin(), {made.listen, made.advertise});
+    for (std::string const& address : members) {
+        auto const target = env::parse_address(address);  // empty: none
         if (target && !is_local_host(target->host)) {
-            wrong_option("refusing to speak with other nodes at \"" + *address + "\" without certificates",
+            wrong_option("refusing to speak with other nodes at \"" + address + "\" without certificates",
                          "Give this node one: --cluster-tls-ca, --cluster-tls-cert and --cluster-tls-key.");
         }
     }

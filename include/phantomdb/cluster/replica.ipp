@@ -188,7 +188,9 @@ void replica::state::start(state_machine& machine) {
     }
     network->start();
     // Whom it meets calls back, and the leader among them takes it in.
-    if (log_->empty() && !options.cluster.join.empty()) network->ask(options.cluster.join);
+    if (log_->empty() && !options.cluster.join.empty()) {
+        for (std::string const& address : join_addresses(options.cluster.join)) network->ask(address);
+    }
     loop_ = std::thread([this] { run(); });
     stand_in_ = std::thread([this] { stand_in(); });
 }
@@ -384,17 +386,24 @@ storage::lsn_type replica::state::applied() const {
 
 // ---- reads ----
 
-void replica::state::wait_for_reads(std::chrono::milliseconds limit) {
+std::chrono::microseconds replica::state::wait_for_reads(std::chrono::milliseconds limit,
+                                                         std::chrono::milliseconds max_staleness) {
     member_type::read mine;
     std::unique_lock hold(mutex_);
+    auto const asked_at = clock::now();
     if (member_ && !stopping_ && failed_.empty()) {
+        if (fresh_at_ && asked_at - *fresh_at_ < max_staleness)
+            return std::chrono::ceil<std::chrono::microseconds>(asked_at - *fresh_at_);
         // The clock comes last: had the process been stopped meanwhile, ticks would be due.
-        if (options.reads_by_lease && member_->is_fresh() && clock::now() < next_tick_) return;
+        if (options.reads_by_lease && member_->is_fresh() && clock::now() < next_tick_) return {};
         member_->ask(mine);
         wake_.notify_all();
         mine.settled.wait_for(hold, limit, [&] { return mine.done || stopping_ || !failed_.empty(); });
     }
-    if (mine.done) return;
+    if (mine.done) {
+        fresh_at_ = std::max(fresh_at_.value_or(asked_at), asked_at);
+        return {};
+    }
     if (member_) member_->forget(mine);
     throw error(codes::cannot_connect_now, failed_.empty() ? "this node does not hear from a leader of its cluster"
                                                            : "this node takes no part in its cluster any more")
@@ -521,7 +530,10 @@ std::unique_ptr<storage::log_kind> replica::open_log(storage::lsn_type applied) 
 }
 void replica::start(state_machine& machine) { state_->start(machine); }
 void replica::stop() { state_->stop(); }
-void replica::wait_for_reads(std::chrono::milliseconds limit) { state_->wait_for_reads(limit); }
+std::chrono::microseconds replica::wait_for_reads(std::chrono::milliseconds limit,
+                                                  std::chrono::milliseconds max_staleness) {
+    return state_->wait_for_reads(limit, max_staleness);
+}
 bool replica::takes_writes() const { return state_->epoch() != 0; }
 error replica::not_the_leader() const { return state_->not_the_leader(); }
 replica_status replica::status() const { return state_->status(); }

@@ -109,7 +109,7 @@ struct replica::state : std::enable_shared_from_this<replica::state> {
     std::uint64_t epoch() const { return running_.load(std::memory_order_acquire) ? member_->epoch() : 0; }
     storage::lsn_type applied() const;
 
-    void wait_for_reads(std::chrono::milliseconds limit);
+    std::chrono::microseconds wait_for_reads(std::chrono::milliseconds limit, std::chrono::milliseconds max_staleness);
     error not_the_leader() const;
     leader_place leader() const;
     std::string who_leads() const;  // with the lock held
@@ -172,6 +172,7 @@ private:
     raft::log_index applied_ = 0;  // as of the start
     raft::log_index stored_ = 0;   // the store needs no entries up to here
     clock::time_point next_tick_{}, next_look_{};
+    std::optional<clock::time_point> fresh_at_;  // everything that was acknowledged anywhere before is applied
     std::atomic<raft::term_number> term_{0};
     raft::log_index compacted_for_ = 0, promotion_ = 0;
     node_id image_from_ = raft::nobody;

@@ -11,6 +11,7 @@
 #include <phantomdb/database/bound_schema.hpp>
 #include <phantomdb/database/catalog/quoting.hpp>
 #include <phantomdb/database/data_directory.hpp>
+#include <phantomdb/database/feed_rules.hpp>
 #include <phantomdb/exec/table/definition_locks.hpp>
 #include <phantomdb/exec/table/sequences.hpp>
 #include <phantomdb/exec/table/stored_catalog.hpp>
@@ -66,6 +67,7 @@ public:
             auto found = find_stored(*shape);
             schema::table_descriptor table = found ? *found : new_table(*shape);
             if (found) require_same_columns(table, *shape);
+            else heed_publications(*from_, table);
             bool changed = !found;
             changed |= change_engine(table, *shape);
             changed |= add_columns(table, *shape, static_cast<bool>(found));

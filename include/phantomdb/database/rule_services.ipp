@@ -60,6 +60,13 @@ public:
             case function_id::password_salt:
             case function_id::password_salt_rounds:
                 throw error(errc::feature_not_supported, "crypt and gen_salt need a SQL session to run in");
+            case function_id::read_time:
+            case function_id::change_position:
+            case function_id::await_changes:
+            case function_id::send_changes:
+            case function_id::forget_rejected_changes:
+                throw error(errc::feature_not_supported,
+                            "function " + std::string(signature_of(which).name) + " needs a SQL session to run in");
             case function_id::remove_node:
             case function_id::transfer_leadership:
                 throw error(errc::object_not_in_prerequisite_state, "this program is no node of a cluster");

@@ -149,7 +149,7 @@ public:
         bool synchronous_commit = true;
         bool standard_strings = true;
         bool reads_locally = false;  ///< phantomdb.read_consistency
-        std::int64_t cluster_timeout_ms = 5000;
+        std::int64_t cluster_timeout_ms = 5000, max_staleness_ms = 0;
         bool default_read_only = false, default_deferrable = false;
         std::string default_isolation;  ///< as SHOW has it
         bool caches_statements = true;  ///< plan_cache_mode is not force_custom_plan

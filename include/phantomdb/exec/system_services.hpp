@@ -30,6 +30,12 @@ public:
         raise(errc::feature_not_supported, "the function needs a SQL session to run in");
     }
 
+    /// The same for phantom.changes.
+    virtual void feed_rows(call_context&, std::span<nullable_datum const>,
+                           std::function<bool(std::span<nullable_datum const>)> const&) {
+        raise(errc::feature_not_supported, "function phantom.changes needs a SQL session to run in");
+    }
+
     /// The channels of LISTEN.
     virtual std::span<std::string const> listening_channels() const { return {}; }
 };

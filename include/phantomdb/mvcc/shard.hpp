@@ -1,7 +1,8 @@
 /// @file Defines `shard`, a store and its log: opening, committing, checkpoints. Where transactions begin.
 ///
 /// A commit:
-/// 1. It enters the queue and the log in one step; a SERIALIZABLE transaction is validated before (`commit_queue`).
+/// 1. It enters the queue and the log in one step; a SERIALIZABLE transaction is validated before (`commit_queue`). One that writes to
+///    change feeds gets its time in that step (`feed_clock`).
 /// 2. Wait for the log. Many commits share one sync.
 /// 3. Whoever comes first applies all that is durable, in log order, and makes it visible in one step. The others find their commit
 ///    done (`applier`).
@@ -28,6 +29,7 @@
 #include <phantomdb/mvcc/commit_queue.hpp>
 #include <phantomdb/mvcc/directory_lock.hpp>
 #include <phantomdb/mvcc/engine_moves.hpp>
+#include <phantomdb/mvcc/feed_clock.hpp>
 #include <phantomdb/mvcc/held_transactions.hpp>
 #include <phantomdb/mvcc/shard_options.hpp>
 #include <phantomdb/mvcc/store_services.hpp>
@@ -214,6 +216,7 @@ public:
     std::string const& directory() const { return directory_; }
     Store const& store() const { return store_; }
     held_transactions& held() { return held_; }
+    feed_clock& feed() { return feed_; }
 
     // ---- transaction_host ----
 
@@ -240,11 +243,19 @@ public:
         }
         if constexpr (has_any_log) log_->await_turn(request.epoch);
         env::memory_gauge::exemption const once_in_the_log_it_has_to_be_applied;
-        auto const batch = std::make_shared<storage::write_batch const>(std::move(request.batch));
-        storage::lsn_type const lsn =
-            queue_.enter(batch, request.snapshot, request.reads, [&] { return append(*batch, request.epoch); });
+        auto const batch = std::make_shared<storage::write_batch>(std::move(request.batch));
+        stamp_places places;
+        if (request.is_stamped) {
+            places = stamp_places(*batch);
+            feed_.raise(newest_commit_time(store_.snapshot()));  // of an earlier process, or of another leader
+        }
+        storage::lsn_type const lsn = queue_.enter(batch, request.snapshot, request.reads, [&] {
+            if (request.is_stamped) places.write(*batch, feed_.next(wall_time()));
+            return append(*batch, request.epoch);
+        });
         wait_for_log(lsn, request);
         if (!log_applies()) applier_.apply_up_to(lsn, *log_);
+        if (request.is_stamped) announce_feed();
         commits_.fetch_add(1, std::memory_order_relaxed);
         if (!request.synchronous && !log_applies()) background_.owe_sync();
         if (!request.synchronous || checkpoints_.is_log_long(*log_)) background_.wake();
@@ -280,6 +291,7 @@ public:
     void apply_log(std::span<storage::logged_batch const> batches) {
         if (epoch() == 0) held_.forget_all();
         applier_.apply_log(batches);
+        announce_feed();
         if (checkpoints_.is_log_long(*log_)) background_.wake();
     }
 
@@ -443,6 +455,18 @@ private:
 
     // ---- committing ----
 
+    commit_time wall_time() {
+        auto const since = std::chrono::duration_cast<std::chrono::microseconds>(environment_.now().time_since_epoch());
+        return static_cast<commit_time>(std::max<std::int64_t>(since.count(), 0));
+    }
+    void announce_feed() {
+        if (!feed_.is_awaited()) return;
+        try {
+            feed_.announce(newest_commit_time(store_.snapshot()));
+        } catch (std::exception const&) {  // the commit is made all the same; waiters look again by themselves
+        }
+    }
+
     void wait_for_log(storage::lsn_type lsn, commit_request const& request) {
         try {
             if constexpr (has_any_log) {
@@ -492,6 +516,7 @@ private:
     std::atomic<std::uint64_t> next_transaction_{1};
 
     commit_queue queue_;
+    feed_clock feed_;
     held_transactions held_{locks_, queue_};
     applier<Store> applier_;
     checkpointer<Store> checkpoints_;

@@ -18,6 +18,7 @@
 
 #include <phantomdb/base/assert.hpp>
 #include <phantomdb/base/error.hpp>
+#include <phantomdb/mvcc/feed_records.hpp>
 #include <phantomdb/mvcc/lock_table.hpp>
 #include <phantomdb/mvcc/options.hpp>
 #include <phantomdb/mvcc/read_set.hpp>
@@ -41,6 +42,7 @@ struct commit_request {
     read_set const* reads = nullptr;  ///< to be validated; nullptr below SERIALIZABLE
     bool synchronous = true;
     std::uint64_t epoch = 0;  ///< in which it began
+    bool is_stamped = false;  ///< the batch has keys of mvcc/feed_records.hpp
 };
 
 struct held_label;
@@ -103,6 +105,7 @@ public:
           options_(other.options_),
           id_(other.id_),
           epoch_(other.epoch_),
+          changes_(other.changes_),
           owner_(std::move(other.owner_)),
           snapshot_(std::move(other.snapshot_)),
           reads_(std::move(other.reads_)),
@@ -140,6 +143,9 @@ public:
     view_type view() const { return {snapshot_, own_writes(writes_), reads_.get()}; }
     /// What is committed now, whatever the snapshot, and the own writes. For checks that must not miss anything, under a lock.
     view_type latest_view() const { return {host_->newest(), own_writes(writes_), nullptr}; }
+
+    /// The same as `view`, but SERIALIZABLE does not count what is read there.
+    view_type untracked_view() const { return {snapshot_, own_writes(writes_), nullptr}; }
 
     /// The value under `key`; borrowed until the next `put`, `erase`, `refresh_snapshot` or end.
     found_value get(std::string_view key) const {
@@ -202,6 +208,9 @@ public:
         spans.push_back({std::string(from), std::string(to)});
         writes_->erased = std::make_shared<storage::lsm::span_set const>(storage::lsm::span_set::of(std::move(spans)));
     }
+
+    /// Numbers what the transaction writes to change feeds.
+    std::uint32_t next_change_number() { return changes_++; }
 
     /// Locks any byte string; nothing need be stored under it. True when held; false only with `lock_wait::skip`.
     /// Throws deadlock_detected, lock_not_available, query_canceled.
@@ -282,7 +291,8 @@ public:
             finish();
             return 0;
         }
-        commit_request request{own_batch(), snapshot_.lsn(), reads_.get(), options_.synchronous, epoch_};
+        commit_request request{{}, snapshot_.lsn(), reads_.get(), options_.synchronous, epoch_};
+        request.batch = own_batch(&request.is_stamped);
         storage::lsn_type lsn = 0;
         try {
             lsn = host_->commit(std::move(request));
@@ -342,7 +352,7 @@ private:
         return writes_->tree;
     }
 
-    storage::write_batch own_batch() const {
+    storage::write_batch own_batch(bool* has_feed_keys = nullptr) const {
         storage::write_batch batch;
         own_writes const own(writes_);
         if (own.erased() != nullptr) {
@@ -352,6 +362,7 @@ private:
         for (cursor.seek({}); cursor.valid(); cursor.next()) {
             if (cursor.lsn() == written_mark) {
                 batch.put(cursor.key(), cursor.value());
+                if (is_feed_key(cursor.key()) && has_feed_keys != nullptr) *has_feed_keys = true;
             } else {
                 batch.erase(cursor.key());
             }
@@ -377,6 +388,7 @@ private:
     transaction_options options_;
     std::uint64_t id_;
     std::uint64_t epoch_;
+    std::uint32_t changes_ = 0;
     std::unique_ptr<lock_owner> owner_;  // made for the first lock
     typename Store::snapshot_type snapshot_;
     std::unique_ptr<read_set> reads_;

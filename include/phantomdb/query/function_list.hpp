@@ -585,6 +585,9 @@
     PHANTOMDB_RECORD_ROW_FUNCTIONS(X)                                         \
     X(generate_subscripts_reverse, "generate_subscripts", (anyarray, int4, boolean), int4, returns_set)\
     X(pg_listening_channels, "pg_listening_channels", (), text, returns_set | stable)\
+    X(changes, "phantom.changes", (text), jsonb, nonstrict | returns_set | volatile_) \
+    X(changes_since, "phantom.changes", (text, text), jsonb, nonstrict | returns_set | volatile_) \
+    X(changes_limited, "phantom.changes", (text, text, int8), jsonb, nonstrict | returns_set | volatile_) \
     X(routine_rows, "phantom.routine_rows", (any), text, variadic | nonstrict | returns_set | volatile_) \
     X(phantomdb_check, "phantomdb_check", (), text, returns_set | volatile_)
 

@@ -111,6 +111,11 @@
     X(has_any_column_privilege, "has_any_column_privilege", (oid, text), boolean, stable)      \
     X(transaction_id, "phantom.transaction_id", (), text, volatile_)                           \
     X(transaction_status, "phantom.transaction_status", (text), text, volatile_)               \
+    X(read_time, "phantom.read_time", (), timestamptz, volatile_)                              \
+    X(change_position, "phantom.change_position", (), text, volatile_)                         \
+    X(await_changes, "phantom.await_changes", (text, text, interval), boolean, nonstrict | volatile_) \
+    X(send_changes, "phantom.send_changes", (bytea), bytea, volatile_)                         \
+    X(forget_rejected_changes, "phantom.forget_rejected_changes", (text), int8, volatile_)     \
     X(remove_node, "phantom.remove_node", (int8), void_, volatile_)                            \
     X(transfer_leadership, "phantom.transfer_leadership", (int8), void_, volatile_)            \
     X(phantomdb_backup, "phantomdb_backup", (text), int8, volatile_)                           \

@@ -151,6 +151,7 @@ void serialize(Archive& a, schema::table_descriptor& t, unsigned version) {
     serialize_access(a, t.access, version);
     if (version >= 2) a & t.statistics;
     if (version >= 3) a & t.triggers & t.filled_by & t.populated;
+    if (version >= 4) a & t.feed;
 }
 template <class Archive>
 void serialize(Archive& a, schema::view_descriptor& v, unsigned version) {
@@ -214,6 +215,7 @@ void serialize(Archive& a, schema::database_descriptor& d, unsigned version) {
     if (version >= 3) a & d.is_template & d.allows_connections & d.connection_limit;
     else d.is_template = d.name == "template1";
     if (version >= 4) a & d.stray_comments;
+    if (version >= 5) a & d.replication;
 }
 template <class Archive>
 void serialize(Archive& a, schema::default_privileges& d, unsigned) {
@@ -243,12 +245,12 @@ BOOST_CLASS_VERSION(phantomdb::schema::index_descriptor, 2)
 BOOST_CLASS_VERSION(phantomdb::schema::index_key, 1)
 BOOST_CLASS_VERSION(phantomdb::schema::check_descriptor, 4)
 BOOST_CLASS_VERSION(phantomdb::schema::foreign_key_descriptor, 2)
-BOOST_CLASS_VERSION(phantomdb::schema::table_descriptor, 3)
+BOOST_CLASS_VERSION(phantomdb::schema::table_descriptor, 4)
 BOOST_CLASS_VERSION(phantomdb::schema::type_descriptor, 5)
 BOOST_CLASS_VERSION(phantomdb::schema::view_descriptor, 2)
 BOOST_CLASS_VERSION(phantomdb::schema::sequence_descriptor, 2)
 BOOST_CLASS_VERSION(phantomdb::schema::schema_descriptor, 2)
-BOOST_CLASS_VERSION(phantomdb::schema::database_descriptor, 4)
+BOOST_CLASS_VERSION(phantomdb::schema::database_descriptor, 5)
 BOOST_CLASS_VERSION(phantomdb::schema::role_descriptor, 3)
 
 namespace phantomdb::schema {

@@ -8,6 +8,7 @@
 
 #include <phantomdb/schema/collation.hpp>
 #include <phantomdb/schema/expression_code.hpp>
+#include <phantomdb/schema/replication_descriptor.hpp>
 #include <phantomdb/schema/rights.hpp>
 #include <phantomdb/schema/table_options.hpp>
 #include <phantomdb/schema/trigger_descriptor.hpp>
@@ -224,6 +225,7 @@ struct table_descriptor {
     std::uint64_t version = 0;  ///< grows with every change
     std::string comment;
     object_access access;
+    feed_descriptor feed{};
     std::vector<statistics_descriptor> statistics{};
     std::vector<trigger_descriptor> triggers{};  ///< by name, the order in which they fire
     object_id filled_by = 0;                     ///< of a materialized view: the view that has its query
@@ -389,6 +391,7 @@ struct database_descriptor {
     bool allows_connections = true;
     std::int32_t connection_limit = -1;  ///< sessions at a time; -1: any number
     std::vector<stray_comment> stray_comments{};
+    replication_descriptor replication{};
 };
 
 /// That a role belongs to another one. Kept with the member.

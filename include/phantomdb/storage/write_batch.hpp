@@ -41,6 +41,8 @@ public:
         codec::append_bytes(bytes_, to);
         ++size_;
     }
+    /// Replaces bytes inside of a key or value; `offset` counts from the beginning of `bytes()`.
+    void overwrite(std::size_t offset, std::string_view bytes) { bytes.copy(bytes_.data() + offset, bytes.size()); }
     void clear() {
         bytes_.clear();
         size_ = 0;

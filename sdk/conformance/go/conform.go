@@ -29,6 +29,7 @@ type request struct {
 	Size, Times                          int
 	Clients                              [][]string
 	Deadline                             float64
+	Since                                string
 	Isolation                            pgx.TxIsoLevel
 	ReadOnly                             bool `json:"read_only"`
 	Arguments                            []json.RawMessage
@@ -78,6 +79,8 @@ func (r request) obey(ctx context.Context) (any, error) {
 	switch r.Op {
 	case "connect":
 		return nil, r.connect(ctx)
+	case "watch":
+		return r.watch(ctx)
 	case "transact":
 		return r.transact(ctx), nil
 	case "outcome":
@@ -183,6 +186,25 @@ func (s *script) play(execute func(string) error, query func(string) pgx.Row) (v
 		}
 	}
 	return value, err
+}
+
+func (r request) watch(ctx context.Context) (any, error) {
+	watch, err := db.Watch(ctx, r.Name, r.Since)
+	if err != nil {
+		return nil, err
+	}
+	changes := [][]any{}
+	if r.Times > 0 {
+		for c, err := range watch.All(ctx) {
+			if err != nil {
+				return nil, err
+			}
+			if changes = append(changes, []any{c.Table, c.Operation, c.Before, c.After, c.Document()}); len(changes) == r.Times {
+				break
+			}
+		}
+	}
+	return object{"changes": changes, "position": watch.Position}, nil
 }
 
 func argument[T any](r request, index int) (value T) {

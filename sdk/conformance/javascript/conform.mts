@@ -2,7 +2,7 @@
 import { createInterface } from 'node:readline';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type pg from 'pg';
-import { collection, connect, type Database, type Isolation, kind, type TransactOptions } from 'phantomdb';
+import { collection, connect, type Database, type Isolation, kind, type TransactOptions, watch } from 'phantomdb';
 import { optionsFromUrl, transact } from 'phantomdb/sequelize';
 import { Sequelize, type Transaction } from 'sequelize';
 
@@ -18,6 +18,7 @@ interface Request {
   id: string;
   documents: string;
   name: string;
+  since: string | null;
   arguments: unknown[];
   options: { sort?: [string, number][] };
   within: 'commit' | 'throw' | null;
@@ -102,6 +103,14 @@ const operations = {
   async health({ deadline }: Request) {
     const health = await db.health({ deadline: deadline * 1000 });
     return { ...health, nodes: health.nodes.length };
+  },
+  async watch({ name, since, times }: Request) {
+    const feed = await watch(db, name, { since: since ?? undefined });
+    const changes: unknown[] = [];
+    for await (const change of times > 0 ? feed : []) {
+      if (changes.push([change.table, change.operation, change.before, change.after, change.document]) === times) break;
+    }
+    return { changes, position: feed.position };
   },
   documents(request: Request) {
     const method = request.documents.replace(/_(.)/, (_, letter) => letter.toUpperCase());

@@ -1,6 +1,7 @@
 """The runner of the Python SDK: conform.py sync|async|sqlalchemy|django. See ../README.md."""
 
 import asyncio
+import itertools
 import json
 import sys
 import threading
@@ -97,6 +98,10 @@ def call_collection(source: Any, request: Json) -> Any:
     return method(*request["arguments"], **options)
 
 
+def shown(change: phantomdb.Change) -> object:
+    return [change.table, change.operation, change.before, change.after, change.document]
+
+
 def finish(value: object, request: Json) -> object:
     if request["within"] == "throw":
         raise ValueError("thrown by work")
@@ -142,6 +147,11 @@ class Blocking:
             "nodes": len(health.nodes)
         }
 
+    def watch(self, request: Json) -> object:
+        watch = phantomdb.watch(self.db, request["name"], request["since"])
+        changes = [shown(change) for change in itertools.islice(watch, request["times"])]
+        return {"changes": changes, "position": watch.position}
+
     def documents(self, request: Json) -> object:
         if request["within"]:
             return self.db.transact(lambda tx: finish(call_collection(tx, request), request))
@@ -161,6 +171,15 @@ class Async(Blocking):
 
     def run(self, script: Script, options: Json) -> object:
         return self.wait(self.db.transact(script.play_async, **options))
+
+    def watch(self, request: Json) -> object:
+        async def take() -> object:
+            watch = await phantomdb.watch_async(self.db, request["name"], request["since"])
+            coming = aiter(watch)
+            changes = [shown(await anext(coming)) for _ in range(request["times"])]
+            return {"changes": changes, "position": watch.position}
+
+        return self.wait(take())
 
     def documents(self, request: Json) -> object:
         async def work(source: object) -> object:

@@ -29,6 +29,7 @@ struct Request {
     id: String,
     documents: String,
     name: String,
+    since: Option<String>,
     arguments: Value,
     options: Map<String, Value>,
     within: Option<String>,
@@ -85,6 +86,15 @@ async fn obey(request: &Request, backend: &mut Option<Backend>) -> Result<Value>
             let health = db.within(Duration::from_secs_f64(request.deadline)).health().await;
             Ok(json!({"ok": health.ok, "leader": health.leader, "nodes": health.nodes.len(),
                       "connections": health.connections, "idle": health.idle}))
+        }
+        ("watch", Some(Backend::Tokio(db))) => {
+            let mut watch = db.watch(&request.name, request.since.as_deref()).await?;
+            let mut changes = Vec::new();
+            for _ in 0..request.times {
+                let change = watch.next().await?;
+                changes.push(json!([change.table, change.operation, change.before, change.after, change.document()]));
+            }
+            Ok(json!({"changes": changes, "position": watch.position()}))
         }
         ("documents", Some(Backend::Tokio(db))) => {
             let Some(ending) = &request.within else { return documents(request, db.collection(&request.name)).await };

@@ -9,3 +9,5 @@ export { connect, Database } from './database.js';
 export { DeadlineExceeded, kind, OutcomeUnknown, TransactionEnded } from './errors.js';
 export type { Isolation, Limits, Outcome, TransactOptions } from './retry.js';
 export type { Kind } from './table.js';
+export type { Change, WatchOptions } from './watch.js';
+export { Watch, watch } from './watch.js';

@@ -11,6 +11,7 @@ mod hosts;
 mod rules;
 mod run;
 mod transaction;
+mod watch;
 
 pub use collection::{Collection, DocumentOptions};
 pub use database::{Database, Health, Node, Options, connect, connect_tls};
@@ -18,4 +19,5 @@ pub use error::{Error, Result};
 pub use rules::Kind;
 pub use run::{Isolation, Outcome, TransactOptions};
 pub use transaction::Tx;
+pub use watch::{Change, Watch};
 pub use {deadpool_postgres, serde_json::json, tokio_postgres};

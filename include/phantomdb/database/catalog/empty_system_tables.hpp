@@ -33,10 +33,6 @@ inline constexpr system_view empty_catalog_tables[] = {
     {3601, "pg_ts_parser", R"(oid oid; prsname; prsnamespace oid; prsstart regproc; prstoken regproc; prsend regproc; prsheadline regproc;
         prslextype regproc)"},
     {3764, "pg_ts_template", R"(oid oid; tmplname; tmplnamespace oid; tmplinit regproc; tmpllexize regproc)"},
-    {12305, "pg_publication_tables", R"(pubname; schemaname; tablename; attnames _name; rowfilter text)"},
-    {6100, "pg_subscription", R"(oid oid; subdbid oid; subskiplsn pg_lsn; subname; subowner oid; subenabled bool; subbinary bool;
-        substream bool; subtwophasestate char; subdisableonerr bool; subconninfo text; subslotname; subsynccommit text;
-        subpublications _text)"},
     {6102, "pg_subscription_rel", R"(srsubid oid; srrelid oid; srsubstate char; srsublsn pg_lsn)"},
     {6000, "pg_replication_origin", R"(roident oid; roname text)"},
     {12306, "pg_replication_slots", R"(slot_name; plugin; slot_type text; datoid oid; database; temporary bool; active bool;

@@ -42,8 +42,6 @@
     X(2611, "pg_inherits", "inhrelid oid, inhparent oid, inhseqno int4, inhdetachpending bool", nullptr) \
     X(3256, "pg_policy", "oid oid, polname name, polrelid oid, polcmd char, polpermissive bool, polroles _oid, polqual text, polwithcheck text", nullptr) \
     X(3381, "pg_statistic_ext", "oid oid, stxrelid oid, stxname name, stxnamespace oid, stxowner oid, stxstattarget int4, stxkeys int2vector, stxkind _char, stxexprs text", fill_statistic_ext) \
-    X(6104, "pg_publication", "oid oid, pubname name, pubowner oid, puballtables bool, pubinsert bool, pubupdate bool, pubdelete bool, pubtruncate bool, pubviaroot bool", nullptr) \
-    X(6106, "pg_publication_rel", "oid oid, prpubid oid, prrelid oid, prqual text, prattrs int2vector", nullptr) \
     X(6237, "pg_publication_namespace", "oid oid, pnpubid oid, pnnspid oid", nullptr) \
     X(2620, "pg_trigger", "oid oid, tgrelid oid, tgparentid oid, tgname name, tgfoid oid, tgtype int2, tgenabled char, tgisinternal bool, tgconstrrelid oid, tgconstrindid oid, tgconstraint oid, tgdeferrable bool, tginitdeferred bool, tgnargs int2, tgattr int2vector, tgargs bytea, tgqual text, tgoldtable name, tgnewtable name", fill_trigger) \
     X(2600, "pg_aggregate", "aggfnoid regproc, aggkind char, aggnumdirectargs int2, aggtransfn regproc, aggfinalfn regproc, aggcombinefn regproc, aggserialfn regproc, aggdeserialfn regproc, aggmtransfn regproc, aggminvtransfn regproc, aggmfinalfn regproc, aggfinalextra bool, aggmfinalextra bool, aggfinalmodify char, aggmfinalmodify char, aggsortop oid, aggtranstype oid, aggtransspace int4, aggmtranstype oid, aggmtransspace int4, agginitval text, aggminitval text", fill_aggregate) \
@@ -91,6 +89,17 @@
     X(12206, "phantomdb_updatable_columns", "attrelid oid, attnum int2", fill_updatable_columns) \
     X(12207, "phantomdb_parameter_defaults", "routine oid, place int4, expression text", fill_parameter_defaults) \
     X(12201, "phantomdb_log_files", "name text, size int8, modification timestamptz", fill_log_files)
+
+#define PHANTOMDB_PG_REPLICATION_TABLES(X) \
+    X(6104, "pg_publication", "oid oid, pubname name, pubowner oid, puballtables bool, pubinsert bool, pubupdate bool, pubdelete bool, pubtruncate bool, pubviaroot bool", fill_publications) \
+    X(6106, "pg_publication_rel", "oid oid, prpubid oid, prrelid oid, prqual text, prattrs int2vector", fill_publication_members) \
+    X(12305, "pg_publication_tables", "pubname name, schemaname name, tablename name, attnames _name, rowfilter text", fill_publication_tables) \
+    X(6100, "pg_subscription", "oid oid, subdbid oid, subskiplsn pg_lsn, subname name, subowner oid, subenabled bool, subbinary bool, substream bool, subtwophasestate char, subdisableonerr bool, subconninfo text, subslotname name, subsynccommit text, subpublications _text", fill_pg_subscription)
+
+#define PHANTOMDB_OWN_REPLICATION_TABLES(X) \
+    X(14060, "feeds", "relation regclass, keep_changes interval, first_position text, changes int8", fill_feeds) \
+    X(14061, "subscriptions", "name name, state text, publications _text, conflict text, tables int4, tables_to_copy int4, last_commit timestamptz, rejected int8, problem text", fill_subscriptions) \
+    X(14062, "rejected_changes", "subscription name, committed_at timestamptz, schemaname name, tablename name, operation text, old_row jsonb, new_row jsonb, sqlstate text, reason text", fill_rejected_changes)
 
 #define PHANTOMDB_INFORMATION_SCHEMA_TABLES(X) \
     X(13113, "table_privileges", "grantor name, grantee name, table_catalog name, table_schema name, table_name name, privilege_type varchar, is_grantable varchar, with_hierarchy varchar", fill_table_privileges) \

@@ -255,6 +255,12 @@ inline void phantomdb_check(call_context& context, call_arguments const&, row_em
     context.services->check_database(context, emit);
 }
 
+inline void changes(call_context& context, call_arguments const& arguments, row_emitter const& emit) {
+    if (!context.services) raise(errc::feature_not_supported, "function phantom.changes needs a SQL session to run in");
+    context.services->feed_rows(context, {arguments.values, arguments.size()}, emit);
+}
+inline constexpr row_function changes_since = &changes, changes_limited = &changes;
+
 inline void routine_rows(call_context& context, call_arguments const& arguments, row_emitter const& emit) {
     if (!context.services) raise(errc::feature_not_supported, "the function needs a SQL session to run in");
     context.services->routine_rows({arguments.values, arguments.size()}, emit);

@@ -9,6 +9,7 @@
 /// 4. Where other processes write as well (a group of nodes), what they have changed comes in by `follow`, in the same way.
 #pragma once
 
+#include <phantomdb/exec/table/change_feed.hpp>
 #include <phantomdb/exec/table/row_numbers.hpp>
 #include <phantomdb/schema/catalog.hpp>
 #include <phantomdb/schema/catalog_archive.hpp>
@@ -172,7 +173,7 @@ public:
     std::uint64_t new_version() { return next_version_.fetch_add(1); }
 
     /// Writes the records of the objects that changed since `before` into the transaction, with those that tell the store
-    /// which engine keeps them.
+    /// which engine keeps them, and the starts and ends of their feeds.
     static void write(sql_transaction& transaction, schema::catalog const& before, schema::catalog const& next,
                       schema::changed_objects const& changes) {
         for (auto [kind, id] : changes) {
@@ -181,6 +182,7 @@ public:
             else transaction.erase(key);
             if (kind == schema::record_kind::table) {
                 schema::change_engine_records(transaction, before.table(id).get(), next.table(id).get());
+                change_feed_records(transaction, before.table(id).get(), next.table(id).get());
             }
         }
     }

@@ -3,7 +3,7 @@
 /// A change of a row
 ///   1. refuses nulls where there must be none;
 ///   2. locks what must not move: the row itself, and the keys that must stay unique;
-///   3. writes the row and the entries of every index whose key changed;
+///   3. writes the row and the entries of every index whose key changed, and the change to the table's feed if it has one;
 ///   4. looks at foreign keys: a reference whose target is there, and stays, passes at once, the rest waits for the end of the statement
 ///      (or of the transaction, where deferred), since later changes may still put things right;
 ///   5. at the end of the statement carries out ON DELETE and ON UPDATE actions and checks what waits.
@@ -11,6 +11,7 @@
 /// the writer asks for them.
 #pragma once
 
+#include <phantomdb/exec/table/change_feed.hpp>
 #include <phantomdb/exec/table/constraint_checks.hpp>
 #include <phantomdb/exec/table/index_rows.hpp>
 #include <phantomdb/exec/table/reference_key.hpp>
@@ -33,6 +34,7 @@
 #include <span>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 namespace phantomdb::exec {
@@ -72,7 +74,8 @@ struct writer_surroundings {
         apply_rules{};
     /// The statement changes tables in several places: a row that one refers to may be removed by another one.
     bool several_changes = false;
-    trigger_events* triggers = nullptr;  ///< null: tables with triggers are refused
+    trigger_events* triggers = nullptr;     ///< null: tables with triggers are refused
+    change_source const* source = nullptr;  ///< null: the changes are made here and now
 };
 
 /// Writes rows for one statement. Not thread-safe. Call `finish` at the end of the statement. When anything throws, the
@@ -96,6 +99,7 @@ public:
         }
         row_bytes_.clear();
         layout.rows.encode(row_bytes_, row.values, row.nulls);
+        if (layout.table->feed.is_on()) record(layout, {}, row_bytes_);
         with_.transaction.put(row_key_, row_bytes_);
         for (auto const& key : layout.table->foreign_keys)
             check_reference(layout, key, row, row_key_, with_.several_changes);
@@ -179,6 +183,7 @@ public:
         }
         row_bytes_.clear();
         layout.rows.encode(row_bytes_, after.values, after.nulls);
+        if (layout.table->feed.is_on()) record(layout, old_key, row_bytes_);
         if (moves) with_.transaction.erase(old_key);
         with_.transaction.put(row_key_, row_bytes_);
         note_parent_change(layout, before, &after);  // its actions come first: they may change this very row
@@ -210,6 +215,7 @@ public:
         for (std::size_t i = 0; i < layout.indexes.size(); ++i) {
             if (!layout.indexes[i].primary) remove_entry(layout, i, before, old_key, locks);
         }
+        if (layout.table->feed.is_on()) record(layout, old_key, {});
         with_.transaction.erase(old_key);
         note_parent_change(layout, before, nullptr);
         if (with_.usage) ++counted(layout, meter).deleted;
@@ -298,6 +304,14 @@ public:
 private:
     bool is_exclusive(schema::table_layout const& layout) const {
         return with_.exclusive && with_.exclusive->contains(layout.table->id);
+    }
+
+    /// Before the row under `old_key` is written; an insert has none.
+    void record(schema::table_layout const& layout, std::string_view old_key, std::string_view after) {
+        if (std::exchange(trimmed_, layout.table->id) != layout.table->id) trim_feed(with_.transaction, *layout.table);
+        std::string const before = old_key.empty() ? "" : with_.transaction.latest(old_key).value_or("");
+        if (before.empty() && after.empty()) return;
+        record_change(with_.transaction, layout, before, after, with_.source ? *with_.source : change_source());
     }
 
     /// Where changes of the table are counted, with what looking at its keys came to.
@@ -450,7 +464,7 @@ private:
     std::string row_key_, entry_key_, other_key_, row_bytes_;
     std::vector<bool> changed_;
     std::shared_ptr<row_numbers::counter> counter_;
-    schema::object_id numbered_ = 0;
+    schema::object_id numbered_ = 0, trimmed_ = 0;
     usage_slot counted_;
     std::list<pending_check> now_;
     std::size_t checks_run_ = 0;

@@ -33,6 +33,8 @@ std::vector<built_in_parameter> parameters_of_built_in(std::string_view name) {
     if (name.starts_with("jsonb_set"))
         return {{"jsonb_in"}, {"path"}, {"replacement"}, {"create_if_missing", "true"}, {"null_value_treatment"}};
     if (name == "jsonb_insert") return {{"jsonb_in"}, {"path"}, {"replacement"}, {"insert_after"}};
+    if (name == "changes") return {{"tables"}, {"since", "oldest"}, {"max_rows"}};
+    if (name == "await_changes") return {{"tables"}, {"since", "oldest"}, {"timeout"}};
     if (name == "parse_ident") return {{"str"}, {"strict", "true"}};
     if (!name.starts_with("json")) return {};
     if (name.find("_extract_path") != name.npos) return {{"from_json"}, {"path_elems"}};

@@ -63,9 +63,26 @@ node binding::set_function(node called) {
         only_in_from();
         columns.push_back({"object", {type_id::text}, false, {}, 0});
     }
+    bool const is_feed = name == "phantom.changes";
+    if (is_feed) {
+        only_in_from();
+        columns = {{"position", {type_id::text}, false, {}, 0},
+                   {"committed_at", {type_id::timestamptz}, false, {}, 0},
+                   {"relation", {type_id::regclass}, false, {}, 0},
+                   {"operation", {type_id::text}, false, {}, 0},
+                   {"old_row", {type_id::jsonb}, true, {}, 0}};
+    }
     // Without an alias for its column, a function in FROM names it after itself, unless it has a name for it.
     bool named = !columns.empty() || name.find("array_elements") != std::string_view::npos;
-    columns.push_back({checks ? "problem" : expands ? "n" : named ? "value" : "", expr(called).type, true, {}, 0});
+    columns.push_back({is_feed   ? "new_row"
+                       : checks  ? "problem"
+                       : expands ? "n"
+                       : named   ? "value"
+                                 : "",
+                       expr(called).type,
+                       true,
+                       {},
+                       0});
     if (columns.size() > 1 && scope_->where != clause::from_function) {
         called = call_as_records(called, columns);
         q_.lists[static_cast<std::size_t>(scan.expressions.first)] = called;

@@ -12,6 +12,7 @@
 #include <phantomdb/sql/parse/source_text.hpp>
 #include <phantomdb/sql/parse/statement_option.hpp>
 #include <phantomdb/sql/parse/types.hpp>
+#include <phantomdb/sql/replication/define.hpp>
 #include <phantomdb/sql/routine/define.hpp>
 #include <phantomdb/sql/session/maintenance_work.hpp>
 #include <phantomdb/value/castable.hpp>
@@ -54,7 +55,8 @@ public:
         else if (what == "AT_SetAccessMethod") set_access_method(name);
         else if (what == "AT_SetCompression")
             check_compression(session_, command["def"].text("sval"), column(name).type.id);
-        else if (what == "AT_SetRelOptions") check_storage_parameters(session_, command["def"].list("items"), false);
+        else if (what == "AT_SetRelOptions" || what == "AT_ResetRelOptions")
+            set_options(command["def"].list("items"), what == "AT_ResetRelOptions");
         else if (what == "AT_SetStatistics" || what == "AT_SetStorage" || what == "AT_SetOptions") {
             if (!name.empty()) column(name);
             note_no_effect(session_, what == "AT_SetStatistics" ? "SET STATISTICS"
@@ -73,7 +75,7 @@ public:
                 session_.note(severity::warning, errc::warning,
                               "foreign keys of table \"" + now()->name + "\" are checked all the same");
         } else if (what == "AT_ChangeOwner") change_owner(session_, id_, command["newowner"]);
-        else if (what == "AT_DropCluster" || what == "AT_ResetRelOptions" || what == "AT_SetLogged") {
+        else if (what == "AT_DropCluster" || what == "AT_SetLogged") {
             return;  // settings of what PhantomDB does not have
         } else {
             throw error(errc::feature_not_supported, "this form of ALTER TABLE is not supported")
@@ -91,6 +93,11 @@ private:
     schema::column_descriptor column(std::string const& name) {
         auto const table = now();
         return table->columns[static_cast<std::size_t>(column_named(*table, name))];
+    }
+
+    void set_options(ast_list options, bool resets) {
+        if (!resets) check_storage_parameters(session_, options, false);
+        alter_feed(session_, id_, options, resets);
     }
 
     void require_index(std::string const& name) {

@@ -8,6 +8,7 @@
 #include <phantomdb/sql/define/ddl.hpp>
 #include <phantomdb/sql/define/drop.hpp>
 #include <phantomdb/sql/parse/statement_option.hpp>
+#include <phantomdb/sql/replication/define.hpp>
 
 #include <algorithm>
 #include <chrono>
@@ -212,6 +213,7 @@ std::string drop_database(session_core& session, ast node) {
     require_database_owner(session, *found);
     if (found->is_template) throw error(errc::wrong_object_type, "cannot drop a template database");
     if (id == session.database) throw error(errc::object_in_use, "cannot drop the currently open database");
+    require_no_subscriptions(*found);
     auto const held =
         std::ranges::count(mvcc::held_labels(session.shared.shard->view()), id, &mvcc::held_label::database);
     if (held > 0) {

@@ -9,6 +9,7 @@
 #include <phantomdb/sql/define/range_type.hpp>
 #include <phantomdb/sql/define/statistics.hpp>
 #include <phantomdb/sql/define/vain_statements.hpp>
+#include <phantomdb/sql/replication/define.hpp>
 #include <phantomdb/sql/routine/define.hpp>
 
 namespace phantomdb::sql::ddl {
@@ -20,6 +21,7 @@ std::optional<std::string> define(session_core& session, prepared_statement cons
     ast node = prepared.node();
     std::string_view text = prepared.text(), kind = node.kind();
     session.statement_ran = true;
+    if (auto tag = define_replication(session, node, text)) return tag;
     check_materialized_targets(session, node);
     if (kind == "RefreshMatViewStmt") return refresh_materialized_view(session, node, text);
     if (kind == "CreateTableAsStmt" && node.text("objtype") == "OBJECT_MATVIEW")

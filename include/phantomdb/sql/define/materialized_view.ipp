@@ -93,6 +93,10 @@ std::string create_materialized_view(session_core& session, prepared_statement c
     if (into["rel"].text("relpersistence") == "u")
         throw error(errc::feature_not_supported, "materialized views cannot be unlogged");
     session.edit();
+    for (ast option : into.list("options")) {
+        if (option.text("defname") == "keep_changes")
+            throw error(errc::feature_not_supported, "temporary tables and materialized views cannot keep changes");
+    }
     written_name const name = name_of(into["rel"]);
     schema::schema_descriptor const place = schema_for(session, name, prepared.text());
     if (session.edit().now().find_relation(place.id, name.name)) {

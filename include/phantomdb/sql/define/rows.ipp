@@ -225,6 +225,8 @@ void rewrite(session_core& session, schema::table_descriptor const& before, sche
     auto described = std::make_shared<schema::table_descriptor>(*session.catalog().table(after.id));
     described->foreign_keys.clear();
     described->triggers.clear();
+    exec::restart_feed(*session.transaction, *described);  // its rows have the old layout
+    described->feed = {};
     auto const layout = std::make_shared<schema::table_layout const>(std::move(described));
     exec::writer_surroundings around = session.writing();
     around.usage = nullptr;  // no rows of the user's

@@ -43,6 +43,7 @@ void check_storage_parameters(session_core& session, ast_list options, bool of_i
                 throw error(errc::feature_not_supported, "tables declared WITH OIDS are not supported");
             continue;
         }
+        if (!of_index && name == "keep_changes" && space.empty()) continue;  // sql/replication/define.hpp
         if (!space.empty() && space != "toast") {
             throw error(errc::invalid_parameter_value,
                         "unrecognized parameter namespace \"" + std::string(space) + "\"");

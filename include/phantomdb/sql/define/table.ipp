@@ -8,6 +8,7 @@
 #include <phantomdb/sql/parse/source_text.hpp>
 #include <phantomdb/sql/parse/statement_option.hpp>
 #include <phantomdb/sql/parse/types.hpp>
+#include <phantomdb/sql/replication/define.hpp>
 #include <phantomdb/sql/routine/triggers.hpp>
 
 #include <algorithm>
@@ -67,6 +68,7 @@ std::string create_table(session_core& session, ast node, std::string_view text)
     if (node["relation"].text("relpersistence") == "u") note_logged(session, "table", start.name);
     start.access = new_access(session, 'r', place->id);
     set_commit_action(session, start, node.text("oncommit"));
+    begin_feed(session, start, node.list("options"));
     session.made_here(start.id);
     table_builder builder(session, text, std::move(start), true);
     std::vector<ast> constraints;
@@ -150,6 +152,7 @@ std::string create_table_as(session_core& session, prepared_statement const& pre
         table.columns.push_back(std::move(column));
     }
     set_commit_action(session, table, into.text("onCommit"));
+    begin_feed(session, table, into.list("options"));
     session.made_here(table.id);
     schema::object_id id = table.id;
     session.edit().put(std::move(table));
@@ -366,6 +369,7 @@ std::string truncate(session_core& session, ast node, std::string_view text) {
         for (auto const& index : table->indexes) {
             if (!index.primary) erase_all(session, index.id);
         }
+        exec::record_truncation(*session.transaction, *table);
         session.changed[table->id] = {.truncated = true};
         if (!node.flag("restart_seqs")) continue;
         for (auto const& [id, sequence] : session.catalog().sequences()) {

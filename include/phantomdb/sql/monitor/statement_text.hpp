@@ -30,7 +30,7 @@ struct statement_identity {
 /// Definitions and DO keep their constants, unless they may hold a password.
 statement_identity identify(std::string_view text, statement_kind kind);
 
-/// Whether it has the word `password` or calls `crypt`.
+/// Whether it has the word `password`, calls `crypt`, or gives a subscription its connection.
 bool may_hold_password(std::string_view text);
 /// With '***' for every string and for what follows a role's PASSWORD, and without comments.
 std::string without_strings(std::string_view text);

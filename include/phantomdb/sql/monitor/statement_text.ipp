@@ -116,7 +116,7 @@ statement_identity identify(std::string_view text, statement_kind kind) {
 
 bool may_hold_password(std::string_view text) {
     auto const has = [&](std::string_view word) { return !std::ranges::search(text, word, {}, folded_letter).empty(); };
-    return has("password") || has("crypt(") || has("crypt (");
+    return has("password") || has("crypt(") || has("crypt (") || (has("subscription") && has("connection"));
 }
 
 std::string without_strings(std::string_view text) {

@@ -195,6 +195,8 @@ public:
     /// Before a snapshot is taken on a node of a group: whether it will show everything that was committed before is made sure of,
     /// unless the session does not ask for that. 57P03.
     void await_group() const;
+    /// How old the node's last word from its leader was when the snapshot was taken: phantomdb.max_staleness.
+    mutable std::chrono::microseconds staleness{0};
     /// The same, and a snapshot from after it where the isolation level allows a new one.
     void see_group();
     /// Notes whether this node takes writes; as PostgreSQL's clients ask it, whether it is a standby.
@@ -343,6 +345,8 @@ public:
                        std::span<nullable_datum const> arguments) override;
     void check_database(exec::call_context& context,
                         std::function<bool(std::span<nullable_datum const>)> const& emit) override;
+    void feed_rows(exec::call_context& context, std::span<nullable_datum const> arguments,
+                   std::function<bool(std::span<nullable_datum const>)> const& emit) override;
     void routine_rows(std::span<nullable_datum const> arguments,
                       std::function<bool(std::span<nullable_datum const>)> const& emit) override;
     /// The session's role as it is now; null once it was dropped.

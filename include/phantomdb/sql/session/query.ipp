@@ -136,9 +136,16 @@ enum class assurance {
 
 bool reads_group(compiled_query const& query) {
     if (!query.bound.calls.empty()) return true;
+    auto const reads_feed = [](query::expression const& part) {
+        using enum function_id;
+        constexpr function_id readers[] = {changes,       changes_since, changes_limited, change_position,
+                                           await_changes, send_changes,  read_time};
+        return part.kind == query::expression_kind::call && std::ranges::count(readers, part.function) > 0;
+    };
     auto const& tables = query.bound.tables;
     return std::any_of(tables.begin(), tables.end(),
-                       [](auto const& table) { return table != nullptr && table->schema != schema::phantom_id; });
+                       [](auto const& table) { return table != nullptr && table->schema != schema::phantom_id; }) ||
+           std::ranges::any_of(query.bound.query.view().expressions, reads_feed);
 }
 
 /// Whether there is more to a query than constants, of which PostgreSQL finds the errors before it announces any rows.

@@ -78,7 +78,9 @@ void session_core::look_at_group() {
 void session_core::await_group() const {
     if (!shared.replica || settings.active().reads_locally) return;
     monitor::session_watch::waiting const shown(watch, monitor::wait_kind::cluster);
-    shared.replica->wait_for_reads(std::chrono::milliseconds(settings.active().cluster_timeout_ms));
+    auto const age = shared.replica->wait_for_reads(std::chrono::milliseconds(settings.active().cluster_timeout_ms),
+                                                    std::chrono::milliseconds(settings.active().max_staleness_ms));
+    if (level == mvcc::isolation::read_committed || !statement_ran) staleness = age;
 }
 
 namespace {

@@ -33,9 +33,14 @@ std::string attribute_numbers(type_id type, std::vector<std::int16_t> columns) {
 }
 
 std::optional<std::string> options_of_relation(schema::catalog const& catalog, schema::object_id id) {
+    array_builder options(type_id::text);
+    if (auto const table = catalog.table(id); table && table->feed.keep_seconds != 0) {
+        std::string const option = "keep_changes=" + std::to_string(table->feed.keep_seconds) + "s";
+        options.add(datum{std::string_view(option)});
+        return options.take();
+    }
     auto const view = catalog.view(id);
     if (!view || !(view->security_invoker || view->security_barrier)) return std::nullopt;
-    array_builder options(type_id::text);
     if (view->security_barrier) options.add(datum{std::string_view("security_barrier=true")});
     if (view->security_invoker) options.add(datum{std::string_view("security_invoker=true")});
     return options.take();

@@ -4,6 +4,7 @@
 #include <phantomdb/database/system/call.hpp>
 #include <phantomdb/sql/maintenance.hpp>
 #include <phantomdb/sql/monitor/activity.hpp>
+#include <phantomdb/sql/replication/functions.hpp>
 #include <phantomdb/sql/routine/invoke.hpp>
 #include <phantomdb/sql/session/core.hpp>
 #include <phantomdb/sql/session/transaction_outcome.hpp>
@@ -118,6 +119,12 @@ public:
                 auto const known = transaction_status_of(session_, text(0));
                 return known ? made(*known) : nullable_datum{};
             }
+            case function_id::read_time: return read_time();
+            case function_id::change_position: return made(replication::change_position(session_));
+            case function_id::await_changes: return boolean(replication::await_changes(session_, arguments_));
+            case function_id::send_changes: return made(replication::send_changes(session_, text(0)));
+            case function_id::forget_rejected_changes:
+                return number(replication::forget_rejected_changes(session_, text(0)));
             case function_id::remove_node: return change_members([&](auto& group) { group.remove_member(node(0)); });
             case function_id::transfer_leadership:
                 return change_members([&](auto& group) { group.transfer_leadership(node(0)); });
@@ -182,6 +189,14 @@ private:
                     std::string("must be a member of the role whose ") +
                         (ends ? "process is being terminated" : "query is being canceled") +
                         " or member of pg_signal_backend");
+    }
+
+    /// The snapshot shows all that was acknowledged before this time.
+    nullable_datum read_time() const {
+        if (session_.shared.replica && session_.settings.active().reads_locally) return {};
+        bool const keeps_snapshot = session_.level != mvcc::isolation::read_committed;
+        return number((keeps_snapshot ? session_.transaction_time : session_.statement_time) -
+                      session_.staleness.count());
     }
 
     raft::node_id node(std::size_t i) const {

@@ -130,6 +130,8 @@ std::vector<system_table> const& built_in_tables();
 std::vector<system_table> const& information_schema_tables();
 /// phantom (cluster_tables.ipp).
 std::vector<system_table> const& cluster_tables();
+/// Of both schemas (sql/replication/views.ipp).
+std::vector<system_table> const& replication_tables();
 
 /// Roles have one owner here.
 inline constexpr schema::object_id postgres_role = 10;

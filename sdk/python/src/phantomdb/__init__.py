@@ -8,10 +8,13 @@ from ._database import AsyncDatabase, Database, Health, Node, connect, connect_a
 from ._errors import DeadlineExceeded, Error, OutcomeUnknown, TransactionEnded, kind
 from ._retry import Isolation, Outcome
 from ._rules import Kind
+from ._watch import AsyncWatch, Change, Watch, watch, watch_async
 
 __all__ = [
     "AsyncCollection",
     "AsyncDatabase",
+    "AsyncWatch",
+    "Change",
     "Collection",
     "Database",
     "DeadlineExceeded",
@@ -24,8 +27,11 @@ __all__ = [
     "Outcome",
     "OutcomeUnknown",
     "TransactionEnded",
+    "Watch",
     "collection",
     "connect",
     "connect_async",
     "kind",
+    "watch",
+    "watch_async",
 ]

@@ -1,0 +1,117 @@
+/// @file Defines what database/untyped_feed.hpp declares.
+#pragma once
+
+#include <phantomdb/database/feed_rules.hpp>
+#include <phantomdb/database/migration.hpp>
+#include <phantomdb/database/schema_binding.hpp>
+#include <phantomdb/database/untyped_feed.hpp>
+
+#include <optional>
+#include <utility>
+#include <vector>
+
+namespace phantomdb {
+
+struct untyped_feed::state {
+    state(std::shared_ptr<data_directory> opened, database_place const& place, array_view<table_shape const*> tables)
+        : directory(std::move(opened)),
+          shapes(tables.begin(), tables.end()),
+          binding(place, {shapes.data(), shapes.size()}) {}
+
+    /// What is committed now, and the feeds to read there.
+    struct moment {
+        exec::sql_view view;
+        std::shared_ptr<bound_schema const> bound;
+        std::vector<exec::feed_request> requests;
+    };
+    moment now() {
+        auto& parts = directory->parts();
+        if (parts.group.await_reads) parts.group.await_reads();
+        moment result;
+        result.bound = binding.over(*parts.catalog->pair_with_snapshot(nullptr, [&] { result.view = parts.view(); }));
+        for (bound_table const& table : result.bound->tables)
+            result.requests.push_back({table.stored->table.get(), since});
+        return result;
+    }
+
+    std::shared_ptr<data_directory> directory;
+    std::vector<table_shape const*> shapes;
+    schema_binding binding;
+    std::optional<exec::feed_position> since;  // nothing: the oldest
+};
+
+untyped_feed::untyped_feed(std::shared_ptr<data_directory> directory, database_place const& place,
+                           array_view<table_shape const*> tables, std::string_view since)
+    : state_(std::make_unique<state>(std::move(directory), place, tables)) {
+    if (since.empty()) skip_to_end();
+    else if (since != "oldest") state_->since = exec::feed_position::parse(since);
+    read(0, [](untyped_change const&) {});  // says now what is wrong with the tables or the position
+}
+untyped_feed::untyped_feed(untyped_feed&&) noexcept = default;
+untyped_feed& untyped_feed::operator=(untyped_feed&&) noexcept = default;
+untyped_feed::~untyped_feed() = default;
+
+bool untyped_feed::await(time_limit patience) {
+    state::moment now = state_->now();
+    now.view = {};  // a snapshot would keep old pages for the whole wait
+    return await_changes(state_->directory->parts(), now.requests, std::chrono::milliseconds(patience.count), [] {});
+}
+
+void untyped_feed::read(std::size_t most, function_ref<void(untyped_change const&)> use) {
+    state::moment const now = state_->now();
+    exec::feed_reader reader(now.view, now.requests);
+    exec::feed_entry entry;
+    std::string before, after;
+    for (std::size_t count = 0; count < most && reader.next(entry); ++count) {
+        if (count == 0) state_->directory->parts().shard->sync(now.view.lsn());
+        bound_table const& table = now.bound->tables[entry.table];
+        auto const as_read = [&](std::string_view row, std::string& buffer) {
+            if (row.empty() || table.planned->order.columns.empty()) return row;
+            schema::put_in_order(*table.planned, row, buffer);
+            return std::string_view(buffer);
+        };
+        use({static_cast<operation>(entry.kind), table.stored.get(), as_read(entry.before, before),
+             as_read(entry.after, after), entry.position.text(), static_cast<std::int64_t>(entry.position.time)});
+        state_->since = entry.position;
+    }
+}
+
+void untyped_feed::skip_to_end() {
+    state::moment const now = state_->now();
+    for (auto const& request : now.requests) exec::start_of_feed(now.view, *request.table);  // 55000
+    state_->since = exec::feed_position::end_of(now.view);
+}
+
+std::string untyped_feed::position() const { return state_->since ? state_->since->text() : "oldest"; }
+
+void keep_changes(data_directory& directory, database_place const& place, table_shape const& shape, time_limit period) {
+    auto& parts = directory.parts();
+    table_shape const* const shapes[] = {&shape};
+    std::int64_t const seconds = period.count < 0 ? -1 : period.count / 1000 + (period.count % 1000 != 0);
+    for (;;) {
+        exec::sql_transaction transaction = parts.begin({});
+        auto const refresh = [&] { transaction.refresh_snapshot(); };
+        auto const catalog = parts.catalog->pair_with_snapshot(nullptr, refresh);
+        schema::table_descriptor table =
+            *bind_schema(*catalog, find_home(*catalog, place), shapes)->tables[0].stored->table;
+        if (table.feed.keep_seconds == seconds) return;
+        set_keep_seconds(*catalog, table, seconds);
+        if (parts.group.refuse_writes) parts.group.refuse_writes();
+        parts.let_definitions_change();
+        transaction.lock(exec::table_lock_key(table.id));
+        schema::catalog_edit edit(*catalog);
+        edit.put(std::move(table));
+        exec::own_definitions const defined{catalog, edit.take_changes()};
+        auto next = std::move(edit).finish(parts.catalog->new_version());
+        try {
+            exec::definition_locks(transaction, *catalog, *next).take(defined.objects, *parts.catalog);
+        } catch (exec::definitions_moved const&) {
+            continue;
+        }
+        if (parts.catalog->pair_with_snapshot(catalog, refresh) != catalog) continue;
+        exec::stored_catalog::write(transaction, *catalog, *next, defined.objects);
+        return parts.catalog->commit(transaction, std::move(next), defined);
+    }
+}
+
+}  // namespace phantomdb

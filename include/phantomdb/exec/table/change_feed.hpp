@@ -1,0 +1,67 @@
+/// @file Defines how changes of rows are written to their table's feed. The keys: mvcc/feed_records.hpp. Reading: feed_reader.hpp.
+///
+///     change    u8 `change_kind` · u8 is_merge · version · varint length · row before · row after
+///     version   time · origin (8 bytes) · number (4 bytes) [· of an erased row: a row with its primary key alone]
+///
+/// The first entry of a feed is a `start`: the feed has every change behind it. The version with an empty key is that of the last TRUNCATE.
+#pragma once
+
+#include <phantomdb/exec/table/sql_transaction.hpp>
+#include <phantomdb/mvcc/feed_records.hpp>
+#include <phantomdb/schema/table_layout.hpp>
+
+#include <compare>
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+
+namespace phantomdb::exec {
+
+enum class change_kind : char { start = 'S', insert = 'I', update = 'U', erase = 'D', truncate = 'T' };
+
+/// When and where a change was made first. Of two versions of a row the greater one is the newer.
+struct change_version {
+    mvcc::commit_time time = mvcc::unstamped;
+    std::uint64_t origin = 0;  ///< 0: this database
+    std::uint32_t number = 0;  ///< among the changes of its transaction
+
+    friend auto operator<=>(change_version const&, change_version const&) = default;
+
+    static constexpr std::size_t bytes = 20;
+    /// Throws data_corrupted where `stored` is too short.
+    static change_version load(std::string_view stored);
+    void append_to(std::string& out) const;
+
+    template <class Archive>
+    void serialize(Archive& a, unsigned) {
+        a & time & origin & number;
+    }
+};
+
+/// Where the rows of a writer come from. By default: from here and now.
+struct change_source {
+    change_version version;
+    bool is_merge = false;  ///< the row settles a conflict
+};
+
+/// Records that the stored row `before` becomes `after`; an empty one is none. The caller has locked both keys.
+void record_change(sql_transaction& transaction, schema::table_layout const& layout, std::string_view before,
+                   std::string_view after, change_source source);
+/// The caller has locked the table.
+void record_truncation(sql_transaction& transaction, schema::table_descriptor const& table);
+
+/// Forgets the changes of a table whose rows were written anew: its readers are told to read it again.
+void restart_feed(sql_transaction& transaction, schema::table_descriptor const& table);
+/// Erases changes that are older than the table keeps them, once that is worth it. Never waits.
+void trim_feed(sql_transaction& transaction, schema::table_descriptor const& table);
+/// Starts and ends what a change of a table's definition asks for; null: there is no such table.
+void change_feed_records(sql_transaction& transaction, schema::table_descriptor const* before,
+                         schema::table_descriptor const* after);
+
+/// For a table with a primary key.
+std::string version_key(schema::table_layout const& layout, schema::row_reference row);
+void put_version(sql_transaction& transaction, schema::table_layout const& layout, schema::row_reference row,
+                 change_version const& version, bool is_erased);
+
+}  // namespace phantomdb::exec

@@ -1,0 +1,171 @@
+/// @file Defines what exec/table/change_feed.hpp declares.
+#pragma once
+
+#include <phantomdb/exec/table/change_feed.hpp>
+#include <phantomdb/exec/table/feed_reader.hpp>
+
+#include <chrono>
+#include <utility>
+#include <vector>
+
+namespace phantomdb::exec {
+
+namespace detail {
+
+inline void erase_feed_part(sql_transaction& transaction, schema::object_id table, mvcc::feed_part part) {
+    transaction.erase_span(mvcc::feed_prefix(table, part), mvcc::feed_end(table, part));
+}
+
+inline std::string feed_value(change_kind kind, change_source const& source, std::string_view before = {},
+                              std::string_view after = {}) {
+    std::string value{static_cast<char>(kind), static_cast<char>(source.is_merge)};
+    source.version.append_to(value);
+    codec::append_bytes(value, before);
+    return value += after;
+}
+
+inline void put_change(sql_transaction& transaction, schema::object_id table, std::uint32_t number,
+                       std::string_view value) {
+    std::string key = mvcc::feed_prefix(table, mvcc::feed_part::changes);
+    mvcc::append_big_endian(key, mvcc::unstamped);
+    mvcc::append_big_endian(key, number);
+    transaction.put(key, value);
+}
+
+/// What the keys of versions are made of: columns and their types.
+inline std::vector<std::pair<std::int16_t, sql_type>> version_columns(schema::table_descriptor const& table) {
+    std::vector<std::pair<std::int16_t, sql_type>> columns;
+    if (auto const* const primary = table.primary_constraint()) {
+        for (auto const& key : primary->keys) {
+            sql_type type = schema::type_of_key(table, key);
+            if (!is_catalog_type(type.id)) type.modifier = -1;  // a longer varchar has the same keys
+            columns.emplace_back(key.column, type);
+        }
+    }
+    return columns;
+}
+
+}  // namespace detail
+
+change_version change_version::load(std::string_view stored) {
+    return {mvcc::load_big_endian<std::uint64_t>(stored), mvcc::load_big_endian<std::uint64_t>(stored, 8),
+            mvcc::load_big_endian<std::uint32_t>(stored, 16)};
+}
+
+void change_version::append_to(std::string& out) const {
+    mvcc::append_big_endian(out, time);
+    mvcc::append_big_endian(out, origin);
+    mvcc::append_big_endian(out, number);
+}
+
+std::string version_key(schema::table_layout const& layout, schema::row_reference row) {
+    std::string key = mvcc::feed_prefix(layout.table->id, mvcc::feed_part::versions);
+    for (schema::index_key const& part : layout.table->primary_constraint()->keys) {
+        auto const column = static_cast<std::size_t>(part.column);
+        codec::append_key(key, layout.table->columns[column].type.id, row.at(column));
+    }
+    return key;
+}
+
+codec::row_layout erased_key_layout(schema::table_descriptor const& table) {
+    std::vector<type_id> types;
+    for (auto const& [column, type] : detail::version_columns(table)) types.push_back(type.id);
+    return codec::make_row_layout(types);
+}
+
+void put_version(sql_transaction& transaction, schema::table_layout const& layout, schema::row_reference row,
+                 change_version const& version, bool is_erased) {
+    std::string value;
+    version.append_to(value);
+    if (is_erased) {
+        std::vector<datum> values;
+        for (schema::index_key const& part : layout.table->primary_constraint()->keys)
+            values.push_back(row.values[part.column]);
+        std::vector<std::uint8_t> const nulls(values.size(), 0);
+        std::string key_row;
+        erased_key_layout(*layout.table).encode(key_row, values.data(), nulls.data());
+        value += key_row;
+    }
+    transaction.put(version_key(layout, row), value);
+}
+
+void record_change(sql_transaction& transaction, schema::table_layout const& layout, std::string_view before,
+                   std::string_view after, change_source source) {
+    schema::table_descriptor const& table = *layout.table;
+    std::uint32_t const number = transaction.next_change_number();
+    if (source.version.time == mvcc::unstamped) source.version.number = number;
+    if (table.feed.keep_seconds != 0) {
+        auto const kind = before.empty()  ? change_kind::insert
+                          : after.empty() ? change_kind::erase
+                                          : change_kind::update;
+        detail::put_change(transaction, table.id, number, detail::feed_value(kind, source, before, after));
+    }
+    if (!table.feed.keeps_versions || table.primary_constraint() == nullptr) return;
+    std::vector<datum> values;
+    std::vector<std::uint8_t> nulls;
+    auto const put = [&](std::string_view row, bool is_erased) {
+        if (row.empty()) return;
+        layout.decode(row, values, nulls);
+        put_version(transaction, layout, {values.data(), nulls.data()}, source.version, is_erased);
+    };
+    put(before, true);
+    put(after, false);  // in the place of the first, unless the key has changed
+}
+
+void record_truncation(sql_transaction& transaction, schema::table_descriptor const& table) {
+    if (!table.feed.is_on()) return;
+    change_source const source{{mvcc::unstamped, 0, transaction.next_change_number()}, false};
+    if (table.feed.keep_seconds != 0)
+        detail::put_change(transaction, table.id, source.version.number,
+                           detail::feed_value(change_kind::truncate, source));
+    if (!table.feed.keeps_versions) return;
+    detail::erase_feed_part(transaction, table.id, mvcc::feed_part::versions);
+    std::string value;
+    source.version.append_to(value);
+    transaction.put(mvcc::feed_prefix(table.id, mvcc::feed_part::versions), value);
+}
+
+void restart_feed(sql_transaction& transaction, schema::table_descriptor const& table) {
+    if (table.feed.keep_seconds == 0) return;
+    detail::erase_feed_part(transaction, table.id, mvcc::feed_part::changes);
+    detail::put_change(transaction, table.id, transaction.next_change_number(),
+                       detail::feed_value(change_kind::start, {}));
+}
+
+void trim_feed(sql_transaction& transaction, schema::table_descriptor const& table) {
+    using namespace std::chrono;
+    if (table.feed.keep_seconds == 0) return;
+    std::string const first = mvcc::feed_prefix(table.id, mvcc::feed_part::changes);
+    auto const key_of_age = [&, now = system_clock::now()](microseconds age) {
+        std::string key = first;
+        auto const time = duration_cast<microseconds>(now.time_since_epoch()) - age;
+        mvcc::append_big_endian(key, static_cast<mvcc::commit_time>(std::max<std::int64_t>(time.count(), 0)));
+        return key;
+    };
+    microseconds const kept = seconds(table.feed.keep_seconds);
+    storage::slice entry;
+    // With an eighth to spare, a busy table is trimmed now and then instead of by every statement.
+    auto overdue = transaction.latest_view().scan(first, key_of_age(kept + kept / 8));
+    if (!overdue.next(entry) || !overdue.next(entry)) return;
+    if (!transaction.lock(first, mvcc::lock_mode::update, mvcc::lock_wait::skip)) return;
+    auto expired = transaction.latest_view().scan_backward(first, key_of_age(kept));
+    if (!expired.next(entry)) return;
+    // The newest expired change becomes the start: a reader that has seen it has lost nothing.
+    std::string const start(entry.key);
+    transaction.erase_span(first, start);
+    transaction.put(start, detail::feed_value(change_kind::start, {}));
+}
+
+void change_feed_records(sql_transaction& transaction, schema::table_descriptor const* before,
+                         schema::table_descriptor const* after) {
+    schema::feed_descriptor const was = before ? before->feed : schema::feed_descriptor();
+    schema::feed_descriptor const is = after ? after->feed : schema::feed_descriptor();
+    if (was.keep_seconds == 0 && is.keep_seconds != 0) restart_feed(transaction, *after);
+    if (was.keep_seconds != 0 && is.keep_seconds == 0)
+        detail::erase_feed_part(transaction, before->id, mvcc::feed_part::changes);
+    if (was.keeps_versions &&
+        (!is.keeps_versions || detail::version_columns(*before) != detail::version_columns(*after)))
+        detail::erase_feed_part(transaction, before->id, mvcc::feed_part::versions);
+}
+
+}  // namespace phantomdb::exec

@@ -1,0 +1,92 @@
+/// @file Defines the keys of change feeds, and how a commit writes its time into them. docs/design/change-feeds.md has the reasons.
+///
+///     11 · 0 · 't'                          →  time of the newest commit that wrote any of these keys
+///     11 · 0 · 's' · subscription · …       →  sql/replication/subscription_records.hpp
+///     11 · table · 'c' · time · number      →  a change of a row: exec/table/change_feed.hpp
+///     11 · table · 'v' · primary key        →  time · …: the version of a row, also of an erased one
+///
+/// Numbers are big-endian. A time is microseconds since 1970 in 8 bytes. A transaction writes `unstamped` in its place.
+#pragma once
+
+#include <phantomdb/codec/varint.hpp>
+#include <phantomdb/storage/write_batch.hpp>
+
+#include <cstddef>
+#include <cstdint>
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace phantomdb::mvcc {
+
+inline constexpr std::uint32_t feed_records_id = 11;
+
+/// Rises with every commit that is stamped, in the order of the log, whatever the machine's clock does.
+using commit_time = std::uint64_t;
+inline constexpr commit_time unstamped = ~commit_time{0};
+
+enum class feed_part : char { clock = 't', subscriptions = 's', changes = 'c', versions = 'v' };
+inline constexpr std::size_t feed_prefix_bytes = 9;
+
+template <class Number>
+void append_big_endian(std::string& out, Number value) {
+    codec::append_fixed(out, codec::reverse_bytes(value));
+}
+template <class Number>
+Number load_big_endian(std::string_view bytes, std::size_t offset = 0) {
+    if (bytes.size() < offset + sizeof(Number))
+        throw error(errc::data_corrupted, "a record of a change feed is too short");
+    return codec::reverse_bytes(codec::load_fixed<Number>(bytes.data() + offset));
+}
+
+inline std::string feed_prefix(std::uint32_t table, feed_part part) {
+    std::string key;
+    append_big_endian(key, feed_records_id);
+    append_big_endian(key, table);
+    return key += static_cast<char>(part);
+}
+/// The first key behind all that begin with `feed_prefix`.
+inline std::string feed_end(std::uint32_t table, feed_part part) {
+    std::string key = feed_prefix(table, part);
+    ++key.back();
+    return key;
+}
+inline bool is_feed_key(std::string_view key) { return key.starts_with(std::string_view("\0\0\0\x0b", 4)); }
+
+/// The time of the newest stamped commit that a snapshot shows; 0: none. Every later commit has a greater one.
+template <class Snapshot>
+commit_time newest_commit_time(Snapshot const& snapshot) {
+    auto const stored = snapshot.get(feed_prefix(0, feed_part::clock));
+    return stored ? load_big_endian<commit_time>(stored->value) : 0;
+}
+
+/// The places of a batch that wait for its time. Finding them takes as long as the batch is; `write` is quick, for under a lock.
+class stamp_places {
+public:
+    stamp_places() = default;
+    /// Adds the record of the newest time to `batch`.
+    explicit stamp_places(storage::write_batch& batch) {
+        std::string const blank(sizeof(commit_time), '\xff');
+        batch.put(feed_prefix(0, feed_part::clock), blank);
+        auto const note = [&](std::string_view key, std::string_view value) {
+            if (!is_feed_key(key) || key.size() < feed_prefix_bytes) return;
+            auto const part = static_cast<feed_part>(key[feed_prefix_bytes - 1]);
+            if (part == feed_part::subscriptions) return;
+            std::string_view const place = part == feed_part::changes ? key.substr(feed_prefix_bytes) : value;
+            if (place.starts_with(blank))
+                offsets_.push_back(static_cast<std::size_t>(place.data() - batch.bytes().data()));
+        };
+        batch.for_each(note, [](std::string_view) {}, [](std::string_view, std::string_view) {});
+    }
+
+    void write(storage::write_batch& batch, commit_time time) const {
+        char bytes[sizeof time];
+        codec::store_fixed(bytes, codec::reverse_bytes(time));
+        for (std::size_t const offset : offsets_) batch.overwrite(offset, {bytes, sizeof bytes});
+    }
+
+private:
+    std::vector<std::size_t> offsets_;
+};
+
+}  // namespace phantomdb::mvcc

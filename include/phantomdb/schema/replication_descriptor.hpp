@@ -1,0 +1,66 @@
+/// @file Defines what the catalog keeps of change feeds, publications and subscriptions.
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <vector>
+
+namespace phantomdb::schema {
+
+/// What is written beside the rows of a table: exec/table/change_feed.hpp.
+struct feed_descriptor {
+    std::int64_t keep_seconds = 0;  ///< how long changes are kept; 0: they are not written
+    bool keeps_versions = false;    ///< when and where each row was written last; for replication
+
+    bool is_on() const { return keep_seconds != 0 || keeps_versions; }
+    friend bool operator==(feed_descriptor const&, feed_descriptor const&) = default;
+
+    template <class Archive>
+    void serialize(Archive& a, unsigned) {
+        a & keep_seconds & keeps_versions;
+    }
+};
+
+struct publication_descriptor {
+    std::uint32_t id = 0, owner = 0;
+    std::string name;
+    bool all_tables = false;
+    std::vector<std::uint32_t> tables;  ///< may name dropped ones
+    std::string kinds = "IUDT";         ///< the letters of `exec::change_kind` that are sent
+
+    template <class Archive>
+    void serialize(Archive& a, unsigned) {
+        a & id & owner & name & all_tables & tables & kinds;
+    }
+};
+
+struct subscription_descriptor {
+    std::uint32_t id = 0, owner = 0;
+    std::string name;
+    std::string connection;  ///< libpq's; may hold a password
+    std::vector<std::string> publications;
+    bool enabled = true, copies = true;
+    std::string merge_schema, merge_function;  ///< empty: the newest version of a row wins
+
+    friend bool operator==(subscription_descriptor const&, subscription_descriptor const&) = default;
+
+    template <class Archive>
+    void serialize(Archive& a, unsigned) {
+        a & id & owner & name & connection & publications & enabled & copies & merge_schema & merge_function;
+    }
+};
+
+/// Kept with its database.
+struct replication_descriptor {
+    std::uint64_t origin =
+        0;  ///< names this database to others; random, and 0 while it neither publishes nor subscribes
+    std::vector<publication_descriptor> publications;
+    std::vector<subscription_descriptor> subscriptions;
+
+    template <class Archive>
+    void serialize(Archive& a, unsigned) {
+        a & origin & publications & subscriptions;
+    }
+};
+
+}  // namespace phantomdb::schema

@@ -1,0 +1,107 @@
+/// @file Defines `change_applier`, which writes the changes of a publisher into one table. Private to the library.
+///
+/// 1. The row is locked by its primary key, whether it is there or not.
+/// 2. The change counts if its version is greater than the row's. So a change may come twice, late, or by several ways.
+/// 3. With a merge function, two versions from different origins that did not know of each other are merged. The result is a new version
+///    of this database, which is never merged again: every database ends with the greatest version, whatever the function does.
+///    Where it fails, that is recorded, and the newer version wins.
+/// 4. CHECK, NOT NULL and unique indexes hold; a change that breaks them is set aside. Foreign keys and triggers have done their work
+///    where the change was made, and their effects come as changes of their own.
+#pragma once
+
+#include <phantomdb/sql/replication/subscription_records.hpp>
+#include <phantomdb/sql/session/core.hpp>
+
+#include <memory>
+#include <optional>
+#include <string>
+#include <utility>
+#include <vector>
+
+namespace phantomdb::sql::replication {
+
+/// Gives a session another role's rights while it lives, as a function with SECURITY DEFINER does. Settings that change meanwhile are undone.
+class acting_role {
+public:
+    acting_role(session_core& session, schema::object_id role);
+    ~acting_role();
+    acting_role(acting_role const&) = delete;
+    acting_role& operator=(acting_role const&) = delete;
+
+private:
+    session_core& session_;
+    schema::object_id role_;
+    std::string user_;
+    bool was_definer_;
+    std::size_t settings_mark_;
+};
+
+/// Works in the session's transaction, which is READ COMMITTED. Borrows all that it is given.
+class change_applier {
+public:
+    /// Locks the table of the same name. Throws 42P01, 42703, 55000 where that cannot take the publisher's rows.
+    change_applier(session_core& session, schema::subscription_descriptor const& subscription, sent_table const& sent,
+                   std::uint64_t publisher);
+    change_applier(change_applier const&) = delete;
+    change_applier& operator=(change_applier const&) = delete;
+
+    void apply(sent_change const& change);
+
+private:
+    struct row {
+        std::vector<datum> values;
+        std::vector<std::uint8_t> nulls;
+        schema::row_reference reference() const { return {values.data(), nulls.data()}; }
+    };
+    /// What this database has under a primary key.
+    struct local_row {
+        std::string key;  ///< empty: no row
+        row cells;
+        exec::change_version version;
+        bool is_unversioned = false;
+    };
+
+    void find_table();
+    void find_columns();
+
+    /// False where the change was rejected.
+    bool attempt(sent_change const& change);
+    void apply_to_rows(sent_change const& change);
+    void put(sent_change const& change, row const* moved);
+    std::optional<row> erase(row const& key, exec::change_version const& version);
+    void truncate(exec::change_version const& version);
+    void write(local_row const& local, row& next, exec::change_source const& source);
+    void reject(sent_change const& change, error const& reason);
+
+    local_row lock(row const& key);
+    /// With the origin of this database in the place of 0.
+    std::optional<exec::change_version> stored_version(std::string const& key) const;
+    bool is_newer(exec::change_version const& version, local_row const& local) const;
+    bool supersedes_lost_version(exec::change_version const& version, exec::change_version const& local) const;
+    bool is_truncated(exec::change_version const& version) const;
+
+    row parsed(text_row const& texts, bool key_only);
+    text_row sent_texts(row const& cells) const;
+    row merged(row const& mine, row const& theirs);
+
+    session_core& session_;
+    schema::subscription_descriptor const& subscription_;
+    sent_table const& sent_;
+    format_settings const formats_;
+    exec::stored_catalog::shared catalog_;
+    std::shared_ptr<schema::table_descriptor const> table_;
+    std::shared_ptr<schema::table_layout const> layout_;
+    std::shared_ptr<schema::table_layout const> written_;  // without foreign keys and triggers
+    std::shared_ptr<schema::table_layout const> probed_;   // without NOT NULL, to look up rows by their key alone
+    std::vector<std::size_t> columns_;                     // by sent column: its ordinal here
+    std::size_t primary_ = 0;                              // among the indexes
+    std::uint64_t origin_ = 0, publisher_;
+    bool merges_ = false, is_published_ = false;
+    bool has_merged_ = false;            // in the running attempt
+    exec::constraint_checks unchecked_;  // deferrable keys were checked where the change was made
+    exec::change_source source_;
+    std::optional<exec::table_writer> writer_;
+    arena memory_;  // for one change
+};
+
+}  // namespace phantomdb::sql::replication

@@ -1,0 +1,24 @@
+/// @file Defines the SQL functions about feeds and replication; docs/changes.md and docs/replication.md say what they do. Private to the library.
+#pragma once
+
+#include <phantomdb/exec/table/change_feed.hpp>
+#include <phantomdb/sql/session/core.hpp>
+
+#include <cstdint>
+#include <span>
+#include <string>
+#include <string_view>
+
+namespace phantomdb::sql::replication {
+
+/// "insert", "update", "delete" or "truncate".
+std::string_view operation_name(exec::change_kind kind);
+
+std::string change_position(session_core& session);
+/// The arguments: tables, since, timeout.
+bool await_changes(session_core& session, std::span<nullable_datum const> arguments);
+/// Answers a packed `change_request` with a packed `change_reply` (messages.hpp).
+std::string send_changes(session_core& session, std::string_view request);
+std::int64_t forget_rejected_changes(session_core& session, std::string_view subscription);
+
+}  // namespace phantomdb::sql::replication

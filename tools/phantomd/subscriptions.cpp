@@ -1,0 +1,230 @@
+#include "subscriptions.hpp"
+
+#include <phantomdb/base/error.hpp>
+#include <phantomdb/sql/replication/subscriber.hpp>
+
+#include <libpq-fe.h>
+
+#include <poll.h>
+
+#include <algorithm>
+#include <atomic>
+#include <chrono>
+#include <condition_variable>
+#include <list>
+#include <mutex>
+#include <optional>
+#include <string>
+#include <thread>
+
+namespace {
+
+using namespace phantomdb;
+using namespace std::chrono_literals;
+using server::log_level;
+
+/// A flag that ends pauses early.
+class stop_signal {
+public:
+    void raise() {
+        {
+            std::lock_guard const hold(mutex_);
+            is_raised_ = true;
+        }
+        raised_.notify_all();
+    }
+    bool is_raised() const { return is_raised_; }
+    /// False once it is raised.
+    bool pause(std::chrono::milliseconds length) {
+        std::unique_lock hold(mutex_);
+        return !raised_.wait_for(hold, length, [&] { return is_raised(); });
+    }
+
+private:
+    std::mutex mutex_;
+    std::condition_variable raised_;
+    std::atomic<bool> is_raised_{false};
+};
+
+class publisher_connection {
+public:
+    /// Throws 08001.
+    explicit publisher_connection(sql::subscription const& wanted) {
+        std::string const application = "subscription " + wanted.definition.name;
+        // What stands before dbname, the user's string can replace.
+        char const* const keywords[] = {"connect_timeout", "application_name", "dbname", "client_encoding", nullptr};
+        char const* const values[] = {"5", application.c_str(), wanted.definition.connection.c_str(), "UTF8", nullptr};
+        connection_.reset(PQconnectdbParams(keywords, values, 1));
+        if (PQstatus(connection_.get()) != CONNECTION_OK) fail("08001", "could not connect to the publisher");
+        PQsetNoticeProcessor(connection_.get(), [](void*, char const*) {}, nullptr);
+        PQsetnonblocking(connection_.get(), 1);
+    }
+
+    /// The result of phantom.send_changes. Throws the publisher's error, or 08006.
+    std::string ask(std::string const& request, stop_signal const& stop) {
+        char const* const value = request.data();
+        int const length = static_cast<int>(request.size()), binary = 1;
+        if (PQsendQueryParams(connection_.get(), "select phantom.send_changes($1::bytea)", 1, nullptr, &value, &length,
+                              &binary, binary) == 0)
+            fail("08006", "lost the connection to the publisher");
+        result_pointer const result = next_result(stop);
+        if (PQresultStatus(result.get()) != PGRES_TUPLES_OK || PQntuples(result.get()) != 1)
+            throw refusal(result.get());
+        while (next_result(stop)) {
+        }
+        return {PQgetvalue(result.get(), 0, 0), static_cast<std::size_t>(PQgetlength(result.get(), 0, 0))};
+    }
+
+private:
+    using result_pointer = std::unique_ptr<PGresult, decltype(&PQclear)>;
+    static constexpr std::chrono::seconds silence_limit{30};
+
+    result_pointer next_result(stop_signal const& stop) {
+        PGconn* const connection = connection_.get();
+        for (auto last_sign = std::chrono::steady_clock::now();;) {
+            int const unsent = PQflush(connection);
+            if (unsent < 0) fail("08006", "lost the connection to the publisher");
+            if (unsent == 0 && PQisBusy(connection) == 0) return {PQgetResult(connection), &PQclear};
+            pollfd socket{PQsocket(connection), static_cast<short>(POLLIN | (unsent != 0 ? POLLOUT : 0)), 0};
+            if (::poll(&socket, 1, 100) > 0) last_sign = std::chrono::steady_clock::now();
+            if (PQconsumeInput(connection) == 0) fail("08006", "lost the connection to the publisher");
+            if (stop.is_raised() || std::chrono::steady_clock::now() - last_sign > silence_limit)
+                throw error(sqlstate{"08006"}, "the publisher does not answer");
+        }
+    }
+
+    static error refusal(PGresult const* result) {
+        auto const field = [&](int which) {
+            char const* const text = PQresultErrorField(result, which);
+            return std::string(text != nullptr ? text : "");
+        };
+        std::string const code = field(PG_DIAG_SQLSTATE);
+        bool const lacks_function = code == "42883" || code == "3F000";
+        return error(sqlstate{"08004"}, "the publisher says: " + field(PG_DIAG_MESSAGE_PRIMARY))
+            .with_hint(lacks_function ? "It has to be a PhantomDB of this version or a later one."
+                                      : field(PG_DIAG_MESSAGE_HINT));
+    }
+
+    [[noreturn]] void fail(char const (&code)[6], std::string const& what) const {
+        std::string const reason = PQerrorMessage(connection_.get());
+        throw error(sqlstate{code}, what + ": " + reason.substr(0, reason.find('\n')));
+    }
+
+    std::unique_ptr<PGconn, decltype(&PQfinish)> connection_{nullptr, &PQfinish};
+};
+
+/// The thread of one subscription.
+class subscription_worker {
+public:
+    subscription_worker(sql::instance data, sql::subscription wanted, server::event_log& log)
+        : data_(std::move(data)), wanted_(std::move(wanted)), log_(log), thread_([this] { run(); }) {}
+    ~subscription_worker() {
+        stop();
+        thread_.join();
+    }
+    subscription_worker(subscription_worker const&) = delete;
+    subscription_worker& operator=(subscription_worker const&) = delete;
+
+    sql::subscription const& wanted() const { return wanted_; }
+    bool is_stopping() const { return stop_.is_raised(); }
+    bool has_ended() const { return has_ended_; }
+    void stop() {
+        stop_.raise();
+        std::lock_guard const hold(mutex_);
+        if (subscriber_) subscriber_->stop();
+    }
+
+private:
+    void run() {
+        do {
+            try {
+                follow();
+            } catch (error const& failure) {
+                note(failure.message + (failure.hint.empty() ? "" : ". " + failure.hint));
+            } catch (std::exception const& failure) {
+                note(failure.what());
+            }
+            std::lock_guard const hold(mutex_);
+            subscriber_.reset();
+        } while (stop_.pause(std::exchange(pause_, std::min<std::chrono::milliseconds>(2 * pause_, 5s))));
+        has_ended_ = true;
+    }
+
+    void follow() {
+        {
+            std::lock_guard const hold(mutex_);
+            subscriber_.emplace(data_, wanted_);
+        }
+        publisher_connection publisher(wanted_);
+        while (!stop_.is_raised()) {
+            subscriber_->apply(publisher.ask(subscriber_->request(), stop_));
+            pause_ = first_pause;
+            if (std::exchange(problem_, "") != "")
+                log_.write(log_level::info, "subscription goes on",
+                           {{"database", wanted_.database}, {"name", wanted_.definition.name}});
+        }
+    }
+
+    void note(std::string const& problem) noexcept {
+        if (stop_.is_raised()) return;
+        try {
+            if (std::exchange(problem_, problem) != problem) {
+                log_.write(log_level::warning, "subscription is failing",
+                           {{"database", wanted_.database}, {"name", wanted_.definition.name}, {"message", problem}});
+            }
+            if (subscriber_) subscriber_->report(problem);
+        } catch (std::exception const&) {  // without memory: the next attempt says it
+        }
+    }
+
+    static constexpr std::chrono::milliseconds first_pause{100};
+
+    sql::instance data_;
+    sql::subscription const wanted_;
+    server::event_log& log_;
+    stop_signal stop_;
+    std::mutex mutex_;  // for making and ending `subscriber_`
+    std::optional<sql::subscriber> subscriber_;
+    std::string problem_;
+    std::chrono::milliseconds pause_ = first_pause;
+    std::atomic<bool> has_ended_{false};
+    std::thread thread_;
+};
+
+}  // namespace
+
+struct subscription_runner::state {
+    sql::instance data;
+    server::event_log& log;
+    stop_signal stop{};
+    std::thread thread{[this] { run(); }};
+
+    void run() {
+        std::list<subscription_worker> workers;
+        do {
+            try {
+                adjust(workers);
+            } catch (std::exception const& failure) {
+                log.write(log_level::warning, "subscriptions are not started", {{"message", failure.what()}});
+            }
+        } while (stop.pause(250ms));
+        for (auto& worker : workers) worker.stop();
+    }
+
+    void adjust(std::list<subscription_worker>& workers) {
+        std::vector<sql::subscription> wanted = sql::enabled_subscriptions(data);
+        workers.remove_if([](auto const& worker) { return worker.has_ended(); });
+        for (auto& worker : workers) {
+            if (!worker.is_stopping() && std::erase(wanted, worker.wanted()) == 0) worker.stop();
+        }
+        for (auto& one : wanted) workers.emplace_back(data, std::move(one), log);
+    }
+};
+
+subscription_runner::subscription_runner(sql::instance data, server::event_log& log)
+    : state_(new state{std::move(data), log}) {}
+
+subscription_runner::~subscription_runner() {
+    state_->stop.raise();
+    state_->thread.join();
+}
