@@ -246,6 +246,7 @@ struct untyped_work::engine {
                 if (has_rules(*layout.table)) apply_rules(layout, values, nulls, memory);
             }};
         around.triggers = triggers;
+        around.lock_table = [this](schema::table_descriptor const& table) { lock_child(table); };
         return around;
     }
 
@@ -367,6 +368,18 @@ private:
         if (!is_lent) return;
         throw error(errc::object_not_in_prerequisite_state, "the transaction is running a statement in SQL")
             .with_hint("Keep the rows, and go on once the statement has ended.");
+    }
+
+    /// For a table that a foreign key's action writes. 40001 where its definition has changed.
+    void lock_child(schema::table_descriptor const& table) {
+        if (table.id == first_written || exclusive.contains(table.id) || written.contains(table.id)) return;
+        if (!writes_unlocked) {
+            transaction.lock(exec::table_lock_key(table.id), mvcc::lock_mode::key_share);
+            auto const known = (defined ? defined.base : catalog)->table(table.id);
+            if (known && from->parts().catalog->settled()->table(table.id) != known)
+                refuse_changed_definitions(table.name);
+        }
+        written.insert(table.id);
     }
 
     /// Definitions can change now, and may have changed meanwhile: 40001 for a table that was written.

@@ -209,6 +209,8 @@ inline void table_writer::run_parent(pending_check const& check, schema::table_l
     };
     if (action == no_action || action == restrict_) return refuse_references();
 
+    if (with_.lock_table)
+        with_.lock_table(*child.table);  // else an index or a feed that it gets meanwhile would miss these rows
     std::vector<datum> new_values;
     std::vector<std::uint8_t> new_nulls;
     if (!check.removed) parent->decode(check.next, new_values, new_nulls);

@@ -74,7 +74,9 @@ struct writer_surroundings {
         apply_rules{};
     /// The statement changes tables in several places: a row that one refers to may be removed by another one.
     bool several_changes = false;
-    trigger_events* triggers = nullptr;     ///< null: tables with triggers are refused
+    trigger_events* triggers = nullptr;  ///< null: tables with triggers are refused
+    /// Locks a table that a foreign key's action is about to write, and throws where its definition has changed. May be empty.
+    std::function<void(schema::table_descriptor const&)> lock_table{};
     change_source const* source = nullptr;  ///< null: the changes are made here and now
 };
 

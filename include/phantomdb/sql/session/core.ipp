@@ -276,17 +276,28 @@ bool session_core::lock_at_once(schema::object_id table, bool for_definition) {
 }
 
 exec::writer_surroundings session_core::writing(exec::sql_transaction& in) {
-    return {in,
-            edit_ ? edit_->now() : *current_catalog,
-            layouts,
-            shared.numbers,
-            *checks,
-            settings.active().formats,
-            &exclusive,
-            [this](schema::table_descriptor const& table, std::size_t column) { return default_of(table, column); },
-            &usage,
-            [this](schema::table_layout const& layout, std::vector<datum>& values, std::vector<std::uint8_t>& nulls,
-                   arena& memory) { apply_rules(layout, values, nulls, memory); }};
+    exec::writer_surroundings around{
+        in,
+        edit_ ? edit_->now() : *current_catalog,
+        layouts,
+        shared.numbers,
+        *checks,
+        settings.active().formats,
+        &exclusive,
+        [this](schema::table_descriptor const& table, std::size_t column) { return default_of(table, column); },
+        &usage,
+        [this](schema::table_layout const& layout, std::vector<datum>& values, std::vector<std::uint8_t>& nulls,
+               arena& memory) { apply_rules(layout, values, nulls, memory); }};
+    around.lock_table = [this](schema::table_descriptor const& table) {
+        if (exclusive.contains(table.id)) return;
+        lock_for_writing(table.id);
+        if (shared.catalog.settled_version() == committed_catalog().version()) return;
+        auto const known = committed_catalog().table(table.id);
+        if (!known || shared.catalog.current()->table(table.id) == known) return;
+        if (level == mvcc::isolation::read_committed) throw mvcc::statement_restart();
+        catch_up_with_definitions({known});
+    };
+    return around;
 }
 
 // ---- running ----
