@@ -62,6 +62,17 @@ constexpr backslash_command command_list[] = {
     {"p print", show_statement, "\\p", "print the statement begun"},
     {"r reset", forget_statement, "\\r", "forget the statement begun"},
 
+    {"", nullptr, "", "Inside a statement: this one, the one begun, or else the last (changes are rolled back)"},
+    {"profile", commands::profile, "\\profile [STATEMENT]", "where its time goes, operator by operator", "compare,pev2,speedscope"},
+    {"profile", commands::profile, "\\profile compare [FILE [FILE]]", "compare the last two runs, or saved ones"},
+    {"profile", commands::profile, "\\profile pev2|speedscope FILE", "save the last run for that viewer"},
+    {"debug", commands::debug, "\\debug [STATEMENT]", "stop it before its first operator", " "},
+    {"next step", commands::debug_move, "\\next, \\step", "on to the next operator, the next batch of rows"},
+    {"until", commands::debug_until, "\\until OPERATOR [CONDITION]", "on to an operator, or to its rows that match"},
+    {"rows", commands::debug_rows, "\\rows [OPERATOR]", "the last rows of an operator; all operators"},
+    {"finish abort", commands::debug_move, "\\finish, \\abort", "run to the end, or end here"},
+    {"live", commands::live, "\\live[+] [PID]", "how far other sessions' statements have come"},
+
     {"", nullptr, "", "What is there (+ shows more; patterns have * and ?)"},
     {"d", commands::describe, "\\d[+] [NAME]", "list relations; describe one", "table "},
     {"dt", commands::list, "\\dt[+] [PATTERN]", "tables", "drop table "},
@@ -127,6 +138,16 @@ std::string command_call::word() const {
     auto const list = words();
     if (list.size() > 1) throw command_error("too many arguments; put single quotes around one with blanks");
     return list.empty() ? "" : list[0];
+}
+
+std::string command_call::statement() const {
+    if (!rest.empty()) {
+        sh.abandon();
+        sh.last_statement = text();
+    }
+    std::string const chosen = trimmed(sh.take_statement());
+    if (chosen.empty()) throw command_error("there is no statement yet");
+    return chosen;
 }
 
 std::span<backslash_command const> all_commands() { return command_list; }

@@ -21,6 +21,8 @@ struct command_call {
     std::string text() const { return sh.variables.expanded(rest); }
     /// The only argument; empty without one.
     std::string word() const;
+    /// The statement behind the command; without one, the statement begun, or else the last.
+    std::string statement() const;
     /// FILE or |COMMAND.
     std::string destination() const { return rest.starts_with('|') ? rest : path_of(word()); }
 };
@@ -68,7 +70,15 @@ void describe(command_call const& call);
 void list(command_call const& call);
 void show_definition(command_call const& call);
 
+// debug_commands.cpp
+void debug(command_call const& call);
+void debug_move(command_call const& call);
+void debug_until(command_call const& call);
+void debug_rows(command_call const& call);
+void live(command_call const& call);
+
 // Each in a file of its name.
+void profile(command_call const& call);
 void copy(command_call const& call);
 void import_file(command_call const& call);
 void help(command_call const& call);

@@ -72,6 +72,8 @@ public:
     variable_set variables;
     input_state input;
     std::string last_statement;
+    /// The last two runs of \profile, the older first: the statement, and its plan as JSON.
+    std::vector<std::pair<std::string, std::string>> profiles;
     std::string restriction_key;                       ///< of \restrict
     std::function<void(std::string const&)> remember;  ///< puts text into the history; may be empty
 

@@ -1,9 +1,11 @@
+import { signal } from "@preact/signals";
 import { useState } from "preact/hooks";
 import { age, contains } from "../lib/format";
 import { type Action, useAction, useRows } from "../lib/hooks";
 import { Badge, Card, Check, Empty, Pending, Progress, Search } from "../parts/basics";
 import { confirmAndRun } from "../parts/dialog";
 import { figure, filtered, List } from "../parts/list";
+import { RunningPlan } from "../parts/operators";
 
 interface Activity {
   now: number;
@@ -48,6 +50,12 @@ function waitersOf(blocker: number | null, waits: Wait[], seen = new Set([blocke
 const nameOf = (pid: number | null, user: string | null) =>
   pid === null ? "The embedding program" : `Session ${pid} of ${user}`;
 
+/** The session whose statement is looked into. */
+const watched = signal<number>();
+const watch = (pid?: number) => {
+  watched.value = pid;
+};
+
 function Controls({ pid, isActive, action }: { pid: number | null; isActive: boolean; action: Action }) {
   if (pid === null) return null;
   const cancel = () =>
@@ -67,6 +75,11 @@ function Controls({ pid, isActive, action }: { pid: number | null; isActive: boo
     );
   return (
     <span class="row end">
+      {isActive && (
+        <button type="button" class="small" aria-label={`Look inside session ${pid}`} onClick={() => watch(pid)}>
+          Look inside
+        </button>
+      )}
       {isActive && (
         <button type="button" class="small" aria-label={`Cancel the statement of session ${pid}`} onClick={cancel}>
           Cancel
@@ -152,6 +165,7 @@ export function Sessions() {
   return (
     <>
       <Progress of={action} />
+      {watched.value !== undefined && <RunningPlan pid={watched.value} onClose={() => watch()} />}
       <Card title="Who waits for whom">
         <Blockers action={action} />
       </Card>

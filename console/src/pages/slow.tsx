@@ -1,10 +1,11 @@
 import { useState } from "preact/hooks";
 import { contains, duration, moment } from "../lib/format";
 import { useRows } from "../lib/hooks";
+import type { Explained } from "../lib/profile";
 import { link, route } from "../lib/route";
 import { Badge, Card, Check, Empty, Pending, Search } from "../parts/basics";
 import { type Field, figure, filtered, List } from "../parts/list";
-import { type Explained, Plan } from "../parts/plan";
+import { Plan, PlanExports } from "../parts/plan";
 
 /** A condition that leaves out what tools, this one among them, ask of the catalog. */
 export const isAboutData = "query !~ 'pg_catalog|phantom(db)?[.]|^set datestyle' and queryid is not null";
@@ -62,7 +63,7 @@ function SlowRun({ run }: { run: string }) {
       </Card>
       {!plans.rows && <Pending of={plans} />}
       {kept && (
-        <Card title="Plan of this run">
+        <Card title="Plan of this run" tools={kept.plan && <PlanExports of={kept.plan} name="Slow run" />}>
           <pre>{kept.query}</pre>
           {kept.plan ? <Plan of={kept.plan} /> : <Empty>This kind of statement has no plan.</Empty>}
         </Card>

@@ -3,12 +3,13 @@ import { useState } from "preact/hooks";
 import { contains, count, duration } from "../lib/format";
 import { useAction, useRows } from "../lib/hooks";
 import { openInEditor } from "../lib/notebook";
+import type { Explained } from "../lib/profile";
 import { link, route } from "../lib/route";
 import { Advice } from "../parts/advice";
 import { Bar, Card, Check, Empty, Figures, Pending, Progress, Search } from "../parts/basics";
 import { confirmAndRun } from "../parts/dialog";
 import { figure, filtered, List } from "../parts/list";
-import { type Explained, Plan } from "../parts/plan";
+import { Plan, PlanExports } from "../parts/plan";
 import { isAboutData, type Run, runFields, runsSql, StatementLink } from "./slow";
 
 interface Statement {
@@ -72,7 +73,7 @@ function OneStatement({ id }: { id: string }) {
           />
         </Fragment>
       ))}
-      <Card title="Plan of the last slow run">
+      <Card title="Plan of the last slow run" tools={plan && <PlanExports of={plan} name="Slow run" />}>
         {plan ? <Plan of={plan} /> : <Empty>No plan is kept. Explain the statement in the editor.</Empty>}
       </Card>
       <Card title="Last slow runs">

@@ -18,6 +18,8 @@ interface Props {
   columns: Column[];
   /** A missing cell stands for the column's default. */
   rows: (Cell | undefined)[][];
+  /** What stands before each row, where they are not counted from 1. */
+  numbers?: number[];
   order?: Order;
   onSort?(column: string): void;
   onSelect?(row: number): void;
@@ -26,12 +28,12 @@ interface Props {
   markOf?(row: number, column: number): "changed" | "deleted" | undefined;
 }
 
-function widthsOf(columns: Column[], rows: Props["rows"]): number[] {
+function widthsOf(columns: Column[], rows: Props["rows"], lastNumber = rows.length): number[] {
   const sample = [...rows.slice(0, 100), ...rows.slice(-100)];
   const characters = columns.map(({ name, type }, i) =>
     Math.max(7, name.length + 2, shortType(type).length, ...sample.map((row) => row[i]?.length ?? 0)),
   );
-  return [String(rows.length).length + 1, ...characters].map((n) => Math.min(n, 48) * characterPixels + 24);
+  return [String(lastNumber).length + 1, ...characters].map((n) => Math.min(n, 48) * characterPixels + 24);
 }
 
 function Value({ cell, type, mark }: { cell: Cell | undefined; type: string; mark?: string }) {
@@ -42,7 +44,7 @@ function Value({ cell, type, mark }: { cell: Cell | undefined; type: string; mar
 }
 
 /** Rows of a result. Only those in sight are elements; arrow keys walk the cells. */
-export function Grid({ label, columns, rows, order, onSort, onSelect, onOpen, markOf }: Props) {
+export function Grid({ label, columns, rows, numbers, order, onSort, onSelect, onOpen, markOf }: Props) {
   const id = useId();
   const { ref, height } = useSize();
   const [top, setTop] = useState(0);
@@ -50,7 +52,7 @@ export function Grid({ label, columns, rows, order, onSort, onSelect, onOpen, ma
   const row = Math.max(0, Math.min(lastRow, rows.length - 1));
   useLayoutEffect(() => onSelect?.(row), [onSelect, row]);
   const [isOpen, setOpen] = useState(false);
-  const widths = useMemo(() => widthsOf(columns, rows), [columns, rows]);
+  const widths = useMemo(() => widthsOf(columns, rows, numbers?.at(-1)), [columns, rows]);
   const edge = (place: number) => widths.slice(0, place + 1).reduce((sum, width) => sum + width);
   const inSight = Math.ceil(height / rowPixels);
   const first = Math.max(0, Math.min(Math.floor(top / rowPixels), rows.length) - 10);
@@ -127,7 +129,7 @@ export function Grid({ label, columns, rows, order, onSort, onSelect, onOpen, ma
           <tbody>
             {Array.from({ length: last - first }, (_, i) => first + i).map((y) => (
               <tr key={y} aria-rowindex={y + 2} class={onSelect && y === row ? "selected" : ""}>
-                <th scope="row">{y + 1}</th>
+                <th scope="row">{numbers?.[y] ?? y + 1}</th>
                 {columns.map(({ type }, x) => (
                   <td
                     key={x}

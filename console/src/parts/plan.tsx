@@ -1,43 +1,10 @@
-import { count, duration } from "../lib/format";
+import { download } from "../lib/export";
+import { count, duration, plural } from "../lib/format";
+import { type Explained, isProfiled, isTimed, type PlanNode, type Step, stepsOf, sum, toSpeedscope } from "../lib/profile";
 import { Advice } from "./advice";
-import { Badge, Bar } from "./basics";
+import { Badge } from "./basics";
 import { type Field, List } from "./list";
-
-interface PlanNode {
-  "Node Type": string;
-  "Join Type"?: string;
-  Operation?: string;
-  Schema?: string;
-  "Relation Name"?: string;
-  Alias?: string;
-  "Index Name"?: string;
-  "Total Cost"?: number;
-  "Plan Rows"?: number;
-  "Actual Total Time"?: number;
-  "Actual Rows"?: number;
-  "Actual Loops"?: number;
-  "Rows Removed by Filter"?: number;
-  Plans?: PlanNode[];
-}
-
-/** What EXPLAIN (FORMAT JSON) gives. */
-export type Explained = [{ Plan: PlanNode; "Planning Time"?: number; "Execution Time"?: number }];
-
-/** `own` is time, or else cost, without that of the steps below. */
-interface Step {
-  node: PlanNode;
-  depth: number;
-  own: number;
-}
-
-function stepsOf(node: PlanNode, weigh: (node: PlanNode) => number, depth = 0): Step[] {
-  const below = node.Plans ?? [];
-  const own = Math.max(
-    0,
-    below.reduce((rest, child) => rest - weigh(child), weigh(node)),
-  );
-  return [{ node, depth, own }, ...below.flatMap((child) => stepsOf(child, weigh, depth + 1))];
-}
+import { Flames, Indented, PartsBar, waitsOf } from "./profile";
 
 function warningsOf(node: PlanNode): string[] {
   const { "Actual Rows": rows, "Plan Rows": expected, "Rows Removed by Filter": removed = 0 } = node;
@@ -49,37 +16,53 @@ function warningsOf(node: PlanNode): string[] {
   return warnings;
 }
 
-function Operator({ node, depth }: Step) {
-  const { "Relation Name": table, "Index Name": index, "Join Type": join, Alias: alias } = node;
-  const conditions = Object.entries(node).filter(([name, text]) => /(Cond|Filter|Key)$/.test(name) && typeof text !== "number");
+function Operator({ node, name, depth }: Step) {
+  const kind = node.Operation ?? node["Node Type"];
+  const conditions = Object.entries(node).filter(([key, text]) => /(Cond|Filter|Key)$/.test(key) && typeof text !== "number");
   return (
-    <div class={depth ? "step below" : "step"} style={{ marginLeft: `${depth * 18}px` }}>
-      <span class="unseen">Level {depth + 1}: </span>
-      <strong>{node.Operation ?? node["Node Type"]}</strong>
-      {join && join !== "Inner" && ` (${join.toLowerCase()})`}
-      {table && ` on ${table}${alias && alias !== table ? ` ${alias}` : ""}`}
-      {index && ` using ${index}`}
+    <Indented depth={depth}>
+      <strong>{kind}</strong>
+      {name.slice(kind.length)}
       {warningsOf(node).map((warning) => (
         <Badge key={warning} tone="warn">
           {warning}
         </Badge>
       ))}
-      {conditions.map(([name, text]) => (
-        <code key={name}>
-          {name}: {[text].flat().join(", ")}
+      {conditions.map(([key, text]) => (
+        <code key={key}>
+          {key}: {[text].flat().join(", ")}
         </code>
       ))}
-    </div>
+    </Indented>
+  );
+}
+
+/** Buttons that save a plan for other viewers. */
+export function PlanExports({ of: plan, name }: { of: Explained; name: string }) {
+  return (
+    <>
+      <button
+        type="button"
+        class="small"
+        title="Save the plan as JSON, which pev2 and pgAdmin show"
+        onClick={() => download("plan.json", JSON.stringify(plan, null, 2))}
+      >
+        Save for pev2
+      </button>
+      {isTimed(plan) && (
+        <button type="button" class="small" onClick={() => download("plan.speedscope.json", toSpeedscope(stepsOf(plan), name))}>
+          Save for speedscope
+        </button>
+      )}
+    </>
   );
 }
 
 /** A plan with where its time went, and the advice for the tables that it reads whole. */
-export function Plan({ of: [explained], onIndexed }: { of: Explained; onIndexed?(): void }) {
-  const isTimed = explained.Plan["Actual Total Time"] !== undefined;
-  const steps = stepsOf(explained.Plan, (node) =>
-    isTimed ? (node["Actual Total Time"] ?? 0) * (node["Actual Loops"] ?? 1) : (node["Total Cost"] ?? 0),
-  );
-  const total = steps.reduce((sum, { own }) => sum + own, 0);
+export function Plan({ of: plan, onIndexed }: { of: Explained; onIndexed?(): void }) {
+  const hasTimes = isTimed(plan);
+  const steps = stepsOf(plan);
+  const total = sum(steps.map(({ own }) => own));
   const counted = (title: string, key: "Actual Rows" | "Actual Loops" | "Plan Rows"): Field<Step> => ({
     title,
     kind: "number",
@@ -88,16 +71,18 @@ export function Plan({ of: [explained], onIndexed }: { of: Explained; onIndexed?
   const fields: Field<Step>[] = [
     { title: "Step", kind: "wide", show: (step) => <Operator {...step} /> },
     {
-      title: isTimed ? "Own time" : "Own cost",
+      title: hasTimes ? "Own time" : "Own cost",
       kind: "number",
-      show: ({ own }) => (
+      show: (step) => (
         <>
-          {isTimed ? duration(own) : count(own)} <Bar share={own / total} />
+          {hasTimes ? duration(step.own) : count(step.own)} <PartsBar step={step} whole={total} />
+          {step.own > total / 100 && <small>{waitsOf(step)}</small>}
+          {!!step.node["Own File Reads"] && <small>{plural(step.node["Own File Reads"], "block")} from files</small>}
         </>
       ),
     },
     counted("Expected rows", "Plan Rows"),
-    ...(isTimed ? [counted("Rows", "Actual Rows"), counted("Loops", "Actual Loops")] : []),
+    ...(hasTimes ? [counted("Rows", "Actual Rows"), counted("Loops", "Actual Loops")] : []),
   ];
   const scans = steps.map(({ node }) => node).filter((node) => node["Node Type"] === "Seq Scan");
   return (
@@ -109,10 +94,11 @@ export function Plan({ of: [explained], onIndexed }: { of: Explained; onIndexed?
           scans.some((scan) => scan.Schema === advice.schemaname && scan["Relation Name"] === advice.tablename)
         }
       />
+      {isProfiled(plan) && <Flames steps={steps} />}
       <List of={{ rows: steps }} fields={fields} empty="" />
       <p class="padded muted">
-        {isTimed
-          ? `Ran in ${duration(explained["Execution Time"])}. Rows are counted for one loop.`
+        {hasTimes
+          ? `Ran in ${duration(plan[0]["Execution Time"])}. Rows are counted for one loop.`
           : "The planner's estimates: the statement was not run."}
       </p>
     </div>

@@ -22,6 +22,16 @@
 
 namespace phantomdb {
 
+namespace detail {
+
+/// Runs a query under observation. <phantomdb/debugger.hpp> specialises it, so that other programs compile none of that.
+template <class Schema, bool IsIncluded = true>
+struct query_inspection {
+    static_assert(std::is_void_v<Schema>, "phantomdb: analyze and step need #include <phantomdb/debugger.hpp>");
+};
+
+}  // namespace detail
+
 /// An open database with the tables of `Schema`. Thread-safe; copies share what is open, and the last one closes it.
 template <class Schema>
 class database {
@@ -144,6 +154,17 @@ public:
     template <auto const& Query>
     std::string to_sql() const {
         return phantomdb::to_sql<Query>();
+    }
+
+    /// Runs a query, rolls back, and returns a `query_profile`: rows and time of each operator. Needs <phantomdb/debugger.hpp>.
+    template <auto const& Query, class... Arguments>
+    auto analyze(Arguments const&... arguments) const {
+        return detail::query_inspection<Schema>::template run<Query>(*this, nullptr, arguments...);
+    }
+    /// The same, and calls `on_row` with an `operator_row` whenever an operator passes a row on. It may return false to stop.
+    template <auto const& Query, class OnRow, class... Arguments>
+    auto step(OnRow&& on_row, Arguments const&... arguments) const {
+        return detail::query_inspection<Schema>::template run<Query>(*this, on_row, arguments...);
     }
 
     /// Writes a checkpoint, so that the next opening reads less of the log.

@@ -60,6 +60,14 @@ public:
             case function_id::password_salt:
             case function_id::password_salt_rounds:
                 throw error(errc::feature_not_supported, "crypt and gen_salt need a SQL session to run in");
+            case function_id::debug_start:
+            case function_id::debug_step:
+            case function_id::debug_next:
+            case function_id::debug_run_to:
+            case function_id::debug_run_to_row:
+            case function_id::debug_finish:
+            case function_id::debug_abort:
+                throw error(errc::feature_not_supported, "the debugger needs a SQL session to run in");
             case function_id::remove_node:
             case function_id::transfer_leadership:
                 throw error(errc::object_not_in_prerequisite_state, "this program is no node of a cluster");

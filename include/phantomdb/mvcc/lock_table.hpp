@@ -13,6 +13,7 @@
 
 #include <phantomdb/base/assert.hpp>
 #include <phantomdb/base/error.hpp>
+#include <phantomdb/base/wait_times.hpp>
 #include <phantomdb/mvcc/interrupt.hpp>
 #include <phantomdb/mvcc/options.hpp>
 
@@ -146,6 +147,7 @@ public:
                     .with_detail(cycle)
                     .with_hint("Run the transaction again; transactions that lock rows in one order never deadlock.");
             }
+            timed_wait const waiting(&wait_times::lock_ns);
             await(hold, owner, timeout, cancel);
         } catch (...) {
             if (owner.waits_for_ != nullptr) leave_queue(owner);

@@ -111,6 +111,13 @@
     X(has_any_column_privilege, "has_any_column_privilege", (oid, text), boolean, stable)      \
     X(transaction_id, "phantom.transaction_id", (), text, volatile_)                           \
     X(transaction_status, "phantom.transaction_status", (text), text, volatile_)               \
+    X(debug_start, "phantom.debug", (text), text, volatile_)                                   \
+    X(debug_step, "phantom.debug_step", (), text, volatile_)                                   \
+    X(debug_next, "phantom.debug_next", (), text, volatile_)                                   \
+    X(debug_run_to, "phantom.debug_run_to", (int4), text, volatile_)                           \
+    X(debug_run_to_row, "phantom.debug_run_to", (int4, text), text, volatile_)                 \
+    X(debug_finish, "phantom.debug_finish", (), text, volatile_)                               \
+    X(debug_abort, "phantom.debug_abort", (), text, volatile_)                                 \
     X(remove_node, "phantom.remove_node", (int8), void_, volatile_)                            \
     X(transfer_leadership, "phantom.transfer_leadership", (int8), void_, volatile_)            \
     X(phantomdb_backup, "phantomdb_backup", (text), int8, volatile_)                           \

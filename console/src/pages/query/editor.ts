@@ -20,6 +20,7 @@ import { editorSession } from "../../lib/login";
 import { draft } from "../../lib/notebook";
 import { statementsOf } from "../../lib/sql";
 import { explain, isRunning, noteFailure, run } from "./runner";
+import { debug } from "./stepper";
 
 /** The server counts characters, the editor UTF-16 units. */
 async function complete(context: CompletionContext): Promise<CompletionResult | null> {
@@ -85,6 +86,12 @@ export function explainIn(view: EditorView, analyzes: boolean) {
   const { from, to } = rangeOf(view, "statement");
   closeCompletion(view);
   return explain(view.state.sliceDoc(from, to), analyzes);
+}
+
+export function debugIn(view: EditorView) {
+  const { from, to } = rangeOf(view, "statement");
+  closeCompletion(view);
+  return debug(view.state.sliceDoc(from, to));
 }
 
 /** Left to itself, Chromium keeps the colour of a selection that is typed over as an inline style, which the page's policy forbids. */

@@ -4,7 +4,7 @@ import { editorSession } from "../../lib/login";
 import { draft, savedStatements, transaction } from "../../lib/notebook";
 import { Choice, Form } from "../../parts/basics";
 import { Buttons, Dialog } from "../../parts/dialog";
-import { editor, explainIn, runIn } from "./editor";
+import { debugIn, editor, explainIn, runIn } from "./editor";
 import { Results } from "./results";
 import { isRunning, maxRows, outcome, run } from "./runner";
 import { Sidebar } from "./sidebar";
@@ -105,6 +105,14 @@ export default function Query() {
               onClick={() => explainIn(editor, true)}
             >
               Profile
+            </button>
+            <button
+              type="button"
+              aria-disabled={busy}
+              title="Run one operator at a time, see its rows, and roll back"
+              onClick={() => debugIn(editor)}
+            >
+              Debug
             </button>
             {busy && (
               <button type="button" class="danger loading" onClick={() => editorSession.cancel()}>

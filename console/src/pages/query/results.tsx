@@ -4,9 +4,11 @@ import { copy, download, toCsv, toJson } from "../../lib/export";
 import { count, duration, plural } from "../../lib/format";
 import { Badge, Choice, Empty, Problem, Tabs } from "../../parts/basics";
 import { Grid } from "../../parts/grid";
-import { Plan } from "../../parts/plan";
+import { Plan, PlanExports } from "../../parts/plan";
+import { Comparison } from "../../parts/profile";
 import { Chart } from "./chart";
-import { explain, explanation, isRunning, outcome, problem, tab } from "./runner";
+import { Debugger } from "./debugger";
+import { comparedWith, type Explanation, explain, explanation, explanations, isRunning, outcome, problem, tab } from "./runner";
 
 function Messages({ results, notices, error, transaction }: Outcome) {
   return (
@@ -55,12 +57,46 @@ function Summary({ columns = [], rows, truncated, tag, microseconds }: Result) {
   );
 }
 
+function PlanTools({ number, plan, sql, analyzes }: Explanation) {
+  const earlier = explanations.value.filter((each) => each.number < number && each.analyzes === analyzes);
+  const titleOf = (each: Explanation) =>
+    [
+      analyzes ? `Run ${each.number}, ${duration(each.plan[0]["Execution Time"])}` : `Plan ${each.number}`,
+      each.sql === sql ? "same text" : `${each.sql.slice(0, 24)}…`,
+    ].join(": ");
+  return (
+    <>
+      {earlier.length > 0 && (
+        <Choice
+          label="Compare with"
+          value={String(comparedWith.value?.number ?? "")}
+          onChange={(value) => {
+            comparedWith.value = earlier.find((each) => String(each.number) === value);
+          }}
+          options={[
+            ["", comparedWith.value ? "No comparison" : "Compare with…"],
+            ...earlier.map((each): [string, string] => [String(each.number), titleOf(each)]),
+          ]}
+        />
+      )}
+      <PlanExports of={plan} name={sql} />
+    </>
+  );
+}
+
 function Panel({ result }: { result?: Result }) {
   const explained = explanation.value;
+  if (tab.value === "Debugger") return <Debugger />;
   if (isRunning.value) return <p class="empty loading">Running…</p>;
   if (tab.value === "Plan") {
     if (!explained)
       return <Empty>Explain shows the plan. Profile also runs the statement, measures each step, and rolls back.</Empty>;
+    if (comparedWith.value)
+      return (
+        <div class="plan">
+          <Comparison before={comparedWith.value.plan} after={explained.plan} />
+        </div>
+      );
     return <Plan of={explained.plan} onIndexed={() => explain(explained.sql, explained.analyzes)} />;
   }
   if (!outcome.value) return problem.value ? null : <Empty>Results appear here.</Empty>;
@@ -76,7 +112,7 @@ export function Results() {
   const notices = outcome.value?.notices.length ?? 0;
   const [place, setPlace] = useState(results.length - 1);
   const result = results[place];
-  const tools = result && tab.value !== "Plan" && (
+  const tools = result && tab.value !== "Plan" && tab.value !== "Debugger" && (
     <>
       {notices > 0 && <Badge tone="accent">{plural(notices, "message")}</Badge>}
       {results.length > 1 && (
@@ -93,12 +129,12 @@ export function Results() {
   return (
     <div class="card fill">
       <Tabs
-        names={["Rows", "Chart", "Plan", "Messages"]}
+        names={["Rows", "Chart", "Plan", "Debugger", "Messages"]}
         current={tab.value}
         onChange={(name) => {
           tab.value = name;
         }}
-        tools={tools}
+        tools={tab.value === "Plan" && explanation.value ? <PlanTools {...explanation.value} /> : tools}
       >
         <Problem error={problem.value} />
         <Panel key={place} result={result} />

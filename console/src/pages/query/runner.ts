@@ -4,16 +4,26 @@ import { hasEnded, type Outcome, ServerError } from "../../lib/api";
 import { changes } from "../../lib/hooks";
 import { editorSession } from "../../lib/login";
 import { remember, transaction } from "../../lib/notebook";
+import type { Explained } from "../../lib/profile";
 import { changesAllRows, statementsOf } from "../../lib/sql";
 import { confirm } from "../../parts/dialog";
-import type { Explained } from "../../parts/plan";
 
 export const isRunning = signal(false);
 export const maxRows = signal(10_000);
 export const tab = signal("Rows");
 export const problem = signal<unknown>();
 export const outcome = signal<Outcome & { serial: number }>();
-export const explanation = signal<{ plan: Explained; sql: string; analyzes: boolean }>();
+
+export interface Explanation {
+  number: number;
+  plan: Explained;
+  sql: string;
+  analyzes: boolean;
+}
+export const explanation = signal<Explanation>();
+/** Of this tab, the newest first. */
+export const explanations = signal<Explanation[]>([]);
+export const comparedWith = signal<Explanation>();
 
 /** Set where the session has ended without the user being told. */
 let isLost = false;
@@ -45,7 +55,7 @@ async function send(sql: string): Promise<Outcome> {
   });
 }
 
-async function attempt(work: () => Promise<void>) {
+export async function attempt(work: () => Promise<void>) {
   if (isRunning.value) return;
   isRunning.value = true;
   problem.value = undefined;
@@ -78,25 +88,37 @@ export async function run(sql: string): Promise<number | undefined> {
   return position ? [...sql].slice(0, position - 1).join("").length : undefined;
 }
 
-/** What the statement changes is rolled back, and its failure leaves an open transaction as it was. */
+export function requireOne(sql: string) {
+  if (statementsOf(sql).length !== 1) throw new Error("Put the cursor into one statement, or select one.");
+}
+
+/** What `work` changes is rolled back, and its failure leaves an open transaction as it was. */
+export async function rolledBack<Value>(work: () => Promise<Value>): Promise<Value> {
+  const [begin, undo] =
+    transaction.value.state === "idle"
+      ? ["begin", "rollback"]
+      : ["savepoint console_plan", "rollback to console_plan; release console_plan"];
+  const begun = await send(begin);
+  if (begun.error) throw begun.error;
+  try {
+    return await work();
+  } catch (error) {
+    noteFailure(error);
+    throw error;
+  } finally {
+    await send(undo);
+  }
+}
+
 export const explain = (sql: string, analyzes: boolean) =>
   attempt(async () => {
-    if (statementsOf(sql).length !== 1) throw new Error("Put the cursor into one statement, or select one.");
-    const [begin, undo] =
-      transaction.value.state === "idle"
-        ? ["begin", "rollback"]
-        : ["savepoint console_plan", "rollback to console_plan; release console_plan"];
-    explanation.value = undefined;
+    requireOne(sql);
+    explanation.value = comparedWith.value = undefined;
     tab.value = "Plan";
-    const begun = await send(begin);
-    if (begun.error) throw begun.error;
-    try {
-      const { rows } = await editorSession.result(`explain (${analyzes ? "analyze, " : ""}format json) ${sql}`, []);
-      explanation.value = { plan: JSON.parse(rows.join("")), sql, analyzes };
-    } catch (error) {
-      noteFailure(error);
-      throw error;
-    } finally {
-      await send(undo);
-    }
+    const { rows } = await rolledBack(() =>
+      editorSession.result(`explain (${analyzes ? "profile, " : ""}format json) ${sql}`, []),
+    );
+    const number = (explanations.value[0]?.number ?? 0) + 1;
+    explanation.value = { plan: JSON.parse(rows.join("")), sql, analyzes, number };
+    explanations.value = [explanation.value, ...explanations.value.slice(0, 19)];
   });

@@ -13,6 +13,10 @@
     X(14020, "blocking", "pid int4, usename name, datname name, query text, waiting_since timestamptz, locktype text, lock text, relation oid, mode text, blocking_pid int4, blocking_usename name, blocking_state text, blocking_query text, blocking_xact_start timestamptz, blocking_mode text, blocking_granted bool", fill_blocking) \
     X(14021, "statements", "queryid int8, datname name, usename name, kind text, query text, calls int8, errors int8, rows int8, total_ms float8, mean_ms float8, min_ms float8, max_ms float8, p50_ms float8, p95_ms float8, p99_ms float8, first_call timestamptz, last_call timestamptz, plan jsonb", fill_statements) \
     X(14022, "slow_statements", "id int8, at timestamptz, queryid int8, pid int4, datname name, usename name, application_name text, query text, duration_ms float8, lock_wait_ms float8, rows int8, sqlstate text, trace_id text, plan jsonb", fill_slow_statements) \
+    X(14040, "running_plans", "pid int4, operator int4, parent int4, depth int4, name text, detail text, state text, expected_rows int8, rows int8, removed_rows int8, loops int8", fill_running_plans) \
+    X(14041, "debug_state", "pid int4, query text, state text, operator int4, message text, sqlstate text, ends_at timestamptz", fill_debug_state) \
+    X(14042, "debug_operators", "operator int4, parent int4, depth int4, name text, detail text, state text, expected_rows int8, rows int8, removed_rows int8, loops int8, own_ms float8, columns json", fill_debug_operators) \
+    X(14043, "debug_rows", "operator int4, number int8, cells json", fill_debug_rows) \
     X(14023, "index_advice", "action text, schemaname name, tablename name, columns _text, ddl text, reason text, statements int8, queryids _int8, calls int8, total_ms float8, cost_before float8, cost_after float8", fill_index_advice) \
     X(14024, "samples", "at timestamptz, pid int4, datname name, usename name, application_name text, wait_event_type text, wait_event text, queryid int8, query text", fill_samples) \
     X(14025, "backups", "file text, kind text, bytes int8, position int8, finished timestamptz", fill_backups) \

@@ -114,6 +114,7 @@ inline constexpr bool masks_its_scan = [] {
     else return masks_all<Scope, p.relation>;
 }();
 
+/// Always called without its namespace: exec/typed/watched.hpp adds an overload, which is found through the context.
 template <class Scope, node N, class Context>
 auto make_operator(Context& context);
 
@@ -236,7 +237,8 @@ template <class Scope>
 struct typed_plan {
     template <class Context, class Sink>
     static flow_signal run(Context& context, Sink&& sink) {
-        auto root = detail::make_operator<Scope, Scope::plan.root>(context);
+        using detail::make_operator;
+        auto root = make_operator<Scope, Scope::plan.root>(context);
         return root.run(context, sink);
     }
 };
@@ -263,7 +265,8 @@ struct typed_subquery {
         typed_context<std::remove_cvref_t<decltype(context.view)>, std::remove_cvref_t<decltype(context.arguments)>,
                       link>
             inner{context.view, context.layouts, context.arguments, context.call.with_memory(scratch), outer};
-        auto operators = detail::make_operator<Scope, root>(inner);
+        using detail::make_operator;
+        auto operators = make_operator<Scope, root>(inner);
         operators.run(inner, f);
     }
 

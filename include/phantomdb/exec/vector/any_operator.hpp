@@ -62,42 +62,61 @@ private:
         std::unique_ptr<Operator> held;
     };
 
-    /// One run of an operator. It is added to the counters also when an error ends it.
+    /// One run of an operator. Rows are counted as they pass, for those who look on; the time at the end, also after an error.
     struct counted_loop {
-        any_operator const& of;
-        statement_state& statement;
-        std::uint64_t rows = 0;
+        operator_clock timing;
+        operator_counters* own = nullptr;  ///< null: another operator counts for it
+        operator_counters* filter = nullptr;
         std::int64_t spent = 0, startup = 0;
-        bool is_above = false;  ///< in the sink, whose time does not count
+        bool has_rows = false;
 
-        std::int64_t now() const { return nanoseconds_on(statement.timing); }
-        ~counted_loop() {
+        counted_loop(any_operator const& of, statement_state& statement) : timing(statement.timing) {
             auto& all = *statement.counters;
-            if (of.filter_ != query::none) all[static_cast<std::size_t>(of.filter_)].unfiltered += rows;
-            if (of.filter_ == of.plan_node_ || of.plan_node_ == query::none) return;
-            if (!is_above) spent += now();
-            operator_counters& counters = all[static_cast<std::size_t>(of.plan_node_)];
-            counters.rows += rows;
-            counters.loops += 1;
-            counters.startup_nanoseconds += rows == 0 ? spent : startup;
-            counters.nanoseconds += spent;
+            if (of.filter_ != query::none) filter = &all[static_cast<std::size_t>(of.filter_)];
+            if (of.plan_node_ == of.filter_ || of.plan_node_ == query::none) return;
+            own = &all[static_cast<std::size_t>(of.plan_node_)];
+            operator_counters::publish(own->loops, own->loops + 1);
+            resume();
+        }
+        counted_loop(counted_loop const&) = delete;
+        ~counted_loop() {
+            if (own == nullptr) return;
+            if (own->phase == operator_counters::producing) spent += nanoseconds_on(timing);
+            operator_counters::publish(own->phase, operator_counters::idle);
+            own->startup_nanoseconds += has_rows ? startup : spent;
+            own->nanoseconds += spent;
+        }
+
+        /// The time in the sink does not count.
+        void pause(std::size_t rows) {
+            if (filter != nullptr) operator_counters::publish(filter->unfiltered, filter->unfiltered + rows);
+            if (own == nullptr) return;
+            spent += nanoseconds_on(timing);
+            if (!has_rows) startup = spent;
+            has_rows |= rows != 0;
+            operator_counters::publish(own->rows, own->rows + rows);
+            operator_counters::publish(own->phase, operator_counters::passing);
+        }
+        void resume() {
+            if (own == nullptr) return;
+            operator_counters::publish(own->phase, operator_counters::producing);
+            spent -= nanoseconds_on(timing);
         }
     };
 
     /// Counts rows, and the time spent here and below.
     flow_signal counted(dynamic_context& context, chunk_sink sink) {
-        counted_loop loop{*this, context.shared};
+        counted_loop loop(*this, context.shared);
+        observed_turn const turn(loop.own == nullptr ? nullptr : context.shared.observer, plan_node_);
         auto watched = [&](chunk& unit) {
-            loop.spent += loop.now();
-            if (loop.rows == 0) loop.startup = loop.spent;
-            loop.rows += unit.count;
-            loop.is_above = true;
+            loop.pause(unit.count);
+            turn.show(unit);
+            turn.pause();
             flow_signal const signal = sink(unit);
-            loop.is_above = false;
-            loop.spent -= loop.now();
+            turn.resume();
+            loop.resume();
             return signal;
         };
-        loop.spent = -loop.now();
         return held_->run(context, chunk_sink(watched));
     }
 

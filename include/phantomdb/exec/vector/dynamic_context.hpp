@@ -7,6 +7,7 @@
 #include <phantomdb/exec/table_access.hpp>
 #include <phantomdb/exec/vector/chunk.hpp>
 #include <phantomdb/exec/vector/operator_clock.hpp>
+#include <phantomdb/exec/vector/operator_observer.hpp>
 #include <phantomdb/query/ir.hpp>
 
 #include <cstdint>
@@ -15,6 +16,7 @@
 #include <set>
 #include <span>
 #include <string>
+#include <type_traits>
 #include <unordered_set>
 #include <vector>
 
@@ -22,12 +24,28 @@ namespace phantomdb::exec {
 
 class table_writer;
 
-/// Rows and time of one operator, for EXPLAIN ANALYZE.
+/// Rows and time of one operator, for EXPLAIN ANALYZE. One thread writes them. Others may call `progress` meanwhile, so the members that
+/// it reads are written by `publish`.
 struct operator_counters {
+    /// `producing`: it or an operator below it works. `passing`: one above works on its rows.
+    enum activity : std::uint8_t { idle, producing, passing };
+
     std::uint64_t rows = 0, loops = 0;
     std::uint64_t unfiltered = 0;  ///< rows that its filter looked at
     std::int64_t nanoseconds = 0;
     std::int64_t startup_nanoseconds = 0;  ///< of these, before the first row
+    std::uint8_t phase = idle;
+
+    /// A plain store on every processor; no instruction that locks.
+    template <class Number>
+    static void publish(Number& member, std::type_identity_t<Number> value) {
+        __atomic_store_n(&member, value, __ATOMIC_RELAXED);
+    }
+    /// A copy without the times.
+    operator_counters progress() const {
+        auto const read = [](auto const& member) { return __atomic_load_n(&member, __ATOMIC_RELAXED); };
+        return {.rows = read(rows), .loops = read(loops), .unfiltered = read(unfiltered), .phase = read(phase)};
+    }
 };
 
 /// One per statement. Not thread-safe.
@@ -49,6 +67,7 @@ struct statement_state {
     /// Operators all of whose rows an earlier run of the statement has locked (exec/operators/row_claim.hpp).
     std::set<query::node>* claimed = nullptr;
     operator_clock timing = operator_clock::exact;  ///< for `counters`
+    operator_observer* observer = nullptr;          ///< needs `counters`
 };
 
 /// What is handed down a run. A subquery gets a copy with scratch memory of its own, so that making its rows does not free

@@ -6,6 +6,7 @@
 #include <phantomdb/exec/vector/constant_parts.hpp>
 #include <phantomdb/exec/vector/dynamic_expressions.hpp>
 #include <phantomdb/exec/vector/executable.hpp>
+#include <phantomdb/exec/vector/output_layout.hpp>
 #include <phantomdb/plan/expression_facts.hpp>
 
 #include <map>
@@ -23,29 +24,6 @@ using query::slice;
 inline void require_compilable(bool holds, char const* what) {
     if (!holds) throw error(errc::internal_error, std::string("the plan of this statement is broken: ") + what);
 }
-
-/// Which column of which source lies at which position of an operator's chunks.
-struct output_layout {
-    std::vector<std::pair<node, node>> columns;  ///< (source, column)
-    std::vector<sql_type> types;
-
-    void add(node source, node column, sql_type type) {
-        columns.emplace_back(source, column);
-        types.push_back(type);
-    }
-    /// -1 where the column is not there.
-    int position(node source, node column) const {
-        for (std::size_t i = 0; i < columns.size(); ++i) {
-            if (columns[i].first == source && columns[i].second == column) return static_cast<int>(i);
-        }
-        return -1;
-    }
-    friend output_layout operator+(output_layout left, output_layout const& right) {
-        left.columns.insert(left.columns.end(), right.columns.begin(), right.columns.end());
-        left.types.insert(left.types.end(), right.types.begin(), right.types.end());
-        return left;
-    }
-};
 
 struct compiled {
     any_operator run;
@@ -173,6 +151,8 @@ public:
     /// What is to be computed at the start of each run, for the errors in it.
     std::vector<constant_part> constant_parts();
     std::size_t outer_slots() const { return slots_.size(); }
+    /// From now on `compile` writes down there what it makes.
+    void note_layouts(operator_layouts& into) { noted_ = &into; }
 
 private:
     friend struct expression_builder;
@@ -207,6 +187,7 @@ private:
     std::optional<constant_part> constant_part_of(std::span<node const> numbers, constant_part::form what);
 
     // operators (plan_compiler_operators.ipp, plan_compiler_changes.ipp)
+    compiled of_its_kind(node number);
     compiled scan(node number);
     compiled simple(node number);
     compiled aggregated(node number);
@@ -256,6 +237,7 @@ private:
     std::map<std::pair<node, node>, std::size_t> slots_;  // outer columns
     std::map<node, std::shared_ptr<any_operator>> common_tables_;
     std::vector<known> constants_, nulls_;  // by expression
+    operator_layouts* noted_ = nullptr;
 
     // What the operator being compiled has to know of those above it.
     struct surroundings {

@@ -64,17 +64,19 @@ struct chunk_lookup {
         operator_counters* const explained = context.shared.counters == nullptr
                                                  ? nullptr
                                                  : &(*context.shared.counters)[static_cast<std::size_t>(plan_node)];
-        // Unless exact times are asked for, one lookup in 61 is timed, and stands for the others.
+        // Unless exact times are asked for and no observer takes them, one lookup in 61 is timed, and stands for the others.
         std::int64_t weight = explained != nullptr;
-        if (weight != 0 && context.shared.timing != operator_clock::exact)
+        if (weight != 0 && (context.shared.timing != operator_clock::exact || context.shared.observer != nullptr))
             weight = explained->loops % 61 == 30 ? 61 : 0;
         auto const clock = [&] { return weight == 0 ? 0 : nanoseconds_now(); };
         std::uint64_t met = 0;
         std::int64_t spent = -clock(), startup = 0;
         flow_signal signal = flow_signal::more;
         request_meter meter;
+        observed_turn const turn(context.shared.observer, plan_node);
         reader.read(context.shared.view, bounds.at(row.number), [&](std::span<storage::slice const> found) {
             meter.pause();
+            turn.pause();
             spent += clock();
             if (met == 0) startup = spent;
             met += found.size();
@@ -83,13 +85,14 @@ struct chunk_lookup {
                 if (signal == flow_signal::stop) break;
             }
             spent -= clock();
+            turn.resume();
             meter.resume();
             return signal;
         });
         spent += clock();
         if (explained != nullptr) {
-            ++explained->loops;
-            explained->rows += met;
+            operator_counters::publish(explained->loops, explained->loops + 1);
+            operator_counters::publish(explained->rows, explained->rows + met);
             explained->nanoseconds += weight * spent;
             explained->startup_nanoseconds += weight * (met == 0 ? spent : startup);
         }

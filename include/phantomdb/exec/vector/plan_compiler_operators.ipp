@@ -270,6 +270,21 @@ compiled plan_compiler::compile(node number, surroundings above) {
 }
 
 compiled plan_compiler::compile(node number) {
+    compiled made = of_its_kind(number);
+    if (noted_ != nullptr) (*noted_)[static_cast<std::size_t>(number)] = made.layout;
+    return made;
+}
+
+operator_layouts layouts_of_operators(query::query_view query, plan::plan_view plan,
+                                      std::vector<table_binding> const& tables) {
+    operator_layouts layouts(plan.nodes.size());
+    plan_compiler compiler(query, plan, tables);
+    compiler.note_layouts(layouts);
+    compiler.compile(plan.root);
+    return layouts;
+}
+
+compiled plan_compiler::of_its_kind(node number) {
     // A chain of CTEs is flat to the parser and the binder, and deep here.
     if (stack_left() < std::size_t{64} << 10) throw error(errc::statement_too_complex, "stack depth limit exceeded");
     using plan::operator_kind;

@@ -47,6 +47,22 @@ struct session_status {
     std::int64_t logged_lock_wait_ms = -1;  ///< negative: log_lock_waits is off
 };
 
+/// The plan that a session runs, and how far its operators have come.
+struct plan_progress {
+    std::shared_ptr<compiled_query const> query;    ///< null: none
+    std::vector<exec::operator_counters> counters;  ///< by plan node, without times
+};
+
+/// The profiler or the debugger.
+class plan_observer : public exec::operator_observer {
+public:
+    /// Before the first operator runs. Again, perhaps with another plan, when the statement starts over.
+    virtual void begin_plan(std::shared_ptr<compiled_query const> const& query) = 0;
+
+protected:
+    ~plan_observer() = default;
+};
+
 statement_kind classify(prepared_statement const& statement);
 /// The number in a command tag: 3 of "INSERT 0 3".
 std::uint64_t rows_in_tag(std::string_view tag);
@@ -81,6 +97,8 @@ public:
     /// `compiled_query::run`, with counters if this is the outermost query of a statement.
     std::uint64_t run_plan(std::shared_ptr<compiled_query const> const& query, exec::statement_state& state,
                            exec::call_context const& call, exec::chunk_sink sink);
+    /// Follows the queries that bring their own counters to `run_plan`, but not those nested in them. Null: nobody.
+    plan_observer* observer = nullptr;
     void count_blocks(std::uint64_t hits, std::uint64_t reads) { run_.hits += hits, run_.reads += reads; }
     void count_error(sqlstate code) noexcept;
 
@@ -113,12 +131,17 @@ public:
 
     // From any thread.
     session_status status() const;
+    /// Nothing for a read by key, which has no counters.
+    plan_progress progress() const;
     void hand_in_runs() noexcept;
     void add_lock_wait(std::int64_t us) { lock_wait_us_.fetch_add(us, std::memory_order_relaxed); }
 
 private:
     bool begin_statement(prepared_statement const& prepared, bool is_later_fetch);
     void end_statement(std::string_view failure) noexcept;
+    std::uint64_t run_measured(std::shared_ptr<compiled_query const> const& query, exec::statement_state& state,
+                               exec::call_context const& call, exec::chunk_sink sink);
+    void hide_plan() noexcept;
     void keep(finished_run&& run);
     void report(std::string_view failure, bool is_slow, bool logs_plan);
 
@@ -136,6 +159,8 @@ private:
     mutable std::atomic<wait_kind> wait_{wait_kind::nothing};
     std::atomic<std::int64_t> transaction_start_{0}, statement_id_{0}, lock_wait_us_{0};
     std::atomic<std::uint64_t> transaction_{0};
+    /// The counters of `query_`, while others may read both under `mutex_`. Set without the mutex, and cleared with it.
+    std::atomic<std::vector<exec::operator_counters> const*> shown_counters_{nullptr};
     mutable std::mutex mutex_;  ///< guards what follows; taken after `sessions_mutex`, before that of the statistics
     session_status status_;
     std::vector<finished_run> runs_;

@@ -129,9 +129,10 @@ bool session_watch::begin_statement(prepared_statement const& prepared, bool is_
 
 std::uint64_t session_watch::run_plan(std::shared_ptr<compiled_query const> const& query, exec::statement_state& state,
                                       exec::call_context const& call, exec::chunk_sink sink) {
-    if (is_counting_ || !run_.identity || !run_.identity->has_plan || state.counters != nullptr ||
-        session_.routines.innermost != nullptr)
+    if (state.counters != nullptr) return run_measured(query, state, call, sink);
+    if (is_counting_ || !run_.identity || !run_.identity->has_plan || session_.routines.innermost != nullptr)
         return query->run(state, call, sink);
+    hide_plan();  // of a statement that starts over
     if (!query->is_timed) {
         query->is_timed = !std::all_of(query->plan.nodes.begin(), query->plan.nodes.end(), is_point_operator);
         query->is_lookup = only_looks_up(query->plan);
@@ -145,6 +146,7 @@ std::uint64_t session_watch::run_plan(std::shared_ptr<compiled_query const> cons
         counters_.resize(query->plan.nodes.size());
         state.counters = &counters_;
         state.timing = timing_;
+        shown_counters_.store(&counters_, std::memory_order_release);
     }
     // Also after an error: a statement that always runs out of time needs its index most.
     struct ending {
@@ -161,6 +163,47 @@ std::uint64_t session_watch::run_plan(std::shared_ptr<compiled_query const> cons
     return query->run(state, call, sink);
 }
 
+/// For EXPLAIN ANALYZE and the debugger.
+std::uint64_t session_watch::run_measured(std::shared_ptr<compiled_query const> const& query,
+                                          exec::statement_state& state, exec::call_context const& call,
+                                          exec::chunk_sink sink) {
+    // A statement that starts over may have another plan.
+    state.counters->assign(std::max(state.counters->size(), query->plan.nodes.size()), {});
+    struct ending {
+        session_watch& watch;
+        plan_observer* observer;
+        bool is_shown;
+        ~ending() {
+            watch.observer = observer;
+            if (!is_shown) return;
+            watch.hide_plan();
+            watch.query_.reset();
+        }
+    } const run{*this, std::exchange(observer, nullptr), !query_ && session_.routines.innermost == nullptr};
+    if (run.is_shown) {
+        query_ = query;
+        shown_counters_.store(state.counters, std::memory_order_release);
+    }
+    state.observer = run.observer;
+    if (run.observer != nullptr) run.observer->begin_plan(query);
+    return query->run(state, call, sink);
+}
+
+void session_watch::hide_plan() noexcept {
+    if (shown_counters_.load(std::memory_order_relaxed) == nullptr) return;
+    std::lock_guard const hold(mutex_);
+    shown_counters_.store(nullptr, std::memory_order_relaxed);
+}
+
+plan_progress session_watch::progress() const {
+    std::lock_guard const hold(mutex_);
+    auto const* const counters = shown_counters_.load(std::memory_order_acquire);
+    if (counters == nullptr) return {};
+    plan_progress now{query_, {}};
+    for (exec::operator_counters const& one : *counters) now.counters.push_back(one.progress());
+    return now;
+}
+
 void session_watch::end_statement(std::string_view failure) noexcept {
     clock_ns_ = unix_ns();
     is_clock_fresh_ = true;
@@ -175,6 +218,7 @@ void session_watch::end_statement(std::string_view failure) noexcept {
         keep(std::move(run_));
     } catch (std::exception const&) {  // the statement's own outcome counts
     }
+    hide_plan();  // unless `keep` has
     run_.identity.reset();
     query_.reset();
 }
@@ -209,6 +253,7 @@ void session_watch::report(std::string_view failure, bool is_slow, bool logs_pla
 void session_watch::keep(finished_run&& run) {
     constexpr std::size_t batch = 64;
     std::unique_lock hold(mutex_);
+    if (run.identity) shown_counters_.store(nullptr, std::memory_order_relaxed);  // saves taking the mutex twice
     runs_.push_back(std::move(run));
     if (runs_.size() < batch) return;
     hold.unlock();

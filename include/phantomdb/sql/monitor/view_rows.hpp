@@ -48,6 +48,11 @@ void fill_stat_statements_info(system_rows& rows);
 void fill_statements(system_rows& rows);
 void fill_slow_statements(system_rows& rows);
 void fill_index_advice(system_rows& rows);
+// sql/debug/views.ipp
+void fill_running_plans(system_rows& rows);
+void fill_debug_state(system_rows& rows);
+void fill_debug_operators(system_rows& rows);
+void fill_debug_rows(system_rows& rows);
 // metrics.ipp
 void fill_metrics(system_rows& rows);
 

@@ -45,6 +45,9 @@ namespace phantomdb::sql {
 struct compiled_query;
 class lazy_query;
 class portal_rows;
+namespace debug {
+class debugger;
+}  // namespace debug
 
 /// Rows kept until they are asked for: results of cursors and of portals that were suspended.
 class kept_rows {
@@ -146,7 +149,7 @@ struct savepoint {
 /// All of a session but its public face. Used by the session's thread; `interrupt` from any.
 class session_core : public exec::system_services {
 public:
-    session_core(instance& where, session_options options);
+    session_core(instance::shared_state& where, session_options options);
     ~session_core() override;
 
     instance::shared_state& shared;
@@ -299,6 +302,8 @@ public:
     void restart_sequence(schema::sequence_descriptor const& sequence, std::int64_t value);
     monitor::session_watch watch{*this};
     monitor::session_audit audit{*this};
+    std::shared_ptr<debug::debugger> debugger;  ///< of the last phantom.debug; null: none
+    bool is_debugged = false;                   ///< this session runs the statement of another one's debugger
 
     mvcc::interrupt cancel;
     std::atomic<bool> cancelled{false};  ///< the same, as kernels look at it

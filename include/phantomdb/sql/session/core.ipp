@@ -29,8 +29,8 @@ std::uint64_t random_seed() {
 
 }  // namespace
 
-session_core::session_core(instance& where, session_options wanted)
-    : shared(where.shared()),
+session_core::session_core(instance::shared_state& where, session_options wanted)
+    : shared(where),
       options(std::move(wanted)),
       random(random_seed(), random_seed(), random_seed(), random_seed()),
       clock(wall_clock) {
@@ -101,6 +101,7 @@ session_core::session_core(instance& where, session_options wanted)
 
 session_core::~session_core() {
     sink = nullptr;
+    debugger.reset();
     rollback();
     notifications.end_session();
     temporary.end_session();

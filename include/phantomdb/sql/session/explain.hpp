@@ -6,6 +6,10 @@
 #include <span>
 #include <string>
 
+namespace phantomdb::plan {
+struct explained_node;
+}  // namespace phantomdb::plan
+
 namespace phantomdb::sql {
 
 struct counted_run {
@@ -14,6 +18,9 @@ struct counted_run {
     bool has_times = true;       ///< of operators
     bool hides_strings = false;  ///< in conditions and keys
 };
+
+/// The lines of EXPLAIN. Constants are written in the formats of `session`, which need not be the one that runs the query.
+plan::explained_node explained_plan(session_core const& session, compiled_query const& query);
 
 /// In the format JSON; empty for a plan that is too large to keep.
 std::string plan_of_run(session_core const& session, compiled_query const& query, counted_run const& run);

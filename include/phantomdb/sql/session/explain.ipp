@@ -1,4 +1,6 @@
 #include <phantomdb/plan/explain.hpp>
+#include <phantomdb/sql/debug/profile_lines.hpp>
+#include <phantomdb/sql/debug/profiler.hpp>
 #include <phantomdb/sql/define/ddl.hpp>
 #include <phantomdb/sql/monitor/records.hpp>
 #include <phantomdb/sql/parse/statement_option.hpp>
@@ -20,8 +22,9 @@ namespace {
 /// A plan under the keys and words of PostgreSQL's EXPLAIN (FORMAT JSON), which drivers and plan viewers read.
 class plan_json {
 public:
-    plan_json(compiled_query const& query, std::span<plan::node_actuals const> actuals, plan::shown_numbers shown)
-        : query_(query), actuals_(actuals), shown_(shown) {}
+    plan_json(compiled_query const& query, std::span<plan::node_actuals const> actuals, plan::shown_numbers shown,
+              debug::own_times const* profile = nullptr)
+        : query_(query), actuals_(actuals), shown_(shown), profile_(profile) {}
 
     boost::json::object write(plan::explained_node const& node, std::string_view relationship = {}) const {
         boost::json::object made;
@@ -38,6 +41,11 @@ public:
             made = write(node.children[0], relationship);
             if (shown_.costs) made["Total Cost"] = static_cast<double>(node.cost), made["Plan Width"] = node.width;
             for (auto const& [what, texts] : node.lists) made[what] = boost::json::array(texts.begin(), texts.end());
+            if (profile_ == nullptr) return made;
+            plan::node_actuals const& both = actuals_[static_cast<std::size_t>(node.plan_node)];
+            made["Actual Total Time"] = both.each(both.milliseconds);
+            exec::operator_times own = profile_->at(&node);
+            debug::write_times(made, own += profile_->at(&node.children[0]));
             return made;
         }
         write_type(made, label);
@@ -52,6 +60,7 @@ public:
             made["Plan Width"] = node.width;
         }
         write_actuals(made, node);
+        if (profile_ != nullptr) debug::write_times(made, profile_->at(&node));
         for (auto const& [what, texts] : node.lists) made[what] = boost::json::array(texts.begin(), texts.end());
         for (auto const& [what, text] : node.details) made[what] = text;
         if (node.children.empty()) return made;
@@ -111,29 +120,20 @@ private:
         }
         made["Actual Rows"] = std::llround(a.each(static_cast<double>(a.rows)));
         made["Actual Loops"] = a.loops;
+        if (profile_ != nullptr) made["Total Rows"] = a.rows;  // "Actual Rows" is rounded, and of one loop
         if (a.removed > 0) made["Rows Removed by Filter"] = std::llround(a.each(static_cast<double>(a.removed)));
     }
 
     compiled_query const& query_;
     std::span<plan::node_actuals const> actuals_;
     plan::shown_numbers shown_;
+    debug::own_times const* profile_;
 };
 
 struct discarding_sink final : result_sink {
     void begin_rows(std::vector<result_column> const&) override {}
     bool rows(row_block const&) override { return true; }
 };
-
-plan::explained_node explained_plan(session_core const& session, compiled_query const& query) {
-    auto named = [&](plan::node table, plan::node index) {
-        auto const& indexes = query.bound.tables[static_cast<std::size_t>(table)]->indexes;
-        return index >= 0 && static_cast<std::size_t>(index) < indexes.size()
-                   ? indexes[static_cast<std::size_t>(index)].name
-                   : std::string();
-    };
-    return plan::explain(query.bound.query.view(), query.plan.view(), query.facts, named,
-                         session.settings.active().formats);
-}
 
 std::vector<plan::node_actuals> actuals_of(std::span<exec::operator_counters const> counters) {
     std::vector<plan::node_actuals> actuals;
@@ -154,6 +154,17 @@ void hide_plan_strings(plan::explained_node& node) {
 }
 
 }  // namespace
+
+plan::explained_node explained_plan(session_core const& session, compiled_query const& query) {
+    auto named = [&](plan::node table, plan::node index) {
+        auto const& indexes = query.bound.tables[static_cast<std::size_t>(table)]->indexes;
+        return index >= 0 && static_cast<std::size_t>(index) < indexes.size()
+                   ? indexes[static_cast<std::size_t>(index)].name
+                   : std::string();
+    };
+    return plan::explain(query.bound.query.view(), query.plan.view(), query.facts, named,
+                         session.settings.active().formats);
+}
 
 type_id type_of_plan(ast explain) {
     type_id type = type_id::text;
@@ -180,7 +191,7 @@ std::string run_explain(session_core& session, prepared_statement const& prepare
                         std::span<nullable_datum const> parameters, result_sink& sink) {
     ast node = prepared.node();
     bool analyze = false, costs = true, summary = false, timing = true;
-    bool summary_said = false, wal = false, timing_said = false, buffers = false;
+    bool summary_said = false, wal = false, timing_said = false, buffers = false, profile = false;
     std::string_view format = "text";
     std::string skipped;  // the one setting that changes plans
     for (ast option : node.list("options")) {
@@ -191,6 +202,7 @@ std::string run_explain(session_core& session, prepared_statement const& prepare
         else if (name == "timing") timing = option_flag(option), timing_said = true;
         else if (name == "wal") wal = option_flag(option);
         else if (name == "buffers") buffers = option_flag(option);
+        else if (name == "profile") profile = option_flag(option);
         else if (name == "format") {
             format = option["arg"].text("sval");
             if (format != "text" && format != "json" && format != "yaml" && format != "xml") {
@@ -205,6 +217,8 @@ std::string run_explain(session_core& session, prepared_statement const& prepare
             throw error(errc::syntax_error, "unrecognized EXPLAIN option \"" + std::string(name) + "\"");
         }
     }
+    if (profile && !timing) throw error(errc::invalid_parameter_value, "EXPLAIN option PROFILE requires TIMING");
+    analyze |= profile;
     if (wal && !analyze) throw error(errc::invalid_parameter_value, "EXPLAIN option WAL requires ANALYZE");
     if (wal) ddl::note_no_effect(session, "EXPLAIN option WAL");
     if (timing_said && timing && !analyze)
@@ -234,17 +248,31 @@ std::string run_explain(session_core& session, prepared_statement const& prepare
     exec::relation_usage touched;
     plan::shown_numbers const numbers{costs, timing};
     double running = 0;
+    debug::own_times own_times;
+    exec::operator_times outside;
     if (analyze) {
         std::vector<exec::operator_counters> counters(query->plan.nodes.size());
         discarding_sink nowhere;
         exec::relation_usage const before = session.usage.sum();
         begin = clock::now();
+        std::optional<debug::profiler> profiler;
+        if (profile) profiler.emplace(session);
         run_query(session, *inner, parameters, nowhere, &counters);
+        if (profile) profiler->stopwatch.book();
         running = milliseconds(clock::now() - begin);
         touched = session.usage.sum();
         touched.hits -= before.hits;
         touched.reads -= before.reads;
         actuals = actuals_of(counters);
+        if (profile) {
+            if (profiler->compiled && profiler->compiled != query) {  // it has started over with another plan
+                query = profiler->compiled;
+                root = explained_plan(session, *query);
+                counters.resize(query->plan.nodes.size());
+            }
+            own_times = debug::distribute_times(root, profiler->stopwatch.times(), actuals);
+            outside = profiler->stopwatch.outside();
+        }
         if (session.settings.active().tracks_statements)
             session.shared.monitored->large_scans.offer({session.watch.statement_id(), session.role, session.database},
                                                         *query, counters, parameters);
@@ -257,13 +285,14 @@ std::string run_explain(session_core& session, prepared_statement const& prepare
     std::vector<std::vector<std::string>> rows;
     if (format != "text") {
         boost::json::object top;
-        boost::json::object written = plan_json(*query, actuals, numbers).write(root);
+        boost::json::object written = plan_json(*query, actuals, numbers, profile ? &own_times : nullptr).write(root);
         if (buffers) {
             written["Shared Hit Blocks"] = touched.hits;
             written["Shared Read Blocks"] = touched.reads;
         }
         top["Plan"] = std::move(written);
         if (!skipped.empty()) top["Settings"].emplace_object()["phantomdb.skip_rewrites"] = skipped;
+        if (profile) debug::write_times(top["Outside Operators"].emplace_object(), outside);
         if (summary) top["Planning Time"] = planning;
         if (analyze) top["Execution Time"] = running;
         rows.push_back({explained_as(format, top)});
@@ -276,7 +305,9 @@ std::string run_explain(session_core& session, prepared_statement const& prepare
         if (touched.reads > 0) counted += " read=" + std::to_string(touched.reads);
         root.details.emplace_back("Buffers", std::move(counted));
     }
+    if (profile) debug::add_time_lines(root, own_times);
     std::string text = plan::explain_text(root, actuals, numbers);
+    if (profile) text += "Outside Operators: " + debug::times_text(outside) + "\n";
     if (!skipped.empty()) text += "Settings: phantomdb.skip_rewrites = '" + skipped + "'\n";
     if (summary) text += "Planning Time: " + shown(planning) + " ms\n";
     if (summary && analyze) text += "Execution Time: " + shown(running) + " ms\n";

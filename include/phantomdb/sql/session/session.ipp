@@ -203,7 +203,7 @@ logged_statements logged_as(session_core const& session, ast node) {
     using enum logged_statements;
     std::string_view const kind = node.kind();
     if (kind == "ExplainStmt" && std::ranges::none_of(node.list("options"), [](ast option) {
-            return option.text("defname") == "analyze" && option_flag(option);
+            return (option.text("defname") == "analyze" || option.text("defname") == "profile") && option_flag(option);
         })) {
         return all;
     }
@@ -235,7 +235,7 @@ bool is_logged(session_core const& session, prepared_statement const& statement)
 }  // namespace
 
 session::session(instance& where, session_options options)
-    : state_(std::make_unique<state>(where, std::move(options))) {
+    : state_(std::make_unique<state>(where.shared(), std::move(options))) {
     state_->temporary.drop_abandoned();
     state_->audit.login();
 }

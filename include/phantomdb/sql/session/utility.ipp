@@ -323,6 +323,7 @@ std::string run_discard(session_core& session, ast node) {
     session.notifications.unlisten({});
     session.temporary.discard();
     session.release_advisory();
+    session.debugger.reset();
     session.numbers_taken = {};
     return "DISCARD ALL";
 }

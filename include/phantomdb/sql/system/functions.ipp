@@ -2,6 +2,7 @@
 #include <phantomdb/cluster/replica.hpp>
 #include <phantomdb/database/catalog/role_rights.hpp>
 #include <phantomdb/database/system/call.hpp>
+#include <phantomdb/sql/debug/commands.hpp>
 #include <phantomdb/sql/maintenance.hpp>
 #include <phantomdb/sql/monitor/activity.hpp>
 #include <phantomdb/sql/routine/invoke.hpp>
@@ -118,6 +119,13 @@ public:
                 auto const known = transaction_status_of(session_, text(0));
                 return known ? made(*known) : nullable_datum{};
             }
+            case function_id::debug_start:
+            case function_id::debug_step:
+            case function_id::debug_next:
+            case function_id::debug_run_to:
+            case function_id::debug_run_to_row:
+            case function_id::debug_finish:
+            case function_id::debug_abort: return made(debug::answer(session_, which, arguments_));
             case function_id::remove_node: return change_members([&](auto& group) { group.remove_member(node(0)); });
             case function_id::transfer_leadership:
                 return change_members([&](auto& group) { group.transfer_leadership(node(0)); });

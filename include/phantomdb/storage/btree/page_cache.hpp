@@ -11,6 +11,7 @@
 /// 6. A frame is made only with room for it in every list that it may be in: but for taking one, nothing here needs memory.
 #pragma once
 
+#include <phantomdb/base/wait_times.hpp>
 #include <phantomdb/storage/btree/frame.hpp>
 #include <phantomdb/storage/btree/page_file.hpp>
 #include <phantomdb/storage/btree/page_format.hpp>
@@ -100,6 +101,7 @@ public:
         std::uint32_t const page = page_of(word);
         misses_.fetch_add(1, std::memory_order_relaxed);
         ++file_reads();
+        timed_wait const reading(&wait_times::read_ns);
         // Not straight into the frame: where the page has its seal, the frame has what the clock looks at.
         alignas(64) std::array<char, PageBytes> bytes;
         std::size_t const size = file_.read(std::uint64_t{page} * PageBytes, bytes);

@@ -5,6 +5,7 @@
 #pragma once
 
 #include <phantomdb/base/config.hpp>
+#include <phantomdb/base/wait_times.hpp>
 #include <phantomdb/storage/btree/page_file.hpp>
 #include <phantomdb/storage/btree/page_format.hpp>
 #include <phantomdb/storage/btree/space_map.hpp>
@@ -181,6 +182,7 @@ private:
         buffer.first_page = page;
         buffer.birth = reference.birth;
         ++file_reads();
+        timed_wait const reading(&wait_times::read_ns);
         std::size_t const size = file_.read(std::uint64_t{page} * page_bytes_, {buffer.bytes(), buffer.size});
         if (size < buffer.size) throw damaged_page(file_.path(), page, page_bytes_, "the file ends within a value");
         if (codec::crc32c(buffer.value()) != reference.checksum) {

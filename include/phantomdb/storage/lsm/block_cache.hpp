@@ -11,6 +11,7 @@
 #pragma once
 
 #include <phantomdb/base/assert.hpp>
+#include <phantomdb/base/wait_times.hpp>
 #include <phantomdb/storage/byte_pin.hpp>
 #include <phantomdb/storage/file_reads.hpp>
 #include <phantomdb/storage/lsm/block.hpp>
@@ -84,6 +85,7 @@ public:
             if (slot.try_pin()) return {byte_pin::adopt(&slot), &slot.content};
             misses_.fetch_add(1, std::memory_order_relaxed);
             ++file_reads();
+            timed_wait const reading(&wait_times::read_ns);
             block loaded = load();
             std::uint64_t const bytes = loaded.memory_bytes();
             {

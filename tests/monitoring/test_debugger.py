@@ -1,0 +1,182 @@
+"""The debugger, the profiler and running plans, as docs/debugger.md describes them."""
+
+from typing import Any
+
+from served import Client, Served
+
+JOIN = ("select a.name, count(*), sum(p.length) from plays p join artists a on a.id = p.artist"
+        " where p.length % 2 = 0 group by a.name order by 3 desc limit 3")
+
+
+def nodes_of(node: Any) -> list[Any]:
+    return [node, *(each for child in node.get("Plans", []) for each in nodes_of(child))]
+
+
+class Inside(Served):
+    def make_plays(self) -> None:
+        self.root.execute("create table artists (id int primary key, name text); create table plays (id int primary key, artist int, length int);"
+                          "insert into artists select i, 'artist ' || i from generate_series(0, 9) i;"
+                          "insert into plays select i, i % 10, i from generate_series(1, 6000) i")
+
+    def call(self, function: str, *arguments: Any, client: Client | None = None) -> str:
+        places = ", ".join(["%s"] * len(arguments))
+        return str((client or self.root).execute(f"select phantom.{function}({places})", arguments).fetchall()[0][0])
+
+    def operator(self, name: str) -> int:
+        return int(self.rows(f"select operator from phantom.debug_operators where name like '{name}'")[0])
+
+    def sample(self, operator: int) -> list[Any]:
+        return self.rows(f"select number, cells from phantom.debug_rows where operator = {operator} order by 1")
+
+
+class Debugger(Inside):
+    def test_rows_are_followed_from_the_tables_to_the_result(self) -> None:
+        self.make_plays()
+        self.assertEqual(self.call("debug", JOIN), "Stopped before the first operator.")
+        self.expect("select distinct state, rows from phantom.debug_operators", ("not begun", 0))
+        stops = []
+        while self.call("debug_next").startswith("Stopped"):
+            stops += self.rows("select name from phantom.debug_operators where state = 'stopped'")
+        self.assertEqual(stops[:4], ["Seq Scan on a", "Seq Scan on p", "Hash Join", "HashAggregate"])
+        self.expect("select state, message from phantom.debug_state", ("finished", "Finished: SELECT 3."))
+        self.expect("select rows, removed_rows from phantom.debug_operators where name = 'Seq Scan on p'", (3000, 3000))
+        self.assertEqual([tuple(cells.values()) for _, cells in self.sample(1)], [tuple(map(str, row)) for row in self.rows(JOIN)])
+        self.assertEqual(list(self.sample(self.operator("HashAggregate"))[0][1]), ["a.name", "count", "sum"])
+        self.fails("select phantom.debug_step()", "55000")
+
+    def test_a_search_passes_over_no_row(self) -> None:
+        self.make_plays()
+        self.call("debug", JOIN)
+        join = self.operator("Hash Join")
+        self.call("debug_run_to", join)
+        found = []
+        while self.call("debug_run_to", join, "a.name = 'artist 4' and length % 3 = 0").startswith("Stopped"):
+            found += [(number, int(cells["p.length"])) for number, cells in self.sample(join)]
+        self.assertEqual(found, [(length // 2, length) for length in range(24, 6001, 30)])
+
+    def test_mistakes_leave_the_statement_where_it_is(self) -> None:
+        self.fails("select phantom.debug_step()", "55000")
+        for statement, sqlstate in [("selec", "42601"), ("table missing", "42P01"), ("drop table t", "0A000"), ("select 1; select 2", "0A000")]:
+            self.fails(f"select phantom.debug('{statement}')", sqlstate)
+        self.call("debug", "table t")
+        self.call("debug_step")
+        for arguments, sqlstate in [("99", "22023"), ("2, 'nope = 1'", "42703"), ("2, 'id'", "42804"), ("2, 'true; table t'", "42601"),
+                                    ("2, '1 / (id - 1) = 1'", "22012"), ("2, 'phantom.debug_finish() is null'", "0A000")]:
+            self.fails(f"select phantom.debug_run_to({arguments})", sqlstate)
+        self.expect("select state, operator from phantom.debug_state", ("stopped", 2))
+        self.call("debug", "select phantom.debug('select 1')")
+        self.assertIn("cannot be called", self.call("debug_finish"))
+
+    def test_a_failure_names_its_operator_and_keeps_the_rows_before_it(self) -> None:
+        self.call("debug", "select 10 / (id - 2) from t")
+        self.assertEqual(self.call("debug_finish"), "Failed in operator 1 (Project): division by zero")
+        self.expect("select sqlstate from phantom.debug_state", "22012")
+        self.assertEqual(self.sample(2), [(1, {"t.id": "1"}), (2, {"t.id": "2"})])
+
+    def test_changes_are_rolled_back_however_it_ends(self) -> None:
+        self.root.execute("create table seen (id int); create function note() returns trigger language plpgsql as"
+                          " 'begin insert into seen values (new.id); return new; end';"
+                          "create trigger note before update on t for each row execute function note()")
+        for ending in ["select phantom.debug_finish()", "select phantom.debug_abort()", "select phantom.debug('select 1')", "discard all",
+                       "select pg_terminate_backend(pid) from phantom.debug_state", None]:
+            client = self.connect()
+            self.call("debug", "update t set note = 'changed' returning *", client=client)
+            self.call("debug_run_to", 1, client=client)
+            self.expect("select distinct cells->>'note' from phantom.debug_rows where operator = 1", "changed", client=client)
+            self.fails("select from t for update nowait", "55P03")
+            if ending:
+                client.execute(ending)
+            else:
+                client.close()
+            self.expect("select note, (select count(*) from seen) from t for update", (None, 0), (None, 0))
+
+    def test_a_stop_has_a_limit(self) -> None:
+        self.root.execute("set phantomdb.debug_timeout = 300")
+        self.root.execute("select phantom.debug('delete from t returning id'), phantom.debug_run_to(1, 'pg_sleep(0.2) is not null')")
+        self.expect("select count(*) from (select from t for update) locked", 2, client=self.connect())
+        self.await_rows("select state from phantom.debug_state", "expired")
+        self.fails("select phantom.debug_finish()", "55000")
+
+    def test_a_step_that_does_not_come_back_is_ended(self) -> None:
+        self.call("debug", "select pg_sleep(600)")
+        self.fails("set statement_timeout = 100; select phantom.debug_finish()", "57014")
+        self.expect("select state from phantom.debug_state", "aborted")
+        self.root.execute("select pg_advisory_lock(1)")
+        self.call("debug", "select pg_advisory_lock(1)")
+        self.fails("select phantom.debug_finish()", "55P03")
+
+    def test_it_has_the_role_and_settings_of_its_session_but_not_its_changes(self) -> None:
+        self.root.execute("set role clerk; set app.tenant = 7")
+        self.call("debug", "select current_user as who, current_setting('app.tenant') as tenant")
+        self.call("debug_finish")
+        self.assertEqual(self.sample(1), [(1, {"who": "clerk", "tenant": "7"})])
+        self.fails("insert into t values (3); select phantom.debug('table t')", "25001")
+        self.root.execute("reset role; create temporary table t (id int)")
+        self.fails("select phantom.debug('table t')", "0A000")
+
+    def test_it_shows_nothing_that_the_role_could_not_select(self) -> None:
+        self.root.execute("create table pay (id int, secret int); create view mine as select * from pay where id = 1;"
+                          "grant select on mine to clerk; grant select (id), update, insert on pay to clerk;"
+                          "create function peek() returns text security definer language sql as $$select phantom.debug('table pay')$$")
+        clerk = self.connect("clerk")
+        for statement in ["table mine", "update pay set id = 2", "insert into pay values (1)", "table pg_roles", "select secret from pay"]:
+            self.fails(f"select phantom.debug('{statement}')", "42501", clerk)
+        self.fails("select peek()", "42501", clerk)
+        self.call("debug", "select id from pay", client=clerk)
+        self.expect("table phantom.debug_state")
+
+    def test_the_server_stops_while_a_statement_stands_still(self) -> None:
+        self.root.execute("select phantom.debug('delete from t returning id'), phantom.debug_run_to(1)")
+        self.restart()
+        self.expect("select count(*) from t", 2)
+
+
+class RunningPlans(Inside):
+    def test_rows_so_far_are_seen_by_those_who_see_the_statement(self) -> None:
+        self.make_plays()
+        self.root.execute("select pg_advisory_lock(5000)")
+        other = self.connect()
+        mine = f"from phantom.running_plans where pid = {other.info.backend_pid}"
+        for prefix in ["", "explain analyze "]:
+            running = self.threads.submit(other.execute, prefix + "select count(pg_advisory_xact_lock(id::int8)) from plays where id + 0 > 10")
+            self.await_rows("select count(*) from phantom.blocking", 1)
+            self.expect(f"select name, state, rows between 4990 and 5990, removed_rows {mine} and operator > 1 order by operator",
+                        ("Aggregate", "working", False, 0), ("Seq Scan on plays", "under way", True, 10))
+            self.expect(f"select count(*) {mine}", 0, client=self.connect("clerk"))
+            self.root.execute("select pg_advisory_unlock(5000)")
+            running.result()
+            self.expect(f"select count(*), pg_try_advisory_lock(5000) {mine}", (0, True))
+
+
+class Profiler(Inside):
+    def profile(self, statement: str, client: Client | None = None) -> Any:
+        return self.rows(f"explain (profile, format json) {statement}", client)[0][0]
+
+    def test_own_times_add_up_to_the_whole(self) -> None:
+        self.make_plays()
+        for statement in [JOIN, "with c as materialized (table artists) select (select count(*) from c where c.id < t.id * random()) from t",
+                          "select * from t join plays using (id)"]:
+            top = self.profile(statement)
+            own = sum(node["Own Time"] for node in nodes_of(top["Plan"]))
+            self.assertAlmostEqual(own, top["Plan"]["Actual Total Time"], delta=0.01)
+            self.assertLessEqual(own + top["Outside Operators"]["Own Time"], top["Execution Time"])
+            self.assertTrue(all(node["Own Time"] > 0 for node in nodes_of(top["Plan"])), top)
+
+    def test_each_wait_goes_to_the_operator_that_had_it(self) -> None:
+        other = self.connect()
+        self.root.execute("begin; select from t for update")
+        running = self.threads.submit(self.profile, "update t set note = 'x' where pg_sleep(0.05 + 0 * id) is not null", other)
+        self.await_rows("select count(*) from phantom.blocking", 1)
+        self.root.execute("select pg_sleep(0.1); rollback")
+        update, scan = nodes_of(running.result()["Plan"])
+        self.assertGreaterEqual(update["Own Lock Wait Time"], 100)
+        self.assertGreaterEqual(scan["Own Other Wait Time"], 90)
+        self.assertEqual(scan["Own Lock Wait Time"], 0)
+
+    def test_reads_of_files_are_timed(self) -> None:
+        self.make_plays()
+        self.root.execute("analyze; checkpoint")
+        self.restart()
+        cold, warm = (nodes_of(self.profile("select sum(length) from plays")["Plan"])[-1] for _ in range(2))
+        self.assertTrue(cold["Own File Reads"] > 0 and cold["Own Read Time"] > 0, cold)
+        self.assertEqual((warm["Own File Reads"], warm["Own Read Time"]), (0, 0))
