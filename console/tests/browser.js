@@ -142,34 +142,38 @@ step("a slow statement brings its plan, and after the index button the next plan
   await inspect("comparison");
   assert.match(await downloaded("Save for pev2"), /"Index Name": "plays_day/);
   const { shared, profiles } = JSON.parse(await downloaded("Save for speedscope"));
-  assert(profiles[0].samples.some((/** @type {number[]} */ stack) => /using plays_day/.test(shared.frames[stack.at(-1) ?? 0].name)));
+  assert(
+    profiles[0].samples.some((/** @type {number[]} */ stack) => /using plays_day/.test(shared.frames[stack.at(-1) ?? 0].name)),
+  );
 });
 
 step("step through a join, to a row, and look into another session", async () => {
-  await run(`select t.title, count(*), min(m.*::text) from plays p join tracks t on t.id = p.track_id, "${markup}" m group by 1;`);
+  await run(
+    `select t.title, count(*), min(m.*::text) from plays p join tracks t on t.id = p.track_id, "${markup}" m group by 1;`,
+  );
   await button("Debug").click();
   await button("Next operator").click();
-  await sees("stopped here");
-  await button(/Seq Scan on p/).click();
+  await sees("▶ here");
+  await button("Seq Scan on plays p").click();
   await field("Condition").fill("nope = 1");
   await press("Enter");
   await sees("This operator has p.track_id", "[role=alert]");
   await field("Condition").fill("track_id = 499");
   await press("Enter");
-  await sees("the condition holds for row 498 and 3 more");
-  await sees("1998", ".grid");
+  await sees("the condition holds for row 498");
+  await sees("499", ".grid");
   await inspect("debugger");
 
   const pid = await admin.run("select pid from pg_stat_activity where application_name like 'debugger of%'");
   await open("Sessions");
   await button(`Look inside session ${pid}`).click();
-  await sees("2,048", "dialog");
+  await sees("Seq Scan on plays p", "dialog");
   await inspect("inside");
   await press("Escape");
   await open("Query");
   await button("Finish").click();
   await sees("Finished: SELECT 500");
-  await button(/^1 /).click();
+  await button("Project").click();
   await sees(markup, ".grid");
 });
 

@@ -37,9 +37,9 @@ class Debugger(Inside):
         stops = []
         while self.call("debug_next").startswith("Stopped"):
             stops += self.rows("select name from phantom.debug_operators where state = 'stopped'")
-        self.assertEqual(stops[:4], ["Seq Scan on a", "Seq Scan on p", "Hash Join", "HashAggregate"])
+        self.assertEqual(stops[:4], ["Seq Scan on artists a", "Seq Scan on plays p", "Hash Join", "HashAggregate"])
         self.expect("select state, message from phantom.debug_state", ("finished", "Finished: SELECT 3."))
-        self.expect("select rows, removed_rows from phantom.debug_operators where name = 'Seq Scan on p'", (3000, 3000))
+        self.expect("select rows, removed_rows from phantom.debug_operators where name = 'Seq Scan on plays p'", (3000, 3000))
         self.assertEqual([tuple(cells.values()) for _, cells in self.sample(1)], [tuple(map(str, row)) for row in self.rows(JOIN)])
         self.assertEqual(list(self.sample(self.operator("HashAggregate"))[0][1]), ["a.name", "count", "sum"])
         self.fails("select phantom.debug_step()", "55000")

@@ -52,8 +52,8 @@ select count(*) from t;
             self.assertIn(message, self.shell("store", "-c", command, status=3).stderr)
 
     def test_live(self) -> None:
-        output = self.shell("store", given="\\debug select generate_series(1, 5000)\n\\step\n\\live\n").stdout
-        self.assertRegex(output, r"Session \d+: select generate_series(.*\n){4}.*Function Scan.*\| 2048 \|")
+        output = self.shell("store", given="\\debug select * from generate_series(1, 5000)\n\\step\n\\live\n").stdout
+        self.assertRegex(output, r"Session \d+: select \* from generate_series(.*\n){4}.*Function Scan.*\| 2048 \|")
 
 
 if __name__ == "__main__":

@@ -24,7 +24,7 @@ export const progressSql = "select * from phantom.running_plans where pid = $1 o
 
 const tones: Record<string, Tone> = { working: "accent", stopped: "accent", failed: "bad", done: "good" };
 export const OperatorState = ({ state }: { state: string }) => (
-  <Badge tone={tones[state]}>{state === "stopped" ? "▶ stopped here" : state}</Badge>
+  <Badge tone={tones[state]}>{state === "stopped" ? "▶ here" : state}</Badge>
 );
 
 /** The statement that another session runs now, without stopping it. */
@@ -63,7 +63,7 @@ export function RunningPlan({ pid, onClose }: { pid: number; onClose(): void }) 
                 show: ({ rows, removed_rows, loops }) => (
                   <>
                     {count(rows)}
-                    {removed_rows > 0 && <small>{count(removed_rows)} dropped</small>}
+                    {removed_rows > 0 && <small>{count(removed_rows)} thrown away</small>}
                     {loops > 1 && <small>in {count(loops)} loops</small>}
                   </>
                 ),

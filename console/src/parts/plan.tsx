@@ -69,7 +69,7 @@ export function Plan({ of: plan, onIndexed }: { of: Explained; onIndexed?(): voi
     show: ({ node }) => count(node[key]),
   });
   const fields: Field<Step>[] = [
-    { title: "Step", kind: "wide", show: (step) => <Operator {...step} /> },
+    { title: "Operator", kind: "wide", show: (step) => <Operator {...step} /> },
     {
       title: hasTimes ? "Own time" : "Own cost",
       kind: "number",

@@ -49,7 +49,7 @@ export function Flames({ steps }: { steps: Step[] }) {
     <figure class="flames">
       <figcaption class="row">
         <strong>Where the time went</strong>
-        <span class="grow muted">Width is time; colour is what the step above spent itself.</span>
+        <span class="grow muted">Colour marks an operator's own time.</span>
         {timeKinds.map(({ name }, kind) => (
           <span key={name}>
             <span class={`swatch kind-${kind}`} /> {name} {duration(sum(steps.map(({ parts }) => parts[kind] ?? 0)))}
@@ -72,6 +72,9 @@ export function Flames({ steps }: { steps: Step[] }) {
           </div>
         ))}
       </div>
+      {sum(steps.map(({ parts }) => parts[3] ?? 0)) > whole / 5 && (
+        <small>Other waits: the statement slept, or the machine had no processor free for it.</small>
+      )}
     </figure>
   );
 }
@@ -91,7 +94,7 @@ export function Comparison({ before, after }: { before: Explained; after: Explai
   const sides = ["before", "after"] as const;
   const fields: Field<Pair>[] = [
     {
-      title: "Step",
+      title: "Operator",
       kind: "wide",
       show: (pair) => (
         <Indented depth={(pair.after ?? pair.before)?.depth ?? 0}>
@@ -128,7 +131,7 @@ export function Comparison({ before, after }: { before: Explained; after: Explai
           {format(total("before"))} before, {format(total("after"))} now:{" "}
           {verdict(total("before"), total("after"), isTimed(after) ? ["faster", "slower"] : ["cheaper", "dearer"])}.
         </strong>{" "}
-        {pairs.every((pair) => pair.before && pair.after) ? "The steps are the same." : "The plans differ."}
+        {pairs.every((pair) => pair.before && pair.after) ? "The operators are the same." : "The plans differ."}
       </p>
       <List of={{ rows: pairs }} fields={fields} empty="" />
     </>

@@ -1,11 +1,11 @@
-import { useState } from "preact/hooks";
+import { useEffect, useRef, useState } from "preact/hooks";
 import { age, count, duration, plural } from "../../lib/format";
 import { useRows } from "../../lib/hooks";
 import { Badge, Bar, Empty, Form, type Parent } from "../../parts/basics";
 import { Grid } from "../../parts/grid";
 import { OperatorState, type Progress, progressSql } from "../../parts/operators";
 import { Indented } from "../../parts/profile";
-import { isRunning } from "./runner";
+import { isRunning, problem } from "./runner";
 import { chosen, type Debugged, debug, debugged, move, type Operator } from "./stepper";
 
 function Move({ call, title, tone, children }: Parent & { call: string; title: string; tone?: string }) {
@@ -41,10 +41,9 @@ function Controls({ state, message, query, seconds_left }: Debugged) {
             Start again
           </button>
         )}
-        <span class="grow" />
-        <span class="muted">
-          Changes are rolled back.{seconds_left != null && ` A stop lasts ${age(Math.ceil(seconds_left + 1) * 1000)} at most.`}
-        </span>
+        <small class="grow limit">
+          Changes are rolled back.{seconds_left != null && ` A stop lasts up to ${age(Math.ceil(seconds_left + 1) * 1000)}.`}
+        </small>
       </div>
       <p role="status">
         {isRunning.value ? (
@@ -65,12 +64,17 @@ function Operators({ pid, operators }: Debugged) {
     ...each,
     rows: Math.max(each.rows, (isRunning.value && live.rows?.[i]?.rows) || 0),
   }));
+  const line = useRef<HTMLTableRowElement>(null);
+  useEffect(() => {
+    line.current?.scrollIntoView({ block: "nearest" });
+  }, [chosen.value]);
   const total = operators.reduce((sum, { own_ms }) => sum + own_ms, 0);
   return (
     <div class="list">
       <table>
         <thead>
           <tr>
+            <th scope="col">No.</th>
             <th scope="col" class="wide">
               Operator <span class="muted">(rows flow upwards)</span>
             </th>
@@ -83,8 +87,13 @@ function Operators({ pid, operators }: Debugged) {
           </tr>
         </thead>
         <tbody>
-          {shown.map(({ operator, depth, name, state, rows, removed_rows, loops, expected_rows, own_ms }) => (
-            <tr key={operator} class={operator === chosen.value ? "selected" : ""}>
+          {shown.map(({ operator, depth, name, state, rows, loops, own_ms }) => (
+            <tr
+              key={operator}
+              class={operator === chosen.value ? "selected" : ""}
+              ref={operator === chosen.value ? line : undefined}
+            >
+              <td class="muted number">{operator}</td>
               <td class="wide">
                 <Indented depth={depth}>
                   <button
@@ -95,19 +104,18 @@ function Operators({ pid, operators }: Debugged) {
                       chosen.value = operator;
                     }}
                   >
-                    {operator} {name}
+                    {name}
                   </button>
-                  {state !== "not begun" && <OperatorState state={state} />}
+                  {state !== "not begun" && state !== "under way" && <OperatorState state={state} />}
                 </Indented>
               </td>
+              <td class="number">{(loops > 0 || rows > 0) && count(rows)}</td>
               <td class="number">
-                {count(rows)}
-                <small>{loops > 1 ? `in ${count(loops)} loops` : `${count(expected_rows)} expected`}</small>
-                {removed_rows > 0 && <small>{count(removed_rows)} dropped</small>}
-              </td>
-              <td class="number">
-                {loops > 0 && duration(own_ms)}
-                <small>{loops > 0 && <Bar share={own_ms / total} />}</small>
+                {loops > 0 && (
+                  <>
+                    {duration(own_ms)} <Bar share={own_ms / total} />
+                  </>
+                )}
               </td>
             </tr>
           ))}
@@ -117,57 +125,74 @@ function Operators({ pid, operators }: Debugged) {
   );
 }
 
-function RunTo({ operator, columns }: Operator) {
+/** An operator that has passed on all its rows is reached by starting the statement again. */
+function RunTo({ operator, columns, restarts }: Operator & { restarts?: string }) {
   const [condition, setCondition] = useState("");
   const first = columns?.[0]?.name;
+  async function runTo() {
+    if (isRunning.value) return;
+    if (restarts) await debug(restarts, true);
+    if (restarts && problem.value) return;
+    await (condition.trim() ? move("debug_run_to($1, $2)", operator, condition) : move("debug_run_to($1)", operator));
+  }
   return (
-    <Form
-      class="row"
-      onSubmit={() => (condition.trim() ? move("debug_run_to($1, $2)", operator, condition) : move("debug_run_to($1)", operator))}
-    >
+    <Form class="row" onSubmit={runTo}>
       <input
         class="grow"
         aria-label="Condition"
-        placeholder={first ? `Condition, if any: ${first} = …` : "Condition, if any"}
+        placeholder={first ? `Optional: ${first} = …` : "Optional condition"}
         spellcheck={false}
         value={condition}
         onInput={(event) => setCondition(event.currentTarget.value)}
       />
-      <button type="submit" aria-disabled={isRunning.value}>
-        {condition.trim() ? "Run to such a row" : "Run to here"}
+      <button type="submit" aria-disabled={isRunning.value} title={restarts && "Starts the statement again"}>
+        {restarts ? "Rerun" : "Run"} to {condition.trim() ? "such a row" : "here"}
       </button>
     </Form>
   );
 }
 
-function Rows({ state, operators, samples }: Debugged) {
+/** What an operator does, by a word of its name. */
+const purposes: [RegExp, string][] = [
+  [/Seq Scan/, "Reads the whole table."],
+  [/Index Scan/, "Finds rows through an index."],
+  [/Hash .*Join/, "Keeps its second input in memory, and finds partners there for each row of the first."],
+  [/Nested Loop/, "Goes through its second input for each row of the first."],
+  [/Aggregate/, "Reads all its input, then passes on a row for each group."],
+  [/Sort/, "Reads all its input, then passes it on in order."],
+  [/Project/, "Computes the columns of the result."],
+];
+
+function Rows({ query, state, operators, samples }: Debugged) {
   const shown = operators.find(({ operator }) => operator === chosen.value);
   if (!shown)
     return (
       <Empty>
         {state === "stopped" && "Press Next operator to follow the rows from the tables up to the result. "}Choose an operator to
-        see its rows
-        {state === "stopped" && " or to run to it"}.
+        see its rows or to run to it.
       </Empty>
     );
-  const { operator, name, detail, columns, parent, rows } = shown;
+  const { operator, name, detail, columns, parent, rows, removed_rows, expected_rows, loops } = shown;
   const sample = samples.filter((row) => row.operator === operator);
+  const isOver = state !== "stopped" || shown.state === "done";
   return (
     <section class="sample" aria-label="Chosen operator">
       <div class="stack padded">
         <div class="step">
-          <strong>
-            {operator} {name}
-          </strong>{" "}
-          {sample.length > 0 && (
-            <span class="muted">
-              {count(sample.length)} of {plural(rows, "row")}
-              {state === "stopped" && " so far"}
-            </span>
-          )}
+          <strong>{name}</strong>
+          <small>{purposes.find(([pattern]) => pattern.test(name.split(/ (on|using) /)[0] ?? ""))?.[1]}</small>
           <code>{detail}</code>
+          <p>
+            {plural(rows, "row")}
+            {loops > 1 && ` in ${count(loops)} loops`}
+            {!isOver && " so far"}, {count(expected_rows)} expected{loops > 1 && " in each"}
+            {sample.length > 0 && sample.length < rows && `, ${sample.length} shown`}.
+            {removed_rows > 0 && (
+              <Badge tone={removed_rows > 9 * rows ? "warn" : undefined}>{count(removed_rows)} thrown away</Badge>
+            )}
+          </p>
         </div>
-        {state === "stopped" && columns && <RunTo key={operator} {...shown} />}
+        {columns && <RunTo key={operator} {...shown} restarts={isOver ? query : undefined} />}
       </div>
       {!columns && <Empty>Operator {parent} looks these rows up one by one. They are among the columns of its rows.</Empty>}
       {columns && sample.length === 0 && (

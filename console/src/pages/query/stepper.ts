@@ -55,12 +55,13 @@ export const move = (call: string, ...parameters: Parameter[]) =>
     chosen.value = debugged.value?.operator ?? chosen.value;
   });
 
-export async function debug(sql: string) {
+/** `keepsView` leaves the last run on the screen until the new one stands. */
+export async function debug(sql: string, keepsView = false) {
   tab.value = "Debugger";
   await attempt(async () => {
     requireOne(sql);
     remember(sql);
-    debugged.value = chosen.value = undefined;
+    if (!keepsView) debugged.value = chosen.value = undefined;
     await rolledBack(() => editorSession.result("select phantom.debug($1)", [sql]));
     await rolledBack(look);
   });

@@ -58,7 +58,23 @@ bool is_shown_column(compiled_query const& query, query::node source, query::nod
     return true;
 }
 
+void add_table_names(plan::explained_node& line, compiled_query const& query) {
+    query::node const relation = query.plan.view().nodes[line.plan_node].relation;
+    query::node const table = relation == query::none ? query::none : query.bound.query.view().relations[relation].table;
+    if (!line.on.empty() && table != query::none) {
+        std::string const& name = query.bound.tables[static_cast<std::size_t>(table)]->name;
+        if (name != line.on) line.on = name + " " + line.on;
+    }
+    for (plan::explained_node& child : line.children) add_table_names(child, query);
+}
+
 }  // namespace
+
+std::vector<plan::listed_operator> operators_of(session_core const& session, compiled_query const& query) {
+    plan::explained_node root = explained_plan(session, query);
+    add_table_names(root, query);
+    return plan::list_operators(root);
+}
 
 void debugged_operator::keep(exec::chunk const& rows, std::span<std::size_t const> places, std::uint64_t rows_before) {
     sample.clear();
@@ -74,7 +90,7 @@ debugged_plan::debugged_plan(session_core const& session, compiled_query const& 
     require_sight(session, query);
     query::query_view const q = query.bound.query.view();
     exec::operator_layouts const layouts = exec::layouts_of_operators(q, query.plan.view(), query.tables);
-    for (plan::listed_operator& listed : plan::list_operators(explained_plan(session, query))) {
+    for (plan::listed_operator& listed : operators_of(session, query)) {
         auto const place = static_cast<std::size_t>(listed.plan_node);
         debugged_operator& entry = operators_.emplace_back();
         static_cast<plan::listed_operator&>(entry) = std::move(listed);
