@@ -73,6 +73,19 @@ class Debugger(Inside):
         self.expect("select sqlstate from phantom.debug_state", "22012")
         self.assertEqual(self.sample(2), [(1, {"t.id": "1"}), (2, {"t.id": "2"})])
 
+    def test_a_value_without_a_text_does_not_hide_the_others(self) -> None:
+        self.root.execute("create table named (name text primary key); insert into named values ('a')")
+        self.call("debug", "select pg_typeof(max(ctid)) from named")
+        self.call("debug_finish")
+        self.assertEqual(self.sample(1), [(1, {"pg_typeof": "tid"})])
+
+    def test_a_statement_starts_over_after_a_concurrent_change(self) -> None:
+        self.call("debug", "update t set note = note || '!' returning note")
+        self.call("debug_step")
+        self.connect().execute("update t set note = 'new'")
+        self.assertEqual(self.call("debug_finish"), "Finished: UPDATE 2, rolled back.")
+        self.assertEqual(self.sample(1), [(1, {"note": "new!"}), (2, {"note": "new!"})])
+
     def test_changes_are_rolled_back_however_it_ends(self) -> None:
         self.root.execute("create table seen (id int); create function note() returns trigger language plpgsql as"
                           " 'begin insert into seen values (new.id); return new; end';"

@@ -29,7 +29,7 @@ export const waitsOf = ({ parts, own }: Step) =>
 
 /** A line of a plan's tree. */
 export const Indented = ({ depth, children }: Parent & { depth: number }) => (
-  <div class={depth ? "step below" : "step"} style={{ marginLeft: `${depth * 18}px` }}>
+  <div class={depth ? "step below" : "step"} style={{ marginLeft: `calc(${depth} * var(--indent, 18px))` }}>
     <span class="unseen">Level {depth + 1}: </span>
     {children}
   </div>

@@ -58,7 +58,7 @@ function Controls({ state, message, query, seconds_left }: Debugged) {
   );
 }
 
-function Operators({ pid, operators }: Debugged) {
+function Operators({ pid, operators, state: whole }: Debugged) {
   const live = useRows<Progress>(progressSql, { parameters: [pid], everySeconds: isRunning.value ? 0.5 : undefined });
   const shown = operators.map((each, i) => ({
     ...each,
@@ -106,7 +106,7 @@ function Operators({ pid, operators }: Debugged) {
                   >
                     {name}
                   </button>
-                  {state !== "not begun" && state !== "under way" && <OperatorState state={state} />}
+                  {(state === whole || (state === "done" && whole === "stopped")) && <OperatorState state={state} />}
                 </Indented>
               </td>
               <td class="number">{(loops > 0 || rows > 0) && count(rows)}</td>

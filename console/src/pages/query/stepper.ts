@@ -52,7 +52,8 @@ export const move = (call: string, ...parameters: Parameter[]) =>
     } finally {
       await rolledBack(look);
     }
-    chosen.value = debugged.value?.operator ?? chosen.value;
+    const showsResult = call === "debug_finish()" || call === "debug_next()";
+    chosen.value = debugged.value?.operator ?? (showsResult ? 1 : chosen.value);
   });
 
 /** `keepsView` leaves the last run on the screen until the new one stands. */

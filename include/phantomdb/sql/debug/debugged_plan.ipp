@@ -60,7 +60,8 @@ bool is_shown_column(compiled_query const& query, query::node source, query::nod
 
 void add_table_names(plan::explained_node& line, compiled_query const& query) {
     query::node const relation = query.plan.view().nodes[line.plan_node].relation;
-    query::node const table = relation == query::none ? query::none : query.bound.query.view().relations[relation].table;
+    query::node const table =
+        relation == query::none ? query::none : query.bound.query.view().relations[relation].table;
     if (!line.on.empty() && table != query::none) {
         std::string const& name = query.bound.tables[static_cast<std::size_t>(table)]->name;
         if (name != line.on) line.on = name + " " + line.on;

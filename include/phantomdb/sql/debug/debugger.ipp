@@ -31,6 +31,7 @@ std::unique_ptr<session_core> session_like(session_core& model) {
     copy->set_role("session_authorization", model.facts.session_user, session_settings::scope::session);
     copy->set_role("role", model.settings.raw("role"), session_settings::scope::session);
     copy->begin(block_state::block);
+    copy->numbers_taken = model.numbers_taken;
     copy->level = model.level;
     copy->level_name = model.level_name;
     copy->read_only = model.read_only || copy->follows;

@@ -47,6 +47,18 @@ void keep_repeated_open(std::vector<std::string_view>& states, std::vector<Opera
     }
 }
 
+/// Some values exist only within a plan, as certain ctids. One of them must not hide all other rows.
+std::string sample_text(session_core const& reader, sql_type type, datum const& value) {
+    std::string text;
+    try {
+        append_text(text, type, value, reader.settings.active().formats);
+    } catch (error const& wrong) {
+        if (wrong.code == errc::query_canceled) throw;
+        text = "<" + wrong.message + ">";
+    }
+    return text.size() > shown_text_bytes ? valid_text(text) + "…" : valid_text(text);
+}
+
 }  // namespace
 
 void fill_running_plans(system_rows& rows) {
@@ -131,10 +143,7 @@ void fill_debug_rows(system_rows& rows) {
             for (std::size_t c = 0; c < entry.names.size(); ++c) {
                 boost::json::value& cell = cells[entry.names[c].whole()];
                 nullable_datum const stored = entry.sample.at(r, c);
-                if (stored.null) continue;
-                std::string text;
-                append_text(text, entry.types[c], stored.value, rows.session.settings.active().formats);
-                cell = text.size() > shown_text_bytes ? valid_text(text) + "…" : valid_text(text);
+                if (!stored.null) cell = sample_text(rows.session, entry.types[c], stored.value);
             }
             rows.add(i + 1, entry.sample_numbers[r], boost::json::serialize(cells));
         }
