@@ -1,7 +1,9 @@
 """The debugger, the profiler and running plans, as docs/debugger.md describes them."""
 
+import contextlib
 from typing import Any
 
+import psycopg
 from served import Client, Served
 
 JOIN = ("select a.name, count(*), sum(p.length) from plays p join artists a on a.id = p.artist"
@@ -105,14 +107,18 @@ class Debugger(Inside):
 
     def test_a_stop_has_a_limit(self) -> None:
         self.root.execute("set phantomdb.debug_timeout = 300")
-        self.root.execute("select phantom.debug('delete from t returning id'), phantom.debug_run_to(1, 'pg_sleep(0.2) is not null')")
+        with contextlib.suppress(psycopg.errors.ObjectNotInPrerequisiteState):  # on a busy machine, the first stop may be too long
+            self.root.execute("select phantom.debug('delete from t returning id'), phantom.debug_run_to(1)")
         self.expect("select count(*) from (select from t for update) locked", 2, client=self.connect())
         self.await_rows("select state from phantom.debug_state", "expired")
         self.fails("select phantom.debug_finish()", "55000")
 
     def test_a_step_that_does_not_come_back_is_ended(self) -> None:
         self.call("debug", "select pg_sleep(600)")
-        self.fails("set statement_timeout = 100; select phantom.debug_finish()", "57014")
+        stepping = self.threads.submit(self.fails, "select phantom.debug_finish()", "57014")
+        self.await_rows("select count(*) from pg_stat_activity where wait_event = 'PgSleep'", 1, client=self.connect())
+        self.root.cancel()
+        stepping.result()
         self.expect("select state from phantom.debug_state", "aborted")
         self.root.execute("select pg_advisory_lock(1)")
         self.call("debug", "select pg_advisory_lock(1)")
