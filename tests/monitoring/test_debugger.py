@@ -124,6 +124,56 @@ class Debugger(Inside):
         self.call("debug", "select pg_advisory_lock(1)")
         self.fails("select phantom.debug_finish()", "55P03")
 
+    def test_a_wait_for_the_owner_is_found_behind_another_session(self) -> None:
+        between = self.connect()
+        self.root.execute("select pg_advisory_lock(1); set statement_timeout = '20s'")
+        between.execute("select pg_advisory_lock(2)")
+        waiting = self.threads.submit(between.execute, "select pg_advisory_lock(1)")
+        self.await_rows("select count(*) from phantom.blocking", 1)
+        self.call("debug", "select pg_advisory_lock(2)")
+        self.fails("select phantom.debug_finish()", "55P03")
+        self.root.execute("select pg_advisory_unlock(1)")
+        waiting.result()
+
+    def test_a_routine_cannot_catch_the_abort(self) -> None:
+        self.root.execute("create function stubborn() returns int language plpgsql as"
+                          " 'begin loop begin perform pg_sleep(600); exception when query_canceled then null; end; end loop; end'")
+        self.call("debug", "select stubborn()")
+        stepping = self.threads.submit(self.fails, "select phantom.debug_finish()", "57014")
+        self.await_rows("select count(*) from pg_stat_activity where wait_event = 'PgSleep'", 1, client=self.connect())
+        self.root.cancel()
+        stepping.result(20)
+        self.expect("select state from phantom.debug_state", "aborted")
+
+    def test_the_statement_can_be_ended_while_a_condition_runs(self) -> None:
+        other = self.connect()
+        self.root.execute("create function touch() returns bool language sql as 'update t set note = null; select true'")
+        for condition, waits in [("touch()", "wait_event_type = 'Lock'"), ("pg_sleep(600) is null", "wait_event = 'PgSleep'")]:
+            self.call("debug", "update t set note = 'x' returning id")
+            pid = self.rows("select pid from phantom.debug_state")[0]
+            searching = self.threads.submit(self.fails, f"select phantom.debug_run_to(1, '{condition}')", "55000")
+            self.await_rows(f"select count(*) from pg_stat_activity where {waits}", 1, client=other)
+            other.execute(f"select pg_cancel_backend({pid})")
+            searching.result(20)
+            self.expect("select state from phantom.debug_state", "aborted")
+        self.root.execute("set phantomdb.debug_timeout = 300; set statement_timeout = '20s'")
+        self.fails("select phantom.debug('table t'), phantom.debug_run_to(1, 'pg_sleep(600) is null')", "55000")
+        self.expect("select state from phantom.debug_state", "expired")
+
+    def test_an_explain_in_a_trigger_is_not_taken_for_the_statement(self) -> None:
+        self.make_plays()
+        self.root.execute(f"create function look() returns trigger language plpgsql as $$begin execute 'explain analyze {JOIN}'; return null; end$$")
+        update = "update t set note = 'x' returning id"
+        plain = [node["Node Type"] for node in nodes_of(self.rows(f"explain (format json) {update}")[0][0]["Plan"])]
+        for moment in ["before", "after"]:
+            self.root.execute(f"create trigger look {moment} update on t for each statement execute function look()")
+            profiled = nodes_of(self.rows(f"explain (profile, format json) {update}")[0][0]["Plan"])
+            self.assertEqual([node["Node Type"] for node in profiled], plain)
+            self.call("debug", update)
+            self.assertEqual(self.call("debug_finish"), "Finished: UPDATE 2, rolled back.")
+            self.assertEqual(self.sample(1), [(1, {"id": "1"}), (2, {"id": "2"})])
+            self.root.execute("drop trigger look on t")
+
     def test_it_has_the_role_and_settings_of_its_session_but_not_its_changes(self) -> None:
         self.root.execute("set role clerk; set app.tenant = 7")
         self.call("debug", "select current_user as who, current_setting('app.tenant') as tenant")
@@ -143,6 +193,33 @@ class Debugger(Inside):
         self.fails("select peek()", "42501", clerk)
         self.call("debug", "select id from pay", client=clerk)
         self.expect("table phantom.debug_state")
+
+    def test_it_needs_the_schema_of_a_table_below_a_view(self) -> None:
+        self.root.execute("create schema closed; create table closed.pay (id int); create view mine as select * from closed.pay where id = 1;"
+                          "grant select on mine, closed.pay to clerk")
+        clerk = self.connect("clerk")
+        self.fails("select phantom.debug('table mine')", "42501", clerk)
+        self.root.execute("grant usage on schema closed to clerk")
+        self.call("debug", "table mine", client=clerk)
+
+    def test_a_condition_only_reads_and_only_what_the_role_may(self) -> None:
+        self.root.execute("create schema hr; grant usage on schema hr to clerk; create table hr.t (id int); insert into hr.t values (77)")
+        clerk = self.connect("clerk")
+        self.call("debug", "table t", client=clerk)
+        for condition, sqlstate in [("exists (select from t for update)", "0A000"), ("exists (table hr.t)", "42501"),
+                                    ("set_config('search_path', 'hr', true) || (select max(id) from t) = 'hr77'", "42501")]:
+            self.fails(f"select phantom.debug_run_to(1, $${condition}$$)", sqlstate, clerk)
+
+    def test_it_does_not_become_a_later_role_of_the_same_name(self) -> None:
+        self.root.execute("create role team; grant team to clerk")
+        clerk = self.connect("clerk")
+        clerk.execute("set role team")
+        self.root.execute("alter role team rename to old_team; create role team; grant team to clerk")
+        self.fails("select phantom.debug('select 1')", "42501", clerk)
+        clerk.execute("reset role")
+        self.call("debug", "select 1", client=clerk)
+        self.root.execute("alter role clerk rename to old_clerk; create role clerk login superuser")
+        self.fails("select phantom.debug('select 1')", "42501", clerk)
 
     def test_the_server_stops_while_a_statement_stands_still(self) -> None:
         self.root.execute("select phantom.debug('delete from t returning id'), phantom.debug_run_to(1)")
@@ -165,6 +242,18 @@ class RunningPlans(Inside):
             self.root.execute("select pg_advisory_unlock(5000)")
             running.result()
             self.expect(f"select count(*), pg_try_advisory_lock(5000) {mine}", (0, True))
+
+    def test_a_password_in_a_prepared_statement_is_hidden(self) -> None:
+        self.root.execute("create table logins (password text); insert into logins values ('a'); select pg_advisory_lock(1)")
+        other = self.connect()
+        other.execute("prepare p as select pg_advisory_xact_lock(1) from logins where password <> 'sesame'")
+        running = self.threads.submit(other.execute, "execute p")
+        self.await_rows("select count(*) from phantom.blocking", 1)
+        details = str(self.rows("select detail from phantom.running_plans"))
+        self.root.execute("select pg_advisory_unlock(1)")
+        running.result()
+        self.assertIn("'***'", details)
+        self.assertNotIn("sesame", details)
 
 
 class Profiler(Inside):

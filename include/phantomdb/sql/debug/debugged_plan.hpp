@@ -53,14 +53,14 @@ private:
 /// A condition in SQL over the columns of one operator. It runs in the session of whoever asks, with that session's rights.
 class row_condition {
 public:
-    /// Throws what binding the condition throws.
+    /// Throws what binding the condition throws; 0A000 if it would change or lock rows.
     row_condition(session_core& session, debugged_operator const& source, std::string const& condition);
 
-    bool holds(exec::chunk_row row);
+    /// `rows` has the columns that the operator shows.
+    bool holds(exec::tuple_store const& rows, std::size_t row);
 
 private:
     session_core& session_;
-    std::vector<std::size_t> positions_;  // by parameter
     prepared_statement test_;
     std::vector<nullable_datum> cells_;
 };

@@ -5,6 +5,7 @@
 #include <phantomdb/exec/vector/output_layout.hpp>
 #include <phantomdb/sql/debug/debugged_plan.hpp>
 #include <phantomdb/sql/session/explain.hpp>
+#include <phantomdb/sql/session/nested_query.hpp>
 #include <phantomdb/sql/statistics/table_statistics.hpp>
 
 #include <algorithm>
@@ -37,11 +38,17 @@ void require_sight(session_core const& session, compiled_query const& query) {
         for (std::size_t c = 0; (r.kind != table || targets.contains(r.source)) && c < stored.columns.size(); ++c) {
             if (!stored.columns[c].dropped) columns.push_back(static_cast<std::int16_t>(c));
         }
-        if (may_see_values(session, stored.id, std::move(columns))) continue;
+        bool const is_reachable = session.may_use(session.catalog(), *session.catalog().schema(stored.schema));
+        if (is_reachable && may_see_values(session, stored.id, std::move(columns))) continue;
         throw error(errc::insufficient_privilege, "permission denied to debug a statement on table " + stored.name)
             .with_detail("The debugger shows rows before views filter them, and all columns of rows that are changed.")
-            .with_hint("It needs SELECT on the table itself. EXPLAIN (PROFILE) does not.");
+            .with_hint("It needs SELECT on the table itself, and USAGE on its schema. EXPLAIN (PROFILE) does not.");
     }
+}
+
+void require_fit_for_condition(session_core const& session, compiled_query const& query) {
+    if (!query.bound.read_only) throw error(errc::feature_not_supported, "a condition cannot change or lock rows");
+    require_rights(session, query);
 }
 
 /// Keys of rows mean nothing to a user, and dropped columns may still hold values.
@@ -148,14 +155,14 @@ row_condition::row_condition(session_core& session, debugged_operator const& sou
         from += (from.empty() ? " FROM (VALUES (" : ", (VALUES (") + lists.first + ")) AS " + quote_name(alias) + "(" +
                 lists.second + ")";
     }
-    positions_ = source.positions;
+    cells_.resize(source.types.size());
     test_.given_types = source.types;
     try {
         test_.script = parse("SELECT 1" + from + " WHERE " + condition);
         if (test_.script.statements().size() != 1 || !is_query(test_.script.statements().front().node))
             throw error(errc::syntax_error, "a condition is one expression, as after WHERE");
         test_.parsed = test_.script.statements().front();
-        require_rights(session, *compile(session, test_));
+        require_fit_for_condition(session, *compile(session, test_));
     } catch (error& wrong) {
         wrong.position = {};  // in a text that the user has not seen
         if (wrong.code == errc::undefined_column || wrong.code == errc::undefined_table) {
@@ -167,12 +174,13 @@ row_condition::row_condition(session_core& session, debugged_operator const& sou
     }
 }
 
-bool row_condition::holds(exec::chunk_row row) {
-    cells_.clear();
-    for (std::size_t const position : positions_) cells_.push_back(row.at(position));
-    bool has_row = false;
-    session_.query(test_, cells_, [&](std::span<nullable_datum const>) { has_row = true; });
-    return has_row;
+bool row_condition::holds(exec::tuple_store const& rows, std::size_t row) {
+    for (std::size_t c = 0; c < cells_.size(); ++c) cells_[c] = rows.at(row, c);
+    // For each row, as the condition itself may have changed the role, or the search path and so what its names mean.
+    auto query = compile(session_, test_);
+    if (!query->bound.document_requests.empty()) query = fit_plan(session_, test_, query, cells_);
+    require_fit_for_condition(session_, *query);
+    return gives_rows(session_, *query, cells_);
 }
 
 }  // namespace phantomdb::sql::debug

@@ -2,7 +2,7 @@
 ///
 /// 1. The statement gets a session and a thread of its own, with the role and the settings of its owner, and a transaction that is never committed.
 /// 2. Whenever an operator passes a chunk on, the first rows are copied. If that is where the owner wanted to go, the thread waits there.
-/// 3. The owner looks at the copies, or tests a condition on the chunk itself, and lets the statement go on.
+/// 3. The owner looks at the copies, or tests a condition on a copy of the whole chunk, and lets the statement go on.
 /// 4. A thread that has waited for too long ends the statement by itself, and so gives back its locks and its snapshot.
 #pragma once
 
@@ -56,6 +56,7 @@ public:
     /// To the next chunk of this operator. 22023 for a number that no operator has, or one that passes no chunks.
     void run_to(int operator_number);
     /// To its next rows for which a condition in SQL holds. An error of the condition leaves the statement stopped.
+    /// If the statement expires or is cancelled while the condition runs, the owner is interrupted.
     void run_to(int operator_number, std::string const& condition);
     void finish();
     /// Does nothing to a statement that has ended.
@@ -74,6 +75,9 @@ private:
     struct leaving {};  // unwinds the statement
 
     // The owner's thread.
+    void hold_statement(std::unique_lock<std::mutex>& hold);
+    template <class Work>
+    void run_unheld(Work const& work);
     void go(goal where, query::node target = query::none);
     void await_stop();
     bool waits_for_owner() const;
@@ -115,7 +119,8 @@ private:
     debug_status status_;
     std::vector<notice> notices_;
     std::exception_ptr failure_;
-    bool is_held_ = false;  ///< by a `command`: the statement does not end by itself
+    bool is_held_ = false;     ///< by a `command`: the statement does not end by itself
+    bool is_testing_ = false;  ///< the owner runs a condition
     bool is_aborting_ = false;
     bool is_ending_ = false;  ///< it has left its last stop, and rolls back
     env::stacked_thread thread_;

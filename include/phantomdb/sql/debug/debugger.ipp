@@ -11,6 +11,8 @@
 #include <algorithm>
 #include <array>
 #include <numeric>
+#include <optional>
+#include <set>
 
 namespace phantomdb::sql::debug {
 
@@ -30,6 +32,11 @@ std::unique_ptr<session_core> session_like(session_core& model) {
     copy->is_debugged = true;
     copy->set_role("session_authorization", model.facts.session_user, session_settings::scope::session);
     copy->set_role("role", model.settings.raw("role"), session_settings::scope::session);
+    if (copy->login_role != model.login_role || copy->session_role != model.session_role || copy->role != model.role) {
+        throw error(errc::insufficient_privilege,
+                    "a role of this session was dropped or renamed, and another has its name")
+            .with_hint("Connect again to use the debugger.");
+    }
     copy->begin(block_state::block);
     copy->numbers_taken = model.numbers_taken;
     copy->level = model.level;
@@ -59,18 +66,13 @@ std::string rows_from_to(std::uint64_t first, std::uint64_t last) {
 
 }  // namespace
 
-/// One call of the owner that moves the statement. While it lives, a statement that stands still stays where it is.
+/// One call of the owner that moves the statement. While it lives, a statement that stands still stays where it is, except in `run_unheld`.
 class debugger::command {
 public:
     explicit command(debugger& of) : of_(of) {
         std::unique_lock hold(of.mutex_);
-        of.changed_.wait(hold, [&] { return !of.is_ending_; });
-        if (of.status_.phase != debug_phase::stopped) {
-            throw error(errc::object_not_in_prerequisite_state, "the statement in the debugger has ended")
-                .with_detail(of.status_.message)
-                .with_hint("Start it again.");
-        }
-        of.is_held_ = of.is_busy_ = true;
+        of.hold_statement(hold);
+        of.is_busy_ = true;
     }
     command(command const&) = delete;
     ~command() {
@@ -119,6 +121,35 @@ debugger::~debugger() {
 
 // ---- the owner's thread ----
 
+void debugger::hold_statement(std::unique_lock<std::mutex>& hold) {
+    changed_.wait(hold, [&] { return !is_ending_; });
+    if (status_.phase != debug_phase::stopped) {
+        throw error(errc::object_not_in_prerequisite_state, "the statement in the debugger has ended")
+            .with_detail(status_.message)
+            .with_hint("Start it again.");
+    }
+    is_held_ = true;
+}
+
+/// A condition may take any time, and even wait for a lock of the statement. So that is free to end, and `work` must not use `chunk_`.
+template <class Work>
+void debugger::run_unheld(Work const& work) {
+    std::unique_lock hold(mutex_);
+    is_held_ = false;
+    is_testing_ = true;
+    hold.unlock();
+    std::exception_ptr failure;
+    try {
+        work();
+    } catch (...) {
+        failure = std::current_exception();
+    }
+    hold.lock();
+    is_testing_ = false;
+    hold_statement(hold);
+    if (failure) std::rethrow_exception(failure);
+}
+
 void debugger::step() {
     command const one(*this);
     go(goal::any_chunk);
@@ -142,22 +173,30 @@ void debugger::run_to(int operator_number) {
 void debugger::run_to(int operator_number, std::string const& condition) {
     command const one(*this);
     query::node const target = plan_.stop_at(operator_number).plan_node;
-    row_condition test(owner_, plan_.stop_at(operator_number), condition);
+    std::optional<row_condition> test;
+    run_unheld([&] { test.emplace(owner_, plan_.stop_at(operator_number), condition); });
     if (std::exchange(searched_for_, condition) != condition) searched_rows_ = 0;
     // The chunk at which it stands comes first, and a search goes on where the last has ended: no row is passed over.
     if (status().operator_number != plan_.number_of(target)) go(goal::one_operator, target);
     for (; chunk_ != nullptr; go(goal::one_operator, target)) {
+        debugged_operator& source = plan_.stop_at(operator_number);
+        std::size_t const first = searched_rows_, end = chunk_->count;
+        exec::tuple_store untested(source.types);
+        for (std::size_t i = first; i < end; ++i)
+            untested.push_cells([&](std::size_t c) { return chunk_->at(source.positions[c], chunk_->row(i)); });
         std::vector<std::size_t> found;
-        std::size_t place = searched_rows_;
-        for (; place < chunk_->count && found.size() < sample_rows_max; ++place) {
-            owner_.cancel.check();
-            if (test.holds({chunk_, chunk_->row(place)})) found.push_back(place);
-        }
+        std::size_t place = first;
+        run_unheld([&] {
+            for (; place < end && found.size() < sample_rows_max; ++place) {
+                owner_.cancel.check();
+                if (test->holds(untested, place - first)) found.push_back(place);
+            }
+        });
         searched_rows_ = place;
         if (found.empty()) continue;
         std::lock_guard const hold(mutex_);
         std::uint64_t const before = status_.counters[static_cast<std::size_t>(target)].rows - chunk_->count;
-        plan_.stop_at(operator_number).keep(*chunk_, found, before);
+        source.keep(*chunk_, found, before);
         status_.message = "Stopped at " + plan_.title(status_.operator_number) + ": the condition holds for row " +
                           std::to_string(before + found.front() + 1) +
                           (found.size() > 1 ? " and " + std::to_string(found.size() - 1) + " more." : ".");
@@ -171,7 +210,7 @@ void debugger::run_to(int operator_number, std::string const& condition) {
 void debugger::abort() noexcept {
     std::unique_lock hold(mutex_);
     is_aborting_ = true;
-    if (session_) session_->interrupt(mvcc::interrupt_reason::user_request);
+    if (session_) session_->interrupt(mvcc::interrupt_reason::shutdown);  // which no routine can catch
     changed_.notify_all();
     changed_.wait(hold, [&] { return status_.phase > debug_phase::stopped; });
 }
@@ -218,15 +257,20 @@ void debugger::await_stop() {
 bool debugger::waits_for_owner() const {
     if (owner_.shared.shard->locks().waiting() == 0) return false;
     monitor::activity const present(owner_.shared);
-    auto const pid_of = [&](std::uint64_t lock_owner) {
+    // A session holds locks under several ids, and counts as one. Typed code has no session.
+    auto const party_of = [&](std::uint64_t lock_owner) {
         monitor::session_row const* const row = present.session_of(lock_owner);
-        return row == nullptr ? 0 : row->who.pid;
+        return row == nullptr ? lock_owner : monitor::session_lock_owner(row->who.pid, 0);
     };
-    return std::ranges::any_of(present.waits, [&](auto const& request) {
-        return pid_of(request.transaction) == pid_ && std::ranges::any_of(request.blockers, [&](auto const& blocker) {
-                   return pid_of(blocker.transaction) == owner_.number;
-               });
-    });
+    std::set<std::uint64_t> awaited{monitor::session_lock_owner(pid_, 0)};
+    for (std::size_t known = 0; known != awaited.size();) {
+        known = awaited.size();
+        for (auto const& request : present.waits) {
+            if (!awaited.contains(party_of(request.transaction))) continue;
+            for (auto const& blocker : request.blockers) awaited.insert(party_of(blocker.transaction));
+        }
+    }
+    return awaited.contains(monitor::session_lock_owner(owner_.number, 0));
 }
 
 // ---- the statement's thread ----
@@ -320,6 +364,7 @@ query::node debugger::switch_to(query::node plan_node) noexcept {
 }
 
 void debugger::passes(query::node plan_node, exec::chunk const& rows) {
+    if (std::lock_guard const hold(mutex_); is_aborting_) throw leaving();
     int const number = plan_.number_of(plan_node);
     if (number == 0) return;
     stopwatch_->book();
@@ -352,6 +397,7 @@ void debugger::stand_still(int operator_number, std::string message, exec::chunk
     while (status_.phase == debug_phase::stopped) {
         has_expired_ = !is_held_ && std::chrono::steady_clock::now() >= deadline;
         is_ending_ = is_aborting_ || has_expired_ || (!is_held_ && session_->cancel.is_raised());
+        if (is_ending_ && is_testing_) owner_.interrupt(mvcc::interrupt_reason::user_request);
         if (is_ending_) throw leaving();
         changed_.wait_for(hold, interrupt_poll);
     }

@@ -10,14 +10,23 @@
 
 namespace phantomdb::sql::debug {
 
-/// While it lives, it follows the next query that the session runs with counters.
+/// Whoever runs a query with counters names their observer, or null. Else an EXPLAIN ANALYZE in a trigger would be shown to the observer
+/// of the statement that fired it, which knows another plan and other counters.
+class observer_scope {
+public:
+    observer_scope(session_core& session, monitor::plan_observer* observer)
+        : watch_(session.watch), outer_(std::exchange(watch_.observer, observer)) {}
+    observer_scope(observer_scope const&) = delete;
+    observer_scope& operator=(observer_scope const&) = delete;
+    ~observer_scope() { watch_.observer = outer_; }
+
+private:
+    monitor::session_watch& watch_;
+    monitor::plan_observer* outer_;
+};
+
 class profiler final : public monitor::plan_observer {
 public:
-    explicit profiler(session_core& session) : watch_(session.watch), outer_(std::exchange(watch_.observer, this)) {}
-    profiler(profiler const&) = delete;
-    profiler& operator=(profiler const&) = delete;
-    ~profiler() { watch_.observer = outer_; }
-
     exec::operator_stopwatch stopwatch;
     std::shared_ptr<compiled_query const> compiled;  ///< that ran last; null: none has
 
@@ -27,10 +36,6 @@ public:
     }
     query::node switch_to(query::node plan_node) noexcept override { return stopwatch.switch_to(plan_node); }
     void passes(query::node, exec::chunk const&) override {}
-
-private:
-    monitor::session_watch& watch_;
-    monitor::plan_observer* outer_;
 };
 
 }  // namespace phantomdb::sql::debug

@@ -9,6 +9,8 @@
 #include <boost/json/object.hpp>
 #include <boost/json/serialize.hpp>
 
+#include <algorithm>
+
 namespace phantomdb::sql::monitor {
 
 namespace {
@@ -65,26 +67,34 @@ void fill_running_plans(system_rows& rows) {
     struct running {
         std::int32_t pid;
         plan_progress progress;
-        std::string text;
+        bool hides_strings;
     };
     std::vector<running> seen;
     {
         std::lock_guard const hold(rows.session.shared.sessions_mutex);
         for (auto const& [pid, entry] : rows.session.shared.sessions) {
             if (entry.core == &rows.session || !sees_role(rows.session, entry.role)) continue;
+            session_status const before = entry.core->watch.status();
             plan_progress progress = entry.core->watch.progress();
-            if (progress.query) seen.push_back({pid, std::move(progress), entry.core->watch.status().text});
+            if (!progress.query) continue;
+            session_status const after = entry.core->watch.status();
+            // The text is that of the plan only if no other has come meanwhile. What was cut off it may hold a password, too.
+            bool const is_whole_text = before.query_start == after.query_start && before.text == after.text &&
+                                       after.text.size() + 4 <= session_watch::activity_text_bytes;
+            seen.push_back({pid, std::move(progress), !is_whole_text || may_hold_password(after.text)});
         }
     }
-    for (auto const& [pid, progress, text] : seen) {
+    for (auto const& [pid, progress, text_hides_strings] : seen) {
         std::vector<plan::listed_operator> list;
         try {
             list = debug::operators_of(rows.session, *progress.query);
         } catch (error const& wrong) {  // a constant of a type that only the other session knows yet
             if (wrong.code == errc::query_canceled) throw;
         }
-        // What was cut off the text may hold a password, too.
-        bool const hides_strings = may_hold_password(text) || text.size() + 4 > session_watch::activity_text_bytes;
+        // The text of an EXECUTE, or of a query on a view, does not tell what is in its plan.
+        bool const hides_strings = text_hides_strings || std::ranges::any_of(list, [](auto const& entry) {
+                                       return may_hold_password(entry.detail);
+                                   });
         auto states = operator_states(list, progress.counters);
         keep_repeated_open(states, list, progress.counters);
         for (std::size_t i = 0; i < list.size(); ++i) {

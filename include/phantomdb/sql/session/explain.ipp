@@ -256,7 +256,7 @@ std::string run_explain(session_core& session, prepared_statement const& prepare
         exec::relation_usage const before = session.usage.sum();
         begin = clock::now();
         std::optional<debug::profiler> profiler;
-        if (profile) profiler.emplace(session);
+        debug::observer_scope const observed(session, profile ? &profiler.emplace() : nullptr);
         run_query(session, *inner, parameters, nowhere, &counters);
         if (profile) profiler->stopwatch.book();
         running = milliseconds(clock::now() - begin);

@@ -7,6 +7,7 @@
 #include <phantomdb/sql/routine/triggers.hpp>
 #include <phantomdb/sql/session/compiled_query.hpp>
 #include <phantomdb/sql/session/core.hpp>
+#include <phantomdb/sql/session/nested_query.hpp>
 #include <phantomdb/sql/session/temporary_writes.hpp>
 
 #include <algorithm>
@@ -376,6 +377,16 @@ void session_core::query(prepared_statement const& own, std::span<nullable_datum
     if (!compiled->bound.document_requests.empty()) compiled = fit_plan(*this, own, compiled, parameters);
     row_forwarder rows(visiting, compiled->bound.columns, spare_block);
     run_once(*this, *compiled, parameters, rows, nullptr);
+}
+
+bool gives_rows(session_core& session, compiled_query const& query, parameter_values parameters) {
+    struct ignoring_sink final : result_sink {
+        void begin_rows(std::vector<result_column> const&) override {}
+        bool rows(row_block const&) override { return true; }
+    } nowhere;
+    row_forwarder rows(nowhere, query.bound.columns, session.spare_block);
+    run_once(session, query, parameters, rows, nullptr);
+    return rows.count() > 0;
 }
 
 void session_core::apply_rules(schema::table_layout const& layout, std::vector<datum>& values,
