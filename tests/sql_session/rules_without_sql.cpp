@@ -321,6 +321,7 @@ TEST_CASE("every function about the system answers a rule as it does in a sessio
         if (id >= pdb::function_id::read_time && id <= pdb::function_id::forget_rejected_changes)
             continue;  // of sessions
         std::string_view const name = pdb::signature_of(id).name;
+        if (name.starts_with("phantom.debug")) continue;  // the debugger belongs to a session
         if (name != "crypt" && name != "gen_salt") calls.push_back(sample_call(id));  // their library comes with SQL
     }
     CHECK(refused_alike(calls) ==

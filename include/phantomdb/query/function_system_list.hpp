@@ -116,6 +116,13 @@
     X(await_changes, "phantom.await_changes", (text, text, interval), boolean, nonstrict | volatile_) \
     X(send_changes, "phantom.send_changes", (bytea), bytea, volatile_)                         \
     X(forget_rejected_changes, "phantom.forget_rejected_changes", (text), int8, volatile_)     \
+    X(debug_start, "phantom.debug", (text), text, volatile_)                                   \
+    X(debug_step, "phantom.debug_step", (), text, volatile_)                                   \
+    X(debug_next, "phantom.debug_next", (), text, volatile_)                                   \
+    X(debug_run_to, "phantom.debug_run_to", (int4), text, volatile_)                           \
+    X(debug_run_to_row, "phantom.debug_run_to", (int4, text), text, volatile_)                 \
+    X(debug_finish, "phantom.debug_finish", (), text, volatile_)                               \
+    X(debug_abort, "phantom.debug_abort", (), text, volatile_)                                 \
     X(remove_node, "phantom.remove_node", (int8), void_, volatile_)                            \
     X(transfer_leadership, "phantom.transfer_leadership", (int8), void_, volatile_)            \
     X(phantomdb_backup, "phantomdb_backup", (text), int8, volatile_)                           \
