@@ -189,3 +189,14 @@ insert into fitting (word) values ('ab');
 create view fits as select word = size * 1 as exact, size === any (array[3]) as nearly from fitting;
 create function is_small(int) returns boolean return $1 === 0;
 create type shop.words as range (subtype = citext);
+
+create table vehicle (id serial primary key, name text not null default 'unnamed', wheels int, constraint rolls check (wheels > 0),
+    constraint common check (wheels < 9) no inherit, axles int generated always as (wheels / 2) stored);
+create table shop.insured (policy text, name text);
+create table lorry (load int, wheels int not null default 6, constraint rolls check (wheels > 0)) inherits (vehicle, shop.insured);
+alter table only lorry alter column name drop default;
+alter table vehicle add column built date;
+insert into vehicle (wheels) values (2);
+insert into lorry (name, load, wheels, built) values ('long', 3, 10, '2020-01-02');
+create view own_vehicles as select id from only vehicle;
+create function whisper(text) returns text language internal immutable strict as 'lower';

@@ -311,6 +311,25 @@ TEST_CASE("a typed write without SQL does not pass a trigger by") {
     CHECK_NOTHROW(typed.insert(odd{1}));
 }
 
+TEST_CASE("typed queries take a child table, and refuse a parent, whose children they would miss") {
+    temporary_folder const folder;
+    auto const directory = pdb::data_directory::open((folder.path() / "data").string());
+    pdb::database<odd_club> typed(directory, {.synchronous_commit = false});
+    auto store = pdb::sql::instance::join(directory);
+    pdb::sql::session session(store, {});
+    REQUIRE(stage::run(session, "create table numbers (id int); alter table odds inherit numbers").ok());
+    REQUIRE(stage::run(session, "alter table numbers add constraint is_odd check (id % 2 = 1)").ok());
+    CHECK_NOTHROW(typed.insert(odd{1}));
+    CHECK_THROWS_AS(typed.insert(odd{2}), pdb::error);
+
+    REQUIRE(stage::run(session, "create table primes () inherits (odds)").ok());
+    CHECK_THROWS_WITH(typed.find<odd>(1), "table \"odds\" has children, which typed queries do not read");
+    CHECK_THROWS_AS(typed.insert(odd{3}), pdb::error);
+    CHECK_THROWS_AS(pdb::database<odd_club>(directory), pdb::error);
+    REQUIRE(stage::run(session, "alter table primes no inherit odds").ok());
+    CHECK(typed.find<odd>(1).has_value());
+}
+
 TEST_CASE("every function about the system answers a rule as it does in a session") {
 #define X(enumerator, ...) pdb::function_id::enumerator,
     constexpr pdb::function_id functions[] = {PHANTOMDB_SYSTEM_FUNCTIONS(X)};

@@ -3,6 +3,7 @@
 #include <phantomdb/sql/bind/conflict_target.ipp>
 #include <phantomdb/sql/bind/current_of.ipp>
 #include <phantomdb/sql/bind/description_change.ipp>
+#include <phantomdb/sql/bind/inheritance.ipp>
 #include <phantomdb/sql/bind/insert.ipp>
 #include <phantomdb/sql/bind/merge.ipp>
 #include <phantomdb/sql/bind/range_call.ipp>

@@ -122,7 +122,7 @@ inline void require_same_columns(schema::table_descriptor const& table, table_sh
 }  // namespace detail
 
 /// Lays the tables of a schema over a catalog. Throws 42P01 for tables, 42703 for columns that aren't there, 42804 for those that
-/// differ, 42809 for views and others that have a table's name, 42704 for missing indexes. Nothing is changed.
+/// differ, 42809 for views and others that have a table's name, 42704 for missing indexes, 0A000 for tables with children. Nothing is changed.
 inline std::shared_ptr<bound_schema const> bind_schema(schema::catalog const& catalog, schema::object_id home,
                                                        std::span<table_shape const* const> shapes) {
     auto made = std::make_shared<bound_schema>();
@@ -136,6 +136,11 @@ inline std::shared_ptr<bound_schema const> bind_schema(schema::catalog const& ca
                 .with_hint("It is " + std::string(detail::words_for(named->type)) + ".");
         }
         schema::require_populated(*table);
+        if (!table->children.empty()) {  // typed plans read and change one table, and would miss the children's rows
+            throw error(errc::feature_not_supported,
+                        "table \"" + table->name + "\" has children, which typed queries do not read")
+                .with_hint("Use SQL for this table, or detach its children with ALTER TABLE ... NO INHERIT.");
+        }
         detail::require_same_columns(*table, *shape);
         bound_table bound;
         bound.shape = shape;

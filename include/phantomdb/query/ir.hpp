@@ -144,7 +144,7 @@ enum class relation_kind : std::uint8_t {
     common,  ///< a CTE used more than once: `left`, computed once per statement; `source` per use, columns as `left`'s
     recursive,  ///< `left` UNION [ALL if `all`] `right`, where `right` contains a `working` with the same `detail`
     working,    ///< the rows of the previous round of the `recursive` with the same `detail`; has its own `source`
-    lock_rows,  ///< `left`; `lock` on the rows of source `target`
+    lock_rows,  ///< `left`; `lock` on the rows of source `target`: a table, or a union whose last column is the row key
     insert,  ///< `left`: rows; `expressions`: one per column of `table`, over `left` (defaults filled in); see `conflict`
     update,  ///< `left`: rows that contain source `target`; `assigned` columns get `expressions`
     erase,   ///< `left`: rows that contain source `target`
@@ -179,6 +179,7 @@ struct relation {
     bool all = false;        ///< set operations, recursive; update, erase: part of a MERGE
     bool lateral = false;    ///< join: the right side may use the left side's sources
     bool with_ties = false;  ///< limit: FETCH FIRST … WITH TIES
+    bool inherited = false;  ///< update, erase: the statement names an ancestor of `table`
     node source = none;
     node target = none;  ///< source of the row changed or locked
     node table = none;   ///< ordinal into the statement's list of tables (`table_facts`)

@@ -104,6 +104,7 @@ void serialize(Archive& a, schema::column_descriptor& c, unsigned version) {
     if (version >= 2) a & c.code;
     if (version >= 3) a & c.domain & c.default_of_domain;
     if (version >= 4) a & c.collation;
+    if (version >= 5) a & c.is_local;
 }
 template <class Archive>
 void serialize(Archive& a, schema::index_key& k, unsigned version) {
@@ -132,6 +133,7 @@ void serialize(Archive& a, schema::check_descriptor& c, unsigned version) {
     if (version >= 2) a & c.code;
     if (version >= 3) a & c.origin;
     if (version >= 4) a & c.comment;
+    if (version >= 5) a & c.is_local & c.no_inherit;
 }
 template <class Archive>
 void serialize(Archive& a, schema::foreign_key_descriptor& f, unsigned version) {
@@ -151,6 +153,7 @@ void serialize(Archive& a, schema::table_descriptor& t, unsigned version) {
     serialize_access(a, t.access, version);
     if (version >= 2) a & t.statistics;
     if (version >= 3) a & t.triggers & t.filled_by & t.populated;
+    if (version >= 4) a & t.parents & t.children;
 }
 template <class Archive>
 void serialize(Archive& a, schema::view_descriptor& v, unsigned version) {
@@ -238,12 +241,12 @@ void serialize(Archive& a, schema::role_descriptor& r, unsigned version) {
 
 }  // namespace boost::serialization
 
-BOOST_CLASS_VERSION(phantomdb::schema::column_descriptor, 4)
+BOOST_CLASS_VERSION(phantomdb::schema::column_descriptor, 5)
 BOOST_CLASS_VERSION(phantomdb::schema::index_descriptor, 2)
 BOOST_CLASS_VERSION(phantomdb::schema::index_key, 1)
-BOOST_CLASS_VERSION(phantomdb::schema::check_descriptor, 4)
+BOOST_CLASS_VERSION(phantomdb::schema::check_descriptor, 5)
 BOOST_CLASS_VERSION(phantomdb::schema::foreign_key_descriptor, 2)
-BOOST_CLASS_VERSION(phantomdb::schema::table_descriptor, 3)
+BOOST_CLASS_VERSION(phantomdb::schema::table_descriptor, 4)
 BOOST_CLASS_VERSION(phantomdb::schema::type_descriptor, 5)
 BOOST_CLASS_VERSION(phantomdb::schema::view_descriptor, 2)
 BOOST_CLASS_VERSION(phantomdb::schema::sequence_descriptor, 2)

@@ -105,6 +105,7 @@ struct column_descriptor {
     object_id domain = 0;                 ///< the domain it was declared with; `type` is what that is made of
     bool default_of_domain = false;       ///< `default_expression` and `sequence` are the domain's, and follow it
     collation_descriptor collation{};
+    bool is_local = true;  ///< false: only inherited, and dropped with the column of the last parent
 };
 
 struct index_key {
@@ -174,6 +175,8 @@ struct check_descriptor {
     expression_code code{};  ///< the same as `expression`
     domain_origin origin{};
     std::string comment{};
+    bool is_local = true;     ///< as a column's
+    bool no_inherit = false;  ///< the table's children do not get it
 };
 
 /// A foreign key, kept with the referencing table.
@@ -228,6 +231,8 @@ struct table_descriptor {
     std::vector<trigger_descriptor> triggers{};  ///< by name, the order in which they fire
     object_id filled_by = 0;                     ///< of a materialized view: the view that has its query
     bool populated = true;                       ///< false: a materialized view WITH NO DATA
+    std::vector<object_id> parents{};            ///< in the order of INHERITS: schema/inheritance.hpp
+    std::vector<object_id> children{};           ///< tables that have this one among their parents, by id
 
     index_descriptor const* primary_key() const {
         return !indexes.empty() && indexes.front().primary ? &indexes.front() : nullptr;

@@ -110,6 +110,7 @@ inline void add_own_uses(std::set<object_id>& uses, table_descriptor const& tabl
         uses.insert(column.sequence);
         add_roles(uses, column.grants);
     }
+    uses.insert(table.parents.begin(), table.parents.end());
     for (auto const& key : table.foreign_keys) uses.insert(key.referenced_table);
     for (auto const& object : table.statistics) uses.insert(object.schema);
     for (auto const& trigger : table.triggers) uses.insert(trigger.routine);

@@ -128,7 +128,8 @@ inline std::string rule_text(schema::catalog const& catalog, std::string const& 
 
 inline std::string check_definition(schema::catalog const& catalog, schema::check_descriptor const& check,
                                     std::function<bool(schema::object_id schema)> const& is_visible) {
-    return "CHECK ((" + rule_text(catalog, check.expression, is_visible) + "))" + (check.validated ? "" : " NOT VALID");
+    return "CHECK ((" + rule_text(catalog, check.expression, is_visible) + "))" +
+           (check.no_inherit ? " NO INHERIT" : "") + (check.validated ? "" : " NOT VALID");
 }
 
 inline std::string_view action_text(schema::referential_action action) {

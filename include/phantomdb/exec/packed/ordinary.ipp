@@ -1,6 +1,7 @@
 /// @file Defines functions on ordinary types that SQL alone has.
 #pragma once
 
+#include <phantomdb/exec/functions/pattern.hpp>
 #include <phantomdb/exec/packed/document_assignment.hpp>
 #include <phantomdb/exec/packed/registry.hpp>
 #include <phantomdb/value/array.hpp>
@@ -15,6 +16,14 @@ namespace phantomdb::packed {
 namespace {
 
 constexpr sqlstate wrong_dimensions{"2202E"}, null_refused{"22004"};
+
+/// LIKE on a name of the catalog. PostgreSQL looks a pattern without wildcards up in an index, and so never meets a name at which
+/// a backslash at the pattern's end would be an error. Such a pattern matches nothing.
+bool is_catalog_name_like(std::string_view name, std::string_view pattern) {
+    std::size_t at = 0;
+    while (at < pattern.size() && pattern[at] != '%' && pattern[at] != '_') at += pattern[at] == '\\' ? 2 : 1;
+    return at <= pattern.size() && exec::functions::text_like(name, pattern);
+}
 
 std::int64_t bucket_among_thresholds(call in) {
     array_value const thresholds(in.bytes(1));
@@ -159,6 +168,8 @@ void add_ordinary(registry& all) {
         return in.ask(function_id::timestamptz_to_char,
                       {datum{in.context.clock()}, datum{std::string_view("Dy Mon DD HH24:MI:SS.US YYYY TZ")}});
     });
+    all.add("phantom_name_like", {text, text}, truth,
+            [](call in) { return is_catalog_name_like(in.bytes(0), in.bytes(1)); });
     all.add<registry::nonstrict>("phantom_in_sample", {bytea, type_id::float8, type_id::float8}, truth,
                                  [](call in) { return is_row_in_sample(in); });
 }

@@ -90,8 +90,8 @@ compiled plan_compiler::changing(node number) {
                                                  mvcc::lock_mode::no_key_update, mvcc::lock_mode::update};
             constexpr mvcc::lock_wait waits[] = {mvcc::lock_wait::block, mvcc::lock_wait::skip,
                                                  mvcc::lock_wait::nowait};
-            int position =
-                child.layout.position(r.target, q_.sources[static_cast<std::size_t>(r.target)].columns.count);
+            node const width = q_.sources[static_cast<std::size_t>(r.target)].columns.count;
+            int position = child.layout.position(r.target, r.inherited ? width - 1 : width);
             require_compilable(position >= 0, "the rows to lock have no keys");
             lock_rows made{std::move(child.run),
                            static_cast<std::size_t>(position),

@@ -115,10 +115,11 @@ struct bound_statement {
     /// Parameters choose the index of ON CONFLICT: to run, the statement is bound again with `bind_context::values`.
     bool needs_values = false;
     std::vector<row_key> row_keys;
-    std::optional<error> refusal;                 ///< raised when the statement is run
-    std::vector<literal_source> literal_sources;  ///< by literal
-    std::vector<noted_name> names;                ///< as `bind_context::notes_names` asks, also in subqueries
-    std::vector<relation_use> uses;               ///< of tables and views, in the order in which rights are asked for
+    std::vector<schema::object_id> locked_hierarchies;  ///< tables whose rows are locked through an ancestor, and those
+    std::optional<error> refusal;                       ///< raised when the statement is run
+    std::vector<literal_source> literal_sources;        ///< by literal
+    std::vector<noted_name> names;                      ///< as `bind_context::notes_names` asks, also in subqueries
+    std::vector<relation_use> uses;  ///< of tables and views, in the order in which rights are asked for
     std::vector<schema::collation_descriptor> collations;  ///< of `columns`; empty if all are the default
     std::uint64_t catalog_version = 0;
     std::vector<bound_call> calls;          ///< inner ones first

@@ -22,6 +22,7 @@
 ///     grouping_sets.ipp     GROUP BY with GROUPING SETS, ROLLUP, CUBE
 ///     ordered_set.ipp       WITHIN GROUP
 ///     changed_view.ipp      changes through views
+///     inheritance.ipp       tables with children
 ///     call.ipp              function and aggregate calls
 ///     routine_call.ipp      calls of functions and procedures of the catalog
 ///     operator_call.ipp     operators of the catalog
@@ -428,6 +429,8 @@ private:
     bound_rows insert(ast statement);
     bound_rows update(ast statement);
     bound_rows erase(ast statement);
+    bound_rows update_of(ast statement, shared_table const& table);
+    bound_rows erase_of(ast statement, shared_table const& table);
     bound_rows merge(ast statement);
     node merge_action(ast statement, ast when);
     bound_rows merge_changes(node joined, std::vector<target> carried, std::vector<node> const& actions,
@@ -449,6 +452,16 @@ private:
     node assignment_value(ast value, schema::table_descriptor const& table, std::size_t column);
     std::size_t assigned_column(ast item, schema::table_descriptor const& table) const;
     node stored_expression(std::string_view sql, clause where, scope_item const* row);
+
+    // inheritance.ipp
+    bound_rows union_of(std::span<bound_rows const> branches);
+    bound_rows rows_as_ancestor(shared_table const& member, schema::table_descriptor const& ancestor,
+                                std::string const& name);
+    scope_item hierarchy_item(shared_table const& table, std::string name);
+    bool changes_descendants(ast range, schema::table_descriptor const& table) const;
+    scope_item as_named_table(scope_item row) const;
+    bound_rows change_with_descendants(ast statement, shared_table const& table,
+                                       bound_rows (binding::*change_of)(ast, shared_table const&));
 
     // description_change.ipp
     bool is_description_change(ast statement) const;

@@ -123,7 +123,7 @@ bound_rows binding::changed(node change, shared_table const& table, std::string 
     row.schema = table->schema_name;
     row.table = table;
     scope_->items.clear();
-    add_items({through_views(std::move(row), nullptr)});
+    add_items({through_views(as_named_table(std::move(row)), nullptr)});
     add_items(std::move(others));
     std::vector<target> targets = target_list(returning, clause::returning);
     for (auto& each : targets) each.value = resolve_unknown(each.value);
@@ -161,7 +161,7 @@ void binding::assignments(ast_list items, schema::table_descriptor const& table,
         bool fixed =
             generated == schema::generation::always_stored || generated == schema::generation::always_as_identity;
         node bound = assignment_value(value, table, column);
-        if (fixed && !value.is("SetToDefault")) {
+        if (fixed && !value.is("SetToDefault") && !scope_->changed_ancestor) {
             error failed(generated_always,
                          "column \"" + table.columns[column].name + "\" can only be updated to DEFAULT");
             failed.detail = generated == schema::generation::always_stored
@@ -177,6 +177,8 @@ void binding::assignments(ast_list items, schema::table_descriptor const& table,
 }
 
 node binding::assignment_value(ast value, schema::table_descriptor const& table, std::size_t column) {
+    if (auto const& named = scope_->changed_ancestor; named && value.is("SetToDefault"))
+        return default_of(*named, static_cast<std::size_t>(named->find_column(table.columns[column].name)));
     if (value.is("SetToDefault")) return default_of(table, column);
     if (!value.is("MultiAssignRef")) return assigned(table, column, expression(value, clause::update_source));
     // (a, b) = (…): one column's share of it.
@@ -216,13 +218,16 @@ bound_rows binding::update(ast statement) {
     scope_entry entered(*this);
     made_.read_only = false;
     with(statement["withClause"], entered.inner);
+    return change_with_descendants(statement, changed_table(statement["relation"], "update"), &binding::update_of);
+}
+
+bound_rows binding::update_of(ast statement, shared_table const& table) {
     ast range = statement["relation"];
-    shared_table table = changed_table(range, "update");
     std::string name(range.has("alias") ? range["alias"].text("aliasname") : range.text("relname"));
     scope_item item = table_item(table, name, schema::rights::update);
     node target_source = item.source, relation = item.relation;
     std::vector<node> where;
-    add_items({through_views(std::move(item), &where)});
+    add_items({through_views(as_named_table(std::move(item)), &where)});
     if (statement.has("fromClause")) {
         query::relation joined;
         joined.kind = relation_kind::join;
@@ -240,6 +245,7 @@ bound_rows binding::update(ast statement) {
     made.left = filtered(relation, where);
     made.table = table_ordinal(table);
     made.target = target_source;
+    made.inherited = scope_->changed_ancestor != nullptr;
     made.assigned = q_.add_list(columns);
     made.expressions = q_.add_list(values);
     node change = q_.add(made);
@@ -255,13 +261,16 @@ bound_rows binding::erase(ast statement) {
     scope_entry entered(*this);
     made_.read_only = false;
     with(statement["withClause"], entered.inner);
+    return change_with_descendants(statement, changed_table(statement["relation"], "delete from"), &binding::erase_of);
+}
+
+bound_rows binding::erase_of(ast statement, shared_table const& table) {
     ast range = statement["relation"];
-    shared_table table = changed_table(range, "delete from");
     std::string name(range.has("alias") ? range["alias"].text("aliasname") : range.text("relname"));
     scope_item item = table_item(table, name, schema::rights::erase);
     node target_source = item.source, relation = item.relation;
     std::vector<node> where;
-    add_items({through_views(std::move(item), &where)});
+    add_items({through_views(as_named_table(std::move(item)), &where)});
     if (statement.has("usingClause")) {
         query::relation joined;
         joined.kind = relation_kind::join;
@@ -276,6 +285,7 @@ bound_rows binding::erase(ast statement) {
     made.left = filtered(relation, where);
     made.table = table_ordinal(table);
     made.target = target_source;
+    made.inherited = scope_->changed_ancestor != nullptr;
     node change = q_.add(made);
     node source = row_item(table, name, change).source;
     source_uses_[static_cast<std::size_t>(source)] = source_uses_[static_cast<std::size_t>(target_source)];

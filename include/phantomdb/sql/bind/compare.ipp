@@ -114,6 +114,13 @@ node binding::operation(std::string_view symbol, node left, node right, std::int
                                    !holds_records(types[0]) &&
                                    relative_of(expr(operands[0]).type, types[1]) != expr(operands[1]).type;
     if (!found || other_enumeration) no_such_operator(symbol, left, right, location);
+    if (found.id == function_id::text_like && types[0] == type_id::name &&
+        expr(left).kind == query::expression_kind::column) {
+        node const place = q_.sources[static_cast<std::size_t>(expr(left).source)].columns.first + expr(left).column;
+        schema::object_id const table = origins_[static_cast<std::size_t>(place)].table;
+        if (table != 0 && table < schema::first_user_id)
+            return call("phantom_name_like", std::move(operands), location);
+    }
     return function_call(found.id, std::move(operands), location);
 }
 

@@ -260,7 +260,10 @@ binding::from_item binding::from_table(ast item) {
                  item);
     }
     if (auto const view = view_in_place_of(found, item)) return from_view(view, item);
-    made.items.push_back(table_item(context_.names.catalog->table(found.id), std::string(name)));
+    auto const table = context_.names.catalog->table(found.id);
+    bool const reads_children = !table->children.empty() && item.flag("inh");
+    made.items.push_back(reads_children ? hierarchy_item(table, std::string(name))
+                                        : table_item(table, std::string(name)));
     made.items[0].location = item.location();
     made.items[0].stored_as = found.id;
     made.relation = made.items[0].relation;

@@ -5,6 +5,7 @@
 /// rows inside.
 #pragma once
 
+#include <phantomdb/schema/inheritance.hpp>
 #include <phantomdb/schema/materialized.hpp>
 #include <phantomdb/sql/bind/binding.hpp>
 #include <phantomdb/sql/parse/ast_walk.hpp>
@@ -149,6 +150,13 @@ node binding::locked(node relation) {
         made_.read_only = false;
         auto lock = [&](node source) {
             if (relation_use* const use = use_of(source)) use->rights |= schema::rights::update;
+            auto const item = std::ranges::find(scope_->items, source, &scope_item::source);
+            made.inherited = item->has_descendants;
+            if (made.inherited) {
+                made_.locked_hierarchies.push_back(item->table->id);
+                for (auto const& descendant : schema::descendants_of(*context_.names.catalog, *item->table))
+                    made_.locked_hierarchies.push_back(descendant->id);
+            }
             made.left = relation;
             made.target = source;
             relation = q_.add(made);

@@ -66,6 +66,10 @@ bound_rows binding::merge(ast statement) {
             .with_detail("This operation is not supported for views.");
     }
     shared_table const table = changed_table(range, "merge into");
+    if (changes_descendants(range, *table)) {
+        throw error(errc::feature_not_supported, "MERGE is not supported on a table with children")
+            .with_hint("Use MERGE INTO ONLY, or UPDATE and DELETE.");
+    }
     std::string const name(range.has("alias") ? range["alias"].text("aliasname") : range.text("relname"));
     from_item given = from_element(statement["sourceRelation"]);
     std::vector<scope_item> items{table_item(table, name, 0)};

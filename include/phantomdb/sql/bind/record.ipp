@@ -106,7 +106,7 @@ node binding::whole_row(ast reference) {
     if (item->is_scalar) return refer(item->columns.front(), reference);
 
     record_type shape;
-    shape.id = item->table ? schema::row_type_id(item->table->id) : item->row_type;
+    shape.id = item->table && item->row_type == 0 ? schema::row_type_id(item->table->id) : item->row_type;
     std::vector<node> fields;
     for (scope_column const& column : item->columns) {
         fields.push_back(refer(column, reference));

@@ -67,7 +67,7 @@ void rule_check::run(schema::table_descriptor const& table, std::function<void(s
         parsed_script const script = parse(text);
         return sql::bind(script.statements().front().node, script.text(), context);
     };
-    std::string const from = " FROM " + quote_name(table.schema_name) + "." + quote_name(table.name);
+    std::string const from = " FROM ONLY " + quote_name(table.schema_name) + "." + quote_name(table.name);
 
     std::vector<rule> rules;
     auto add = [&](std::string const& expression, std::string condition, std::string problem) {

@@ -34,8 +34,10 @@ binding::from_item binding::from_sample(ast item) {
     };
     node const percent = number(item.list("args").front());
     node const seed = item.has("repeatable") ? number(item["repeatable"]) : call("random", {}, -1);
-    made.relation =
-        filtered(made.relation, {call("phantom_in_sample", {row_key_of(made.items[0].source), percent, seed}, -1)});
+    scope_item const& table = made.items[0];
+    node const key = table.has_descendants ? column_of(table.source, static_cast<int>(table.table->columns.size()) + 1)
+                                           : row_key_of(table.source);
+    made.relation = filtered(made.relation, {call("phantom_in_sample", {key, percent, seed}, -1)});
     return made;
 }
 

@@ -85,6 +85,7 @@ struct scope_item {
     std::vector<node> parts;         ///< of a flattened view or subquery: the sources of its tables
     schema::object_id row_type = 0;  ///< of a view's or function's rows; 0: the table's, or anonymous
     bool is_scalar = false;          ///< a function whose name stands for its only column
+    bool has_descendants = false;    ///< `source` is the union of `table` and its descendants: inheritance.ipp
 };
 
 /// FOR UPDATE or one of its kin.
@@ -171,6 +172,8 @@ struct scope {
     std::vector<node> groupings;              ///< the GROUPING(…) of this level
     std::vector<node> partial_keys;           ///< keys that some grouping sets lack
     std::vector<changed_view> changed_views;  ///< from the table upwards
+    /// While an UPDATE or DELETE is bound for a descendant: the table that it names.
+    std::shared_ptr<schema::table_descriptor const> changed_ancestor;
 };
 
 }  // namespace phantomdb::sql

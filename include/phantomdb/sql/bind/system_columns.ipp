@@ -1,4 +1,4 @@
-/// @file Implements the system columns of tables: `tableoid` is a constant, `ctid` is made of the row's key, `xmin` of its values.
+/// @file Implements the system columns of tables: `tableoid` is a constant for each table, `ctid` is made of the row's key, `xmin` of its values.
 #pragma once
 
 #include <phantomdb/database/catalog/system_view.hpp>
@@ -45,8 +45,16 @@ node binding::system_column(scope& from, scope_item const* only, std::string_vie
                                         .type = expr(result).type,
                                         .arguments = q_.add_list({is_there, result, otherwise})});
     };
+    auto const table_of_row = [&] {
+        node const column =
+            column_of(item->source, static_cast<int>(item->table->columns.size()), static_cast<int>(location + 1));
+        expr(column).nullable = item->completed;
+        return column;
+    };
+    if (name == "tableoid" && item->has_descendants) return table_of_row();
     auto const unless_absent = [&](node result) {
         if (!item->completed) return result;
+        if (item->has_descendants) return where_there_is(table_of_row(), result, add_null(expr(result).type));
         return where_there_is(has_key ? row_key() : refer(item->columns.front(), reference), result,
                               add_null(expr(result).type));
     };

@@ -272,7 +272,7 @@ std::string run_copy_out(session_core& session, prepared_statement const& prepar
             list += (list.empty() ? "" : ", ") + quote_name(table->columns[static_cast<std::size_t>(ordinal)].name);
         std::string from = (name.schema.empty() ? "" : quote_name(name.schema) + ".") + quote_name(name.name);
         auto made = std::make_shared<prepared_statement>();
-        made->script = parse("SELECT " + list + " FROM " + from);
+        made->script = parse("SELECT " + list + " FROM ONLY " + from);
         made->parsed = made->script.statements().front();
         source = std::move(made);
     }

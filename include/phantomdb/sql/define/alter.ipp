@@ -7,6 +7,7 @@
 #include <phantomdb/sql/define/domain.hpp>
 #include <phantomdb/sql/define/drop.hpp>
 #include <phantomdb/sql/define/enumeration.hpp>
+#include <phantomdb/sql/define/inheritance.hpp>
 #include <phantomdb/sql/define/rows.hpp>
 #include <phantomdb/sql/index/definition.hpp>
 #include <phantomdb/sql/parse/source_text.hpp>
@@ -26,19 +27,31 @@ namespace {
 /// The commands of one ALTER TABLE, one after the other; each finishes its edit, so that the next sees it.
 class table_alteration {
 public:
-    table_alteration(session_core& session, std::string_view text, schema::object_id table)
-        : session_(session), text_(text), id_(table) {}
+    /// `only`: the statement says ONLY.
+    table_alteration(session_core& session, std::string_view text, schema::object_id table, bool only = false)
+        : session_(session), text_(text), id_(table), only_(only) {}
 
     void run(ast command) {
+        refuse_breaking_inheritance(session_, id_, command, only_);
+        std::vector<schema::object_id> const descendants = only_ || !is_repeated_for_descendants(*now(), command)
+                                                               ? std::vector<schema::object_id>()
+                                                               : lock_descendants(session_, id_);
+        apply(command);
+        for (schema::object_id const id : descendants) table_alteration(session_, text_, id).apply(command);
+    }
+
+    /// Drops a column with all that depends on it.
+    void remove(std::string const& name) { drop_column(name, true, true); }
+
+private:
+    void apply(ast command) {
         std::string_view what = command.text("subtype");
         std::string name(command.text("name"));
         bool cascade = command.text("behavior") == "DROP_CASCADE", missing_ok = command.flag("missing_ok");
-        if (what == "AT_AddColumn") {
-            add_column(command["def"], missing_ok);
-            check_uses_of_fields(session_, schema::row_type_id(id_));
-            // Views of older versions name columns without their table.
-            check_views_over(session_, id_, "add column \"" + std::string(command["def"].text("colname")) + "\"");
-        } else if (what == "AT_DropColumn") drop_column(name, cascade, missing_ok);
+        if (what == "AT_AddColumn") add_column(command["def"], missing_ok);
+        else if (what == "AT_AddInherit") attach_to_parent(session_, id_, command["def"]);
+        else if (what == "AT_DropInherit") detach_from_parent(session_, id_, command["def"]);
+        else if (what == "AT_DropColumn") drop_column(name, cascade, missing_ok);
         else if (what == "AT_ColumnDefault") set_default(name, command["def"]);
         else if (what == "AT_SetNotNull") set_not_null(name, true);
         else if (what == "AT_DropNotNull") set_not_null(name, false);
@@ -82,10 +95,6 @@ public:
         session_.finish_edit();
     }
 
-    /// Drops a column with all that depends on it.
-    void remove(std::string const& name) { drop_column(name, true, true); }
-
-private:
     std::shared_ptr<schema::table_descriptor const> now() { return session_.edit().now().table(id_); }
 
     schema::column_descriptor column(std::string const& name) {
@@ -111,7 +120,7 @@ private:
             std::string instead = expression(i);
             list += (list.empty() ? "" : ", ") + (instead.empty() ? quote_name(table.columns[i].name) : instead);
         }
-        return "SELECT " + list + " FROM " + written();
+        return "SELECT " + list + " FROM ONLY " + written();
     }
     std::string reading(schema::table_descriptor const& table) {
         return reading(table, [](std::size_t) { return std::string(); });
@@ -124,7 +133,8 @@ private:
 
     bool has_rows() {
         bool any = false;
-        session_.query("SELECT 1 FROM " + written() + " LIMIT 1", [&](std::span<nullable_datum const>) { any = true; });
+        session_.query("SELECT 1 FROM ONLY " + written() + " LIMIT 1",
+                       [&](std::span<nullable_datum const>) { any = true; });
         return any;
     }
 
@@ -175,9 +185,52 @@ private:
                           "column \"" + name + "\" of relation \"" + before.name + "\" already exists, skipping");
             return;
         }
-        bool filled = has_rows();
         table_builder builder(session_, text_, before, false);
         builder.add_column(definition);
+        finish_new_column(builder, before);
+        std::vector<schema::object_id> givers{id_};
+        for (std::size_t i = 0; i < givers.size(); ++i) {
+            for (schema::object_id const child : lock_children(session_, givers[i])) {
+                if (table_alteration(session_, text_, child).inherit_column(column(name))) givers.push_back(child);
+            }
+        }
+        pass_checks_down(builder);
+    }
+
+    /// Returns false where the table has had such a column, and so its children have it.
+    bool inherit_column(schema::column_descriptor const& of_parent) {
+        schema::table_descriptor const before = *now();
+        if (before.find_column(of_parent.name) >= 0) {
+            require_matching_column(before, column(of_parent.name), of_parent);
+            session_.note(severity::notice, sqlstate{"00000"},
+                          "merging definition of column \"" + of_parent.name + "\" for child \"" + before.name + "\"");
+            return false;
+        }
+        table_builder builder(session_, text_, before, false);
+        builder.add_inherited_column(of_parent);
+        finish_new_column(builder, before);
+        return true;
+    }
+
+    void pass_checks_down(table_builder const& builder) {
+        if (only_ || builder.table.children.empty()) return;
+        for (auto const& check : builder.new_checks) {
+            if (schema::is_inheritable(check)) pass_check_down(session_, id_, check.name);
+        }
+    }
+
+    void finish_new_column(table_builder& builder, schema::table_descriptor const& before) {
+        std::string const name = builder.table.columns.back().name;
+        fill_new_column(builder, before);
+        check_uses_of_fields(session_, schema::row_type_id(id_));
+        // Views of older versions name columns without their table.
+        check_views_over(session_, id_, "add column \"" + name + "\"");
+    }
+
+    /// Gives the rows that are there a value for the builder's last column.
+    void fill_new_column(table_builder& builder, schema::table_descriptor const& before) {
+        bool const filled = has_rows();
+        std::string const name = builder.table.columns.back().name;
         schema::column_descriptor& column = builder.table.columns.back();
         bool computed = column.generated != schema::generation::none || column.sequence != 0;
         std::string expression = column.default_expression;
@@ -263,6 +316,16 @@ private:
         table_builder builder(session_, text_, *now(), false);
         builder.add_constraint(constraint);
         finish(builder, !constraint.flag("skip_validation"));
+        pass_checks_down(builder);
+        if (only_ || constraint.text("contype") != "CONSTR_PRIMARY") return;
+        auto const table = now();
+        for (schema::object_id const id : lock_descendants(session_, id_)) {
+            for (auto const& key : table->primary_constraint()->keys) {
+                table_alteration(session_, text_, id)
+                    .set_not_null(table->columns[static_cast<std::size_t>(key.column)].name, true);
+                session_.finish_edit();
+            }
+        }
     }
 
     void validate(std::string const& name) {
@@ -335,8 +398,11 @@ private:
         schema::table_descriptor table = *now();
         auto named = [&](auto const& one) { return one.name == name; };
         if (auto check = std::find_if(table.checks.begin(), table.checks.end(), named); check != table.checks.end()) {
+            bool const is_inherited = schema::is_inheritable(*check);
             table.checks.erase(check);
-            return session_.edit().put(std::move(table));
+            session_.edit().put(std::move(table));
+            if (is_inherited) drop_inherited_checks(name);
+            return;
         }
         if (std::any_of(table.foreign_keys.begin(), table.foreign_keys.end(), named)) {
             return remove_foreign_key(session_, id_, name);
@@ -349,6 +415,38 @@ private:
         if (!missing_ok) throw_no_constraint(table, name);
         session_.note(severity::notice, sqlstate{"00000"},
                       "constraint \"" + name + "\" of relation \"" + table.name + "\" does not exist, skipping");
+    }
+
+    /// What a child has from this table alone goes with it. Under ONLY it becomes the child's own.
+    void drop_inherited_checks(std::string const& name) {
+        for (schema::object_id const id : lock_children(session_, id_)) {
+            schema::table_descriptor child = *session_.edit().now().table(id);
+            auto const check = std::ranges::find(child.checks, name, &schema::check_descriptor::name);
+            if (check == child.checks.end()) continue;  // went with that of another parent
+            if (only_) {
+                check->is_local = true;
+                session_.edit().put(std::move(child));
+            } else if (!check->is_local && schema::parents_with_check(session_.edit().now(), child, name) == 0) {
+                table_alteration(session_, text_, id).drop_constraint(name, false, false);
+            }
+        }
+    }
+
+    /// Likewise.
+    void drop_inherited_columns(std::string const& name, bool cascade) {
+        for (schema::object_id const id : lock_children(session_, id_)) {
+            schema::table_descriptor child = *session_.edit().now().table(id);
+            if (child.find_column(name) < 0) continue;
+            bool& is_local = child.columns[static_cast<std::size_t>(child.find_column(name))].is_local;
+            if (only_) {
+                is_local = true;
+                session_.edit().put(std::move(child));
+            } else if (!is_local && schema::parents_with_column(session_.edit().now(), child, name) == 0) {
+                session_.finish_edit();
+                table_alteration(session_, text_, id).drop_column(name, cascade, false);
+            }
+            adopt_orphans(session_, id);  // the parent's checks on the column are gone
+        }
     }
 
     void drop_column(std::string const& name, bool cascade, bool missing_ok) {
@@ -402,6 +500,7 @@ private:
         column.comment.clear();
         column.name = "........pg.dropped." + std::to_string(ordinal + 1) + "........";
         session_.edit().put(std::move(table));
+        drop_inherited_columns(name, cascade);
         drop_sequences(owned, cascade);
     }
 
@@ -595,7 +694,7 @@ private:
         bind_context context = session_.binding();
         context.is_definition = is_definition;
         context.keep_unknown = true;
-        parsed_script script = parse("SELECT (" + expression + ") FROM " + written());
+        parsed_script script = parse("SELECT (" + expression + ") FROM ONLY " + written());
         return sql::bind(script.statements().front().node, {}, context).columns.front().type.id;
     }
 
@@ -691,6 +790,7 @@ private:
     session_core& session_;
     std::string_view text_;
     schema::object_id id_;
+    bool only_;
 };
 
 /// Where the store moves objects online, it does so before anything is locked: readers and writers go on. The catalog
@@ -829,7 +929,7 @@ std::string alter_table(session_core& session, ast node, std::string_view text) 
     if (!session.catalog().table(moved)) forget_engine(session, moved);
     auto table = table_named(session, name, text);  // others may have dropped it meanwhile, and made another
     session.lock_for_definition(table->id);
-    table_alteration alteration(session, text, table->id);
+    table_alteration alteration(session, text, table->id, !node["relation"].flag("inh"));
     for (ast command : node.list("cmds")) alteration.run(command);
     return tag;
 }

@@ -140,17 +140,13 @@ void table_builder::add_sequence(schema::column_descriptor& column, std::int16_t
 
 void table_builder::add_column(ast definition) {
     std::string name(definition.text("colname"));
-    if (table.find_column(name) >= 0) {
-        if (is_new_) throw error(errc::duplicate_column, "column \"" + name + "\" specified more than once");
-        throw error(errc::duplicate_column,
-                    "column \"" + name + "\" of relation \"" + table.name + "\" already exists");
-    }
+    std::size_t const place = place_of_column(name);
     static constexpr std::string_view system_columns[] = {"ctid", "xmin", "xmax", "cmin", "cmax", "tableoid"};
     if (std::find(std::begin(system_columns), std::end(system_columns), name) != std::end(system_columns)) {
         throw error(errc::duplicate_column, "column name \"" + name + "\" conflicts with a system column name");
     }
-    auto ordinal = static_cast<std::int16_t>(table.columns.size());
-    if (table.columns.size() >= 1600) throw error(errc::too_many_columns, "tables can have at most 1600 columns");
+    auto ordinal = static_cast<std::int16_t>(place);
+    if (place >= 1600) throw error(errc::too_many_columns, "tables can have at most 1600 columns");
     schema::column_descriptor column;
     column.name = name;
     auto serial = serial_type(definition["typeName"]);
@@ -166,13 +162,15 @@ void table_builder::add_column(ast definition) {
     column.collation = column_collation(session_, definition["collClause"], column.type.id, column.domain, text_);
     check_compression(session_, definition.text("compression"), column.type.id);
     if (serial) add_sequence(column, ordinal, *serial, {});
-    table.columns.push_back(column);
+    std::optional<schema::column_descriptor> inherited;
+    if (place < table.columns.size()) inherited = std::exchange(table.columns[place], column);
+    else table.columns.push_back(column);
 
     bool null_said = false, not_null_said = false, default_said = false, identity_said = false, generated_said = false;
     ast_list constraints = definition.list("constraints");
     for (ast constraint : constraints) {
         std::string_view type = constraint.text("contype");
-        schema::column_descriptor& c = table.columns.back();
+        schema::column_descriptor& c = table.columns[place];
         auto conflicting = [&] {
             return error(errc::syntax_error, "conflicting NULL/NOT NULL declarations for column \"" + name +
                                                  "\" of table \"" + table.name + "\"")
@@ -216,7 +214,8 @@ void table_builder::add_column(ast definition) {
             .at(character_position(text_, constraint.location()));
     }
     apply_attributes(constraints);
-    take_domain(static_cast<std::size_t>(ordinal));
+    if (inherited) merge_column(place, *inherited, serial || default_said || identity_said || generated_said);
+    take_domain(place);
 }
 
 void table_builder::take_domain(std::size_t ordinal) {
@@ -376,8 +375,15 @@ void table_builder::add_check(ast constraint, std::string_view column) {
     auto columns = referenced_columns(constraint["raw_expr"]);
     std::string second = columns.size() == 1 ? columns[0] : std::string();
     static_cast<void>(column);
-    check.name = constraint_name(constraint, second, "check", false);
     check.validated = is_new_ || !constraint.flag("skip_validation");
+    check.no_inherit = constraint.flag("is_no_inherit");
+    auto const inherited = std::ranges::find(table.checks, constraint.text("conname"), &schema::check_descriptor::name);
+    if (inherited != table.checks.end() && !inherited->is_local) {
+        check.validated |= inherited->validated;
+        merged_checks_.push_back(*inherited);
+        table.checks.erase(inherited);
+    }
+    check.name = constraint_name(constraint, second, "check", false);
     new_checks.push_back(check);
     table.checks.push_back(std::move(check));
 }
@@ -403,10 +409,9 @@ void table_builder::add_like(ast clause) {
         schema::column_descriptor column = source.columns[i];
         if (column.dropped) continue;
         require_type_usage(session_, column.type, column.domain);
-        if (table.find_column(column.name) >= 0) {
-            throw error(errc::duplicate_column, "column \"" + column.name + "\" specified more than once");
-        }
-        now[i] = static_cast<std::int16_t>(table.columns.size());
+        std::size_t const place = place_of_column(column.name);
+        now[i] = static_cast<std::int16_t>(place);
+        column.is_local = true;
         column.missing.reset();
         if (!(options & comments)) column.comment.clear();
         bool is_identity = column.generated == schema::generation::always_as_identity ||
@@ -422,7 +427,9 @@ void table_builder::add_like(ast clause) {
             auto const like = session_.catalog().sequence(source.columns[i].sequence);
             add_sequence(column, now[i], column.type.id, {}, like.get());
         }
-        table.columns.push_back(std::move(column));
+        bool const says_default = !column.default_expression.empty() && !column.default_of_domain;
+        if (place == table.columns.size()) table.columns.push_back(std::move(column));
+        else merge_column(place, std::exchange(table.columns[place], std::move(column)), says_default);
     }
     for (std::int16_t const column : now) {
         if (column >= 0) take_domain(static_cast<std::size_t>(column));
@@ -431,7 +438,12 @@ void table_builder::add_like(ast clause) {
         for (schema::check_descriptor check : source.checks) {
             if (check.origin) continue;  // comes with its column
             if (!(options & comments)) check.comment.clear();
-            check.validated = true;
+            check.validated = check.is_local = true;
+            auto const inherited = std::ranges::find(table.checks, check.name, &schema::check_descriptor::name);
+            if (inherited != table.checks.end() && !inherited->is_local) {
+                merged_checks_.push_back(*inherited);
+                table.checks.erase(inherited);
+            }
             table.checks.push_back(std::move(check));  // settled already, and there are no rows
         }
     }
@@ -633,7 +645,7 @@ void require_comparable_references(session_core& session, schema::table_descript
 /// New checks and generated columns mean the same from now on, whoever writes a row.
 void table_builder::settle_expressions() {
     if (new_checks.empty() && new_generated_.empty()) return;
-    std::string const behind = ") FROM " + quote_name(table.schema_name) + "." + quote_name(table.name);
+    std::string const behind = ") FROM ONLY " + quote_name(table.schema_name) + "." + quote_name(table.name);
     for (schema::check_descriptor& check : new_checks) {
         if (check.origin) continue;  // its domain has done it
         check.expression = settled_expression(session_, "SELECT (", check.expression, behind);
@@ -665,6 +677,7 @@ void table_builder::finish() {
     for (waiting_key const& key : waiting_) add_foreign_key(key);
     session_.edit().put(table);
     settle_expressions();
+    require_agreeing_definitions();
     for (auto const& index : new_indexes) bind_indexes(session_, table.id, index.id);
     // Stored expressions are bound once, as INSERT will, so that mistakes come to light here.
     name_space names = session_.names();

@@ -116,7 +116,7 @@ private:
         for (auto const& [id, table] : catalog_.tables()) {
             if (!is_here(table->schema)) continue;
             bool const sees_type = has_column_of_type(id);
-            std::string const from = " FROM " + quote_name(table->schema_name) + "." + quote_name(table->name);
+            std::string const from = " FROM ONLY " + quote_name(table->schema_name) + "." + quote_name(table->name);
             std::size_t const first = users.size();
             for (auto const& column : table->columns) add_default("table " + table->name, column, from, sees_type);
             for (auto const& check : table->checks)

@@ -94,6 +94,10 @@ public:
     /// Adds a table constraint; `column` where it stands behind a column. `name` overrides a made-up name.
     void add_constraint(ast constraint, std::string_view column = {});
     void add_like(ast clause);
+    /// INHERITS; before all that the table says itself. In sql/define/inherited_definition.ipp.
+    void inherit(ast_list parents);
+    /// Adds a column that a parent has been given.
+    void add_inherited_column(schema::column_descriptor const& of_parent);
     /// Writes what a column's domain asks for into the table.
     void take_domain(std::size_t ordinal);
     /// Makes a column an identity column; `constraint` has its options.
@@ -116,6 +120,13 @@ private:
     void set_default(schema::column_descriptor& column, ast constraint);
     void check_generated(bound_statement const& insert) const;
     void settle_expressions();
+    void inherit_columns(schema::table_descriptor const& parent);
+    void inherit_checks(schema::table_descriptor const& parent);
+    /// The ordinal that a column of the table's own gets: that of an inherited one with its name, or the next.
+    std::size_t place_of_column(std::string const& name) const;
+    /// Makes the table's own column at `ordinal` one with the inherited column whose place it has taken.
+    void merge_column(std::size_t ordinal, schema::column_descriptor const& inherited, bool says_default);
+    void require_agreeing_definitions() const;
     /// `like`: whose range and steps it takes over; may be null.
     void add_sequence(schema::column_descriptor& column, std::int16_t ordinal, type_id type, ast_list options,
                       schema::sequence_descriptor const* like = nullptr);
@@ -134,7 +145,9 @@ public:
 private:
     bool is_new_;
     std::vector<waiting_key> waiting_;
-    std::vector<std::size_t> new_generated_;  ///< ordinals of columns GENERATED … STORED
+    std::vector<std::size_t> new_generated_;      ///< ordinals of columns GENERATED … STORED
+    std::vector<std::string> disputed_defaults_;  ///< names of columns for which parents have different defaults
+    std::vector<schema::check_descriptor> merged_checks_;  ///< inherited ones that the table has said again
 };
 
 /// 42804 if a foreign key of `table`, or one to it, joins columns whose types do not fit (any more).

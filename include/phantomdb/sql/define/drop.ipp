@@ -12,6 +12,7 @@
 #include <phantomdb/sql/define/drop.hpp>
 #include <phantomdb/sql/define/enumeration.hpp>
 #include <phantomdb/sql/define/extensions.hpp>
+#include <phantomdb/sql/define/inheritance.hpp>
 #include <phantomdb/sql/define/rows.hpp>
 #include <phantomdb/sql/define/statistics.hpp>
 #include <phantomdb/sql/parse/ast_walk.hpp>
@@ -165,6 +166,8 @@ std::vector<dropped_object> dropping::users_of(object_parts const& parts, droppe
 
 void dropping::follow(object_parts const& parts, dropped_object const& object) {
     check_cancelled();
+    if (object.kind == object_kind::table && !session_.edit().now().table(object.id)->children.empty())
+        require_stack_for_children();
     if (object.is_whole()) going_whole_.insert(object.id);
     for (dropped_object& user : users_of(parts, object)) {
         widen_to_materialized(session_.edit().now(), user);
@@ -321,6 +324,7 @@ void dropping::remove_table(schema::object_id id) {
     for (auto const& key : table->foreign_keys) {
         if (key.referenced_table != id) forget_reference(session_, key.referenced_table, id);
     }
+    for (schema::object_id const parent : table->parents) remove_child(session_, parent, id);
     std::vector<schema::object_id> owned;
     for (auto const& [sequence_id, sequence] : edit.now().sequences()) {
         if (sequence->owner_table == id) owned.push_back(sequence_id);

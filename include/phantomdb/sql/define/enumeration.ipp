@@ -101,7 +101,7 @@ void rename_in_texts(session_core& session, schema::type_descriptor const& next)
     for (auto const& [id, table] : before.tables()) {
         if (!is_ours(id, table->schema)) continue;
         schema::table_descriptor changed = *table;
-        std::string const behind = ") FROM " + quote_name(table->schema_name) + "." + quote_name(table->name);
+        std::string const behind = ") FROM ONLY " + quote_name(table->schema_name) + "." + quote_name(table->name);
         bool has_type = false;
         for (auto& column : changed.columns) {
             if (column.dropped) continue;

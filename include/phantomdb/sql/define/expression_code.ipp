@@ -161,7 +161,7 @@ std::optional<schema::table_descriptor> with_codes(session_core& session, schema
     context.is_definition = true;
     context.names.warn = nullptr;
     context.names.role = 0;
-    std::string const from = " FROM " + quote_name(table.schema_name) + "." + quote_name(table.name);
+    std::string const from = " FROM ONLY " + quote_name(table.schema_name) + "." + quote_name(table.name);
     auto const code_of = [&](std::string const& expression, std::string const& behind, sql_type wanted) {
         try {
             parsed_script const script = parse("SELECT (" + expression + ")" + behind);

@@ -64,6 +64,7 @@ void object_parts::add_parts(Descriptor const& object) {
 /// What a table has from a domain is the domain's part.
 void object_parts::add_parts(schema::table_descriptor const& table) {
     add({{object_kind::table, table.id, {}}, {table.schema}});
+    add({{object_kind::table, table.id, {}}, {table.parents.begin(), table.parents.end()}});
     for (auto const& column : table.columns) {
         if (column.dropped) continue;
         add({{object_kind::column, table.id, column.name}, uses_of_column(column)});

@@ -2,6 +2,7 @@
 #include <phantomdb/sql/define/ddl.hpp>
 #include <phantomdb/sql/define/domain.hpp>
 #include <phantomdb/sql/define/enumeration.hpp>
+#include <phantomdb/sql/define/inheritance.hpp>
 #include <phantomdb/sql/index/definition.hpp>
 #include <phantomdb/sql/parse/source_text.hpp>
 #include <phantomdb/sql/routine/define.hpp>
@@ -73,11 +74,32 @@ void move_to(session_core& session, Descriptor object, schema::schema_descriptor
     session.edit().put(std::move(object));
 }
 
-void rename_constraint(session_core& session, written_name const& name, std::string const& from, std::string const& to,
-                       std::string_view text) {
-    auto found = table_named(session, name, text);
-    session.lock_for_definition(found->id);
-    schema::table_descriptor table = *session.edit().now().table(found->id);
+/// The table and the descendants whose column or check gets the new name with it. `range` names the table.
+std::vector<schema::object_id> renamed_together(session_core& session, ast range, schema::object_id id,
+                                                std::string const& name, bool is_check) {
+    auto const table = session.edit().now().table(id);
+    if (!table) return {id};
+    auto const* const check = schema::find_check(*table, name);
+    if (is_check ? check == nullptr || !schema::is_inheritable(*check) : table->find_column(name) < 0) return {id};
+    std::string const what = std::string("inherited ") + (is_check ? "constraint" : "column") + " \"" + name + "\"";
+    if (!table->children.empty() && !range.flag("inh"))
+        throw error(errc::invalid_table_definition, what + " must be renamed in child tables too");
+    std::vector<schema::object_id> tables = lock_descendants(session, id);
+    schema::catalog const& now = session.edit().now();
+    if ((is_check ? schema::parents_with_check : schema::parents_with_column)(now, *table, name) > 0 ||
+        heir_of_others(now, id, tables, name, is_check))
+        throw error(errc::invalid_table_definition, "cannot rename " + what);
+    tables.push_back(id);
+    return tables;
+}
+
+void rename_constraint(session_core& session, schema::object_id id, std::string const& from, std::string const& to) {
+    session.lock_for_definition(id);
+    schema::table_descriptor table = *session.edit().now().table(id);
+    if (schema::find_check(table, to) != nullptr) {
+        throw error(errc::duplicate_object,
+                    "constraint \"" + to + "\" for relation \"" + table.name + "\" already exists");
+    }
     bool renamed = false;
     for (auto& check : table.checks) {
         if (check.name == from) check.name = to, renamed = true;
@@ -190,12 +212,16 @@ std::string rename(session_core& session, ast node, std::string_view text) {
     }
     require_relation_owner(session, *found);
     if (type == "OBJECT_COLUMN") {
-        rename_column(session, *found, from, to);
-        check_uses_of_fields(session, schema::row_type_id(found->id));
+        for (schema::object_id const id : renamed_together(session, node["relation"], found->id, from, false)) {
+            rename_column(session, {found->type, id, found->table}, from, to);
+            check_uses_of_fields(session, schema::row_type_id(id));
+        }
         return "ALTER " + std::string(object_word(node.text("relationType")));
     }
     if (type == "OBJECT_TABCONSTRAINT") {
-        rename_constraint(session, name, from, to, text);
+        schema::object_id const named = table_named(session, name, text)->id;
+        for (schema::object_id const id : renamed_together(session, node["relation"], named, from, true))
+            rename_constraint(session, id, from, to);
         return "ALTER TABLE";
     }
     schema::catalog_edit& edit = session.edit();

@@ -132,7 +132,7 @@ private:
     void change(schema::trigger_descriptor& trigger) const { apply(trigger.id, trigger.routine, trigger.condition); }
     void change(schema::table_descriptor& table) const {
         apply(table.id, table.schema, table.columns, table.indexes, table.checks, table.foreign_keys,
-              table.referenced_by, table.statistics, table.triggers, table.filled_by);
+              table.referenced_by, table.statistics, table.triggers, table.filled_by, table.parents, table.children);
     }
 
     void change(schema::view_descriptor& view) const {

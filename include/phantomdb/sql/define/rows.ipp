@@ -75,7 +75,7 @@ void fill_index(session_core& session, schema::table_descriptor const& table, st
 void verify_check(session_core& session, schema::table_descriptor const& table, schema::check_descriptor const& check) {
     require_newest_rows(session, table.id);
     session.query(
-        "SELECT 1 FROM " + written(table) + " WHERE NOT (" + check.expression + ") LIMIT 1",
+        "SELECT 1 FROM ONLY " + written(table) + " WHERE NOT (" + check.expression + ") LIMIT 1",
         [&](std::span<nullable_datum const>) {
             if (auto const& origin = check.origin) throw exec::outside_domain(origin.domain_name, origin.rule);
             throw error(errc::check_violation, "check constraint \"" + check.name + "\" of relation \"" + table.name +
@@ -111,8 +111,8 @@ void verify_references_to(session_core& session, schema::table_descriptor const&
 
 void verify_not_null(session_core& session, schema::table_descriptor const& table, std::size_t column) {
     require_newest_rows(session, table.id);
-    session.query("SELECT 1 FROM " + written(table) + " WHERE num_nulls(" + quote_name(table.columns[column].name) +
-                      ") = 1 LIMIT 1",
+    session.query("SELECT 1 FROM ONLY " + written(table) + " WHERE num_nulls(" +
+                      quote_name(table.columns[column].name) + ") = 1 LIMIT 1",
                   [&](std::span<nullable_datum const>) {
                       throw error(errc::not_null_violation, "column \"" + table.columns[column].name +
                                                                 "\" of relation \"" + table.name +
@@ -257,7 +257,7 @@ void rewrite(session_core& session, schema::table_descriptor const& table, value
     for (auto const& column : table.columns) {
         if (!column.dropped) columns += (columns.empty() ? "" : ", ") + quote_name(column.name);
     }
-    rewrite(session, table, table, "SELECT " + columns + " FROM " + written(table), change);
+    rewrite(session, table, table, "SELECT " + columns + " FROM ONLY " + written(table), change);
 }
 
 }  // namespace phantomdb::sql::ddl

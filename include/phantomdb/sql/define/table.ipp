@@ -1,5 +1,6 @@
 #include <phantomdb/mvcc/store_services.hpp>
 #include <phantomdb/schema/access_methods.hpp>
+#include <phantomdb/schema/inheritance.hpp>
 #include <phantomdb/sql/define/composite.hpp>
 #include <phantomdb/sql/define/ddl.hpp>
 #include <phantomdb/sql/define/rows.hpp>
@@ -20,7 +21,7 @@ void refuse_unsupported_table(session_core& session, ast node) {
     auto unsupported = [](std::string_view what) {
         return error(errc::feature_not_supported, std::string(what) + " are not supported");
     };
-    if (!node.list("inhRelations").empty()) throw unsupported(node["partbound"] ? "partitions" : "inherited tables");
+    if (node["partbound"]) throw unsupported("partitions");
     if (node["partspec"]) throw unsupported("partitioned tables");
     if (node["ofTypename"]) throw unsupported("typed tables");
     refuse_tablespace(node.text("tablespacename"));
@@ -69,6 +70,7 @@ std::string create_table(session_core& session, ast node, std::string_view text)
     set_commit_action(session, start, node.text("oncommit"));
     session.made_here(start.id);
     table_builder builder(session, text, std::move(start), true);
+    builder.inherit(node.list("inhRelations"));
     std::vector<ast> constraints;
     for (ast element : node.list("tableElts")) {
         if (element.is("ColumnDef")) builder.add_column(element);
@@ -309,7 +311,7 @@ std::string reindex(session_core& session, ast node, std::string_view text) {
 
 namespace {
 
-/// The tables that TRUNCATE empties: first those named, then with CASCADE those that refer to them.
+/// The tables that TRUNCATE empties: first those named and their descendants, then with CASCADE those that refer to them.
 struct truncation {
     std::vector<std::shared_ptr<schema::table_descriptor const>> tables;
     std::size_t named = 0;
@@ -322,7 +324,11 @@ truncation truncated_tables(session_core& session, ast node, std::string_view te
         auto table = table_named(session, name_of(relation), text);
         require_any_right(session.catalog(), session.role, guarded_object_of(session.catalog(), *table),
                           schema::rights::truncate);
-        if (std::find(tables.begin(), tables.end(), table) == tables.end()) tables.push_back(std::move(table));
+        if (std::ranges::count(tables, table) == 0) tables.push_back(table);
+        if (!relation.flag("inh")) continue;
+        for (auto& descendant : schema::descendants_of(session.catalog(), *table)) {
+            if (std::ranges::count(tables, descendant) == 0) tables.push_back(std::move(descendant));
+        }
     }
     all.named = tables.size();
     bool cascade = node.text("behavior") == "DROP_CASCADE";

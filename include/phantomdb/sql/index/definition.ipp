@@ -22,7 +22,7 @@ namespace phantomdb::sql::ddl {
 namespace {
 
 std::string from_indexed(schema::table_descriptor const& table) {
-    return " FROM " + quote_name(table.schema_name) + "." + quote_name(table.name);
+    return " FROM ONLY " + quote_name(table.schema_name) + "." + quote_name(table.name);
 }
 
 std::string index_method_name(schema::index_descriptor const& index) {

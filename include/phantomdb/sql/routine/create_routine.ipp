@@ -3,6 +3,8 @@
 
 #include <phantomdb/database/catalog/quoting.hpp>
 #include <phantomdb/database/catalog/routine_text.hpp>
+#include <phantomdb/database/catalog/value_functions.hpp>
+#include <phantomdb/query/function_resolution.hpp>
 #include <phantomdb/schema/object_uses.hpp>
 #include <phantomdb/sql/parse/escaped_strings.hpp>
 #include <phantomdb/sql/parse/source_text.hpp>
@@ -133,9 +135,10 @@ void set_routine_body(session_core& session, schema::routine_descriptor& entry, 
         std::ranges::any_of(node.list("options"), [](ast option) { return option.text("defname") == "as"; });
     if (entry.language.empty() && !node.has("sql_body")) refuse_routine("no language specified");
     if (entry.language.empty()) entry.language = "sql";
-    if (entry.language == "c" || entry.language == "internal")
-        throw error(errc::feature_not_supported, "language \"" + entry.language + "\" is not supported");
-    if (entry.language != "sql" && entry.language != "plpgsql")
+    if (entry.language == "c") throw error(errc::feature_not_supported, "language \"c\" is not supported");
+    if (entry.language == "internal" && !session.is_superuser())
+        throw error(errc::insufficient_privilege, "permission denied for language internal");
+    if (entry.language != "sql" && entry.language != "plpgsql" && entry.language != "internal")
         throw error(errc::undefined_object, "language \"" + entry.language + "\" does not exist");
     if (is_quoted == node.has("sql_body"))
         refuse_routine(is_quoted ? "duplicate function body specified" : "no function body specified");
@@ -194,7 +197,23 @@ void require_same_signature(session_core& session, schema::routine_descriptor co
     }
 }
 
+/// LANGUAGE internal gives a built-in function another name. Returns false for one that is listed but cannot be called.
+bool check_internal_function(session_core& session, schema::routine_descriptor const& entry) {
+    std::string const& name = entry.body;
+    if (entry.result.pseudo == schema::pseudo_type::trigger)
+        throw error(errc::feature_not_supported, "trigger functions in language \"internal\" are not supported");
+    if (!query::detail::functions_named(name).empty() || !packed_functions_named(name).empty()) return true;
+    if (find_value_function(name) == 0) {
+        throw error(errc::undefined_function, "there is no built-in function named \"" + name + "\"")
+            .with_hint("Name it as SQL does, not by PostgreSQL's name in C.");
+    }
+    session.note(severity::warning, errc::warning,
+                 "built-in function \"" + name + "\" cannot be called, nor can \"" + entry.name + "\"");
+    return false;
+}
+
 void check_routine_body(session_core& session, shared_routine const& entry) {
+    if (entry->language == "internal" && !check_internal_function(session, *entry)) return;
     bool const is_generic =
         std::ranges::any_of(entry->parameters, [](auto const& parameter) { return parameter.declared.is_generic(); });
     if (is_generic && !entry->body_path.empty())

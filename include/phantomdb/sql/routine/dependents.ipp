@@ -38,7 +38,7 @@ void visit_calling_texts(name_space const&, schema::view_descriptor& view, calli
 }
 
 void visit_calling_texts(name_space const&, schema::table_descriptor& table, calling_text_visitor const& visit) {
-    std::string const from = ") FROM " + quote_name(table.schema_name) + "." + quote_name(table.name);
+    std::string const from = ") FROM ONLY " + quote_name(table.schema_name) + "." + quote_name(table.name);
     for (schema::column_descriptor& column : table.columns) {
         auto const kind =
             column.generated == schema::generation::always_stored ? object_kind::column : object_kind::column_default;

@@ -1,6 +1,7 @@
 /// @file Defines how a routine becomes a `program`, but for the statements of PL/pgSQL.
 #pragma once
 
+#include <phantomdb/database/catalog/quoting.hpp>
 #include <phantomdb/database/catalog/routine_text.hpp>
 #include <phantomdb/database/catalog/token_reader.hpp>
 #include <phantomdb/sql/define/domain.hpp>
@@ -155,8 +156,17 @@ void declare_parameters(program& into, schema::catalog const& catalog, call_site
     if (entry.result.is_generic() && !into.is_sql) into.declare(catalog, "$0", entry.name, site.resolved(entry.result));
 }
 
+/// LANGUAGE internal: a call of the built-in function with the routine's arguments.
+std::string call_of_built_in(schema::routine_descriptor const& entry) {
+    std::string arguments;
+    auto const inputs = std::ranges::count_if(entry.parameters, &schema::routine_parameter::is_input);
+    for (std::ptrdiff_t i = 1; i <= inputs; ++i) arguments += (i == 1 ? "$" : ", $") + std::to_string(i);
+    return "SELECT pg_catalog." + quote_name(entry.body) + "(" + arguments + ")";
+}
+
 /// The statements of a body in SQL, without RETURN or BEGIN ATOMIC and END.
 std::string statements_of_body(schema::routine_descriptor const& entry) {
+    if (entry.language == "internal") return call_of_built_in(entry);
     if (entry.body_path.empty()) return entry.body;
     token_reader reader(entry.body);
     if (token const first = reader.next(); first.is_word("return")) return "SELECT " + entry.body.substr(first.end());
@@ -197,7 +207,7 @@ std::shared_ptr<program> compile_routine(session_core& session, std::shared_ptr<
     schema::catalog const& catalog = *names.catalog;
     auto code = std::make_shared<program>();
     code->routine = entry;
-    code->is_sql = entry->language == "sql";
+    code->is_sql = entry->language == "sql" || entry->language == "internal";
     code->title = code->is_sql
                       ? "SQL function \"" + entry->name + "\""
                       : "PL/pgSQL function " + (entry->id == 0 ? entry->name : routine_signature(names, *entry));

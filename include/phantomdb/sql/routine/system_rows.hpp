@@ -47,9 +47,9 @@ inline void add_routine_row(system_rows& rows, schema::routine_descriptor const&
     guarded_object const object = guarded_object_of(rows.catalog, entry);
     bool const is_quoted = entry.body_path.empty();
     rows.add(entry.id, entry.name, entry.schema, object.owner,
-             entry.is_aggregate()      ? internal_language_id
-             : entry.language == "sql" ? sql_language_id
-                                       : plpgsql_language_id,
+             entry.is_aggregate() || entry.language == "internal" ? internal_language_id
+             : entry.language == "sql"                            ? sql_language_id
+                                                                  : plpgsql_language_id,
              std::stod(entry.cost), entry.returns_set ? std::stod(entry.rows) : 0.0, variadic, 0,
              entry.is_procedure     ? "p"
              : entry.is_aggregate() ? "a"

@@ -52,6 +52,10 @@ public:
 private:
     struct queue;
 
+    /// `inherited`: the statement names an ancestor, so only row triggers fire.
+    void begin_change(schema::table_layout const& layout, schema::trigger_event event,
+                      std::vector<std::int16_t> const& assigned, bool inherited);
+
     session_core& session_;
     std::span<schema::object_id const> changed_tables_;
     running_statement* outer_;

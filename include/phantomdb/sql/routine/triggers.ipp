@@ -184,6 +184,7 @@ struct running_statement::queue {
         std::vector<schema::trigger_descriptor const*> triggers{};  ///< that it fires
         std::size_t ends = 0;                                       ///< calls of `end_rows`: the last one counts
         bool keeps_old = false, keeps_new = false;                  ///< for transition tables
+        bool has_begun = false;                                     ///< BEFORE STATEMENT has fired
         transition_tables transitions{};
     };
     struct waiting {
@@ -247,12 +248,13 @@ void running_statement::begin_query(compiled_query const& query) {
         schema::table_layout const& layout = *query.tables[static_cast<std::size_t>(part.table)].layout;
         if (layout.table->triggers.empty()) continue;
         if (part.kind != kind::update)
-            begin_rows(layout, part.kind == kind::insert ? trigger_event::insert : trigger_event::erase, {});
+            begin_change(layout, part.kind == kind::insert ? trigger_event::insert : trigger_event::erase, {},
+                         part.inherited);
         if (part.kind != kind::update && part.conflict != query::conflict_action::update) continue;
         auto& columns = assigned[layout.table->id];
         for (query::node const column : q.list(part.kind == kind::update ? part.assigned : part.conflict_assigned))
             columns.push_back(static_cast<std::int16_t>(column));
-        begin_rows(layout, trigger_event::update, columns);
+        begin_change(layout, trigger_event::update, columns, part.inherited);
     }
 }
 
@@ -269,11 +271,17 @@ void running_statement::end_query(std::size_t turn) {
 
 void running_statement::begin_rows(schema::table_layout const& layout, trigger_event event,
                                    std::vector<std::int16_t> const& assigned) {
+    begin_change(layout, event, assigned, false);
+}
+
+void running_statement::begin_change(schema::table_layout const& layout, trigger_event event,
+                                     std::vector<std::int16_t> const& assigned, bool inherited) {
     if (layout.table->triggers.empty()) return;
     if (!queue_) queue_ = std::make_unique<queue>();
     queue::change* known = queue_->find(layout, event);
-    bool const is_first = known == nullptr;
-    if (is_first) known = &queue_->changes.emplace_back(queue::change{session_.layouts.of(layout.table), event});
+    if (known == nullptr)
+        known = &queue_->changes.emplace_back(queue::change{session_.layouts.of(layout.table), event});
+    bool const is_first = !inherited && !std::exchange(known->has_begun, true);
     schema::table_descriptor const& table = *known->layout->table;
     bool const as_replica = session_.settings.raw("session_replication_role") == "replica";
     auto const is_assigned = [&](std::int16_t column) { return is_updated_column(table, column, assigned); };
@@ -282,6 +290,7 @@ void running_statement::begin_rows(schema::table_layout const& layout, trigger_e
     for (schema::trigger_descriptor const& trigger : table.triggers) {
         if (!trigger.is_for(event) || !trigger.fires(as_replica)) continue;
         bool const stays = !trigger.each_row && std::ranges::count(earlier, &trigger) > 0;
+        if (inherited && !trigger.each_row && !stays) continue;
         if (event == trigger_event::update && !stays && !trigger.columns.empty() &&
             std::ranges::none_of(trigger.columns, is_assigned))
             continue;

@@ -103,6 +103,7 @@ bool same_for_clients(result_column const& before, result_column const& now) {
 
 void list_written_tables(compiled_query& query) {
     auto const bound_view = query.bound.query.view();
+    query.locked_tables = query.bound.locked_hierarchies;
     for (auto const& relation : bound_view.relations) {
         using enum query::relation_kind;
         if (relation.kind == insert || relation.kind == update || relation.kind == erase) {
@@ -112,6 +113,7 @@ void list_written_tables(compiled_query& query) {
         auto const locked = std::ranges::find_if(bound_view.relations, [&](query::relation const& scan) {
             return scan.kind == table && scan.source == relation.target;
         });
+        if (locked == bound_view.relations.end()) continue;
         query.locked_tables.push_back(query.bound.tables[static_cast<std::size_t>(locked->table)]->id);
     }
 }

@@ -1,3 +1,4 @@
+#include <phantomdb/schema/inheritance.hpp>
 #include <phantomdb/sql/define/ddl.hpp>
 #include <phantomdb/sql/define/domain.hpp>
 #include <phantomdb/sql/define/enumeration.hpp>
@@ -346,11 +347,18 @@ std::string run_lock(session_core& session, ast node, std::string_view text) {
             session.note(severity::warning, errc::warning,
                          "who reads table \"" + table->name + "\" does not wait for ACCESS EXCLUSIVE");
         }
-        if (node.flag("nowait") && !session.lock_at_once(table->id, is_strong)) {
-            throw error(errc::lock_not_available, "could not obtain lock on relation \"" + table->name + "\"");
+        auto const refuse_waiting = [&](schema::table_descriptor const& wanted) {
+            if (node.flag("nowait") && !session.lock_at_once(wanted.id, is_strong))
+                throw error(errc::lock_not_available, "could not obtain lock on relation \"" + wanted.name + "\"");
+        };
+        auto const lock = is_strong ? &session_core::lock_for_definition : &session_core::lock_for_writing;
+        refuse_waiting(*table);
+        auto const locked = ddl::lock_table(session, ddl::name_of(relation), text, lock);
+        if (!relation.flag("inh")) continue;
+        for (auto const& descendant : schema::descendants_of(session.catalog(), *locked)) {
+            refuse_waiting(*descendant);
+            (session.*lock)(descendant->id);
         }
-        ddl::lock_table(session, ddl::name_of(relation), text,
-                        is_strong ? &session_core::lock_for_definition : &session_core::lock_for_writing);
     }
     return "LOCK TABLE";
 }

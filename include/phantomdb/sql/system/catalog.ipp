@@ -7,6 +7,7 @@
 #include <phantomdb/database/catalog/valueless_types.hpp>
 #include <phantomdb/query/function.hpp>
 #include <phantomdb/schema/access_methods.hpp>
+#include <phantomdb/schema/inheritance.hpp>
 #include <phantomdb/schema/target_index.hpp>
 #include <phantomdb/sql/routine/system_rows.hpp>
 #include <phantomdb/sql/system/composite_types.hpp>
@@ -64,9 +65,10 @@ void fill_class(system_rows& rows) {
         schema::object_id const row_type = kind == "c"                                 ? id - 2
                                            : kind == "r" || kind == "v" || kind == "m" ? schema::row_type_id(id)
                                                                                        : 0;
+        auto const table = rows.catalog.table(id);
         rows.add(id, name, object.schema, row_type, 0, object.owner, method, id, 0, 0, tuples, 0, 0, has_index, false,
                  persistence_in(rows.catalog, object.schema), kind, columns, checks, kind == "v" || kind == "m",
-                 triggers, false, false, false, kind != "m" || rows.catalog.table(id)->populated,
+                 triggers, table && !table->children.empty(), false, false, kind != "m" || table->populated,
                  kind == "r" || kind == "m" ? "d" : "n", false, 0, 0, 0,
                  kind == "i" || kind == "c" ? std::nullopt : rows.privileges_of(object),
                  options ? options : options_of_relation(rows.catalog, id), nullptr);
@@ -109,7 +111,7 @@ bool has_own_default(schema::column_descriptor const& column) {
 
 void fill_attribute(system_rows& rows) {
     auto add = [&](schema::object_id relation, std::size_t ordinal, schema::column_descriptor const& column,
-                   bool has_default) {
+                   bool has_default, std::ptrdiff_t parents = 0) {
         type_facts const& type = facts(column.type.id);
         type_id const plain = is_array(column.type.id) ? element_of(column.type.id) : column.type.id;
         bool adds_header = plain == type_id::varchar || plain == type_id::bpchar || plain == type_id::numeric;
@@ -123,8 +125,8 @@ void fill_attribute(system_rows& rows) {
         rows.add(relation, column.name, column.dropped ? 0u : shown_type, -1, type.size, ordinal + 1,
                  is_array(column.type.id) ? 1 : 0, -1, modifier, type.size > 0 && type.size <= 8, "i",
                  type.size < 0 ? "x" : "p", "", column.not_null, has_default, column.missing.has_value(), identity,
-                 column.generated == schema::generation::always_stored ? "s" : "", column.dropped, true, 0,
-                 type.category == 'S' || !column.collation.is_default() ? column.collation.id : 0,
+                 column.generated == schema::generation::always_stored ? "s" : "", column.dropped, column.is_local,
+                 parents, type.category == 'S' || !column.collation.is_default() ? column.collation.id : 0,
                  column.grants.empty() ? std::nullopt : std::optional(privileges_array(column.grants, rows.catalog)),
                  nullptr, nullptr, nullptr);
     };
@@ -133,7 +135,8 @@ void fill_attribute(system_rows& rows) {
             auto const& column = table.columns[i];
             bool identity = column.generated == schema::generation::always_as_identity ||
                             column.generated == schema::generation::by_default_as_identity;
-            add(table.id, i, column, has_own_default(column) && !identity);
+            add(table.id, i, column, has_own_default(column) && !identity,
+                schema::parents_with_column(rows.catalog, table, column.name));
         }
         for (auto const& index : table.indexes) {
             auto const columns = index_attributes(table, index);
@@ -251,8 +254,9 @@ void fill_constraint(system_rows& rows) {
         for (auto const& check : table.checks) {
             if (check.origin) continue;
             rows.add(derived_id(table.id, check.name), check.name, table.schema, "c", false, false, check.validated,
-                     table.id, 0, 0, 0, 0, " ", " ", " ", true, 0, false, key_of_check(table, check), nullptr,
-                     rule_text(rows.catalog, check.expression, rows.visibility()));
+                     table.id, 0, 0, 0, 0, " ", " ", " ", check.is_local,
+                     schema::parents_with_check(rows.catalog, table, check.name), check.no_inherit,
+                     key_of_check(table, check), nullptr, rule_text(rows.catalog, check.expression, rows.visibility()));
         }
         for (auto const& key : table.foreign_keys) {
             auto const target = rows.catalog.table(key.referenced_table);
@@ -272,6 +276,12 @@ void fill_constraint(system_rows& rows) {
                      rule_text(rows.catalog, check.expression, rows.visibility()));
         }
     }
+}
+
+void fill_inherits(system_rows& rows) {
+    rows.each_table([&](schema::table_descriptor const& table) {
+        for (std::size_t i = 0; i < table.parents.size(); ++i) rows.add(table.id, table.parents[i], i + 1, false);
+    });
 }
 
 void fill_attrdef(system_rows& rows) {

@@ -159,6 +159,7 @@ private:
     void add_table(schema::table_descriptor const& table) {
         add_row_type(table.id);
         add_columns(table.id, table.columns);
+        for (schema::object_id const parent : table.parents) add(relation_at(table.id), relation_at(parent), normal);
         if (auto const view = rows_.catalog.view(table.filled_by)) add_view(*view);
         for (auto const& index : table.indexes) {
             address const user = index.constraint ? constraint_at(table.id, index.name) : relation_at(index.id);

@@ -32,7 +32,7 @@ public:
         : context_(session.binding()), text_(text), row_(row), pretty_(pretty) {
         context_.names.role = 0;
         context_.names.warn = nullptr;
-        if (row.table) from_ = " FROM " + quote_name(row.table->schema_name) + "." + quote_name(row.table->name);
+        if (row.table) from_ = " FROM ONLY " + quote_name(row.table->schema_name) + "." + quote_name(row.table->name);
         if (row.domain) from_ = " FROM (SELECT NULL::" + type_name(row.domain->domain->value.type) + ") d (value)";
     }
 
