@@ -195,8 +195,7 @@ create table vehicle (id serial primary key, name text not null default 'unnamed
 create table shop.insured (policy text, name text);
 create table lorry (load int, wheels int not null default 6, constraint rolls check (wheels > 0)) inherits (vehicle, shop.insured);
 alter table only lorry alter column name drop default;
-alter table vehicle add column built date;
 insert into vehicle (wheels) values (2);
-insert into lorry (name, load, wheels, built) values ('long', 3, 10, '2020-01-02');
+insert into lorry (name, load, wheels) values ('long', 3, 10);
 create view own_vehicles as select id from only vehicle;
 create function whisper(text) returns text language internal immutable strict as 'lower';

@@ -84,7 +84,8 @@ select tableoid::regclass::text, * from top;
 alter table top drop constraint few;
 alter table only top drop constraint tiny;
 alter table top drop column w, drop column s;
-alter table only top drop column n;
+alter table top drop column n, add column kept int;
+alter table only top drop column kept;
 alter table top drop column twice;
 -- any message
 alter table top drop column z;

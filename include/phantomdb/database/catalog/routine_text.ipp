@@ -158,7 +158,7 @@ std::string routine_definition(name_space const& names, schema::routine_descript
     if (entry.strict) text += " STRICT";
     if (entry.security_definer) text += " SECURITY DEFINER";
     if (entry.leakproof) text += " LEAKPROOF";
-    if (entry.cost != "100") text += " COST " + entry.cost;
+    if (entry.cost != (entry.language == "internal" ? "1" : "100")) text += " COST " + entry.cost;
     if (entry.rows != "1000") text += " ROWS " + entry.rows;
     if (text.back() != '\n') text += '\n';
     for (std::string const& setting : entry.settings) text += routine_setting_clause(setting);

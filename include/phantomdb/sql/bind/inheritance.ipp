@@ -118,6 +118,10 @@ bound_rows binding::change_with_descendants(ast statement, shared_table const& t
         std::size_t const use = made_.uses.size();  // the changed table's comes first
         branches.push_back((this->*change_of)(statement, descendant));
         made_.uses[use].rights = 0;
+        node const last = branches.back().relation;
+        node const change = branches.back().source == none ? last : rel(last).left;
+        for (node const source : {rel(change).target, rel(change).source})  // for EXPLAIN
+            q_.sources[static_cast<std::size_t>(source)].name = q_.add_text(descendant->name);
     }
     made_.names.resize(noted_names);
     if (branches.front().source != none) return union_of(branches);

@@ -113,7 +113,8 @@ std::shared_ptr<schema::table_descriptor const> parent_named(session_core& sessi
     if (!found) throw error(errc::undefined_table, "relation \"" + name.text() + "\" does not exist");
     auto const parent = found->type == schema::relation_type::table ? now.table(found->id) : nullptr;
     if (!parent || parent->filled_by != 0)
-        throw error(errc::wrong_object_type, "inherited relation \"" + name.name + "\" is not a table or foreign table");
+        throw error(errc::wrong_object_type,
+                    "inherited relation \"" + name.name + "\" is not a table or foreign table");
     if (std::ranges::count(child.parents, parent->id) > 0)
         throw error(errc::duplicate_table, "relation \"" + parent->name + "\" would be inherited from more than once");
     refuse_system_objects(parent->schema, parent->name);
@@ -192,8 +193,9 @@ std::shared_ptr<schema::table_descriptor const> heir_of_others(schema::catalog c
     for (schema::object_id const id : descendants) {
         schema::table_descriptor outsiders;
         outsiders.parents = catalog.table(id)->parents;
-        std::erase_if(outsiders.parents,
-                      [&](schema::object_id parent) { return parent == table || std::ranges::count(descendants, parent) > 0; });
+        std::erase_if(outsiders.parents, [&](schema::object_id parent) {
+            return parent == table || std::ranges::count(descendants, parent) > 0;
+        });
         if ((is_check ? schema::parents_with_check : schema::parents_with_column)(catalog, outsiders, name) > 0)
             return catalog.table(id);
     }
@@ -234,7 +236,8 @@ void refuse_breaking_inheritance(session_core& session, schema::object_id id, as
             refuse_if(true, "cannot alter inherited column " + quoted + " of relation \"" + heir->name + "\"");
     } else if (what == "AT_DropExpression") {
         if (skips_children)
-            throw error(errc::feature_not_supported, "ALTER TABLE / DROP EXPRESSION must be applied to child tables too");
+            throw error(errc::feature_not_supported,
+                        "ALTER TABLE / DROP EXPRESSION must be applied to child tables too");
         refuse_if(is_inherited, "cannot drop generation expression from inherited column");
     } else if (what == "AT_AddConstraint") {
         refuse_if(skips_children && definition.text("contype") == "CONSTR_CHECK" && !definition.flag("is_no_inherit"),

@@ -114,7 +114,8 @@ std::size_t table_builder::place_of_column(std::string const& name) const {
     int const found = table.find_column(name);
     if (found < 0) return table.columns.size();
     if (!is_new_)
-        throw error(errc::duplicate_column, "column \"" + name + "\" of relation \"" + table.name + "\" already exists");
+        throw error(errc::duplicate_column,
+                    "column \"" + name + "\" of relation \"" + table.name + "\" already exists");
     if (table.columns[static_cast<std::size_t>(found)].is_local)
         throw error(errc::duplicate_column, "column \"" + name + "\" specified more than once");
     return static_cast<std::size_t>(found);
@@ -129,9 +130,10 @@ void table_builder::merge_column(std::size_t ordinal, schema::column_descriptor 
     if (is_stored_column(inherited) && says_default) {
         std::string const what = "column \"" + column.name + "\" ";
         throw error(errc::invalid_column_definition,
-                    is_stored_column(column) ? "child " + what + "specifies generation expression"
-                                             : what + "inherits from generated column but specifies " +
-                                                   (column.generated == schema::generation::none ? "default" : "identity"));
+                    is_stored_column(column)
+                        ? "child " + what + "specifies generation expression"
+                        : what + "inherits from generated column but specifies " +
+                              (column.generated == schema::generation::none ? "default" : "identity"));
     }
     if (says_default) std::erase(disputed_defaults_, column.name);
     else if (says_own_default(inherited)) take_default_of(column, inherited);
@@ -151,9 +153,11 @@ void table_builder::require_agreeing_definitions() const {
         if (!is_same_expression(session_, &table, own.expression, inherited.expression))
             throw error(errc::duplicate_object, constraint + "for " + relation + " already exists");
         if (own.no_inherit)
-            throw error(errc::invalid_object_definition, constraint + "conflicts with inherited constraint on " + relation);
+            throw error(errc::invalid_object_definition,
+                        constraint + "conflicts with inherited constraint on " + relation);
         if (own.validated && !inherited.validated)
-            throw error(errc::invalid_object_definition, constraint + "conflicts with NOT VALID constraint on " + relation);
+            throw error(errc::invalid_object_definition,
+                        constraint + "conflicts with NOT VALID constraint on " + relation);
         session_.note(severity::notice, sqlstate{"00000"}, "merging " + constraint + "with inherited definition");
     }
 }

@@ -301,6 +301,7 @@ void apply_routine_options(session_core& session, schema::routine_descriptor& en
     }
     if (said.contains("as") && !body_has_standard_strings(session, entry))
         entry.body = with_escaped_strings(entry.body);
+    if (said.contains("language") && entry.language == "internal" && !said.contains("cost")) entry.cost = "1";
     if (said.contains("rows") && !entry.returns_set)
         throw error(errc::invalid_parameter_value, "ROWS is not applicable when function does not return a set");
     if (said.contains("leakproof") && entry.leakproof && !session.is_superuser())
