@@ -146,10 +146,24 @@ struct produced_rows {
     std::vector<sql_type> types;
     std::vector<sql_type> all_types;
 
+    /// Tables that grow with the schema, and that drivers read many times in one query, are made once for a statement.
+    std::shared_ptr<tuple_store> rows_for(dynamic_context& context) const {
+        constexpr schema::object_id pg_attribute_id = 1249;
+        schema::object_id const id = table->layout->table->id;
+        bool const is_kept = id == schema::pg_class_id || id == schema::pg_type_id || id == pg_attribute_id;
+        auto const key = -static_cast<query::node>(id);  // the keys of CTEs are not negative
+        if (auto const known = context.shared.common.find(key); known != context.shared.common.end())
+            return known->second;
+        auto rows = std::make_shared<tuple_store>(all_types);
+        table->produce(context, *rows);
+        if (is_kept) context.shared.common[key] = rows;
+        return rows;
+    }
+
     template <class Sink>
     flow_signal run(dynamic_context& context, Sink&& sink) {
-        tuple_store rows(all_types);
-        table->produce(context, rows);
+        auto const held = rows_for(context);
+        tuple_store const& rows = *held;
         chunk_builder out(types);
         for (std::size_t r = 0; r < rows.size(); ++r) {
             for (std::size_t i = 0; i < columns.size(); ++i) {
