@@ -72,3 +72,20 @@ TEST_CASE("what a clause asks for is not silently left out") {
     s.run("create table alone(a int)");
     CHECK(said("alter table alone disable trigger all").empty());
 }
+
+TEST_CASE("what would miss the rows of children is refused, and works with ONLY") {
+    stage s;
+    REQUIRE(s.run("create table parent (a int primary key); create table child () inherits (parent);"
+                  "create function f() returns trigger language plpgsql as 'begin return null; end';"
+                  "create trigger t after delete on parent referencing old table gone execute function f()")
+                .ok());
+    for (std::string const statement :
+         {"merge into %parent using (select) s on true when matched then update set a = 1", "select ctid from %parent",
+          "delete from %parent"}) {
+        INFO(statement);
+        CHECK(s.run(std::string(statement).replace(statement.find('%'), 1, "")).sqlstate == "0A000");
+        CHECK(s.run(std::string(statement).replace(statement.find('%'), 1, "only ")).ok());
+    }
+    CHECK(s.run("update parent set a = 1 where current of c").sqlstate == "0A000");
+    CHECK(s.run("create temporary table brief () inherits (parent)").sqlstate == "0A000");
+}

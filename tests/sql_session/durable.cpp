@@ -21,6 +21,8 @@ TEST_CASE("what was committed is there after opening again") {
         REQUIRE(run("create index on t (c)").ok());
         REQUIRE(run("create role reader login password 'secret'").ok());
         REQUIRE(run("alter table t add column d int default 42").ok());
+        REQUIRE(run("create table parent (a int, check (a > 0) no inherit)").ok());
+        REQUIRE(run("create table child () inherits (parent); insert into child values (0)").ok());
         REQUIRE(run("begin").ok());
         REQUIRE(run("create table never (a int)").ok());
         REQUIRE(run("insert into t (c) values (3)").ok());
@@ -36,6 +38,10 @@ TEST_CASE("what was committed is there after opening again") {
     CHECK(rows("select count(*) from heap") == "4");
     CHECK(stage::run(session, "insert into t (c) values (0)").sqlstate == "23514");
     CHECK(stage::run(session, "select * from never").sqlstate == "42P01");
+    CHECK(rows("select a from parent") == "0");
+    CHECK(rows("select attislocal::text, attinhcount from pg_attribute where attrelid = 'child'::regclass") ==
+          "false,1");
+    CHECK(rows("select connoinherit::text from pg_constraint where conname = 'parent_a_check'") == "true");
     // A restart may skip numbers but must not give one again.
     CHECK(std::stoi(rows("insert into t (c) values (9) returning id")) > 2);
     CHECK(rows("select count(*) from pg_indexes where tablename = 't'") == "2");

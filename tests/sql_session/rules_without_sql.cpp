@@ -323,11 +323,11 @@ TEST_CASE("typed queries take a child table, and refuse a parent, whose children
     CHECK_THROWS_AS(typed.insert(odd{2}), pdb::error);
 
     REQUIRE(stage::run(session, "create table primes () inherits (odds)").ok());
-    CHECK_THROWS_WITH(typed.find<odd>(1), "table \"odds\" has children, which typed queries do not read");
+    CHECK_THROWS_WITH(typed.find<odds>(1), "table \"odds\" has children, which typed queries do not read");
     CHECK_THROWS_AS(typed.insert(odd{3}), pdb::error);
-    CHECK_THROWS_AS(pdb::database<odd_club>(directory), pdb::error);
+    CHECK_THROWS_AS(pdb::database<odd_club>(directory, {.synchronous_commit = false}), pdb::error);
     REQUIRE(stage::run(session, "alter table primes no inherit odds").ok());
-    CHECK(typed.find<odd>(1).has_value());
+    CHECK(typed.find<odds>(1).has_value());
 }
 
 TEST_CASE("every function about the system answers a rule as it does in a session") {

@@ -45,8 +45,8 @@ void require_matching_column(schema::table_descriptor const& child, schema::colu
                              schema::column_descriptor const& of_parent);
 bool has_same_type(schema::column_descriptor const& a, schema::column_descriptor const& b);
 /// Whether two stored expressions are the same but for their spelling. `table`, in the catalog, has their columns; it may be null.
-bool is_same_expression(session_core const& session, schema::table_descriptor const* table, std::string const& a,
-                        std::string const& b);
+bool is_same_stored_text(session_core const& session, schema::table_descriptor const* table, std::string const& a,
+                         std::string const& b);
 /// A parent's check as a child gets it.
 schema::check_descriptor inherited_check(schema::check_descriptor check);
 /// Gives all descendants a check that their ancestor has got, and verifies their rows if it is validated.

@@ -40,7 +40,7 @@ void require_columns_of_parent(session_core const& session, schema::table_descri
         if (wanted.generated != schema::generation::always_stored) continue;
         if (own.generated != schema::generation::always_stored)
             throw error(errc::datatype_mismatch, column + " in child table must be a generated column");
-        if (!is_same_expression(session, &child, own.default_expression, wanted.default_expression))
+        if (!is_same_stored_text(session, &child, own.default_expression, wanted.default_expression))
             throw error(errc::datatype_mismatch, column + " in child table has a conflicting generation expression");
     }
 }
@@ -61,7 +61,7 @@ void require_checks_of_parent(session_core const& session, schema::table_descrip
         auto const* const own = schema::find_check(child, wanted.name);
         if (own == nullptr)
             throw error(errc::datatype_mismatch, "child table is missing constraint \"" + wanted.name + "\"");
-        if (!is_same_expression(session, &child, own->expression, wanted.expression)) {
+        if (!is_same_stored_text(session, &child, own->expression, wanted.expression)) {
             throw error(errc::datatype_mismatch, "child table \"" + child.name +
                                                      "\" has different definition for check constraint \"" +
                                                      wanted.name + "\"");
@@ -84,7 +84,7 @@ bool give_check(session_core& session, schema::object_id id, schema::check_descr
     schema::table_descriptor child = *session.edit().now().table(id);
     std::string const& name = of_parent.name;
     auto const* const own = schema::find_check(child, name);
-    if (own != nullptr && is_same_expression(session, &child, own->expression, of_parent.expression)) {
+    if (own != nullptr && is_same_stored_text(session, &child, own->expression, of_parent.expression)) {
         require_as_strict(child, *own, of_parent, "relation");
         session.note(severity::notice, sqlstate{"00000"},
                      "merging constraint \"" + name + "\" with inherited definition");
@@ -275,8 +275,8 @@ void require_matching_column(schema::table_descriptor const& child, schema::colu
                     " for column \"" + own.name + "\"");
 }
 
-bool is_same_expression(session_core const& session, schema::table_descriptor const* table, std::string const& a,
-                        std::string const& b) {
+bool is_same_stored_text(session_core const& session, schema::table_descriptor const* table, std::string const& a,
+                         std::string const& b) {
     if (a == b) return true;
     auto const spelled = spelled_expressions(session, a, {table, nullptr}, false);
     return spelled && spelled == spelled_expressions(session, b, {table, nullptr}, false);

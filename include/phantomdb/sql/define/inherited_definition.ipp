@@ -92,7 +92,7 @@ void table_builder::inherit_columns(schema::table_descriptor const& parent) {
         column.not_null |= other.not_null;
         if (!says_own_default(other)) continue;
         if (!says_own_default(column)) take_default_of(column, other);
-        else if (!is_same_expression(session_, &parent, column.default_expression, other.default_expression))
+        else if (!is_same_stored_text(session_, &parent, column.default_expression, other.default_expression))
             disputed_defaults_.push_back(column.name);
     }
 }
@@ -101,7 +101,7 @@ void table_builder::inherit_checks(schema::table_descriptor const& parent) {
     for (schema::check_descriptor const& check : parent.checks) {
         if (!schema::is_inheritable(check)) continue;
         if (auto const* const earlier = schema::find_check(table, check.name)) {
-            if (is_same_expression(session_, &parent, earlier->expression, check.expression)) continue;
+            if (is_same_stored_text(session_, &parent, earlier->expression, check.expression)) continue;
             throw error(errc::duplicate_object, "check constraint name \"" + check.name +
                                                     "\" appears multiple times but with different expressions");
         }
@@ -150,7 +150,7 @@ void table_builder::require_agreeing_definitions() const {
     for (schema::check_descriptor const& inherited : merged_checks_) {
         schema::check_descriptor const& own = *schema::find_check(table, inherited.name);
         std::string const constraint = "constraint \"" + own.name + "\" ", relation = "relation \"" + table.name + "\"";
-        if (!is_same_expression(session_, &table, own.expression, inherited.expression))
+        if (!is_same_stored_text(session_, &table, own.expression, inherited.expression))
             throw error(errc::duplicate_object, constraint + "for " + relation + " already exists");
         if (own.no_inherit)
             throw error(errc::invalid_object_definition,
