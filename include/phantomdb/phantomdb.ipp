@@ -31,6 +31,13 @@
 #include <phantomdb/database/prepared_transactions.ipp>
 #include <phantomdb/database/rule_services.ipp>
 #include <phantomdb/database/rule_surroundings.ipp>
+#include <phantomdb/database/sagas/attempt.ipp>
+#include <phantomdb/database/sagas/board.ipp>
+#include <phantomdb/database/sagas/control.ipp>
+#include <phantomdb/database/sagas/progress.ipp>
+#include <phantomdb/database/sagas/records.ipp>
+#include <phantomdb/database/sagas/untyped_saga.ipp>
+#include <phantomdb/database/sagas/worker_pool.ipp>
 #include <phantomdb/database/settings.ipp>
 #include <phantomdb/database/system/call.ipp>
 #include <phantomdb/database/system/outcome_records.ipp>

@@ -319,6 +319,7 @@ TEST_CASE("every function about the system answers a rule as it does in a sessio
     for (pdb::function_id const id : functions) {
         if (pdb::calls_routine(id)) continue;  // only the binder writes those
         std::string_view const name = pdb::signature_of(id).name;
+        if (name.find("saga") != name.npos || name == "phantom.skip_undo") continue;  // refused without SQL
         if (name != "crypt" && name != "gen_salt") calls.push_back(sample_call(id));  // their library comes with SQL
     }
     CHECK(refused_alike(calls) ==

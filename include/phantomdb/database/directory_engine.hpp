@@ -35,6 +35,11 @@
 #include <thread>
 #include <utility>
 
+namespace phantomdb::sagas {
+class board;  // database/sagas/board.hpp
+std::shared_ptr<board> make_board();
+}  // namespace phantomdb::sagas
+
 namespace phantomdb {
 
 struct data_directory::engine {
@@ -117,6 +122,8 @@ struct data_directory::engine {
         std::function<void()> await_reads;    ///< returns once a snapshot shows all that the group has committed; 57P03
         std::function<void()> refuse_writes;  ///< 25006 where another node leads
     } group;
+
+    std::shared_ptr<sagas::board> const saga_board = sagas::make_board();
 
     std::mutex joining;              ///< held by who makes `sql_part`
     std::shared_ptr<void> sql_part;  ///< sql::instance::shared_state

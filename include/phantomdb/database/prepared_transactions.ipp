@@ -3,6 +3,7 @@
 
 #include <phantomdb/database/directory_engine.hpp>
 #include <phantomdb/database/prepared_transactions.hpp>
+#include <phantomdb/database/sagas/board.hpp>
 
 #include <algorithm>
 #include <set>
@@ -78,6 +79,7 @@ void finish_prepared_transaction(data_directory::engine& parts, std::string_view
     };
     if (effects.defines) parts.catalog->commit_records(outcome, [&] { return parts.begin({}); }, commit);
     else commit();
+    parts.saga_board->wake();
     if (effects.rewrites) parts.numbers.catch_up(parts.begin({.read_only = true}), *parts.catalog->current());
 }
 

@@ -60,6 +60,10 @@ public:
             case function_id::password_salt:
             case function_id::password_salt_rounds:
                 throw error(errc::feature_not_supported, "crypt and gen_salt need a SQL session to run in");
+#define X(enumerator, ...) case function_id::enumerator:
+                PHANTOMDB_SAGA_FUNCTIONS(X)
+#undef X
+                throw error(errc::feature_not_supported, "functions about sagas need a SQL session to run in");
             case function_id::remove_node:
             case function_id::transfer_leadership:
                 throw error(errc::object_not_in_prerequisite_state, "this program is no node of a cluster");

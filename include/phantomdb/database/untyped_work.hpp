@@ -93,6 +93,9 @@ public:
     /// Who runs its SQL and has to end it; null as long as there was none.
     std::shared_ptr<transaction_companion>& companion();
 
+    /// For sagas, which keep their records in the same transaction (database/sagas/).
+    engine& parts() { return *engine_; }
+
 private:
     std::unique_ptr<engine> engine_;
 };

@@ -6,6 +6,7 @@
 #include <phantomdb/database/bound_schema.hpp>
 #include <phantomdb/database/directory_engine.hpp>
 #include <phantomdb/database/rule_services.hpp>
+#include <phantomdb/database/sagas/board.hpp>
 #include <phantomdb/database/schema_binding.hpp>
 #include <phantomdb/database/transaction_companion.hpp>
 #include <phantomdb/database/untyped_work.hpp>
@@ -302,10 +303,21 @@ struct untyped_work::engine {
         });
     }
 
+    /// The transaction, to write records of sagas in.
+    exec::sql_transaction& for_sagas() {
+        require_open();
+        changed_sagas = true;
+        return transaction;
+    }
+    /// 2D000 for a step of a saga that wants to end its transaction.
+    void refuse_step() const {
+        if (!is_step) return;
+        throw error(sqlstate{"2D000"}, "a step of a saga cannot end its transaction")
+            .with_hint("Return to commit it, throw to roll it back.");
+    }
+
     void lend(exec::lent_transaction& to) {
-        require_own();
-        if (!transaction.is_active())
-            throw error(errc::no_active_sql_transaction, "the transaction has ended").with_hint("Begin another one.");
+        require_open();
         if (writes_unlocked) lock_written();
         is_lent = true;
         to.transaction = std::make_unique<exec::sql_transaction>(std::move(transaction));
@@ -350,6 +362,8 @@ struct untyped_work::engine {
     schema::object_id first_written = 0;
     bool writes_unlocked = false;  // definitions could not change when it began to write: the tables are not locked yet
     bool is_lent = false;
+    bool changed_sagas = false;  // their workers are woken after the commit
+    bool is_step = false;        // of a saga, which commits it together with its record
 
 private:
     template <class End>
@@ -367,6 +381,12 @@ private:
         if (!is_lent) return;
         throw error(errc::object_not_in_prerequisite_state, "the transaction is running a statement in SQL")
             .with_hint("Keep the rows, and go on once the statement has ended.");
+    }
+
+    void require_open() const {
+        require_own();
+        if (!transaction.is_active())
+            throw error(errc::no_active_sql_transaction, "the transaction has ended").with_hint("Begin another one.");
     }
 
     /// Definitions can change now, and may have changed meanwhile: 40001 for a table that was written.
@@ -650,8 +670,15 @@ void untyped_work::read(array_view<table_shape const*> tables, std::span<schema:
     detail::use_statement(view, engine_->from->parts(), *engine_->random, engine_->began, use);
 }
 
-void untyped_work::commit() { engine_->commit(); }
-void untyped_work::rollback() { engine_->roll_back(); }
+void untyped_work::commit() {
+    engine_->refuse_step();
+    engine_->commit();
+    if (engine_->changed_sagas) engine_->from->parts().saga_board->wake();
+}
+void untyped_work::rollback() {
+    engine_->refuse_step();
+    engine_->roll_back();
+}
 bool untyped_work::is_active() const { return engine_->transaction.is_active(); }
 
 std::shared_ptr<data_directory> const& untyped_work::directory() const { return engine_->from; }

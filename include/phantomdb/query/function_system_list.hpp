@@ -3,6 +3,8 @@
 /// A row is `X(enumerator, "SQL name", (argument types), result type, flags)`; `query/function.hpp` says what the flags mean.
 #pragma once
 
+#include <phantomdb/query/function_saga_list.hpp>
+
 // clang-format off
 
 #define PHANTOMDB_SYSTEM_FUNCTIONS(X)                                                          \
@@ -111,6 +113,7 @@
     X(has_any_column_privilege, "has_any_column_privilege", (oid, text), boolean, stable)      \
     X(transaction_id, "phantom.transaction_id", (), text, volatile_)                           \
     X(transaction_status, "phantom.transaction_status", (text), text, volatile_)               \
+    PHANTOMDB_SAGA_FUNCTIONS(X)                                                                \
     X(remove_node, "phantom.remove_node", (int8), void_, volatile_)                            \
     X(transfer_leadership, "phantom.transfer_leadership", (int8), void_, volatile_)            \
     X(phantomdb_backup, "phantomdb_backup", (text), int8, volatile_)                           \

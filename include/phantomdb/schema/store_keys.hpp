@@ -19,6 +19,8 @@ inline constexpr object_id transaction_outcomes_id = 5;
 /// Indexes whose entries are being written before they are in the catalog (sql/define/index_build.hpp).
 inline constexpr object_id unfinished_indexes_id = 6;
 // 8: mvcc/held_records.hpp
+/// Sagas, their definitions and their queue (database/sagas/records.hpp).
+inline constexpr object_id sagas_id = 10;
 
 /// Appends an id as it begins a key.
 inline void append_id(std::string& key, object_id id) {

@@ -9,6 +9,7 @@
 #include <phantomdb/sql/instance_state.hpp>
 #include <phantomdb/sql/monitor/records.hpp>
 #include <phantomdb/sql/replicated_instance.hpp>
+#include <phantomdb/sql/sagas/service.hpp>
 #include <phantomdb/sql/session/core.hpp>
 #include <phantomdb/sql/system/tables.hpp>
 
@@ -102,12 +103,13 @@ instance::shared_state::shared_state(data_directory::engine& opened, std::string
     if (replicated) {
         replicated->keep(engine);
         tell_group_rules();
-        return;
+    } else {
+        try {
+            erase_unfinished(*this);
+        } catch (error const&) {  // on a full disk, say: later, then
+        }
     }
-    try {
-        erase_unfinished(*this);
-    } catch (error const&) {  // on a full disk, say: later, then
-    }
+    sagas = std::make_shared<saga_service>(*this);  // last: steps may run at once
 }
 
 /// What typed databases have to heed on a node.
@@ -207,6 +209,7 @@ void instance::shared_state::join_group(instance_options const& options) {
 }
 
 instance::shared_state::~shared_state() {
+    sagas.reset();
     idle_sessions.clear();
     if (replica) replica->stop();
     engine.close();
@@ -216,6 +219,7 @@ bool instance::shared_state::reload() {
     if (!configuration.reload()) return false;
     mvcc::try_tune(*shard, tuning_of(configuration));
     limit_memory(configuration);
+    if (sagas) sagas->configure();
     return true;
 }
 

@@ -26,6 +26,7 @@
 namespace phantomdb::sql {
 
 class replicated_instance;
+class saga_service;
 class session;
 class session_core;
 
@@ -39,6 +40,7 @@ struct session_activity {
     schema::object_id role = 0;
     std::string database, user, application_name, client_address;
     std::int64_t started = 0;
+    bool is_worker = false;  ///< as in `session_options`
 };
 
 /// What a session does to the storage of a table, as pg_stat_progress_cluster, …_vacuum and …_create_index show it.
@@ -81,6 +83,7 @@ struct instance::shared_state {
     usage_statistics usage;
     table_statistics statistics;
     notification_hub notifications;
+    std::shared_ptr<saga_service> sagas;  ///< ends first: its workers have sessions
     std::atomic<std::uint64_t> advisory_owner{1};
 
     std::mutex sessions_mutex;

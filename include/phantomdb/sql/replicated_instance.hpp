@@ -6,6 +6,7 @@
 
 #include <phantomdb/cluster/replica.hpp>
 #include <phantomdb/database/directory_engine.hpp>
+#include <phantomdb/database/sagas/board.hpp>
 
 #include <atomic>
 #include <functional>
@@ -42,6 +43,7 @@ public:
         kept_->numbers.catch_up(shard_.begin(), *kept_->catalog->current());
         kept_->sequences->forget_all();
         heed_prepared_transactions(*kept_);
+        kept_->saga_board->wake();
     }
     void install(std::string const& file, storage::lsn_type lsn) override {
         shard_.install_image(file, lsn);

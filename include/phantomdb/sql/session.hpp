@@ -129,6 +129,8 @@ struct session_options {
     std::string application_name;
     std::string client_address;
     std::vector<std::pair<std::string, std::string>> settings;  ///< from the start-up packet
+    /// Runs steps of sagas: limits on connections neither hold for it nor count it.
+    bool is_worker = false;
     /// Called by whichever thread terminates the session, to wake the one that waits for the client. Any number of times.
     std::function<void()> on_terminate;
     /// Told of a statement that log_statement wants logged, before it runs: all that the client sent with it. May be empty.

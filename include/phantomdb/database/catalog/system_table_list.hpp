@@ -98,5 +98,9 @@
     X(13115, "column_privileges", "grantor name, grantee name, table_catalog name, table_schema name, table_name name, column_name name, privilege_type varchar, is_grantable varchar", fill_column_privileges) \
     X(13116, "enabled_roles", "role_name name", fill_enabled_roles)
 
+#define PHANTOMDB_SAGA_TABLES(X) \
+    X(14070, "sagas", "saga text, key text, status text, step text, steps_done int4, waits_for text, attempts int4, next_try timestamptz, sqlstate text, error text, reason text, state jsonb, started timestamptz, changed timestamptz, deadline timestamptz, started_by name, pid int4", fill_sagas) \
+    X(14071, "saga_definitions", "saga text, language text, owner name, starters jsonb, steps jsonb, options jsonb, workers int4", fill_saga_definitions)
+
 #define PHANTOMDB_CLUSTER_TABLES(X) \
     X(14001, "cluster", "node int8, role text, address text, clients text, self bool, reachable bool, term int8, position int8, lag int8", fill_cluster)

@@ -8,6 +8,7 @@
 #include <phantomdb/sql/define/ddl.hpp>
 #include <phantomdb/sql/define/drop.hpp>
 #include <phantomdb/sql/parse/statement_option.hpp>
+#include <phantomdb/sql/sagas/service.hpp>
 
 #include <algorithm>
 #include <chrono>
@@ -39,7 +40,7 @@ void await_sessions_of(session_core& session, std::string const& database, bool 
             bool any = false;
             for (auto const& [number, activity] : session.shared.sessions) {
                 if (activity.database != database) continue;
-                any = true;
+                any |= !activity.is_worker;
                 if (force && i == 0) activity.core->interrupt(mvcc::interrupt_reason::shutdown);
             }
             if (!any) return;
@@ -221,11 +222,13 @@ std::string drop_database(session_core& session, ast node) {
                              : "There are " + std::to_string(held) + " prepared transactions using the database.");
     }
     auto const is_force = [](ast option) { return option.text("defname") == "force"; };
-    await_sessions_of(session, name, std::ranges::any_of(node.list("options"), is_force));
+    bool const force = std::ranges::any_of(node.list("options"), is_force);
+    await_sessions_of(session, name, force);
     {
         std::lock_guard hold(session.shared.sessions_mutex);
         std::size_t others = 0;
-        for (auto const& [number, activity] : session.shared.sessions) others += activity.database == name;
+        for (auto const& [number, activity] : session.shared.sessions)
+            others += activity.database == name && !activity.is_worker;
         if (others > 0) {
             throw error(errc::object_in_use, "database \"" + name + "\" is being accessed by other users")
                 .with_detail(others == 1
@@ -233,6 +236,7 @@ std::string drop_database(session_core& session, ast node) {
                                  : "There are " + std::to_string(others) + " other sessions using the database.");
         }
     }
+    drop_sagas_of_database(session, id, force);
     dropping plan(session);
     plan.be_quiet();
     for (auto const& [schema_id, one] : edit.now().schemas()) {

@@ -3,6 +3,7 @@
 #include <phantomdb/database/catalog/role_rights.hpp>
 #include <phantomdb/sql/define/ddl.hpp>
 #include <phantomdb/sql/define/drop.hpp>
+#include <phantomdb/sql/sagas/service.hpp>
 
 #include <algorithm>
 #include <map>
@@ -29,6 +30,8 @@ public:
     role_dependents(session_core& session, schema::object_id role) : session_(session), role_(role) {
         schema::catalog const& now = session.edit().now();
         for (guarded_object const& object : guarded_objects(now, std::nullopt)) look_at(now, object);
+        for (auto const& [database, name] : sagas_owned_by(session, role))
+            add(database, schema::object_id{UINT32_MAX}, "owner of saga " + name);
         for (auto const& [id, other] : now.roles()) {
             for (schema::default_privileges const& one : other->defaults) {
                 bool const owned = id == role;
@@ -178,6 +181,7 @@ std::string reassign_owned(session_core& session, ast node) {
     for (guarded_object const& object : objects) {
         if (std::ranges::find(owners, object.owner) != owners.end()) give_to(session, object, next);
     }
+    for (schema::object_id const owner : owners) disown_sagas(session, owner, next);
     return "REASSIGN OWNED";
 }
 
@@ -186,6 +190,7 @@ std::string drop_owned(session_core& session, ast node) {
     auto const owners = owners_of(session, node.list("roles"), "drop");
     dropping plan(session);
     for (schema::object_id owner : owners) {
+        disown_sagas(session, owner, std::nullopt);
         for (guarded_object const& object : guarded_objects(session.edit().now(), std::nullopt)) {
             schema::catalog const& now = session.edit().now();
             schema::object_id const home = object.kind == guarded_kind::schema ? object.id : object.schema;

@@ -146,7 +146,8 @@ struct savepoint {
 /// All of a session but its public face. Used by the session's thread; `interrupt` from any.
 class session_core : public exec::system_services {
 public:
-    session_core(instance& where, session_options options);
+    session_core(instance& where, session_options wanted) : session_core(where.shared(), std::move(wanted)) {}
+    session_core(instance::shared_state& where, session_options options);
     ~session_core() override;
 
     instance::shared_state& shared;
@@ -182,6 +183,7 @@ public:
     std::set<schema::object_id> exclusive, written;  ///< tables locked for definitions, for writing
     std::vector<schema::object_id> new_sequences;    ///< their states become durable with the transaction
     std::vector<schema::object_id> unfinished;  ///< indexes with entries that were committed ahead (index_build.hpp)
+    bool changed_sagas = false;                 ///< their workers are woken after the commit
     std::int64_t transaction_time = 0, statement_time = 0;
 
     /// The transaction belongs to a program, which lends it for the length of a call (session::take_over).

@@ -29,8 +29,8 @@ std::uint64_t random_seed() {
 
 }  // namespace
 
-session_core::session_core(instance& where, session_options wanted)
-    : shared(where.shared()),
+session_core::session_core(instance::shared_state& where, session_options wanted)
+    : shared(where),
       options(std::move(wanted)),
       random(random_seed(), random_seed(), random_seed(), random_seed()),
       clock(wall_clock) {
@@ -75,14 +75,18 @@ session_core::session_core(instance& where, session_options wanted)
         }
     };
     std::lock_guard hold(shared.sessions_mutex);
-    if (described->connection_limit >= 0 && !described->superuser) {
-        auto const there =
-            std::ranges::count_if(shared.sessions, [&](auto const& one) { return one.second.role == described->id; });
+    bool const has_limits = !described->superuser && !options.is_worker;
+    if (described->connection_limit >= 0 && has_limits) {
+        auto const there = std::ranges::count_if(shared.sessions, [&](auto const& one) {
+            return one.second.role == described->id && !one.second.is_worker;
+        });
         if (there >= described->connection_limit)
             throw error(errc::too_many_connections, "too many connections for role \"" + described->name + "\"");
     }
-    auto const is_here = [&](auto const& one) { return one.second.database == options.database; };
-    if (found->connection_limit >= 0 && !described->superuser &&
+    auto const is_here = [&](auto const& one) {
+        return one.second.database == options.database && !one.second.is_worker;
+    };
+    if (found->connection_limit >= 0 && has_limits &&
         std::ranges::count_if(shared.sessions, is_here) >= found->connection_limit)
         throw error(errc::too_many_connections, "too many connections for database \"" + options.database + "\"");
     shared.usage.session_began(database);
@@ -97,6 +101,7 @@ session_core::session_core(instance& where, session_options wanted)
     activity.application_name = settings.show("application_name");
     activity.client_address = options.client_address;
     activity.started = clock();
+    activity.is_worker = options.is_worker;
 }
 
 session_core::~session_core() {

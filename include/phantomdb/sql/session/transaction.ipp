@@ -1,4 +1,5 @@
 #include <phantomdb/cluster/replica.hpp>
+#include <phantomdb/database/sagas/board.hpp>
 #include <phantomdb/sql/define/index_build.hpp>
 #include <phantomdb/sql/routine/triggers.hpp>
 #include <phantomdb/sql/session/core.hpp>
@@ -240,6 +241,7 @@ void session_core::end_transaction() {
     watch.show_transaction(0, 0);
     if (checks && !checks->are_new()) checks.reset();
     transaction_mark.clear();
+    if (std::exchange(changed_sagas, false)) shared.engine.saga_board->wake();
     routines.end_transaction();
     took_number = false;
     changed.clear();

@@ -5,6 +5,7 @@
 #include <phantomdb/sql/maintenance.hpp>
 #include <phantomdb/sql/monitor/activity.hpp>
 #include <phantomdb/sql/routine/invoke.hpp>
+#include <phantomdb/sql/sagas/service.hpp>
 #include <phantomdb/sql/session/core.hpp>
 #include <phantomdb/sql/session/transaction_outcome.hpp>
 #include <phantomdb/sql/system/definition_text.hpp>
@@ -113,6 +114,10 @@ public:
             case function_id::pg_reload_conf:
                 require_right_to_call(which);
                 return (session_.shared.reload(), boolean(true));  // as a signal: said is said
+#define X(enumerator, ...) case function_id::enumerator:
+                PHANTOMDB_SAGA_FUNCTIONS(X)
+#undef X
+                return call_saga_function(session_, which, context_, arguments_);
             case function_id::transaction_id: return made(transaction_id_of(session_));
             case function_id::transaction_status: {
                 auto const known = transaction_status_of(session_, text(0));

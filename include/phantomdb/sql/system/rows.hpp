@@ -128,7 +128,8 @@ std::vector<system_table> const& pg_catalog_tables();
 std::vector<system_table> const& statistics_tables();
 std::vector<system_table> const& built_in_tables();
 std::vector<system_table> const& information_schema_tables();
-/// phantom (cluster_tables.ipp).
+/// phantom (cluster_tables.ipp, sql/sagas/views.ipp).
+std::vector<system_table> const& saga_tables();
 std::vector<system_table> const& cluster_tables();
 
 /// Roles have one owner here.

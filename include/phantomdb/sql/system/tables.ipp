@@ -12,6 +12,7 @@ void each_system_table(Visit const& visit) {
     for (auto const& table : statistics_tables()) visit(table);
     for (auto const& table : built_in_tables()) visit(table);
     for (auto const& table : information_schema_tables()) visit(table);
+    for (auto const& table : saga_tables()) visit(table);
     for (auto const& table : cluster_tables()) visit(table);
     for (auto const& table : monitor::views()) visit(table);
 }

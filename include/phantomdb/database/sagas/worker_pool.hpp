@@ -1,0 +1,84 @@
+/// @file Defines `worker_pool`: the threads that work through one queue. Private to the library.
+///
+/// 1. The queue is in the store. A worker claims its earliest entry that is due and that no other has, and advances that saga until it
+///    rests. Claims only save wasted work: locks decide who runs a step (attempt.hpp).
+/// 2. Threads are started by `wake`, and by a worker that leaves an entry behind which nobody would look at in time.
+/// 3. A thread without work ends after a second. The last one stays while entries are not due yet, asleep until the earliest.
+#pragma once
+
+#include <phantomdb/database/data_directory.hpp>
+#include <phantomdb/database/sagas/attempt.hpp>
+
+#include <atomic>
+#include <condition_variable>
+#include <cstddef>
+#include <cstdint>
+#include <functional>
+#include <list>
+#include <map>
+#include <memory>
+#include <mutex>
+#include <set>
+#include <string>
+#include <thread>
+
+namespace phantomdb::sagas {
+
+/// Thread-safe. Must not outlive the shard of `parts`, nor be destroyed by a step.
+class worker_pool {
+public:
+    using host_factory = std::function<std::unique_ptr<step_host>()>;
+
+    /// Begins with what is due.
+    worker_pool(data_directory::engine& parts, std::string queue, std::size_t limit, host_factory make_host);
+    worker_pool(worker_pool const&) = delete;
+    worker_pool& operator=(worker_pool const&) = delete;
+    /// Interrupts the steps that run, and waits for them.
+    ~worker_pool();
+
+    void wake() noexcept;
+    /// The most threads; 0 has the sagas wait after their current step.
+    void set_limit(std::size_t limit);
+    std::size_t limit() const { return limit_; }
+    std::string const& queue() const { return queue_; }
+    /// As `board::running`.
+    std::map<std::string, std::int32_t> running() const;
+
+private:
+    struct worker {
+        std::unique_ptr<step_host> host;
+        std::thread thread;
+        bool has_ended = false;
+    };
+    struct outlook {
+        std::string claim;      ///< the key of a record that is due; empty: there is none
+        std::int64_t next = 0;  ///< when the queue needs another look; `never`
+    };
+    static constexpr std::int64_t never = INT64_MAX;
+
+    // With `mutex_` held.
+    outlook look(std::int64_t now);
+    void call_worker();
+    bool is_watched(std::int64_t time) const { return !alarms_.empty() && *alarms_.begin() <= time; }
+
+    void serve(worker& self);
+    attempt_outcome work_on(step_host& host, std::string const& record_key);
+    bool takes_writes() const;
+
+    data_directory::engine& parts_;
+    std::string const queue_;
+    host_factory const make_host_;
+    std::atomic<std::size_t> limit_;
+    std::atomic<bool> is_stopping_{false};
+
+    mutable std::mutex mutex_;
+    std::condition_variable called_;
+    std::list<worker> workers_;
+    std::size_t living_ = 0, starting_ = 0;
+    std::multiset<std::int64_t> alarms_;  ///< until when each idle worker sleeps
+    std::map<std::string, step_host*, std::less<>> claims_;
+    /// Keys of records and of definitions to pass over until a time: they were locked, or could not be written.
+    std::map<std::string, std::int64_t, std::less<>> locked_, troubled_;
+};
+
+}  // namespace phantomdb::sagas
