@@ -236,7 +236,7 @@ TEST_CASE("SQL starts typed sagas, which two runners share, and their steps may 
 
 TEST_CASE("a runner ends although its step waits for a lock") {
     bench const on;
-    on.db.insert(trace{"k", ""});
+    on.db.transact([](transaction& tx) { tx.insert(trace{"k", ""}); });
     auto holder = on.db.begin();
     holder.update(trace{"k", "held "});
     {
