@@ -96,9 +96,9 @@ void issue_ticket(transaction& tx, booking& trip, pdb::saga_call const& call) {
     tx.insert(ticket{std::string(call.key), trip.traveller, trip.price});
 }
 
-using trip = pdb::saga<"trip", booking,                                      //
-                       pdb::step<"flights", take_seats, free_seats>,         //
-                       pdb::step<"hotel", take_room, free_room>,             //
+using trip = pdb::saga<"trip", booking,                                     //
+                       pdb::step<"flights", take_seats, free_seats>,        //
+                       pdb::step<"hotel", take_room, free_room>,            //
                        pdb::outside<pdb::step<"payment", charge, refund>>,  //
                        pdb::last_step<"ticket", issue_ticket>>;
 

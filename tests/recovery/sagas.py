@@ -208,8 +208,9 @@ class OneServer(Case):
         self.assertEqual(self.ending("k"), "done a b c")
         self.until("select step || attempts from phantom.sagas", "y1", database="other")
         self.refused("drop database other", "55006")
-        self.sql("update traps set sqlstate = null; select phantom.retry_saga('s', 'k')", database="other")
-        self.until(SLEEPERS, "1", database="other")
+        more = "select phantom.start_saga('s', '{}') from generate_series(1, 20)"  # than workers: a step that is stopped has a successor
+        self.sql(f"update traps set sqlstate = null; {more}", database="other")
+        self.until(SLEEPERS, "8", database="other")
         self.sql("drop database other with (force); create database other")
         self.assertEqual(self.sql("table phantom.sagas; table phantom.saga_definitions; select * from phantomdb_check()", database="other"), [])
 
@@ -262,6 +263,18 @@ class Kills(Case):
             time.sleep(0.02)
         self.fail("nobody leads")
 
+    def on_leader(self, text: str) -> None:
+        """For what may be said twice: on a busy machine leaders also change by themselves."""
+        while (done := psql(self.node, text)).returncode != 0:
+            self.assertRegex(done.stderr, "ERROR:  (25006|40001|40003|08007|57P03)")
+            self.node = self.leader(self.nodes)
+
+    def await_sleepers(self, step: str, count: int) -> None:
+        deadline = time.monotonic() + 120
+        while psql(self.node, f"{SLEEPERS} and step = '{step}' and not pg_is_in_recovery()").stdout.strip() != str(count):
+            self.assertLess(time.monotonic(), deadline, f"nobody reaches step {step}")
+            self.node = self.leader(self.nodes)
+
     def kill(self) -> None:
         victim = self.node
         victim.process.kill()
@@ -273,10 +286,10 @@ class Kills(Case):
 
     def in_every_step(self) -> None:
         """Both sagas hang in a step that has written. The trap moves on before the kill, which is what ends their sleep."""
-        self.sql("insert into traps values ('a', null);" + start("good") + start("bad"))
+        self.on_leader("insert into traps values ('a', null);" + start("good") + start("bad"))
         for step, following, sleepers in ("a", "b", 2), ("b", "c", 2), ("c", "-b", 2), ("-b", "-a", 1), ("-a", "none", 1):
-            self.until(f"{SLEEPERS} and step = '{step[-1]}'", str(sleepers))
-            self.sql(f"update traps set step = '{following}'")
+            self.await_sleepers(step[-1], sleepers)
+            self.on_leader(f"update traps set step = '{following}'")
             self.kill()
         for self.node in self.nodes:
             self.assertEqual((self.ending("good"), self.ending("bad")), ("done a b c", "undone a b -b -a"))
@@ -287,9 +300,10 @@ class Kills(Case):
 
         def client() -> None:
             while not is_over.is_set():
-                first = len(answered) * batch
+                first, deadline = len(answered) * batch, time.monotonic() + 120
                 keys = f"case when i % 3 = 0 then 'bad' else 'good' end || i) from generate_series({first}, {first + batch - 1}) i"
-                while psql(self.node, f"select phantom.start_saga('s', '{{}}', {keys}").returncode != 0:
+                while all(psql(node, f"select phantom.start_saga('s', '{{}}', {keys}").returncode != 0 for node in self.nodes):
+                    self.assertLess(time.monotonic(), deadline, "no node takes a start")
                     time.sleep(0.02)
                 answered.append(first)
                 while not is_over.is_set() and int(psql(self.node, OPEN).stdout or 0) > 3 * batch:

@@ -1,7 +1,9 @@
 /// @file Programs that embed the nodes of a cluster: typed queries and SQL on each, writes where the leader is.
 #include <phantomdb/cluster/replica.hpp>
+#include <phantomdb/database/saga.hpp>
 #include <phantomdb/sql.hpp>
 
+#include <atomic>
 #include <chrono>
 #include <future>
 #include <memory>
@@ -46,11 +48,7 @@ std::vector<pdb::instance> three_nodes(temporary_folder const& folder) {
     return nodes;
 }
 
-}  // namespace
-
-TEST_CASE("typed programs work on the nodes of a cluster") {
-    temporary_folder const folder;
-    std::vector<pdb::instance> nodes = three_nodes(folder);
+pdb::instance const& leader_of(std::vector<pdb::instance> const& nodes) {
     auto const leads = [](pdb::instance const& one) { return one.replica()->takes_writes(); };
     auto leader = std::ranges::find_if(nodes, leads);
     for (int wait = 0; leader == nodes.end() && wait < 1000; ++wait) {
@@ -58,6 +56,27 @@ TEST_CASE("typed programs work on the nodes of a cluster") {
         leader = std::ranges::find_if(nodes, leads);
     }
     REQUIRE(leader != nodes.end());
+    return *leader;
+}
+
+struct no_state {
+    int unused = 0;
+};
+std::atomic<int> signatures_begun{0};
+std::atomic<bool> first_may_sign{false};
+
+/// The first call stays in its step.
+void sign(pdb::unit_of_work<store>& tx, no_state&) {
+    tx.update(note{1, tx.find<notes>(1)->text + " signed"});
+    if (++signatures_begun == 1) first_may_sign.wait(false);
+}
+
+}  // namespace
+
+TEST_CASE("typed programs work on the nodes of a cluster") {
+    temporary_folder const folder;
+    std::vector<pdb::instance> nodes = three_nodes(folder);
+    pdb::instance const* const leader = &leader_of(nodes);
 
     pdb::database<store> db(*leader);
     db.transact([](pdb::database<store>::transaction& tx) {
@@ -69,7 +88,7 @@ TEST_CASE("typed programs work on the nodes of a cluster") {
     for (pdb::instance const& node : nodes) {
         pdb::database<store> here(node, as_it_is);
         CHECK(here.find<notes>(2)->text == "SQL");
-        if (&node == &*leader) continue;
+        if (&node == leader) continue;
         try {
             here.insert(note{3, "astray"});
             FAIL("a follower took a write");
@@ -78,4 +97,26 @@ TEST_CASE("typed programs work on the nodes of a cluster") {
         }
     }
     CHECK(pdb::check(*leader).empty());
+}
+
+TEST_CASE(
+    "the program on the node that leads takes a typed saga over, and the step of the former leader comes to nothing") {
+    using signing = pdb::saga<"signing", no_state, pdb::last_step<"sign", sign>>;
+    temporary_folder const folder;
+    std::vector<pdb::instance> const nodes = three_nodes(folder);
+    auto const former = static_cast<std::size_t>(&leader_of(nodes) - nodes.data()), heir = (former + 1) % nodes.size();
+    pdb::database<store> db(nodes[former]);
+    db.insert(note{1, "once"});
+    auto const there = pdb::run_saga<signing>(pdb::database<store>(nodes[heir], {.migrate = false}));
+    {
+        auto const here = pdb::run_saga<signing>(db);
+        here.start({}, {.key = "k"});
+        while (signatures_begun == 0) std::this_thread::yield();
+        CHECK_NOTHROW(nodes[former].replica()->transfer_leadership(static_cast<pdb::cluster::node_id>(heir + 1)));
+        CHECK(there.wait("k", std::chrono::minutes(1))->status == pdb::saga_status::done);
+        first_may_sign = true;
+        first_may_sign.notify_all();
+    }
+    CHECK(signatures_begun == 2);
+    CHECK(db.find<notes>(1)->text == "once signed");
 }

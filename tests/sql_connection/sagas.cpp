@@ -123,8 +123,8 @@ TEST_CASE("a saga starts once for its key, and only if its transaction commits")
 }
 
 TEST_CASE("a refusal undoes the steps that committed, and the outside step that may have arrived") {
-    auto const [step, expected] = GENERATE(
-        table<std::string, std::string>({{"a", ""}, {"b", "a -b? -a "}, {"c", "a b -b -a "}}));
+    auto const [step, expected] =
+        GENERATE(table<std::string, std::string>({{"a", ""}, {"b", "a -b? -a "}, {"c", "a b -b -a "}}));
     bench const on;
     fail_at(step, pdb::saga_refusal("never"));
     auto const chains = pdb::run_saga<chain>(on.db);
@@ -172,7 +172,8 @@ TEST_CASE("an undo that fails waits for an operator, and SQL shows why") {
     };
     {
         auto const chains = pdb::run_saga<chain>(on.db, {.first_pause = 1h, .longest_pause = 1h});
-        CHECK(await_failure(chains, chains.start({}, {.key = "k"})).error == "a step of a saga cannot end its transaction");
+        CHECK(await_failure(chains, chains.start({}, {.key = "k"})).error ==
+              "a step of a saga cannot end its transaction");
         CHECK(refusal_of([&] { chains.forget("k"); }) == "55006 ");
         CHECK(!chains.cancel("k"));
         CHECK(chains.retry("k"));
@@ -202,8 +203,9 @@ TEST_CASE("a program that cannot continue what runs is told, and one that can ta
                               pdb::last_step<"b", act<"a", worded>>>;
     CHECK(refusal_of([&] { static_cast<void>(pdb::run_saga<shorter>(on.db)); }) ==
           R"(55006 Key "k": it is running, and has begun "a" "b".)");
-    CHECK(refusal_of([&] { static_cast<void>(pdb::run_saga<retyped>(on.db)); })
-              .starts_with("55006 Key \"k\": its state does not fit"));
+    CHECK(refusal_of([&] {
+              static_cast<void>(pdb::run_saga<retyped>(on.db));
+          }).starts_with("55006 Key \"k\": its state does not fit"));
 
     using longer = pdb::saga<"chain", tally, step_a, step_b, pdb::step<"new", act<"c">, act<"-a">>, step_c>;
     auto const chains = pdb::run_saga<longer>(on.db);
@@ -224,7 +226,8 @@ TEST_CASE("SQL starts typed sagas, which two runners share, and their steps may 
     CHECK(on.sql(R"(select phantom.define_saga('chain', '[{"name": "a", "do": ""}]'))") ==
           "saga \"chain\" is defined by a program");
 
-    auto const one = pdb::run_saga<chain>(on.db, {.first_pause = 1ms}), two = pdb::run_saga<chain>(on.db, {.first_pause = 1ms});
+    auto const one = pdb::run_saga<chain>(on.db, {.first_pause = 1ms}),
+               two = pdb::run_saga<chain>(on.db, {.first_pause = 1ms});
     for (int i = 1; i <= 20; ++i) {
         CHECK(one.wait(std::to_string(i))->status == pdb::saga_status::done);
         CHECK(on.trace_of(std::to_string(i)) == "a b c ");

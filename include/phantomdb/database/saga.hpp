@@ -93,8 +93,9 @@ std::string call_step(untyped_work& work, std::string_view stored, saga_call con
                       "phantomdb: a step returns nothing: it changes the state, and throws to fail");
         Function(borrowed.tx, *state);
     } else {
-        static_assert(sizeof(State) == 0,
-                      "phantomdb: a step takes the database's transaction&, the saga's state&, and perhaps a saga_call const&");
+        static_assert(
+            sizeof(State) == 0,
+            "phantomdb: a step takes the database's transaction&, the saga's state&, and perhaps a saga_call const&");
     }
     return state.encode();
 }
@@ -122,7 +123,8 @@ struct saga {
     static saga_shape shape() {
         static constexpr std::array<saga_step_shape, sizeof...(Steps)> steps{
             detail::shape_of_step<Schema, State, Steps>()...};
-        return {Name.view(), {steps.data(), steps.size()}, [](std::string_view state) { document<State>::decode(state); }};
+        return {
+            Name.view(), {steps.data(), steps.size()}, [](std::string_view state) { document<State>::decode(state); }};
     }
 };
 

@@ -29,8 +29,9 @@ void require_text(std::string_view text, std::size_t longest, char const* what) 
 
 void require_span(std::int64_t span, std::int64_t least, char const* what) {
     if (span >= least && span <= longest_span) return;
-    throw error(errc::invalid_parameter_value,
-                std::string(what) + (least > 0 ? " must be positive" : " must not be negative") + ", and at most 100 years");
+    throw error(
+        errc::invalid_parameter_value,
+        std::string(what) + (least > 0 ? " must be positive" : " must not be negative") + ", and at most 100 years");
 }
 
 /// The definition as it is once nobody can change it.
@@ -195,7 +196,8 @@ std::optional<record> await_end(data_directory::engine& parts, std::string const
                                 std::optional<std::int64_t> timeout, function_ref<void()> heed) {
     using namespace std::chrono;
     constexpr microseconds longest_sleep = milliseconds(50);  // only the workers of this process ring
-    auto const end = steady_clock::now() + microseconds(std::clamp<std::int64_t>(timeout.value_or(longest_span), 0, longest_span));
+    auto const end =
+        steady_clock::now() + microseconds(std::clamp<std::int64_t>(timeout.value_or(longest_span), 0, longest_span));
     board::listener bell(*parts.saga_board, record_key);
     for (;;) {
         auto one = read_record(parts.view(), record_key);

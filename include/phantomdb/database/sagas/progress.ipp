@@ -86,7 +86,8 @@ record after_failure(definition const& saga, record one, error const& failure, s
     one.due = now + pause_after(saga.policy, one.attempts);
     if (one.status == phase::undoing) return one;
 
-    std::string const subject = "step \"" + one.path.back() + "\" ", cause = ": " + one.error + " (" + one.sqlstate + ")";
+    std::string const subject = "step \"" + one.path.back() + "\" ",
+                      cause = ": " + one.error + " (" + one.sqlstate + ")";
     if (std::ranges::any_of(saga.policy.undo_on, [&](auto const& code) { return one.sqlstate.starts_with(code); }))
         return turned_back(saga, std::move(one), subject + "failed" + cause, now);
     if (!can_be_given_up(current_step(saga, one))) return one;

@@ -81,8 +81,8 @@ struct record {
     phase status = phase::running;
     /// Names of the steps that are begun and not undone. The last one is being done, or being undone.
     std::vector<std::string> path;
-    bool is_in_doubt = false;  ///< the step that is being undone never committed
-    std::string state;         ///< a jsonb object
+    bool is_in_doubt = false;   ///< the step that is being undone never committed
+    std::string state;          ///< a jsonb object
     std::int64_t attempts = 0;  ///< that failed, of the current step
     std::int64_t due = 0;       ///< when a worker has to look at it next
     std::int64_t started = 0, changed = 0;

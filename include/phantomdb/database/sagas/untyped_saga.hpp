@@ -37,17 +37,18 @@ struct saga_call {
 
 /// Durations are any of chrono's, down to milliseconds.
 struct saga_options {
-    std::size_t workers = 4;                 ///< steps that may run at once; 0: this program only starts and steers
-    time_limit first_pause{1000};            ///< after a failed attempt; doubled with each further one
-    time_limit longest_pause{300'000};       ///< where the doubling ends
-    std::int64_t attempts = 0;               ///< at one step before the saga turns back; 0: no limit
-    time_limit within{};                     ///< from start to deadline; 0: none
+    std::size_t workers = 4;                  ///< steps that may run at once; 0: this program only starts and steers
+    time_limit first_pause{1000};             ///< after a failed attempt; doubled with each further one
+    time_limit longest_pause{300'000};        ///< where the doubling ends
+    std::int64_t attempts = 0;                ///< at one step before the saga turns back; 0: no limit
+    time_limit within{};                      ///< from start to deadline; 0: none
     time_limit keep{7 * 24 * 3600 * 1000LL};  ///< how long a saga that is over is remembered, and so its key
 };
 
 struct saga_start {
-    std::optional<std::string> key{};  ///< a second start with the same key starts nothing; without one, a new key is made
-    time_limit within{};               ///< 0: as the options say
+    std::optional<std::string>
+        key{};            ///< a second start with the same key starts nothing; without one, a new key is made
+    time_limit within{};  ///< 0: as the options say
 };
 
 enum class saga_status : std::uint8_t { running, undoing, done, undone };

@@ -64,7 +64,8 @@ struct untyped_saga::engine {
         next.owner = stored->owner;
         next.starters = stored->starters;
         sagas::require_continuable(view, next, [&](sagas::record const& one) {
-            bool const is_from_client = one.starter != 0 && one.path.size() == 1;  // must not keep a program from starting
+            bool const is_from_client =
+                one.starter != 0 && one.path.size() == 1;  // must not keep a program from starting
             return is_from_client ? std::string() : obstacle_in(one.state);
         });
         return next;
@@ -119,7 +120,9 @@ public:
         // By name: another version of the program may have stored its definition since.
         auto const& steps = runner_.shape.steps;
         auto const own = std::find_if(steps.begin(), steps.end(), [&](auto const& it) { return it.name == step.name; });
-        auto const function = own == steps.end() ? nullptr : one.status == sagas::phase::undoing ? own->undo : own->work;
+        auto const function = own == steps.end()                    ? nullptr
+                              : one.status == sagas::phase::undoing ? own->undo
+                                                                    : own->work;
         if (function == nullptr)
             throw error(errc::object_not_in_prerequisite_state, "this program lacks step \"" + step.name + "\"");
         if (std::string obstacle = runner_.obstacle_in(one.state); !obstacle.empty())
@@ -171,8 +174,9 @@ bool untyped_saga::steer(untyped_work& work, std::string_view key, order what) c
     static_assert(static_cast<int>(order::forget_by_force) == static_cast<int>(sagas::order::forget_by_force));
     exec::sql_transaction& transaction = engine_->enter(work);
     auto const saga = sagas::find_definition(transaction.latest_view(), engine_->wanted.database, engine_->wanted.name);
-    return sagas::steer(transaction, saga, key, static_cast<sagas::order>(what), [](sagas::record const&) { return true; },
-                        engine_->parts().clock());
+    return sagas::steer(
+        transaction, saga, key, static_cast<sagas::order>(what), [](sagas::record const&) { return true; },
+        engine_->parts().clock());
 }
 
 std::optional<untyped_saga::report> untyped_saga::wait(std::string_view key, std::optional<time_limit> timeout) const {

@@ -167,7 +167,8 @@ attempt_outcome worker_pool::work_on(step_host& host, std::string const& record_
             conflicts = 0;
         } else if (outcome == attempt_outcome::conflict) {
             int const longest_us = 50 << std::min(conflicts++, 10);
-            std::this_thread::sleep_for(std::chrono::microseconds(std::uniform_int_distribution(0, longest_us)(random)));
+            std::this_thread::sleep_for(
+                std::chrono::microseconds(std::uniform_int_distribution(0, longest_us)(random)));
         } else {
             return outcome;
         }

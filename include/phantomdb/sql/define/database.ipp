@@ -39,8 +39,8 @@ void await_sessions_of(session_core& session, std::string const& database, bool 
             std::lock_guard const hold(session.shared.sessions_mutex);
             bool any = false;
             for (auto const& [number, activity] : session.shared.sessions) {
-                if (activity.database != database) continue;
-                any |= !activity.is_worker;
+                if (activity.database != database || activity.is_worker) continue;
+                any = true;
                 if (force && i == 0) activity.core->interrupt(mvcc::interrupt_reason::shutdown);
             }
             if (!any) return;

@@ -7,6 +7,8 @@
 #include <phantomdb/sql/sagas/rights.hpp>
 #include <phantomdb/sql/sagas/service.hpp>
 
+#include <chrono>
+#include <mutex>
 #include <utility>
 
 namespace phantomdb::sql {
@@ -40,7 +42,8 @@ public:
             case function_id::cancel_saga: return steer(sagas::order::cancel);
             case function_id::retry_saga: return steer(sagas::order::retry);
             case function_id::skip_undo: return steer(sagas::order::skip_undo);
-            default: return steer(has(2) && arguments_[2].value.i ? sagas::order::forget_by_force : sagas::order::forget);
+            default:
+                return steer(has(2) && arguments_[2].value.i ? sagas::order::forget_by_force : sagas::order::forget);
         }
     }
 
@@ -65,8 +68,7 @@ private:
         return sagas::find_definition(session_.transaction->latest_view(), session_.database, text(0));
     }
     void require_owner(sagas::definition const& saga) const {
-        if (!owns_saga(session_, saga))
-            throw error(errc::insufficient_privilege, "must be owner of saga " + saga.name);
+        if (!owns_saga(session_, saga)) throw error(errc::insufficient_privilege, "must be owner of saga " + saga.name);
     }
     /// Rights are looked at before the lock, too, so that strangers cannot hold sagas up.
     sagas::definition lock_own() const {
@@ -106,23 +108,26 @@ private:
             check_statements(step.work, "step \"" + step.name + '"');
             check_statements(step.undo, "undo of step \"" + step.name + '"');
         }
-        auto const require_replaceable = [&](std::optional<sagas::definition> const& before) {
-            if (before) require_owner(*before);
-            if (!before || !before->is_typed) return;
-            throw error(errc::duplicate_object, "saga \"" + saga.name + "\" is defined by a program")
-                .with_hint("Use another name, or remove it with phantom.drop_saga.");
-        };
-        require_replaceable(
-            sagas::read_definition(transaction.latest_view(), sagas::definition_key(saga.database, saga.name)));
-        auto const before = sagas::lock_definition(transaction, saga.database, saga.name);
-        require_replaceable(before);
-        if (before) {
-            if (session_.catalog().role(before->owner)) saga.owner = before->owner;
-            saga.starters = before->starters;
-            if (saga == *before) return;
-            sagas::require_continuable(transaction.latest_view(), saga, [](sagas::record const&) { return std::string(); });
-        }
+        // Programs define their sagas at every start: without a change, those that run are not held up.
+        std::string const key = sagas::definition_key(saga.database, saga.name);
+        auto const seen = sagas::read_definition(transaction.latest_view(), key);
+        if (replacing(seen, saga) == seen) return;
+        saga = replacing(sagas::lock_definition(transaction, saga.database, saga.name), saga);
+        sagas::require_continuable(transaction.latest_view(), saga, [](sagas::record const&) { return std::string(); });
         sagas::write_definition(transaction, saga);
+    }
+
+    /// `next` with the owner and the starters of `before`. 42501, 42710.
+    sagas::definition replacing(std::optional<sagas::definition> const& before, sagas::definition next) const {
+        if (!before) return next;
+        require_owner(*before);
+        if (before->is_typed) {
+            throw error(errc::duplicate_object, "saga \"" + next.name + "\" is defined by a program")
+                .with_hint("Use another name, or remove it with phantom.drop_saga.");
+        }
+        if (session_.catalog().role(before->owner)) next.owner = before->owner;
+        next.starters = before->starters;
+        return next;
     }
 
     /// A mistake is cheaper now than in an undo that is needed.
@@ -233,7 +238,17 @@ nullable_datum call_saga_function(session_core& session, function_id which, exec
 
 void drop_sagas_of_database(session_core& session, schema::object_id database, bool force) {
     exec::sql_transaction& transaction = *session.transaction;
+    auto const stop_workers = [&shared = session.shared, database] {
+        std::lock_guard const hold(shared.sessions_mutex);
+        for (auto const& [number, activity] : shared.sessions) {
+            if (activity.is_worker && activity.core->database == database)
+                activity.core->interrupt(mvcc::interrupt_reason::shutdown);
+        }
+    };
     for (sagas::definition const& seen : sagas::definitions_in(transaction.latest_view(), database)) {
+        // A little later: no more steps begin once the lock is waited for.
+        auto const alarm =
+            !force ? statement_timer::alarm() : session.shared.timer.set(std::chrono::milliseconds(100), stop_workers);
         if (auto const saga = sagas::lock_definition(transaction, database, seen.name)) {
             sagas::erase_saga(transaction, *saga, force,
                               "Wait until all are over, or use DROP DATABASE … WITH (FORCE); then nothing is undone.");
@@ -244,7 +259,8 @@ void drop_sagas_of_database(session_core& session, schema::object_id database, b
 std::vector<std::pair<schema::object_id, std::string>> sagas_owned_by(session_core& session, schema::object_id role) {
     std::vector<std::pair<schema::object_id, std::string>> owned;
     for (sagas::definition const& saga : sagas::definitions_in(session.transaction->latest_view(), std::nullopt)) {
-        if (saga.owner == role && session.catalog().database(saga.database)) owned.emplace_back(saga.database, saga.name);
+        if (saga.owner == role && session.catalog().database(saga.database))
+            owned.emplace_back(saga.database, saga.name);
     }
     return owned;
 }

@@ -156,8 +156,9 @@ private:
 
     statement_timer::alarm alarm_at(std::int64_t deadline) {
         if (deadline == 0) return {};
-        return shared_.timer.set(std::chrono::milliseconds((deadline - session_->clock()) / 1000 + 1),
-                                 [&session = *session_] { session.interrupt(mvcc::interrupt_reason::statement_timeout); });
+        return shared_.timer.set(
+            std::chrono::milliseconds((deadline - session_->clock()) / 1000 + 1),
+            [&session = *session_] { session.interrupt(mvcc::interrupt_reason::statement_timeout); });
     }
 
     std::vector<prepared_statement> const& prepared(std::string const& text) {

@@ -78,7 +78,8 @@ void fill_saga_definitions(system_rows& rows) {
         for (sagas::step_definition const& step : saga.steps) write_saga_step(steps, step, saga.is_typed);
         steps.end_array();
         rows.add(saga.name, saga.is_typed ? "c++" : "sql", rows.role_name(saga.owner), starters.take(), steps.take(),
-                 saga_policy_document(saga.policy), session.shared.engine.saga_board->workers_of(sagas::queue_of(saga)));
+                 saga_policy_document(saga.policy),
+                 session.shared.engine.saga_board->workers_of(sagas::queue_of(saga)));
     }
 }
 
