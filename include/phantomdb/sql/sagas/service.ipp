@@ -4,6 +4,7 @@
 #include <phantomdb/base/cancellation.hpp>
 #include <phantomdb/exec/functions/json_build.hpp>
 #include <phantomdb/sql/sagas/service.hpp>
+#include <phantomdb/value/document.hpp>
 #include <phantomdb/value/document_edit.hpp>
 
 #include <map>
