@@ -252,6 +252,19 @@ TEST_CASE("a runner ends although its step waits for a lock") {
     CHECK(on.trace_of("k") == "held a b c ");
 }
 
+TEST_CASE("a saga is on disk before its outside step, also where commits do not wait for that") {
+    temporary_folder const folder;
+    auto const db = pdb::open<diary>((folder.path() / "data").string(), {.synchronous_commit = false});
+    auto const store = pdb::sql::instance::join(db.shared_directory());
+    std::map<std::string, std::uint64_t> flushes;
+    during_step = [&](std::string_view step, transaction&, pdb::saga_call const&) {
+        flushes[std::string(step)] = store.counters().log_flushes;
+    };
+    auto const chains = pdb::run_saga<chain>(db);
+    chains.wait(chains.start({}));
+    CHECK(flushes["b"] > flushes["a"]);
+}
+
 TEST_CASE("a program that is killed in every step and every undo loses nothing and does nothing twice") {
     temporary_folder const folder;
     std::string const place = (folder.path() / "data").string();
