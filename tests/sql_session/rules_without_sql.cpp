@@ -341,6 +341,7 @@ TEST_CASE("every function about the system answers a rule as it does in a sessio
             continue;  // of sessions
         std::string_view const name = pdb::signature_of(id).name;
         if (name.starts_with("phantom.debug")) continue;  // the debugger belongs to a session
+        if (name.find("saga") != name.npos || name == "phantom.skip_undo") continue;  // refused without SQL
         if (name != "crypt" && name != "gen_salt") calls.push_back(sample_call(id));  // their library comes with SQL
     }
     CHECK(refused_alike(calls) ==

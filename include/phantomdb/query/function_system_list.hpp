@@ -3,6 +3,8 @@
 /// A row is `X(enumerator, "SQL name", (argument types), result type, flags)`; `query/function.hpp` says what the flags mean.
 #pragma once
 
+#include <phantomdb/query/function_saga_list.hpp>
+
 // clang-format off
 
 #define PHANTOMDB_SYSTEM_FUNCTIONS(X)                                                          \
@@ -123,6 +125,7 @@
     X(debug_run_to_row, "phantom.debug_run_to", (int4, text), text, volatile_)                 \
     X(debug_finish, "phantom.debug_finish", (), text, volatile_)                               \
     X(debug_abort, "phantom.debug_abort", (), text, volatile_)                                 \
+    PHANTOMDB_SAGA_FUNCTIONS(X)                                                                \
     X(remove_node, "phantom.remove_node", (int8), void_, volatile_)                            \
     X(transfer_leadership, "phantom.transfer_leadership", (int8), void_, volatile_)            \
     X(phantomdb_backup, "phantomdb_backup", (text), int8, volatile_)                           \

@@ -4,6 +4,7 @@
 #include <phantomdb/database/catalog/quoting.hpp>
 #include <phantomdb/database/catalog/role_rights.hpp>
 #include <phantomdb/database/feed_rules.hpp>
+#include <phantomdb/schema/inheritance.hpp>
 #include <phantomdb/sql/define/ddl.hpp>
 #include <phantomdb/sql/parse/statement_option.hpp>
 #include <phantomdb/sql/replication/define.hpp>
@@ -222,7 +223,11 @@ private:
                     .with_detail("TABLES IN SCHEMA, lists of columns and WHERE are not supported.");
             }
             auto table = table_named(session_, name_of(named["relation"]), text_);
-            if (std::ranges::count(tables, table) == 0) tables.push_back(std::move(table));
+            auto family = named["relation"].flag("inh") ? schema::descendants_of(session_.catalog(), *table) : decltype(tables)();
+            family.insert(family.begin(), std::move(table));
+            for (auto& member : family) {
+                if (std::ranges::count(tables, member) == 0) tables.push_back(std::move(member));
+            }
         }
         return tables;
     }
