@@ -65,6 +65,14 @@ if(APPLE)
     target_link_libraries(phantomdb_engine PUBLIC iconv)
 endif()
 
+# Programs' own transactions on simulated nodes (docs/testing.md). Clients are fibers, which are written for Linux.
+if(CMAKE_SYSTEM_NAME STREQUAL "Linux")
+    add_library(phantomdb_testing STATIC tools/testing/testing.cpp)
+    add_library(phantomdb::testing ALIAS phantomdb_testing)
+    set_target_properties(phantomdb_testing PROPERTIES EXPORT_NAME testing POSITION_INDEPENDENT_CODE ON DISABLE_PRECOMPILE_HEADERS ON)
+    target_link_libraries(phantomdb_testing PUBLIC phantomdb PRIVATE $<BUILD_INTERFACE:phantomdb_strict>)
+endif()
+
 # SQL and the server: the templates that only they need are instantiated here, one object file per heavy layer.
 file(GLOB sql_sources CONFIGURE_DEPENDS tools/sqlengine/*.cpp)
 if(PHANTOMDB_SQL AND sql_sources)

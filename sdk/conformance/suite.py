@@ -30,6 +30,13 @@ DDL = re.compile(r"(^|;|BEGIN)\s*(create|alter|drop|comment)\s", re.IGNORECASE)
 HARMLESS_DDL = "CREATE TABLE IF NOT EXISTS __diesel_schema_migrations"
 # With `damaged_rules`, these scenarios have to fail, in these words.
 SYMPTOMS = {"the answer to COMMIT is lost": "got [['44']]", "a conflict is repeated": "'sqlstate': '40001'"}
+# For the `testing` modules: a wrong program, what it leaves of 100 after two payments of 10, and its correction.
+MISTAKES = [
+    ("repeats blindly", "[1-7]0", "asks first"),
+    ("does not lock", "90", "locks"),
+    ("reads outside", "90", "reads inside"),
+]
+ACCOUNTS = "create table accounts (id int primary key, money int); insert into accounts values (1, 100)"
 
 
 def damaged_rules() -> str:
@@ -70,6 +77,10 @@ class Suite:
             return
         self.check(name, "package", "passes its linters", self.language.lint)
         self.check(name, "package", "has the shared rules and the manual's program", self.compare_copies)
+        for wrong, left, right in MISTAKES:
+            self.check(name, "testing", f"finds a program that {wrong}", partial(self.finds_mistake, wrong, left))
+            self.check(name, "testing", f"passes a program that {right}", partial(self.passes, right))
+        self.check(name, "testing", "says that there is no phantomd", self.misses_server)
         # The server comes last, as its last check damages the installed package.
         for on in ["postgres", "cluster", "server"] if self.options.postgres else ["cluster", "server"]:
             with tempfile.TemporaryDirectory(prefix="phantomdb-stage-") as folder, servers.ending_all():
@@ -103,6 +114,34 @@ class Suite:
         assert (package / self.language.rules).read_text() == (SDK / "rules.json").read_text(), "copy sdk/rules.json"
         for block in ("sql", self.language.name):
             expect(code_block(package / "README.md", block), code_block(MANUAL, block), "README.md")
+
+    def hunt(self, program: str, seeds: int, **variables: str) -> str:
+        """What the `testing` module says against a program; empty if it passes."""
+        environment = self.language.environment | {"PHANTOMD": str(self.options.phantomd.resolve())} | variables
+        runner = Runner([*self.language.runner(), self.language.drivers[0]], environment, is_orm=False)
+        try:
+            answer = runner.send("hunt", program=program, setup=ACCOUNTS, seeds=seeds)
+        finally:
+            runner.stop()
+        return str(answer["error"]["message"]) if "error" in answer else ""
+
+    def finds_mistake(self, program: str, left: str) -> Json:
+        complaint = self.hunt(program, 200)
+        pattern = rf"seed (\d+): .*{left} are left.*client \1\.2: .*Replay it: PHANTOMDB_SEED=\1 "
+        found = re.match(pattern, complaint, re.DOTALL)
+        assert found, complaint or "it passes"
+        if program == "repeats blindly":  # the others also depend on timing
+            assert "its answer is lost" in complaint, complaint
+            again = self.hunt(program, 0, PHANTOMDB_SEED=found[1])
+            assert again.startswith(f"seed {found[1]}: "), again or "the replay passes"
+        return {"seed": int(found[1])}
+
+    def passes(self, program: str) -> None:
+        expect(self.hunt(program, self.options.seeds), "", "complaint")
+
+    def misses_server(self) -> None:
+        complaint = self.hunt("locks", 1, PHANTOMD=str(self.language.work / "missing"))
+        assert "name it in PHANTOMD" in complaint, complaint
 
     def first_program(self, stage: Stage, source: str) -> None:
         stage.reset(code_block(MANUAL, "sql"))
@@ -172,6 +211,7 @@ def main() -> int:
     parser.add_argument("--phantomd", type=Path, default=SDK.parent / "build/test/phantomd")
     parser.add_argument("--cache", type=Path, default=SDK.parent / "build/sdk", help="keeps the dependencies")
     parser.add_argument("--only", default="", metavar="REGEX", help="the checks whose line matches")
+    parser.add_argument("--seeds", type=int, default=15, help="for each correct program under faults")
     parser.add_argument("--postgres", action="store_true", help="the samples on a private PostgreSQL, too")
     options = parser.parse_args()
     if unknown := set(options.languages) - LANGUAGES.keys():

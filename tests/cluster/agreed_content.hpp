@@ -9,6 +9,7 @@
 #include <phantomdb/raft/entry.hpp>
 #include <phantomdb/sim/random.hpp>
 #include <phantomdb/storage/write_batch.hpp>
+#include <phantomdb/testing/simulation/node_surroundings.hpp>
 
 #include <cstdint>
 #include <cstdlib>
@@ -23,9 +24,7 @@
 namespace phantomdb::test {
 
 /// What must not be has happened; says what.
-struct violation : std::runtime_error {
-    using std::runtime_error::runtime_error;
-};
+using testing::violation;
 
 /// Keys of the simulated databases: a table's begin with its number, as all keys do that a store sends to an engine.
 enum class table : std::uint32_t { accounts = 20'001, lists, registers, scratch, told };

@@ -6,6 +6,7 @@
 #include <phantomdb/env/address.hpp>
 #include <phantomdb/server/background_log.hpp>
 #include <phantomdb/server/cluster_log.hpp>
+#include <phantomdb/server/faults.hpp>
 #include <phantomdb/server/http/port.hpp>
 #include <phantomdb/server/http/service.hpp>
 #include <phantomdb/server/listener.hpp>
@@ -25,6 +26,8 @@
 
 #include <algorithm>
 #include <atomic>
+#include <cerrno>
+#include <charconv>
 #include <chrono>
 #include <csignal>
 #include <cstdlib>
@@ -37,6 +40,7 @@
 #include <sstream>
 #include <string>
 #include <system_error>
+#include <thread>
 #include <vector>
 
 namespace {
@@ -60,6 +64,9 @@ struct command_line {
     server::http::service_options web;
     bool synchronous_commit = true;
     std::vector<std::string> settings;
+    std::optional<std::uint64_t> fault_seed;
+    std::vector<std::string> fault_kinds;
+    bool stops_at_eof = false;
     cluster::cluster_words cluster;
     std::atomic<bool> node_failed{false};  ///< it takes no part in its cluster any more
 };
@@ -116,6 +123,45 @@ void describe_http(CLI::App& app, command_line& line) {
            "don't serve: ask /ready at host:port (default: 127.0.0.1:8432); exit status 0 if it is ready, else 1")
         ->expected(0, 1)
         ->group("HTTP");
+}
+
+void describe_faults(CLI::App& app, command_line& line) {
+    auto const take_seed = [&line](std::string const& said) {
+        auto const read = std::from_chars(said.data(), said.data() + said.size(), line.fault_seed.emplace());
+        if (read.ec != std::errc{} || read.ptr != said.data() + said.size())
+            throw CLI::ValidationError("--faults", "the seed is a whole number, 0 or more");
+    };
+    auto* const faults =
+        app.add_option_function<std::string>("--faults", take_seed,
+                                             "for tests of programs: answer late, drop connections, end transactions "
+                                             "with 40001 and lose answers to COMMIT, by chance from this seed")
+            ->type_name("SEED")
+            ->excludes("--backup", "--restore", "--check", "--archive", "--no-archive")
+            ->group("Testing");
+    app.add_option("--fault-kinds", line.fault_kinds, "only these faults, with commas between them")
+        ->delimiter(',')
+        ->check(CLI::IsMember({"late_answer", "dropped_connection", "conflict", "lost_answer"}))
+        ->needs(faults)
+        ->group("Testing");
+    app.add_flag("--stop-at-eof", line.stops_at_eof, "stop when standard input ends, as it does when a test is killed")
+        ->group("Testing");
+}
+
+server::fault_options fault_options_of(command_line const& line) {
+    auto const is_wanted = [&](char const* kind) {
+        return line.fault_kinds.empty() || std::ranges::count(line.fault_kinds, kind) > 0;
+    };
+    return {*line.fault_seed, is_wanted("late_answer"), is_wanted("dropped_connection"), is_wanted("conflict"),
+            is_wanted("lost_answer")};
+}
+
+void stop_at_end_of_input() {
+    std::thread([] {
+        char ignored[256];
+        for (ssize_t count = 1; count > 0 || (count < 0 && errno == EINTR);)
+            count = ::read(STDIN_FILENO, ignored, sizeof ignored);
+        ::kill(::getpid(), SIGTERM);
+    }).detach();
 }
 
 void describe(CLI::App& app, command_line& line) {
@@ -180,6 +226,7 @@ void describe(CLI::App& app, command_line& line) {
         "--set,-c", line.settings,
         "NAME=VALUE: a setting, as in phantomdb.conf in the data directory, over which it wins; may be repeated");
     describe_http(app, line);
+    describe_faults(app, line);
     for (cluster::cluster_option const& option : cluster::cluster_option_table) {
         app.add_option_function<std::string>(
                "--" + std::string(option.name),
@@ -373,6 +420,13 @@ int serve(command_line& line, server::event_log& log) {
     if (!line.tls_certificate.empty()) identity.emplace(line.tls_certificate, line.tls_key);
     configure_listening(line);
     warn_of_vain_settings(line, log);
+    if (line.fault_seed) {
+        if (cluster_of(line)) {
+            throw error(errc::feature_not_supported, "a node of a cluster cannot be started with --faults")
+                .with_hint("Start a single server.");
+        }
+        server::fault_source::claim_directory(line.data);
+    }
     line.listening.login_timeout = std::chrono::seconds(line.login_timeout_s);
     line.listening.tls = identity ? &*identity : nullptr;
 
@@ -388,12 +442,18 @@ int serve(command_line& line, server::event_log& log) {
     server::cluster_log cluster_events(log);
     sql::instance store = open_store(line, log, background, cluster_events, web);
     if (first_password) set_first_password(store, *first_password, log);
+    std::optional<server::fault_source> faults;
+    if (line.fault_seed) {
+        faults.emplace(fault_options_of(line), line.data);
+        log.write(log_level::warning, "making faults on purpose", {{"seed", std::to_string(*line.fault_seed)}});
+    }
     server::server_context context{.store = store,
                                    .log = log,
                                    .who_must_authenticate = line.who_must_authenticate,
                                    .sessions = server::session_registry(line.listening.max_connections),
                                    .counters = {},
-                                   .mock_secret = sql::random_bytes(32)};
+                                   .mock_secret = sql::random_bytes(32),
+                                   .faults = faults ? &*faults : nullptr};
     server::monitoring const monitored(context, line.listening.tls);
     if (!identity && store.setting("phantomdb.require_tls") != "off") {
         log.write(log_level::warning, "TLS is required, and there is no certificate",
@@ -417,6 +477,7 @@ int serve(command_line& line, server::event_log& log) {
     if (!line.port_file.empty()) write_port_file(line.port_file, listener.port());
     notify_supervisor("READY=1\nSTATUS=serving at " + listener.addresses().front());
 
+    if (line.stops_at_eof) stop_at_end_of_input();
     bool const sessions_ended = listener.run();
     bool const clean = web.stop() && sessions_ended;
     auto const stored = store.counters();

@@ -76,7 +76,14 @@ data_directory::~data_directory() = default;
 
 std::shared_ptr<data_directory> data_directory::share(std::string const& directory,
                                                       function_ref<std::unique_ptr<data_directory>()> make) {
-    return detail::open_directories::all().find_or_open(directory, make);
+    return detail::open_directories::all().find_or_open(directory, [&] {
+        auto opened = make();
+        // Data that matter may come now, so `phantomd --faults` must not take the directory again; it writes its mark anew.
+        env::native machine;
+        if (std::string const mark = env::join(directory, "phantomdb.faults"); machine.exists(mark))
+            machine.remove(mark);
+        return opened;
+    });
 }
 
 std::shared_ptr<data_directory> data_directory::open(std::string const& directory) {

@@ -10,6 +10,7 @@
 #include <phantomdb/database/prepared_transactions.hpp>
 #include <phantomdb/database/rule_surroundings.hpp>
 #include <phantomdb/database/settings.hpp>
+#include <phantomdb/database/simulation_hooks.hpp>
 #include <phantomdb/env/paths.hpp>
 #include <phantomdb/exec/call_context.hpp>
 #include <phantomdb/exec/table/domain_rules.hpp>
@@ -67,8 +68,12 @@ struct data_directory::engine {
         shard.reset();
     }
 
-    exec::sql_transaction begin(mvcc::transaction_options const& options) { return shard->begin(options); }
-    void checkpoint() { shard->checkpoint(); }
+    exec::sql_transaction begin(mvcc::transaction_options const& options) {
+        return shard ? shard->begin(options) : begin_simulated(options);
+    }
+    void checkpoint() {
+        if (!simulation) shard->checkpoint();
+    }
     /// What is committed now, to read without a transaction. No lock, no memory.
     exec::sql_view view() const { return {host->newest(), {}, nullptr}; }
 
@@ -117,6 +122,10 @@ struct data_directory::engine {
         std::function<void()> await_reads;    ///< returns once a snapshot shows all that the group has committed; 57P03
         std::function<void()> refuse_writes;  ///< 25006 where another node leads
     } group;
+
+    /// Of a simulation; both empty elsewhere. There is no `shard` then: a simulated one is of another type.
+    std::shared_ptr<simulation_hooks> simulation;
+    std::function<exec::sql_transaction(mvcc::transaction_options const&)> begin_simulated;
 
     std::mutex joining;              ///< held by who makes `sql_part`
     std::shared_ptr<void> sql_part;  ///< sql::instance::shared_state

@@ -68,7 +68,11 @@ public:
     }
 
 private:
-    mvcc::local_shard& shard() const { return *caller_.directory().shard; }
+    mvcc::local_shard& shard() const {
+        if (!caller_.directory().shard)
+            throw error(errc::feature_not_supported, "simulated nodes have no advisory locks and no transaction ids");
+        return *caller_.directory().shard;
+    }
 
     /// Local or not, a setting lasts as long as the transaction.
     nullable_datum set_config() {

@@ -32,15 +32,22 @@ struct untyped_database::state {
 
     static inline std::atomic<std::uint64_t> next_number{1};
 
+    /// `directory`; in a simulation that of a node, which `node` keeps.
+    std::shared_ptr<data_directory> const& serving(simulation_hooks::purpose why,
+                                                   std::shared_ptr<data_directory>& node) const {
+        if (auto const& simulation = directory->parts().simulation) [[unlikely]]
+            return node = simulation->choose_node(why);
+        return directory;
+    }
+
     /// Calls `use(view, bound)` with what is committed now. `bound` is this thread's: it stays until the thread reads again.
     template <class Use>
-    void reading(Use&& use) {
+    void reading(data_directory::engine& parts, Use&& use) {
         struct seen {
             std::uint64_t database = 0;
             std::shared_ptr<bound_schema const> bound;
         };
         seen& last = per_thread<seen>();
-        auto& parts = directory->parts();
         if (parts.group.await_reads) parts.group.await_reads();
         exec::stored_catalog const& stored = *parts.catalog;
         exec::sql_view view;
@@ -66,7 +73,8 @@ inline void pause_before(int attempt) {
 untyped_database::untyped_database(std::shared_ptr<data_directory> directory, open_options options,
                                    array_view<table_shape const*> shapes)
     : shared_(std::make_shared<state>(std::move(directory), std::move(options), shapes)) {
-    auto& parts = shared_->directory->parts();
+    std::shared_ptr<data_directory> node;
+    auto& parts = shared_->serving(simulation_hooks::purpose::opening, node)->parts();
     if (parts.typed_databases.fetch_add(1) > 0) parts.let_definitions_change();
     if (shared_->options.migrate) {
         auto work = parts.begin({});
@@ -81,12 +89,14 @@ untyped_work untyped_database::begin(mvcc::isolation level) const {
     how.level = level;
     how.synchronous = shared_->options.synchronous_commit;
     how.lock_timeout = shared_->options.lock_timeout;
-    auto& parts = shared_->directory->parts();
+    std::shared_ptr<data_directory> node;
+    auto const& directory = shared_->serving(simulation_hooks::purpose::transaction, node);
+    auto& parts = directory->parts();
     if (parts.group.await_reads) parts.group.await_reads();
     std::optional<exec::sql_transaction> begun;
     auto catalog = parts.catalog->pair_with_snapshot(nullptr, [&] { begun.emplace(parts.begin(how)); });
     auto bound = shared_->binding->over(*catalog);
-    return untyped_work(std::make_unique<untyped_work::engine>(shared_->directory, shared_->binding, std::move(bound),
+    return untyped_work(std::make_unique<untyped_work::engine>(directory, shared_->binding, std::move(bound),
                                                                std::move(catalog), std::move(*begun)));
 }
 
@@ -100,24 +110,30 @@ void untyped_database::transact(mvcc::isolation level, function_ref<void(untyped
             bool again = e.code == errc::serialization_failure || e.code == errc::deadlock_detected;
             if (!again || retries == most_retries) throw;
         }
-        detail::pause_before(retries);
+        if (auto const& simulation = shared_->directory->parts().simulation) simulation->pause_before(retries);
+        else detail::pause_before(retries);
     }
 }
 
 void untyped_database::find(table_shape const& table, array_view<nullable_datum> key, stored_row_sink use) const {
-    shared_->reading([&](exec::sql_view const& view, std::shared_ptr<bound_schema const> const& bound) {
+    std::shared_ptr<data_directory> node;
+    auto& parts = shared_->serving(simulation_hooks::purpose::single_read, node)->parts();
+    if (node) detail::before_find(parts, table, key);
+    shared_->reading(parts, [&](exec::sql_view const& view, std::shared_ptr<bound_schema const> const& bound) {
         detail::find_row(bound->of(table), view, key, use);
     });
 }
 
 void untyped_database::read(array_view<table_shape const*> tables, std::span<schema::table_layout const*> layouts,
                             statement_sink use) const {
+    std::shared_ptr<data_directory> node;
+    auto& parts = shared_->serving(simulation_hooks::purpose::single_read, node)->parts();
+    if (node) parts.simulation->before_read(tables, {});
     // By value: `use` may come back here through a function of the caller, and see a newer catalog.
-    shared_->reading([&](exec::sql_view view, std::shared_ptr<bound_schema const> bound) {
+    shared_->reading(parts, [&](exec::sql_view view, std::shared_ptr<bound_schema const> bound) {
         detail::put_layouts(*bound, tables, layouts);
         exec::statement_view const statement(std::move(view));
-        auto random = detail::fresh_random();
-        auto& parts = shared_->directory->parts();
+        auto random = detail::fresh_random(parts);
         detail::use_statement(statement, parts, random, parts.clock(), use);
     });
 }

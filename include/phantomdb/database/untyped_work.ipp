@@ -105,12 +105,19 @@ inline std::string row_key_of(bound_table const& table, array_view<nullable_datu
 }
 
 /// The system's randomness takes many microseconds, so a thread asks for it once.
-inline exec::random_stream fresh_random() {
+inline exec::random_stream fresh_random(data_directory::engine const& parts) {
+    if (parts.simulation) return exec::random_stream(parts.simulation->random_seed());
     thread_local exec::random_stream seeds = [] {
         std::random_device system;
         return exec::random_stream(system(), system(), system(), system());
     }();
     return {seeds.next(), seeds.next(), seeds.next(), seeds.next()};
+}
+
+inline void before_find(data_directory::engine const& parts, table_shape const& table, array_view<nullable_datum> key) {
+    table_shape const* const tables[]{&table};
+    if (parts.simulation) [[unlikely]]
+        parts.simulation->before_read(array_view<table_shape const*>(tables), key);
 }
 
 /// The row under a primary key; `from` is a transaction or a view.
@@ -257,7 +264,7 @@ struct untyped_work::engine {
     template <class Use>
     auto with_call(arena& memory, bool is_settled, Use use) {
         auto& parts = from->parts();
-        if (!random) random.emplace(detail::fresh_random());
+        if (!random) random.emplace(detail::fresh_random(parts));
         if (!services) {
             services = std::make_unique<rule_services>(
                 rule_services::sources{parts, catalog, binding->place(), numbers, transaction, began});
@@ -350,6 +357,7 @@ struct untyped_work::engine {
     schema::object_id first_written = 0;
     bool writes_unlocked = false;  // definitions could not change when it began to write: the tables are not locked yet
     bool is_lent = false;
+    bool is_changing = false;  // what is read now belongs to a change
 
 private:
     template <class End>
@@ -595,6 +603,12 @@ std::optional<std::string_view> untyped_work::changes::erase_row(std::string_vie
 void untyped_work::change(table_shape const& table, function_ref<void(changes&)> make) {
     engine& work = *engine_;
     exec::sql_transaction& transaction = work.transaction;
+    if (auto const& simulation = work.from->parts().simulation) simulation->before_change(table);
+    struct changing {
+        bool& flag;
+        bool before;
+        ~changing() { flag = before; }
+    } const meanwhile{work.is_changing, std::exchange(work.is_changing, true)};
     if (auto const& refuse = work.from->parts().group.refuse_writes) refuse();
     work.refresh();
     bound_table const& bound = work.lock_for_writing(table);
@@ -635,22 +649,29 @@ void untyped_work::change(table_shape const& table, function_ref<void(changes&)>
 }
 
 void untyped_work::find(table_shape const& table, array_view<nullable_datum> key, stored_row_sink use) {
+    detail::before_find(engine_->from->parts(), table, key);
     engine_->refresh();
     detail::find_row(engine_->tables().of(table), engine_->transaction, key, use);
 }
 
 void untyped_work::read(array_view<table_shape const*> tables, std::span<schema::table_layout const*> layouts,
                         statement_sink use) {
+    if (auto const& simulation = engine_->from->parts().simulation; simulation && !engine_->is_changing)
+        simulation->before_read(tables, {});
     engine_->refresh();
     detail::put_layouts(engine_->tables(), tables, layouts);
     exec::statement_view const view(engine_->transaction.view());
-    if (!engine_->random) engine_->random.emplace(detail::fresh_random());
+    if (!engine_->random) engine_->random.emplace(detail::fresh_random(engine_->from->parts()));
     // `use` may come back here through a function of the caller, and definitions may have changed by then.
     std::shared_ptr<bound_schema const> const kept = engine_->bound;
     detail::use_statement(view, engine_->from->parts(), *engine_->random, engine_->began, use);
 }
 
-void untyped_work::commit() { engine_->commit(); }
+void untyped_work::commit() {
+    auto const& simulation = engine_->from->parts().simulation;
+    if (!simulation || !is_active()) return engine_->commit();
+    simulation->end_transaction(engine_->transaction.has_writes(), [&] { engine_->commit(); }, [&] { rollback(); });
+}
 void untyped_work::rollback() { engine_->roll_back(); }
 bool untyped_work::is_active() const { return engine_->transaction.is_active(); }
 

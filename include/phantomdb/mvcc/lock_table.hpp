@@ -154,6 +154,11 @@ public:
         return true;
     }
 
+    /// Returns once `is_granted()`, or after `timeout` where that is not 0.
+    using wait_function = std::function<void(std::function<bool()> is_granted, std::chrono::milliseconds timeout)>;
+    /// For simulations, where all transactions share one thread: waiters call `wait`, and do not block. Before the first lock.
+    void wait_by(wait_function wait) { wait_ = std::move(wait); }
+
     /// Grants a lock at once, beside whoever holds it. For locks that are restored from the store.
     void impose(lock_owner& owner, std::string_view key, lock_mode mode) {
         std::lock_guard const hold(mutex_);
@@ -382,6 +387,15 @@ private:
                interrupt const* cancel) {
         auto const start = std::chrono::steady_clock::now();
         auto const granted = [&] { return owner.waits_for_ == nullptr; };
+        if (wait_) {
+            hold.unlock();
+            struct relock {
+                std::unique_lock<std::mutex>& hold;
+                ~relock() { hold.lock(); }
+            } const at_the_end{hold};
+            wait_(granted, timeout);
+            if (!granted()) throw timed_out(owner);
+        }
         bool has_looked_for_thread = false;
         while (!granted()) {
             // Interrupts don't know what their session waits for, so the waiter looks at them now and then.
@@ -394,10 +408,7 @@ private:
             if (timeout.count() > 0) {
                 auto const waited = std::chrono::steady_clock::now() - start;
                 auto const left = std::chrono::ceil<std::chrono::milliseconds>(timeout - waited);
-                if (left.count() <= 0) {
-                    throw error(errc::lock_not_available, "canceling statement due to lock timeout")
-                        .with_detail(blame(*owner.waits_for_, owner, owner.wanted_));
-                }
+                if (left.count() <= 0) throw timed_out(owner);
                 pause = std::min(pause, left);
             }
             if (cancel != nullptr && cancel->is_raised()) cancel->stop();
@@ -407,6 +418,11 @@ private:
                 owner.granted_.wait_for(hold, pause, granted);
             }
         }
+    }
+
+    error timed_out(lock_owner const& owner) const {
+        return error(errc::lock_not_available, "canceling statement due to lock timeout")
+            .with_detail(blame(*owner.waits_for_, owner, owner.wanted_));
     }
 
     /// 55P03 where only the thread that waits could end what it waits for. No deadlock to try again: it would come back.
@@ -472,6 +488,7 @@ private:
     static constexpr std::size_t most_idle_buckets = 1 << 16;
 
     describe_key describe_;
+    wait_function wait_;
     mutable std::mutex mutex_;
     boost::unordered_flat_set<slot, slot_hash, same_key> entries_;
     std::vector<lock_owner*> waiters_;

@@ -47,6 +47,7 @@ struct server_context {
     std::string mock_secret;  ///< makes the salts of roles that don't exist
     forwarded_connections forwarded{};
     console_place console{};
+    fault_source* faults = nullptr;  ///< of `phantomd --faults`
 };
 
 /// Where a client comes from.

@@ -323,6 +323,8 @@ void connection::converse(sql::session_options options) {
     if (replica != nullptr) wait_while([&] { return !replica->takes_writes() && replica->leader().is_self; });
     began_on_leader_ = replica != nullptr && replica->takes_writes();  // before the session looks: it tells the client
     shorten_application_name(options.application_name, channel_.replies());
+    std::optional<client_faults> faults;
+    if (context_.faults) faults.emplace(*context_.faults, options);
     sql::session session(context_.store, std::move(options));
     std::int32_t cancel_key = 0;
     std::memcpy(&cancel_key, sql::random_bytes(sizeof cancel_key).data(), sizeof cancel_key);
@@ -346,7 +348,7 @@ void connection::converse(sql::session_options options) {
     ++context_.counters.connections;
     context_.log.write(log_level::info, "session started",
                        {{"session", session.id()}, {"client", peer_.text}, {"user", user}, {"database", database}});
-    conversation talk(session, channel_, context_.log, context_.counters);
+    conversation talk(session, channel_, context_.log, context_.counters, faults ? &*faults : nullptr);
     talk.greet(cancel_key);
     auto const must_end = [&](bool begins) {
         // Within a transaction the commit knows more.

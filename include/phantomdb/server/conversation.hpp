@@ -13,6 +13,7 @@
 #include <phantomdb/base/arena.hpp>
 #include <phantomdb/server/doorbell.hpp>
 #include <phantomdb/server/event_log.hpp>
+#include <phantomdb/server/faults.hpp>
 #include <phantomdb/server/transport.hpp>
 #include <phantomdb/server/wire_sink.hpp>
 #include <phantomdb/sql/session.hpp>
@@ -38,8 +39,10 @@ struct server_counters {
 /// Talks to one client over a started session. One thread.
 class conversation {
 public:
-    conversation(sql::session& session, message_channel& channel, event_log& log, server_counters& counters)
-        : session_(session), channel_(channel), log_(log), counters_(counters) {}
+    /// `faults`: null but on a server that makes them.
+    conversation(sql::session& session, message_channel& channel, event_log& log, server_counters& counters,
+                 client_faults* faults = nullptr)
+        : session_(session), channel_(channel), log_(log), counters_(counters), faults_(faults) {}
 
     /// Ends the start-up: settings, the key to cancel by, ReadyForQuery.
     void greet(std::int32_t cancel_key);
@@ -71,6 +74,10 @@ private:
     void sync();
     void ready();
     void report_settings();
+    /// Lets the fault happen that is due before the statement `running_`. False if the connection is dropped; throws 40001.
+    bool survives_fault();
+    /// Ends the connection without another word.
+    void drop();
 
     std::shared_ptr<sql::prepared_statement const> const& find_statement(std::string_view name) const;
     std::string_view heard(std::string_view written);
@@ -82,6 +89,7 @@ private:
     message_channel& channel_;
     event_log& log_;
     server_counters& counters_;
+    client_faults* faults_;
     std::shared_ptr<sql::prepared_statement const> unnamed_;  ///< the session knows those with names
     setting_values reported_, changed_;     ///< what the client was told, and what it has not been told yet
     std::shared_ptr<doorbell const> bell_;  ///< from the first LISTEN on; shared with the session, which lives longer

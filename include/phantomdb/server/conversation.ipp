@@ -165,6 +165,7 @@ void conversation::query(std::string_view body) {
         unnamed_.reset();
         wire_sink sink(channel_, session_, wire_sink::protocol::simple, all_text, changed_);
         ++counters_.statements;
+        if (faults_ && !survives_fault()) return;
         session_.run(text, sink);
     });
     log_if_slow(started);
@@ -283,12 +284,43 @@ void conversation::execute(std::string_view body) {
     running_ = session_.text_of(*executed_);
     wire_sink sink(channel_, session_, wire_sink::protocol::extended, session_.formats_of(*executed_), changed_);
     ++counters_.statements;
+    if (faults_ && !survives_fault()) return;
+    bool const was_in_block = faults_ && session_.status() == sql::transaction_status::active;
     switch (session_.execute(*executed_, message.max_rows, sink)) {
         case sql::session::outcome::suspended: channel_.replies().portal_suspended(); break;
         case sql::session::outcome::complete:
         case sql::session::outcome::empty: break;  // the sink has said so
     }
     log_if_slow(started);
+    if (was_in_block && faults_->loses_answer(session_.status())) drop();  // a Flush may come before Sync
+}
+
+bool conversation::survives_fault() {
+    switch (faults_->before_statement(running_, session_.status())) {
+        case client_faults::action::none: return true;
+        case client_faults::action::drop: drop(); return false;
+        case client_faults::action::fail_statement: session_.fail(); break;
+        case client_faults::action::fail_commit: {
+            struct : sql::result_sink {
+                void begin_rows(std::vector<sql::result_column> const&) override {}
+                bool rows(sql::row_block const&) override { return true; }
+                void parameter_changed(std::string_view name, std::string_view now) override {
+                    (*changed)[std::string(name)] = now;
+                }
+                setting_values* changed = nullptr;
+            } silence;
+            silence.changed = &changed_;
+            session_.run("rollback", silence);
+        }
+    }
+    throw error(errc::serialization_failure, "could not serialize access due to a fault made on purpose")
+        .with_detail("The server was started with --faults.")
+        .with_hint("Run the transaction again.");
+}
+
+void conversation::drop() {
+    channel_.replies().clear();
+    over_ = true;
 }
 
 void conversation::close(std::string_view body) {
@@ -314,6 +346,7 @@ void conversation::sync() {
 void conversation::greet(std::int32_t cancel_key) {
     for (auto& [name, now] : session_.reported_settings()) changed_[name] = std::move(now);
     report_settings();
+    if (faults_) faults_->greet(channel_.replies());
     channel_.replies().backend_key(session_.id(), cancel_key);
     ready();
 }
@@ -330,6 +363,7 @@ void conversation::report_settings() {
 }
 
 void conversation::ready() {
+    if (faults_ && !over_ && faults_->loses_answer(session_.status())) drop();
     if (over_) return;
     if (session_.is_listening()) send_notifications();
     report_settings();

@@ -335,6 +335,10 @@ instance instance::open(std::filesystem::path const& directory, instance_options
 
 instance instance::join(std::shared_ptr<data_directory> home, instance_options const& options) {
     auto& parts = home->parts();
+    if (parts.simulation) {
+        throw error(errc::feature_not_supported, "simulated nodes do not run SQL")
+            .with_hint("Use typed queries that are constants, or test against phantomd --faults.");
+    }
     {
         std::lock_guard const alone(parts.joining);
         if (!parts.sql_part) parts.sql_part = std::make_shared<shared_state>(parts, parts.shard->directory(), options);

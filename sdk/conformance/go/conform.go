@@ -26,7 +26,8 @@ type object = phantomdb.M
 
 type request struct {
 	Op, URL, ID, Documents, Name, Within string
-	Size, Times                          int
+	Program, Setup                       string
+	Size, Times, Seeds                   int
 	Clients                              [][]string
 	Deadline                             float64
 	Isolation                            pgx.TxIsoLevel
@@ -82,6 +83,8 @@ func (r request) obey(ctx context.Context) (any, error) {
 		return r.transact(ctx), nil
 	case "outcome":
 		return db.Outcome(ctx, r.ID)
+	case "hunt":
+		return nil, r.hunt(ctx)
 	case "health":
 		ctx, stop := r.limit(ctx)
 		defer stop()

@@ -5,8 +5,9 @@ import type pg from 'pg';
 import { collection, connect, type Database, type Isolation, kind, type TransactOptions } from 'phantomdb';
 import { optionsFromUrl, transact } from 'phantomdb/sequelize';
 import { Sequelize, type Transaction } from 'sequelize';
+import { type Hunt, hunt } from './hunt.mjs';
 
-interface Request {
+interface Request extends Hunt {
   op: keyof typeof operations;
   url: string;
   size: number;
@@ -98,6 +99,7 @@ const operations = {
     };
     return Promise.all(request.clients.map(client));
   },
+  hunt,
   outcome: ({ id }: Request) => db.outcome(id),
   async health({ deadline }: Request) {
     const health = await db.health({ deadline: deadline * 1000 });

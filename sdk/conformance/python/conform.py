@@ -12,6 +12,7 @@ from typing import Any
 
 import phantomdb
 import psycopg
+from hunt import hunt
 from psycopg.conninfo import conninfo_to_dict
 
 Json = dict[str, Any]
@@ -135,6 +136,9 @@ class Blocking:
 
     def outcome(self, request: Json) -> object:
         return self.wait(self.db.outcome(request["id"]))
+
+    def hunt(self, request: Json) -> None:
+        hunt(request["program"], request["setup"], request["seeds"])
 
     def health(self, request: Json) -> object:
         health = self.wait(self.db.health(deadline=request["deadline"]))

@@ -1,5 +1,7 @@
 //! The runner of the Rust SDK: conform tokio|diesel. See ../README.md.
 
+mod hunt;
+
 use std::io;
 use std::sync::atomic::{AtomicU32, Ordering::Relaxed};
 use std::time::Duration;
@@ -32,6 +34,9 @@ struct Request {
     arguments: Value,
     options: Map<String, Value>,
     within: Option<String>,
+    program: String,
+    setup: String,
+    seeds: u64,
 }
 
 #[derive(Clone)]
@@ -77,6 +82,7 @@ async fn obey(request: &Request, backend: &mut Option<Backend>) -> Result<Value>
             *backend = Some(connect(request).await?);
             Ok(Value::Null)
         }
+        ("hunt", _) => hunt::hunt(&request.program, &request.setup, request.seeds).await.map(|()| Value::Null),
         ("transact", Some(backend)) => Ok(transact(request, backend).await),
         ("outcome", Some(Backend::Tokio(db))) => {
             Ok(json!(format!("{:?}", db.outcome(&request.id).await?).to_lowercase()))

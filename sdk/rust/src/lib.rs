@@ -10,6 +10,7 @@ mod error;
 mod hosts;
 mod rules;
 mod run;
+pub mod testing;
 mod transaction;
 
 pub use collection::{Collection, DocumentOptions};

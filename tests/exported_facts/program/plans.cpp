@@ -4,6 +4,7 @@
 #include <phantomdb/database/planned.hpp>
 #include <phantomdb/query/arguments.hpp>
 #include <phantomdb/query/dsl_functions.hpp>
+#include <phantomdb/testing/production_plans.hpp>
 
 #include <optional>
 
@@ -31,6 +32,23 @@ constexpr auto wanted = pdb::from<tickets<Facts...>> | pdb::where(pdb::col<&tick
 static_assert(pdb::must_use_index<wanted<exported>, "by_customer">);
 static_assert(pdb::must_use_index<wanted<pdb::facts_from<production::facts, "other">>, "by_state">);
 static_assert(pdb::must_use_index<wanted<exported, pdb::distinct_count<&ticket::state, 9000>>, "by_state">);
+
+// The plan that a program has, held against production.
+constexpr auto closed_tickets = pdb::from<tickets<>> | pdb::where(pdb::col<&ticket::closed> == "day"_arg);
+template <auto Sentence>
+constexpr bool begins(std::string_view text) {
+    return pdb::wording(Sentence.a, Sentence.b, Sentence.c, Sentence.d).view().starts_with(text);
+}
+static_assert(pdb::testing::must_scan_at_most<wanted<>, production::facts, 0>);
+static_assert(pdb::testing::must_scan_at_most<closed_tickets, production::facts, 10'000>);
+static_assert(pdb::testing::must_scan_at_most<closed_tickets, production::facts, 0, "nowhere">);
+static_assert(begins<pdb::testing::problem_of_scans<closed_tickets, production::facts, 9'999>>(
+    "phantomdb: the plan scans table `tickets`, which has 10000 rows"));
+static_assert(pdb::testing::must_suit<wanted<exported>, production::facts>);
+static_assert(pdb::testing::must_suit<closed_tickets, production::facts>);
+static_assert(begins<pdb::testing::problem_of_access<wanted<exported>, production::facts, "other">>(
+    "phantomdb: the plan reads table `tickets` by index `by_customer`; in production it is cheaper by index "
+    "`by_state`"));
 
 template <class... Facts>
 constexpr auto facts_with() {

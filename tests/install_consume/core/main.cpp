@@ -1,4 +1,5 @@
 #include <phantomdb/phantomdb.hpp>
+#include <phantomdb/testing/world.hpp>
 
 #include <cstdint>
 #include <cstdio>
@@ -30,4 +31,9 @@ int main(int, char* arguments[]) {
         std::printf("%s\n", names.c_str());
         if (names != "ADA GRACE ") return 1;
     }
+    auto const report = pdb::testing::for_seeds<club>(3, [](auto& world) {
+        world.only();
+        world.client([](auto& db) { db.insert(user{1, "Grace", 45}); });
+    });
+    return report.commits == 3 ? 0 : 1;
 }

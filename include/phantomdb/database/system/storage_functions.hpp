@@ -89,6 +89,7 @@ private:
 
     std::int64_t backup(std::string const& file, std::string since = {}) {
         require_superuser("write a backup");
+        if (!caller_.directory().shard) throw error(errc::feature_not_supported, "simulated nodes write no backups");
         if (!env::is_absolute(file)) {
             throw error(errc::invalid_name,
                         "a backup is written to an absolute path on the server, not to \"" + file + "\"");

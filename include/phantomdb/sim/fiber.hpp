@@ -4,15 +4,17 @@
 ///     while (!counting.is_done()) counting.resume();
 ///
 /// What waits for something that the same thread has to do can so be run as it is: a commit, for instance. Never pause while a lock is
-/// held that others need, nor in a handler of an exception or while the stack unwinds: the runtime keeps track of these by thread.
+/// held that others need. A fiber has its own exceptions under way, so it may pause in a handler and while its stack unwinds. Linux only.
 #pragma once
 
 #include <phantomdb/base/assert.hpp>
 
+#include <cxxabi.h>
 #include <sys/mman.h>
 #include <ucontext.h>
 
 #include <cstddef>
+#include <cstring>
 #include <exception>
 #include <functional>
 #include <new>
@@ -29,7 +31,14 @@
 #include <sanitizer/common_interface_defs.h>
 #endif
 
-namespace phantomdb::test {
+#ifndef __GLIBCXX__  // libc++abi has it, and does not declare it
+namespace __cxxabiv1 {
+struct __cxa_eh_globals;
+extern "C" __cxa_eh_globals* __cxa_get_globals();
+}  // namespace __cxxabiv1
+#endif
+
+namespace phantomdb::sim {
 
 /// Has to be done before it is destroyed.
 class fiber {
@@ -59,9 +68,11 @@ public:
         PHANTOMDB_ASSERT(running_ == nullptr && !done_);
         begun_ = true;
         running_ = this;
+        swap_exceptions();
         leave(&outside_fake_, stack_, stack_bytes);
         ::swapcontext(&outside_, &inside_);
         arrive(outside_fake_, nullptr, nullptr);
+        swap_exceptions();
         running_ = nullptr;
         if (thrown_ != nullptr) std::rethrow_exception(std::exchange(thrown_, nullptr));
     }
@@ -74,7 +85,20 @@ public:
     }
 
 private:
-    static constexpr std::size_t stack_bytes = std::size_t{1} << 20, guard_bytes = 4096;
+    static constexpr std::size_t stack_bytes = std::size_t{2} << 20, guard_bytes = 4096;
+
+    /// What the runtime keeps by thread (Itanium C++ ABI, 2.2.2).
+    struct exceptions_under_way {
+        void* caught = nullptr;
+        unsigned uncaught = 0;
+    };
+    void swap_exceptions() {
+        void* const globals = __cxxabiv1::__cxa_get_globals();
+        exceptions_under_way before;
+        std::memcpy(static_cast<void*>(&before), globals, sizeof before);
+        std::memcpy(globals, &exceptions_, sizeof before);
+        exceptions_ = before;
+    }
 
     static void begin() {
         fiber& self = *running_;
@@ -112,6 +136,7 @@ private:
     std::size_t outside_stack_bytes_ = 0;
     bool begun_ = false, done_ = false;
     std::exception_ptr thrown_;
+    exceptions_under_way exceptions_;  // its own while it pauses, else those of who resumed it
 };
 
-}  // namespace phantomdb::test
+}  // namespace phantomdb::sim

@@ -1,0 +1,1 @@
+#include <phantomdb/server/faults.ipp>

@@ -1,0 +1,3 @@
+/// What programs that use `phantomdb::testing` link: the simulated nodes, compiled once.
+#include <phantomdb/testing/simulation/simulated_world.ipp>
+#include <phantomdb/testing/untyped_world.ipp>
