@@ -77,6 +77,7 @@ private:
     sim::random_source random_;
     fate fate_ = fate::none;
     std::uint64_t statements_left_ = 0;  // before a drop or a conflict
+    bool has_chosen_ = false;            // the client has named its stream
     bool may_commit_ = false;            // the last statement
 };
 

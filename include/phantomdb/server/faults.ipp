@@ -98,7 +98,8 @@ client_faults::client_faults(fault_source& source, sql::session_options& options
     : source_(source), database_(options.database) {
     auto const is_ours = [](auto const& setting) { return setting.first == faults_name; };
     auto const found = std::ranges::find_if(options.settings, is_ours);
-    stream_ = found == options.settings.end() ? source.name_connection() : found->second;
+    has_chosen_ = found != options.settings.end();
+    stream_ = has_chosen_ ? found->second : source.name_connection();
     std::erase_if(options.settings, is_ours);
     if (stream_ == "off" || is_stream_name(stream_)) return;
     throw error(errc::invalid_parameter_value, "invalid value for parameter \"phantomdb.faults\": \"" + stream_ + '"')
@@ -107,6 +108,7 @@ client_faults::client_faults(fault_source& source, sql::session_options& options
 
 void client_faults::greet(reply_buffer& replies) const {
     replies.parameter_status(faults_name, stream_);
+    if (has_chosen_) return;  // it knows, and libpq would print the warning for each connection of a pool
     replies.notice({sql::severity::warning, sqlstate{"01000"}, "this server makes faults on purpose",
                     "It was started with --faults " + std::to_string(source_.options_.seed) +
                         ". This connection has phantomdb.faults=" + stream_ + '.',
