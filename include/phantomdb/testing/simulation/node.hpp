@@ -339,25 +339,26 @@ private:
         throw error(errc::serialization_failure, "this node stopped leading");
     }
     void wait(storage::lsn_type lsn, std::uint64_t epoch) {
-        using fate = cluster::commit_fate;
+        using cluster::commit_fate;
         if (makes(blunder::takes_commits_of_old_epochs) && epoch != 0) epoch = waits_in_;
         auto const member = member_;  // the node may go down meanwhile
         auto* const commit = member ? member->find(lsn, epoch) : nullptr;
         if (commit == nullptr) return;  // the store asks about what it was given to apply
         bool const by_index = makes(blunder::acknowledges_by_index);
-        around_.wait_for_commit([&] { return commit->fate != fate::open || (by_index && member->applied() >= lsn); });
-        fate what = by_index && member->applied() >= lsn ? fate::applied : commit->fate;
+        around_.wait_for_commit(
+            [&] { return commit->fate != commit_fate::open || (by_index && member->applied() >= lsn); });
+        commit_fate what = by_index && member->applied() >= lsn ? commit_fate::applied : commit->fate;
         member->forget(lsn, epoch);
-        if (what == fate::unknown) around_.reach(sight::commit_unknown);
-        if (what == fate::unknown && makes(blunder::takes_unknown_for_refused)) what = fate::refused;
+        if (what == commit_fate::unknown) around_.reach(sight::commit_unknown);
+        if (what == commit_fate::unknown && makes(blunder::takes_unknown_for_refused)) what = commit_fate::refused;
         switch (what) {
-            case fate::open:
-            case fate::applied: return;
-            case fate::refused:
+            case commit_fate::open:
+            case commit_fate::applied: return;
+            case commit_fate::refused:
                 around_.reach(sight::commit_refused);
                 throw error(errc::serialization_failure, "another node has become the leader");
-            case fate::stopped:
-            case fate::unknown: break;
+            case commit_fate::stopped:
+            case commit_fate::unknown: break;
         }
         throw error(unknown_outcome, "it is not known whether the transaction was committed");
     }
