@@ -124,7 +124,12 @@ TEST_CASE("rows come back as they went in, one column at a time and by the chunk
         std::vector<column_target> targets;
         for (std::size_t c = 0; c < t.types.size(); ++c)
             targets.push_back({c, values[c].data(), nulls[c].data(), missing});
-        t.layout.decode(t.rows.size(), [&](std::size_t i) { return std::string_view(t.rows[i]); }, targets);
+        auto const row_at = [&](std::size_t i) { return std::string_view(t.rows[i]); };
+        auto const each_row = [&](auto const& visit) {
+            for (std::size_t i = 0; i < t.rows.size(); ++i) visit(i);
+        };
+        row_survey const survey = t.layout.survey(t.rows.size(), row_at);
+        for (column_target const& target : targets) t.layout.decode(survey, each_row, row_at, target);
         for (std::size_t r = 0; r < t.rows.size(); ++r) {
             for (std::size_t c = 0; c < t.types.size(); ++c) {
                 nullable_datum const cell = t.layout.read(t.rows[r], c, missing);

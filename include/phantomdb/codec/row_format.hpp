@@ -165,6 +165,14 @@ struct column_target {
     nullable_datum missing{};
 };
 
+/// What a look at the heads of many rows has shown.
+struct row_survey {
+    bool are_full = false;                        ///< each has all columns
+    std::uint64_t null_bits = ~std::uint64_t{0};  ///< by column: clear where none has NULL
+
+    bool may_have_nulls(std::size_t column) const { return column >= 64 || (null_bits >> column & 1) != 0; }
+};
+
 /// The layout of the rows of a table; `Places` is an array (compile time) or a vector (run time). A value: copy freely,
 /// read from any thread.
 template <class Places>
@@ -253,23 +261,51 @@ public:
         });
     }
 
-    /// Decodes some columns of `count` rows into arrays; `row_at(i)` gives the bytes of row i. Text is borrowed.
-    /// One pass a column, without a branch on the type inside. Values of NULLs are zero or empty.
+    /// Looks at `count` rows before they are decoded; `row_at(i)` gives the bytes of row i.
     template <class RowAt>
-    void decode(std::size_t count, RowAt const& row_at, std::span<column_target const> targets) const {
-        bool full = true;
-        for (std::size_t i = 0; i < count; ++i) full &= column_count(row_at(i)) == size();
-        for (column_target const& target : targets) {
-            if (full) {
-                decode_full(count, row_at, target);
-                continue;
-            }
-            for (std::size_t i = 0; i < count; ++i) {
-                nullable_datum const cell = read(row_at(i), target.column, target.missing);
-                target.values[i] = cell.value;
-                target.nulls[i] = cell.null;
-            }
+    row_survey survey(std::size_t count, RowAt const& row_at) const {
+        std::size_t const columns = size();
+        // The bitmap is read as one word, which the shortest rows do not have room for.
+        bool const has_word = tail_offset(columns) >= row_prefix_bytes + sizeof(std::uint64_t);
+        std::uint64_t null_bits = 0;
+        for (std::size_t i = 0; i < count; ++i) {
+            std::string_view const row = row_at(i);
+            if (column_count(row) != columns) return {};
+            null_bits |= has_word ? load_fixed<std::uint64_t>(row.data() + row_prefix_bytes)
+                                  : static_cast<unsigned char>(columns == 0 ? 0 : row[row_prefix_bytes]);
         }
+        return {true, null_bits};
+    }
+
+    /// Decodes one column of those surveyed rows for which `each_row(visit)` calls `visit(i)`, without a branch on the type inside the
+    /// loop. Text is borrowed. Values of NULLs are zero or empty. `target.nulls` is left alone unless the column `may_have_nulls`.
+    template <class EachRow, class RowAt>
+    void decode(row_survey const& rows, EachRow const& each_row, RowAt row_at, column_target const& target) const {
+        std::size_t const column = target.column;
+        datum* const values = target.values;
+        std::uint8_t* const nulls = target.nulls;
+        if (!rows.are_full) {
+            return each_row([&](std::size_t i) {
+                nullable_datum const cell = read(row_at(i), column, target.missing);
+                values[i] = cell.value;
+                nulls[i] = cell.null;
+            });
+        }
+        if (rows.may_have_nulls(column))
+            each_row([=](std::size_t i) { nulls[i] = detail::null_bit(row_at(i).data(), column); });
+        detail::with_lane(detail::lane_of(type(column)), [&]<detail::lane L>() {
+            if constexpr (L == detail::lane::variable) {
+                std::size_t const ends = ends_offset(size()), tail = tail_offset(size());
+                each_row([=, index = places_[column].variable_before](std::size_t i) {
+                    char const* const row = row_at(i).data();
+                    values[i] = detail::variable_bytes(row + ends, row + tail, index);
+                });
+            } else {
+                each_row([=, offset = fixed_offset(column)](std::size_t i) {
+                    values[i] = detail::load<L>(row_at(i).data() + offset);
+                });
+            }
+        });
     }
 
     /// Whether `row` can be read by this layout without leaving its bytes. O(columns).
@@ -300,30 +336,6 @@ private:
     static bool is_null(std::uint8_t const* nulls, std::size_t i) { return nulls != nullptr && nulls[i] != 0; }
     bool is_long_number(datum const* values, std::uint8_t const* nulls, std::size_t i) const {
         return places_[i].type == type_id::numeric && !is_null(nulls, i) && values[i].n.is_long();
-    }
-
-    template <class RowAt>
-    void decode_full(std::size_t count, RowAt const& row_at, column_target const& target) const {
-        std::size_t const column = target.column;
-        std::size_t const bitmap_at = row_prefix_bytes + column / 8;
-        unsigned const bit = column % 8;
-        for (std::size_t i = 0; i < count; ++i) {
-            target.nulls[i] = static_cast<std::uint8_t>(static_cast<unsigned char>(row_at(i)[bitmap_at]) >> bit & 1);
-        }
-        column_place const& place = places_[column];
-        detail::with_lane(detail::lane_of(place.type), [&]<detail::lane L>() {
-            if constexpr (L == detail::lane::variable) {
-                std::size_t const ends = ends_offset(size());
-                std::size_t const tail = tail_offset(size());
-                for (std::size_t i = 0; i < count; ++i) {
-                    char const* const row = row_at(i).data();
-                    target.values[i] = detail::variable_bytes(row + ends, row + tail, place.variable_before);
-                }
-            } else {
-                std::size_t const offset = fixed_offset(column);
-                for (std::size_t i = 0; i < count; ++i) target.values[i] = detail::load<L>(row_at(i).data() + offset);
-            }
-        });
     }
 
     Places places_{};

@@ -1,6 +1,7 @@
 /// @file Defines `group_table`: gives each distinct key a number, counted from 0 in order of first appearance.
 #pragma once
 
+#include <phantomdb/base/prefetch.hpp>
 #include <phantomdb/exec/group_slots.hpp>
 
 #include <cstddef>
@@ -53,7 +54,7 @@ public:
         }
     }
 
-    void prefetch(std::uint64_t hash) const { __builtin_prefetch(&slots_[hash & mask()]); }
+    void prefetch(std::uint64_t hash) const { prefetch_line(&slots_[hash & mask()]); }
     /// The number that a key with this hash will most likely have, or `none`.
     std::uint32_t likely_group(std::uint64_t hash) const {
         slot const& s = slots_[hash & mask()];

@@ -45,11 +45,11 @@ numeric apply_modifier(numeric n, sql_type type, arena& memory);
 numeric any_sum(numeric a, numeric b, arena& memory);
 numeric any_product(numeric a, numeric b, arena& memory);
 
-inline numeric add(numeric a, numeric b, arena& memory) {
+[[gnu::always_inline]] inline numeric add(numeric a, numeric b, arena& memory) {
     numeric sum;
     return detail::try_quick_sum(a, b, sum) ? sum : any_sum(a, b, memory);
 }
-inline numeric multiply(numeric a, numeric b, arena& memory) {
+[[gnu::always_inline]] inline numeric multiply(numeric a, numeric b, arena& memory) {
     return detail::is_small(a) && detail::is_small(b) ? detail::small_product(a, b) : any_product(a, b, memory);
 }
 numeric divide(numeric a, numeric b, arena& memory);
@@ -87,7 +87,7 @@ public:
         return held_.is_long() ? held_.with_digits(memory.copy(held_.digits()).data()) : held_;
     }
     void set(numeric n) { held_ = n.is_long() || held_.is_long() ? replace(held_, n) : n; }
-    void add(numeric n) {
+    [[gnu::always_inline]] void add(numeric n) {
         if (!detail::try_quick_sum(held_, n, held_)) held_ = replace_by_sum(held_, n);
     }
 

@@ -27,8 +27,15 @@ inline std::uint64_t hash_of(std::string_view bytes) {
         hash = mix(hash ^ word, 0xe7037ed1a0b428dbu);
     }
     if (left != 0) {
-        word = 0;
-        std::memcpy(&word, at, left);
+        // Pieces that overlap: a copy of a variable length would be a call, and be read before it is written.
+        auto const piece = [&](auto bits, std::size_t offset) {
+            std::memcpy(&bits, at + offset, sizeof bits);
+            return std::uint64_t{bits} << 8 * offset;
+        };
+        std::uint32_t const four = 0;
+        std::uint8_t const one = 0;
+        word = left >= 4 ? piece(four, 0) | piece(four, left - 4)
+                         : piece(one, 0) | piece(one, left / 2) | piece(one, left - 1);
         hash = mix(hash ^ word, 0x589965cc75374cc3u);
     }
     return mix(hash, 0xa0761d6478bd642fu);

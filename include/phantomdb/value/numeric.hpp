@@ -151,26 +151,27 @@ constexpr bool rescale(numeric n, int scale, int128& coefficient) {
 /// Whether a number is finite, with a coefficient of 56 bits and at most 17 fractional digits: prices and quantities are. Sums and products of
 /// two such numbers always fit.
 constexpr bool is_small(numeric n) { return n.bits == static_cast<std::int64_t>(n.bits) && n.tag() <= 17; }
-/// The coefficient of a small number at a scale of at most 17.
-constexpr int128 small_at(numeric n, int scale) {
-    return int128{static_cast<std::int64_t>(n.coefficient())} *
-           static_cast<std::int64_t>(power_of_ten(scale - n.tag()));
+/// 256 times the coefficient of a small number: its place in `bits`, and one word.
+constexpr std::int64_t small_upper_bits(numeric n) { return static_cast<std::int64_t>(n.bits) & ~std::int64_t{0xff}; }
+/// The same at a scale of at most 17.
+constexpr int128 small_bits_at(numeric n, int scale) {
+    return int128{small_upper_bits(n)} * static_cast<std::int64_t>(power_of_ten(scale - n.tag()));
 }
 constexpr numeric small_product(numeric a, numeric b) {
-    return numeric::from(
-        int128{static_cast<std::int64_t>(a.coefficient())} * static_cast<std::int64_t>(b.coefficient()),
-        a.tag() + b.tag());
+    return numeric::from_bits(int128{small_upper_bits(a)} * (small_upper_bits(b) >> 8) | (a.tag() + b.tag()));
+}
+/// Whether the coefficient of a short number has at most 117 bits, so that the sum of two fits.
+constexpr bool has_headroom(numeric n) {
+    return static_cast<std::uint64_t>(n.bits >> 64) + (std::uint64_t{1} << 61) < std::uint64_t{1} << 62;
 }
 
 /// The sums that take a few instructions. Returns false for others, and leaves `sum` alone.
 [[gnu::always_inline]] constexpr bool try_quick_sum(numeric a, numeric b, numeric& sum) {
-    if (a.tag() == b.tag() && a.is_short()) {
-        int128 const coefficient = a.coefficient() + b.coefficient();
-        if (magnitude(coefficient) <= max_coefficient) return sum = numeric::from(coefficient, a.tag()), true;
-    }
+    if (a.tag() == b.tag() && a.is_short() && has_headroom(a) && has_headroom(b))
+        return sum = numeric::from_bits(a.bits + (b.bits & ~int128{0xff})), true;
     if (!is_small(a) || !is_small(b)) return false;
     int const scale = a.tag() > b.tag() ? a.tag() : b.tag();
-    return sum = numeric::from(small_at(a, scale) + small_at(b, scale), scale), true;
+    return sum = numeric::from_bits((small_bits_at(a, scale) + small_bits_at(b, scale)) | scale), true;
 }
 
 /// A sum of any two numbers.
@@ -319,7 +320,8 @@ constexpr numeric whole_quotient(numeric a, numeric b) {
 /// Orders by value: 1.5 equals 1.50; NaN equals NaN and is above everything, infinity included.
 constexpr std::strong_ordering compare(numeric a, numeric b) {
     if (a.tag() == b.tag() && a.is_short()) return a.coefficient() <=> b.coefficient();
-    if (detail::is_small(a) && detail::is_small(b)) return detail::small_at(a, 17) <=> detail::small_at(b, 17);
+    if (detail::is_small(a) && detail::is_small(b))
+        return detail::small_bits_at(a, 17) <=> detail::small_bits_at(b, 17);
     if (a.is_nan() || b.is_nan()) return a.is_nan() <=> b.is_nan();
     int left_sign = detail::sign_of(a), right_sign = detail::sign_of(b);
     if (left_sign != right_sign || left_sign == 0) return left_sign <=> right_sign;

@@ -34,6 +34,8 @@ constexpr std::string_view without_padding(std::string_view text) {
 #define PHANTOMDB_COMPARE(prefix, type, order_of) \
     inline bool prefix##_eq(type a, type b) { return order_of(a, b) == 0; } \
     inline bool prefix##_ne(type a, type b) { return order_of(a, b) != 0; } \
+    PHANTOMDB_ORDER(prefix, type, order_of)
+#define PHANTOMDB_ORDER(prefix, type, order_of) \
     inline bool prefix##_lt(type a, type b) { return order_of(a, b) < 0; } \
     inline bool prefix##_le(type a, type b) { return order_of(a, b) <= 0; } \
     inline bool prefix##_gt(type a, type b) { return order_of(a, b) > 0; } \
@@ -42,7 +44,10 @@ constexpr std::string_view without_padding(std::string_view text) {
 namespace detail {
 PHANTOMDB_COMPARE(integer, std::int64_t, order)
 PHANTOMDB_COMPARE(floating, double, order)
-PHANTOMDB_COMPARE(bytes, std::string_view, order)
+// Texts of different lengths are unequal without a look at their bytes.
+inline bool bytes_eq(std::string_view a, std::string_view b) { return a == b; }
+inline bool bytes_ne(std::string_view a, std::string_view b) { return a != b; }
+PHANTOMDB_ORDER(bytes, std::string_view, order)
 PHANTOMDB_COMPARE(padded, std::string_view,
                   [](auto l, auto r) { return order(without_padding(l), without_padding(r)); })
 }  // namespace detail
@@ -51,6 +56,7 @@ PHANTOMDB_COMPARE(interval, interval, detail::order)
 PHANTOMDB_COMPARE(uuid, uuid const&, detail::order)
 
 #undef PHANTOMDB_COMPARE
+#undef PHANTOMDB_ORDER
 
 /// The types that compare alike share their functions.
 #define PHANTOMDB_COMPARE_AS(prefix, same) \

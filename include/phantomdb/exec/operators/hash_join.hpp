@@ -50,9 +50,12 @@ struct hash_join {
         if constexpr (requires { pairs.needs_right(); }) {
             if (kept.size() == 0 && pairs.needs_right()) return flow_signal::more;
         }
+        if constexpr (requires { left_keys.aim_at(groups, true); }) left_keys.aim_at(groups, pairs.needs_right());
         flow_signal answer = left.run(context, [&](auto& unit) {
             left_keys.prepare(context, unit);
             if constexpr (requires { left_keys.prefetch(groups, unit); }) left_keys.prefetch(groups, unit);
+            if constexpr (requires { left_keys.prefetch_partners(groups, unit, chains, kept); })
+                left_keys.prefetch_partners(groups, unit, chains, kept);
             pairs.begin(unit);
             flow_signal signal = flow_signal::more;
             Left::flow::for_each(unit, [&](auto const& row) {

@@ -3,6 +3,7 @@
 
 #include <phantomdb/base/arena.hpp>
 #include <phantomdb/base/config.hpp>
+#include <phantomdb/base/prefetch.hpp>
 #include <phantomdb/exec/functions/kernel.hpp>
 #include <phantomdb/value/borrowed.hpp>
 
@@ -135,7 +136,17 @@ public:
         std::memcpy(&value, from, sizeof(datum));
         return value;
     }
-    void prefetch(std::size_t row) const { __builtin_prefetch(place(row)); }
+    /// Parts of a cell, for loops that `at` would slow down. The value of a null is undefined.
+    bool is_null(std::size_t row, std::size_t column) const {
+        return place(row)[column * cell_bytes + sizeof(datum)] != 0;
+    }
+    template <class Physical>
+    Physical get(std::size_t row, std::size_t column) const {
+        Physical value;
+        std::memcpy(static_cast<void*>(&value), place(row) + column * cell_bytes, sizeof value);
+        return value;
+    }
+    void prefetch(std::size_t row) const { prefetch_line(place(row)); }
 
     void clear() {
         blocks_.clear();

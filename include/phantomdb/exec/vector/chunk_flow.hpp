@@ -146,7 +146,6 @@ struct chunk_flow {
         }
         /// Has the processor fetch what looking for the prepared keys in a large table will read.
         void prefetch(group_table<datum_keys> const& table, chunk const& unit) const {
-            constexpr std::uint32_t cached_keys = 8192;
             if (table.size() < cached_keys) return;
             for (std::size_t i = 0; i < unit.count; ++i) table.prefetch(hashes_[unit.row(i)]);
             for (std::size_t i = 0; i < unit.count; ++i) {
@@ -166,7 +165,9 @@ struct chunk_flow {
             return false;
         }
 
-    private:
+    protected:
+        static constexpr std::uint32_t cached_keys = 8192;
+
         expression_row expressions_;
         std::vector<sql_type> types_;
         std::vector<std::uint64_t> hashes_;  ///< by row

@@ -4,6 +4,7 @@
 #include <phantomdb/exec/group_table.hpp>
 #include <phantomdb/exec/vector/chunk.hpp>
 #include <phantomdb/exec/vector/dynamic_expression.hpp>
+#include <phantomdb/storage/tree_node.hpp>
 #include <phantomdb/value/compare.hpp>
 
 #include <span>
@@ -11,11 +12,14 @@
 
 namespace phantomdb::exec {
 
-inline constexpr std::uint64_t first_key_hash = 0x243f6a8885a308d3u;
+inline constexpr std::uint64_t first_key_hash = 0x243f6a8885a308d3u, null_key_word = 0x9216d5d98979fb1bu;
+
+/// The common types whose values are equal only if their bytes are.
+constexpr bool is_plain_text(type_id type) { return type == type_id::text || type == type_id::varchar; }
 
 /// The hash of a key after one more column.
 inline std::uint64_t with_cell(std::uint64_t running, type_id type, nullable_datum const& cell) {
-    if (cell.null) return mix_hash(running, 0x9216d5d98979fb1bu);
+    if (cell.null) return mix_hash(running, null_key_word);
     return mix_hash(running, physical_of(type) == physical::integer ? static_cast<std::uint64_t>(cell.value.i)
                                                                     : hash_of(type, cell.value));
 }
@@ -37,14 +41,19 @@ inline void hash_keys(std::span<kernel_input const> columns, std::span<sql_type 
     if (count == 0) return;
     if (hashes.size() <= rows.row(count - 1)) hashes.resize(rows.row(count - 1) + 1);
     for (std::size_t k = 0; k < columns.size(); ++k) {
-        auto const hash_as = [&, column = columns[k]](auto type) {
-            for (std::size_t i = 0; i < count; ++i) {
-                std::size_t const row = rows.row(i);
-                hashes[row] = with_cell(k == 0 ? first_key_hash : hashes[row], type, cell_at(column, row));
-            }
+        auto const hash_by = [&](auto word_of) {
+            detail::column_reader const column(columns[k]);
+            detail::each_row(rows.selection, count, [=, running = hashes.data()](std::size_t row) {
+                std::uint64_t const word =
+                    column.is_null(row) ? null_key_word : word_of(column.values[row & column.mask]);
+                running[row] = mix_hash(k == 0 ? first_key_hash : running[row], word);
+            });
         };
-        if (physical_of(types[k].id) == physical::integer) hash_as(std::integral_constant<type_id, type_id::int8>());
-        else hash_as(types[k].id);
+        type_id const type = types[k].id;
+        if (physical_of(type) == physical::integer)
+            hash_by([](datum const& d) { return static_cast<std::uint64_t>(d.i); });
+        else if (is_plain_text(type)) hash_by([](datum const& d) { return hash_of(d.t); });
+        else hash_by([type](datum const& d) { return hash_of(type, d); });
     }
 }
 
@@ -62,16 +71,15 @@ public:
         for (std::size_t i = 0; i < k.size(); ++i) running = with_cell(running, kept_.types()[i].id, k[i]);
         return running;
     }
-    template <class Key>
-    bool equal(std::uint32_t number, Key const& k) const {
+    bool equal(std::uint32_t number, key const& k) const {
         for (std::size_t i = 0; i < k.size(); ++i) {
-            nullable_datum const mine = kept_.at(number, i), other = k[i];
-            if (mine.null != other.null) return false;
-            if (mine.null) continue;
-            type_id const type = kept_.types()[i].id;
-            if (physical_of(type) == physical::integer && mine.value.i == other.value.i) continue;
-            if (physical_of(type) == physical::text && mine.value.t == other.value.t) continue;
-            if (compare(type, mine.value, other.value) != 0) return false;
+            if (!has_cell(number, i, k[i].null, k[i].value)) return false;
+        }
+        return true;
+    }
+    bool equal(std::uint32_t number, hashed_key const& k) const {
+        for (std::size_t i = 0; i < k.size(); ++i) {
+            if (!has_cell(number, i, is_null_at(k.columns[i], k.row), value_at(k.columns[i], k.row))) return false;
         }
         return true;
     }
@@ -83,6 +91,17 @@ public:
     tuple_store const& kept() const { return kept_; }
 
 private:
+    [[gnu::always_inline]] bool has_cell(std::uint32_t number, std::size_t column, bool null,
+                                         datum const& value) const {
+        if (null || kept_.is_null(number, column)) return null && kept_.is_null(number, column);
+        type_id const type = kept_.types()[column].id;
+        physical const kind = physical_of(type);
+        if (kind == physical::integer) return kept_.get<std::int64_t>(number, column) == value.i;
+        if (kind == physical::text && storage::equal_bytes(kept_.get<std::string_view>(number, column), value.t))
+            return true;
+        return compare(type, kept_.get<datum>(number, column), value) == 0;
+    }
+
     tuple_store kept_;
 };
 

@@ -17,6 +17,32 @@ public:
     /// Values for the selected rows; those of other rows are undefined. Valid until the next call, and no longer than the
     /// chunk and the scratch memory of `context`.
     virtual kernel_input evaluate(dynamic_context& context, chunk const& rows) = 0;
+    /// Of a condition: lists the selected rows for which it is true, and returns their number. `out` may be the chunk's selection.
+    virtual std::size_t select(dynamic_context& context, chunk const& rows, std::uint16_t* out) {
+        return select_true(evaluate(context, rows), rows, out);
+    }
+
+protected:
+    template <class Holds>
+    static std::size_t select_if(chunk const& rows, std::uint16_t* out, Holds holds) {
+        std::size_t kept = 0;
+        std::size_t const count = rows.count;
+        auto const test = [&](std::size_t row) {
+            out[kept] = static_cast<std::uint16_t>(row);
+            kept += holds(row);
+        };
+        if (std::uint16_t const* const selection = rows.selection) {
+            for (std::size_t i = 0; i < count; ++i) test(selection[i]);
+        } else {
+            for (std::size_t row = 0; row < count; ++row) test(row);
+        }
+        return kept;
+    }
+    static std::size_t select_true(kernel_input const& truths, chunk const& rows, std::uint16_t* out) {
+        return select_if(rows, out, [held = detail::column_reader(truths)](std::size_t row) {
+            return !held.is_null(row) && held.get<bool>(row);
+        });
+    }
 };
 
 using any_expression = std::unique_ptr<dynamic_expression>;
@@ -44,15 +70,14 @@ public:
 
     /// Leaves only the rows for which every condition is true. The selection lives in this object.
     void narrow(dynamic_context& context, chunk& rows) {
-        for (auto& condition : conditions_) {
-            if (rows.count == 0) return;
-            kernel_input held = condition->evaluate(context, rows);
-            std::size_t kept = 0;
-            for (std::size_t i = 0; i < rows.count; ++i) {
-                std::size_t row = rows.row(i);
-                selection_[kept] = static_cast<std::uint16_t>(row);
-                kept += is_true_at(held, row);
-            }
+        narrow(context, rows, [](std::size_t) {});
+    }
+    /// The same; calls `before(n)` before condition n is computed.
+    template <class Before>
+    void narrow(dynamic_context& context, chunk& rows, Before const& before) {
+        for (std::size_t n = 0; n < conditions_.size() && rows.count != 0; ++n) {
+            before(n);
+            std::size_t const kept = conditions_[n]->select(context, rows, selection_.data());
             rows.selection = selection_.data();
             rows.count = kept;
         }

@@ -10,6 +10,7 @@
 #include <phantomdb/value/compare.hpp>
 
 #include <algorithm>
+#include <functional>
 #include <optional>
 
 namespace phantomdb::exec {
@@ -20,7 +21,9 @@ public:
     explicit constant_expression(value held) : held_(std::move(held)), null_(held_.is_null()) {
         if (!null_) cell_ = held_.raw();
     }
-    kernel_input evaluate(dynamic_context&, chunk const&) override { return {&cell_, &null_, 0, held_.type()}; }
+    kernel_input evaluate(dynamic_context&, chunk const&) override {
+        return {&cell_, null_ ? &null_ : nullptr, 0, held_.type()};
+    }
 
 private:
     value held_;
@@ -42,7 +45,7 @@ public:
             cell_ = context.shared.outer[slot_];
         }
         null_ = cell_.null;
-        return {&cell_.value, &null_, 0, type_};
+        return {&cell_.value, null_ ? &null_ : nullptr, 0, type_};
     }
 
 private:
@@ -94,26 +97,56 @@ public:
           deciding_(std::move(deciding)),
           inputs_(arguments_.size()) {}
     kernel_input evaluate(dynamic_context& context, chunk const& rows) override {
+        if (prepare(context, rows)) return compute(context, rows);
+        for (std::size_t r = 0; r < rows.count; ++r) put(rows.row(r), {});
+        return out_.view(type_);
+    }
+    /// Integers, dates and their kin are compared straight into the selection.
+    std::size_t select(dynamic_context& context, chunk const& rows, std::uint16_t* out) override {
+        if (!prepare(context, rows)) return 0;
+        std::size_t kept = 0;
+        auto const selects = [&](function_id comparison, auto holds) {
+            if (run_ != kernel_of(comparison)) return false;  // all types that lie in `datum::i` share these kernels
+            detail::column_reader const a(inputs_[0]), b(inputs_[1]);
+            auto const test = [=](std::size_t row) {
+                return holds(a.get<std::int64_t>(row), b.get<std::int64_t>(row));
+            };
+            auto const test_unless_null = [=](std::size_t row) {
+                return !a.is_null(row) && !b.is_null(row) && test(row);
+            };
+            kept = a.nulls || b.nulls ? select_if(rows, out, test_unless_null) : select_if(rows, out, test);
+            return true;
+        };
+        using enum function_id;
+        bool const is_done =
+            rows.count > 1 && (selects(int8_eq, std::equal_to()) || selects(int8_ne, std::not_equal_to()) ||
+                               selects(int8_lt, std::less()) || selects(int8_le, std::less_equal()) ||
+                               selects(int8_gt, std::greater()) || selects(int8_ge, std::greater_equal()));
+        return is_done ? kept : select_true(compute(context, rows), rows, out);
+    }
+
+private:
+    /// Computes the arguments. Returns false if a deciding one is null.
+    bool prepare(dynamic_context& context, chunk const& rows) {
         for (std::size_t i : deciding_) {
-            if (rows.count == 0 || !is_null_at(arguments_[i]->evaluate(context, rows), rows.row(0))) continue;
-            for (std::size_t r = 0; r < rows.count; ++r) put(rows.row(r), {});
-            return out_.view(type_);
+            if (rows.count != 0 && is_null_at(arguments_[i]->evaluate(context, rows), rows.row(0))) return false;
         }
-        for (std::size_t i = 0; i < arguments_.size(); ++i) {
-            inputs_[i] = arguments_[i]->evaluate(context, rows);
-        }
+        for (std::size_t i = 0; i < arguments_.size(); ++i) inputs_[i] = arguments_[i]->evaluate(context, rows);
+        return true;
+    }
+    kernel_input compute(dynamic_context& context, chunk const& rows) {
         if (same_ && rows.count > 0 &&
             std::ranges::all_of(inputs_, [](kernel_input const& in) { return in.stride == 0; })) {
             run_(context.call, {inputs_, nullptr, 1, out_.values(), out_.nulls(), type_});
             kernel_input once = out_.view(type_);
             once.stride = 0;
+            if (once.nulls[0] == 0) once.nulls = nullptr;
             return once;
         }
         run_(context.call, {inputs_, rows.selection, rows.count, out_.values(), out_.nulls(), type_});
         return out_.view(type_);
     }
 
-private:
     kernel run_;
     bool same_;
     std::vector<any_expression> arguments_;
@@ -361,18 +394,19 @@ public:
     kernel_input evaluate(dynamic_context& context, chunk const& rows) override {
         kernel_input inputs[2] = {operand_->evaluate(context, rows), {}};
         if (hashed_as_) return probe(context, inputs[0], rows);
-        for (std::size_t i = 0; i < rows.count; ++i) put_bool(rows.row(i), false);
+        datum *const found = out_.values(), *const equal = held_.values();
+        std::uint8_t *const is_unknown = out_.nulls(), *const is_null = held_.nulls();
+        detail::each_row(rows.selection, rows.count,
+                         [=](std::size_t row) { found[row] = datum(), is_unknown[row] = 0; });
         for (auto& item : items_) {
             inputs[1] = item->evaluate(context, rows);
-            equal_(context.call, {inputs, rows.selection, rows.count, held_.values(), held_.nulls(), type_});
-            for (std::size_t i = 0; i < rows.count; ++i) {
-                std::size_t row = rows.row(i);
-                bool found = out_.nulls()[row] == 0 && out_.values()[row].i != 0;
-                if (found) continue;
-                if (held_.nulls()[row] != 0) put(row, {});
-                else if (held_.values()[row].i != 0) put_bool(row, true);
-            }
+            equal_(context.call, {inputs, rows.selection, rows.count, equal, is_null, type_});
+            detail::each_row(rows.selection, rows.count, [=](std::size_t row) {
+                if (is_null[row] != 0) is_unknown[row] = 1;
+                else found[row].i |= equal[row].i;
+            });
         }
+        detail::each_row(rows.selection, rows.count, [=](std::size_t row) { is_unknown[row] &= found[row].i == 0; });
         return negated(rows);
     }
 

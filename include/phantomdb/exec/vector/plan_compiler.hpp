@@ -6,6 +6,7 @@
 #include <phantomdb/exec/vector/constant_parts.hpp>
 #include <phantomdb/exec/vector/dynamic_expressions.hpp>
 #include <phantomdb/exec/vector/executable.hpp>
+#include <phantomdb/exec/vector/stored_chunks.hpp>
 #include <phantomdb/plan/expression_facts.hpp>
 
 #include <map>
@@ -50,6 +51,7 @@ struct output_layout {
 struct compiled {
     any_operator run;
     output_layout layout;
+    stored_chunks* scan = nullptr;  ///< inside `run`, if that passes on this scan's chunks: see `late_columns`
 };
 
 namespace detail {
@@ -120,48 +122,6 @@ private:
     std::vector<nullable_datum> prefix_;
 };
 
-/// Turns stored rows into chunks of the columns a statement needs.
-class stored_chunks {
-public:
-    using flow = chunk_flow;
-
-    /// A column ordinal equal to the number of columns means the row key.
-    stored_chunks(std::vector<std::size_t> columns, std::vector<sql_type> types)
-        : columns_(std::move(columns)), types_(std::move(types)), buffers_(columns_.size()) {}
-
-    static sql_view const& view(dynamic_context& context) { return context.shared.view; }
-
-    template <class Sink>
-    flow_signal pass(dynamic_context&, schema::table_layout const& layout, std::span<storage::slice const> rows,
-                     Sink& sink) {
-        targets_.clear();
-        for (std::size_t i = 0; i < columns_.size(); ++i) {
-            if (columns_[i] == layout.rows.size()) {
-                for (std::size_t r = 0; r < rows.size(); ++r) {
-                    buffers_[i].values()[r] = datum{rows[r].key};
-                    buffers_[i].nulls()[r] = 0;
-                }
-            } else {
-                targets_.push_back(
-                    {columns_[i], buffers_[i].values(), buffers_[i].nulls(), layout.missing(columns_[i])});
-            }
-        }
-        layout.rows.decode(rows.size(), [&](std::size_t r) { return rows[r].value; }, targets_);
-        unit_.columns.resize(columns_.size());
-        for (std::size_t i = 0; i < columns_.size(); ++i) unit_.columns[i] = buffers_[i].view(types_[i]);
-        unit_.selection = nullptr;
-        unit_.count = rows.size();
-        return sink(unit_);
-    }
-
-private:
-    std::vector<std::size_t> columns_;
-    std::vector<sql_type> types_;
-    std::vector<column_buffer> buffers_;
-    std::vector<codec::column_target> targets_;
-    chunk unit_;
-};
-
 /// Walks a plan once and builds what runs it.
 class plan_compiler {
 public:
@@ -186,6 +146,8 @@ private:
     chunk_flow::key_reader keys(std::span<node const> numbers, output_layout const& in);
     chunk_flow::order_reader order(std::span<query::sort_key const> sort_keys, output_layout const& in);
     chunk_aggregate aggregate_call(node number, output_layout const& in);
+    /// The positions in `in` of the columns that the expressions may read.
+    std::vector<std::size_t> positions_read(std::span<node const> numbers, output_layout const& in) const;
     std::size_t slot_of(node source, node column);
     /// CTEs used below `relation` (their definitions) that read columns of `sources`, or round `recursion`.
     std::vector<node> tables_reading(node relation, plan::source_set const& sources, node recursion) const;

@@ -83,6 +83,23 @@ conjunction plan_compiler::condition(std::span<node const> conjuncts, output_lay
     return made;
 }
 
+std::vector<std::size_t> plan_compiler::positions_read(std::span<node const> numbers, output_layout const& in) const {
+    std::vector<bool> is_read(in.columns.size());
+    auto const walk = [&](auto const& self, node number) -> void {
+        query::expression const& e = q_.expressions[static_cast<std::size_t>(number)];
+        if (e.relation != none) is_read.assign(is_read.size(), true);  // a subquery
+        int const position = e.kind == query::expression_kind::column ? in.position(e.source, e.column) : -1;
+        if (position >= 0) is_read[static_cast<std::size_t>(position)] = true;
+        plan::for_each_operand(q_, e, [&](node operand) { self(self, operand); });
+    };
+    for (node number : numbers) walk(walk, number);
+    std::vector<std::size_t> positions;
+    for (std::size_t i = 0; i < is_read.size(); ++i) {
+        if (is_read[i]) positions.push_back(i);
+    }
+    return positions;
+}
+
 std::vector<sql_type> plan_compiler::types_of(std::span<node const> numbers) const {
     std::vector<sql_type> types;
     for (node n : numbers) types.push_back(q_.expressions[static_cast<std::size_t>(n)].type);

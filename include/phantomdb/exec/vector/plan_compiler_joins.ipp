@@ -9,6 +9,7 @@
 #include <phantomdb/exec/table/request_meter.hpp>
 #include <phantomdb/exec/vector/listed_scan.hpp>
 #include <phantomdb/exec/vector/plan_compiler.hpp>
+#include <phantomdb/exec/vector/probe_keys.hpp>
 #include <phantomdb/plan/index_conditions.hpp>
 #include <phantomdb/plan/rewrite/properties.hpp>
 
@@ -221,8 +222,9 @@ compiled plan_compiler::paired(node number, compiled left, compiled right) {
     if (p.kind == operator_kind::hash_join) {
         // The planner took only pairs of keys whose types hash alike.
         auto right_keys = keys(plan_.list(p.right_keys), right.layout);
-        auto left_keys = keys(plan_.list(p.left_keys), left.layout);
-        using operation = hash_join<any_operator, any_operator, chunk_flow::key_reader, chunk_flow::key_reader,
+        probe_keys left_keys(keys(plan_.list(p.left_keys), left.layout), late_columns(left.scan),
+                             positions_read(plan_.list(p.left_keys), left.layout));
+        using operation = hash_join<any_operator, any_operator, probe_keys, chunk_flow::key_reader,
                                     chunk_flow::row_stores, chunk_flow::joiners>;
         return {detail::erased<operation>(number, std::move(left.run), std::move(right.run), std::move(left_keys),
                                           std::move(right_keys), std::move(rows), std::move(pairs), full),

@@ -15,6 +15,7 @@
 #include <phantomdb/exec/operators/table_scan.hpp>
 #include <phantomdb/exec/vector/listed_scan.hpp>
 #include <phantomdb/exec/vector/plan_compiler.hpp>
+#include <phantomdb/exec/vector/scan_filter.hpp>
 #include <phantomdb/plan/expression_facts.hpp>
 #include <phantomdb/plan/index_conditions.hpp>
 
@@ -88,7 +89,9 @@ bool plan_compiler::calls_volatile_routine(array_view<node> computed) const {
 }
 
 void plan_compiler::pace_for(array_view<node> computed, compiled& child) const {
-    if (calls_volatile_routine(computed)) child.run = detail::erased<single_rows>(none, std::move(child.run));
+    if (!calls_volatile_routine(computed)) return;
+    child.run = detail::erased<single_rows>(none, std::move(child.run));
+    child.scan = nullptr;
 }
 
 compiled plan_compiler::filtered(compiled child, slice conjuncts, node number) {
@@ -97,6 +100,13 @@ compiled plan_compiler::filtered(compiled child, slice conjuncts, node number) {
     conjunction predicate = condition(plan_.list(conjuncts), child.layout);
     child.run.feed_filter(number);
     pace_for(plan_.list(conjuncts), child);
+    if (child.scan != nullptr && !predicate.is_volatile) {
+        std::vector<std::vector<std::size_t>> read_by;
+        for (node c : constants_first(plan_.list(conjuncts))) read_by.push_back(positions_read({&c, 1}, child.layout));
+        return {detail::erased<scan_filter>(number, std::move(child.run), std::move(predicate), std::move(read_by),
+                                            late_columns(child.scan)),
+                child.layout, child.scan};
+    }
     return {detail::erased<made>(number, std::move(child.run), std::move(predicate)), child.layout};
 }
 
@@ -122,7 +132,9 @@ compiled plan_compiler::scan(node number) {
             if (bounded && is_guard) bounds.guards.push_back(row_of(std::span<node const>(&c, 1), {}));
         }
         if (p.any_of == none) {
-            made.run = detail::erased<operation>(number, reader_of(p), std::move(bounds), chunks_of(layout, r.source));
+            std::unique_ptr<operation> one(new operation{reader_of(p), std::move(bounds), chunks_of(layout, r.source)});
+            made.scan = &one->rows;
+            made.run = any_operator(std::move(one), number);
         } else {
             auto const [list, column] = plan::listed_values(q_, p.any_of, r.source);
             operation one{reader_of(p), std::move(bounds), chunks_of(layout, r.source)};

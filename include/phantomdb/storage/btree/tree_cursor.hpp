@@ -106,12 +106,11 @@ public:
             unsigned const limit = end_of_run(here, to);
             if (index_ >= limit) break;
             unsigned const stop = index_ + static_cast<unsigned>(std::min<std::size_t>(limit - index_, out.size() - n));
-            for (; index_ < stop; ++index_) {
-                // Records are in no order that the processor would guess, so those to come are asked for in time.
-                __builtin_prefetch(here.record(std::min(index_ + 8, limit - 1)));
-                out[n++] = {here.key(index_), value_of(here, index_)};
-            }
-            if (index_ == here.count) lend_and_step<true>();
+            unsigned const first = std::exchange(index_, stop);
+            if (stop == here.count) lend_and_step<true>();
+            bool const goes_on = stop == here.count && valid() && out.size() >= long_scan_rows;
+            list_entries(here, first, out.subspan(n, stop - first), goes_on ? leaf_ : nullptr);
+            n += stop - first;
         }
         return n;
     }
@@ -140,6 +139,36 @@ private:
         std::uint64_t word;
         unsigned index;
     };
+
+    /// Who asks for so many entries at once is taken to read on, and to read their values.
+    static constexpr std::size_t long_scan_rows = 256;
+
+    /// Fills `out` from slot `first` on. A scan waits for memory above all, so the records of `next`, if there is one, are asked for on
+    /// the way: whole where they are short, as the reader of a value would miss each of its lines in turn.
+    void list_entries(tree_node const& leaf, unsigned first, std::span<slice> out, tree_node const* next) const {
+        constexpr std::size_t line = 64, most_lines_a_record = 6, records_ahead = 8;
+        tree_node::slot const* const slots = leaf.slots() + first;
+        std::size_t const lines = next == nullptr ? 0 : (next->capacity - next->heap) / line / out.size() + 1;
+        if (lines == 0 || lines > most_lines_a_record) {
+            for (std::size_t i = 0, asked = 0; i < out.size(); ++i) {
+                for (; asked < std::min(i + records_ahead, out.size()); ++asked) {
+                    for (std::size_t k = 0; k < 3; ++k) __builtin_prefetch(leaf.record(slots[asked]) + k * line);
+                }
+                out[i] = {leaf.key(slots[i]), value_of(leaf, slots[i])};
+            }
+            return;
+        }
+        char const* const page = reinterpret_cast<char const*>(next);
+        for (std::size_t at = 0; at < next->count * sizeof(tree_node::slot) + 2 * line; at += line)
+            __builtin_prefetch(page + at);
+        // From the end, where the first record mostly is; into the second cache, since the first holds less than a chunk.
+        std::size_t at = next->capacity;
+        std::size_t const lowest = std::max<std::size_t>(next->heap, line);
+        for (std::size_t i = 0; i < out.size(); ++i) {
+            for (std::size_t k = 0; k < lines && at > lowest; ++k) __builtin_prefetch(page + (at -= line), 0, 2);
+            out[i] = {leaf.key(slots[i]), value_of(leaf, slots[i])};
+        }
+    }
 
     /// The first slot of a leaf that is not below `to`. Mostly the header tells.
     static unsigned end_of_run(tree_node const& leaf, std::string_view to) {

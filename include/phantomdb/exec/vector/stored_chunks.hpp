@@ -1,0 +1,120 @@
+/// @file Defines `stored_chunks`, which turns stored rows into chunks, and `late_columns`, by which a filter or a join directly above
+/// the scan decodes a column only for the rows that get as far as needing it.
+#pragma once
+
+#include <phantomdb/exec/flow.hpp>
+#include <phantomdb/exec/vector/chunk.hpp>
+#include <phantomdb/exec/vector/dynamic_context.hpp>
+
+#include <algorithm>
+#include <cstdint>
+#include <span>
+#include <utility>
+#include <vector>
+
+namespace phantomdb::exec {
+
+struct chunk_flow;
+
+/// Turns stored rows into chunks of the columns a statement needs.
+class stored_chunks {
+public:
+    using flow = chunk_flow;
+
+    /// A column ordinal equal to the number of columns means the row key.
+    stored_chunks(std::vector<std::size_t> columns, std::vector<sql_type> types)
+        : columns_(std::move(columns)),
+          types_(std::move(types)),
+          buffers_(columns_.size()),
+          is_decoded_(columns_.size()) {}
+
+    static sql_view const& view(dynamic_context& context) { return context.shared.view; }
+
+    template <class Sink>
+    flow_signal pass(dynamic_context&, schema::table_layout const& layout, std::span<storage::slice const> rows,
+                     Sink& sink) {
+        begin(layout, rows);
+        if (late_readers_ == 0) decode_all(unit_);
+        return sink(unit_);
+    }
+
+private:
+    friend class late_columns;
+
+    void begin(schema::table_layout const& layout, std::span<storage::slice const> rows) {
+        layout_ = &layout;
+        rows_ = rows;
+        if (!columns_.empty()) survey_ = layout.rows.survey(rows.size(), [&](std::size_t r) { return rows[r].value; });
+        unit_.columns.resize(columns_.size());
+        for (std::size_t i = 0; i < columns_.size(); ++i) {
+            unit_.columns[i] = buffers_[i].view(types_[i]);
+            if (is_key(i) || !survey_.may_have_nulls(columns_[i])) unit_.columns[i].nulls = nullptr;
+            is_decoded_[i] = false;
+        }
+        unit_.selection = nullptr;
+        unit_.count = rows.size();
+    }
+
+    bool is_key(std::size_t position) const { return columns_[position] == layout_->rows.size(); }
+
+    void decode_all(chunk const& unit) {
+        for (std::size_t i = 0; i < columns_.size(); ++i) decode(unit, i);
+    }
+    /// A selection only shrinks on its way up, so a column that was decoded for an earlier one has all that is asked for.
+    void decode(chunk const& unit, std::size_t position) {
+        if (std::exchange(is_decoded_[position], true)) return;
+        auto const each_row = [selection = unit.selection, count = unit.count](auto const& visit) {
+            detail::each_row(selection, count, visit);
+        };
+        datum* const values = buffers_[position].values();
+        storage::slice const* const rows = rows_.data();
+        if (is_key(position)) return each_row([=](std::size_t r) { values[r] = datum{rows[r].key}; });
+        std::size_t const column = columns_[position];
+        layout_->rows.decode(survey_, each_row, [rows](std::size_t r) { return rows[r].value; },
+                             {column, values, buffers_[position].nulls(),
+                              survey_.are_full ? nullable_datum{} : layout_->missing(column)});
+    }
+
+    std::vector<std::size_t> columns_;
+    std::vector<sql_type> types_;
+    std::vector<column_buffer> buffers_;
+    int late_readers_ = 0;
+
+    // Of the chunk in flight.
+    schema::table_layout const* layout_ = nullptr;
+    std::span<storage::slice const> rows_;
+    codec::row_survey survey_;
+    std::vector<std::uint8_t> is_decoded_;
+    chunk unit_;
+};
+
+/// The duty to decode the columns of a scan's chunks, taken over by an operator that gets these chunks as they are, but for their
+/// selection. It calls `decode` for the columns that it reads, and `finish` before it reads others or passes rows on.
+/// Without a scan, all calls do nothing.
+class late_columns {
+public:
+    late_columns() = default;
+    /// `scan` may be null; it must outlive this. Operators take the duty over from the bottom up.
+    explicit late_columns(stored_chunks* scan) : scan_(scan), level_(scan == nullptr ? 0 : ++scan->late_readers_) {}
+
+    void decode(chunk const& unit, std::span<std::size_t const> positions) const {
+        if (scan_ == nullptr) return;
+        for (std::size_t position : positions) scan_->decode(unit, position);
+    }
+    /// Decodes the other columns, unless an operator further up has taken that over.
+    void finish(chunk const& unit) const {
+        if (scan_ != nullptr && level_ == scan_->late_readers_) scan_->decode_all(unit);
+    }
+    /// Decodes all columns again, for a selection that has grown back.
+    void start_over(chunk const& unit) const {
+        if (scan_ == nullptr) return;
+        std::ranges::fill(scan_->is_decoded_, false);
+        scan_->decode_all(unit);
+    }
+
+private:
+    stored_chunks* scan_ = nullptr;
+    int level_ = 0;
+};
+
+}  // namespace phantomdb::exec
