@@ -79,6 +79,18 @@ TEST_CASE("every node plans with statistics") {
     CHECK(cluster.settled("select stxname from pg_statistic_ext") == "together");
     CHECK(cluster.settled("select most_common_freqs[1] > 0.99 from pg_stats where tablename = 't' and attname = 'a'") ==
           "t");
+
+    // The leader's updates outdate the samples of all nodes, though the number of rows stays.
+    std::string const commonest = "select most_common_vals[1] from pg_stats where tablename = 't' and attname = 'a'";
+    REQUIRE(cluster.on_leader("update t set a = 77 where id <= 4000").ok());
+    CHECK(cluster.settled(commonest) == "77");
+    // So does its ANALYZE, after changes that are too few for that.
+    std::string const nulls = "select null_frac > 0 from pg_stats where tablename = 't' and attname = 'b'";
+    REQUIRE(cluster.on_leader("update t set b = null where id <= 100").ok());
+    CHECK(cluster.settled(nulls) == "f");
+    REQUIRE(cluster.on_leader("analyze t").ok());
+    CHECK(cluster.settled(nulls) == "t");
+    CHECK(cluster.ask(cluster.leader() % 3 + 1, "analyze t")->ok());
 }
 
 TEST_CASE("numbers that are given out once are given out once, whoever leads") {

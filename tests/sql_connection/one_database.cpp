@@ -201,6 +201,22 @@ TEST_CASE("a cursor pauses while the program uses its transaction") {
     CHECK(db.find<artists>(9001));
 }
 
+TEST_CASE("typed updates outdate the statistics of SQL") {
+    temporary_folder const folder;
+    auto data = pdb::instance::open(folder / "store");
+    pdb::database<store> db(data);
+    pdb::connection sql(data);
+    sql.run("insert into artists select g, 'before' from generate_series(1, 200) g");
+    auto const commonest = [&] {
+        return sql.query("select most_common_vals[1] from pg_stats where attname = 'name'").front()[0].text();
+    };
+    CHECK(commonest() == "before");
+    db.transact([](pdb::database<store>::transaction& tx) {
+        for (int id = 1; id <= 150; ++id) tx.update(artist{id, "after", {}});
+    });
+    CHECK(commonest() == "after");
+}
+
 TEST_CASE("a statement that fails undoes itself alone") {
     auto db = pdb::in_memory<store>();
     db.transact([](pdb::database<store>::transaction& tx) {

@@ -105,3 +105,18 @@ TEST_CASE("a table is sampled when a plan asks, and again once a tenth of it has
     CHECK(on.expected_where("a = 99") > 4000);
     CHECK(on.samples() == "2,t");
 }
+
+TEST_CASE("pg_stats samples the tables that were loaded or have changed") {
+    orders on;
+    on.run("create table tiny as select 1 as a");
+    auto const most_common = [&] {
+        return on.rows("select most_common_vals[1] from pg_stats where attname = 'status'");
+    };
+    CHECK(most_common() == "done");
+    CHECK(on.rows("select count(*) from pg_stats where tablename = 'tiny'") == "0");
+    on.run("begin; update t set status = 'never' where id <= 5000; rollback");
+    CHECK(most_common() == "done");
+    CHECK(on.rows("select autoanalyze_count from pg_stat_user_tables where relname = 't'") == "1");
+    on.run("update t set status = 'lost' where id <= 25000");
+    CHECK(most_common() == "lost");
+}

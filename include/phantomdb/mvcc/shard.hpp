@@ -24,6 +24,7 @@
 #include <phantomdb/env/native.hpp>
 #include <phantomdb/mvcc/applier.hpp>
 #include <phantomdb/mvcc/background_work.hpp>
+#include <phantomdb/mvcc/change_counts.hpp>
 #include <phantomdb/mvcc/checkpointer.hpp>
 #include <phantomdb/mvcc/commit_queue.hpp>
 #include <phantomdb/mvcc/directory_lock.hpp>
@@ -226,6 +227,9 @@ public:
         return 0;
     }
 
+    /// Of the commits that have become visible here.
+    change_counts& changes() { return changes_; }
+
     typename Store::snapshot_type begin_serializable(std::uint64_t id) override {
         return queue_.begin_serializable(id, [this] { return store_.snapshot(); });
     }
@@ -245,6 +249,7 @@ public:
             queue_.enter(batch, request.snapshot, request.reads, [&] { return append(*batch, request.epoch); });
         wait_for_log(lsn, request);
         if (!log_applies()) applier_.apply_up_to(lsn, *log_);
+        changes_.count(*batch);
         commits_.fetch_add(1, std::memory_order_relaxed);
         if (!request.synchronous && !log_applies()) background_.owe_sync();
         if (!request.synchronous || checkpoints_.is_log_long(*log_)) background_.wake();
@@ -280,6 +285,10 @@ public:
     void apply_log(std::span<storage::logged_batch const> batches) {
         if (epoch() == 0) held_.forget_all();
         applier_.apply_log(batches);
+        for (storage::logged_batch const& other : batches) {
+            if (!other.is_own && changes_.is_watched())
+                changes_.count(storage::write_batch::from_bytes(std::string(other.bytes)));
+        }
         if (checkpoints_.is_log_long(*log_)) background_.wake();
     }
 
@@ -296,6 +305,7 @@ public:
         requires(in_files && applies_in_groups)
     {
         applier_.install_image(environment_, file, lsn);
+        changes_.count_all_as_changed();
     }
 
 private:
@@ -502,6 +512,7 @@ private:
     std::atomic<bool> freed_much_{false};
     std::uint64_t replayed_ = 0;
     background_work background_;  // uses all of the above
+    change_counts changes_;
 };
 
 }  // namespace phantomdb::mvcc

@@ -88,7 +88,7 @@ bool still_serves(session_core const& session, compiled_query const& query) {
     constexpr std::uint64_t uses_between_counts = 32, uses_between_samples = 1024;
     if (query.bound.catalog_version != session.catalog().version() ||
         query.settings_version != session.settings.binding_version() || !query.bound.cacheable ||
-        query.statistics_version != session.shared.statistics.version()) {
+        query.statistics_version != session.shared.statistics.version(session.shared.shard->changes())) {
         return false;
     }
     if (!session.transaction || ++query.uses % uses_between_counts != 0) return true;
@@ -209,7 +209,7 @@ std::shared_ptr<compiled_query const> compile_anew(session_core& session, prepar
     context.is_definition = prepared.is_definition;
     if (prepared.is_definition) context.names.role = 0;
     made->settings_version = session.settings.binding_version();
-    made->statistics_version = session.shared.statistics.version();
+    made->statistics_version = session.shared.statistics.version(session.shared.shard->changes());
     made->bound = sql::bind(prepared.node(), prepared.text(), context);
     made->bound.catalog_version = session.catalog().version();
     if (prepared.promised && !std::ranges::equal(*prepared.promised, made->bound.columns, same_for_clients)) {

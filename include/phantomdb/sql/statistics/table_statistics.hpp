@@ -1,9 +1,10 @@
 /// @file Defines `table_statistics`: the samples of tables that all sessions plan with.
 ///
 /// Nothing of it is stored: a sample is taken when a plan depends on it and enough of the table has changed since the last one.
-/// So each node of a cluster, and a restored backup, has statistics of its own.
+/// So each node of a cluster, and a restored backup, has statistics of its own. Each counts the changes that reach its store.
 #pragma once
 
+#include <phantomdb/mvcc/change_counts.hpp>
 #include <phantomdb/sql/statistics/column_statistics.hpp>
 #include <phantomdb/sql/statistics/row_sample.hpp>
 
@@ -21,13 +22,15 @@ class session_core;
 /// A table as it was when it was sampled. Immutable once made; any thread.
 struct table_sample {
     std::shared_ptr<schema::table_descriptor const> table;
-    std::size_t target = 0;       ///< most common values and buckets of a column
-    std::uint64_t rows = 0;       ///< that it had
-    std::uint64_t looked_at = 0;  ///< of those
-    std::uint64_t changes = 0;    ///< of rows that had been counted since the instance was opened
+    std::size_t target = 0;                                         ///< most common values and buckets of a column
+    std::uint64_t rows = 0;                                         ///< that it had
+    std::uint64_t looked_at = 0;                                    ///< of those
+    std::uint64_t changes = 0;                                      ///< `counts->writes` then
     std::vector<std::shared_ptr<column_statistics const>> columns;  ///< shared with plans, which may outlive the sample
     row_sample kept;        ///< the rows that conditions are tried on, `thinned`
     std::size_t bytes = 0;  ///< of memory, about
+    std::shared_ptr<mvcc::change_counts::object_counts const> counts;
+    std::uint64_t analyses = 0;  ///< `counts->notices` then
 };
 
 /// Keeps up to 128 MiB of samples; those that were used longest ago keep fewer rows, and then go. Thread-safe.
@@ -37,12 +40,17 @@ public:
 
     /// The known sample of a table if it is recent enough by the session's settings, else a new one. `view`: the committed rows.
     sample of(session_core const& session, schema::table_layout const& layout, exec::sql_view const& view);
-    /// ANALYZE: a new sample, of eight times as many rows. Statements that were planned before are planned anew.
-    sample renew(session_core const& session, schema::table_layout const& layout, exec::sql_view const& view);
+    /// ANALYZE: a new sample, of eight times as many rows. Statements that were planned before are planned anew. The leader of a cluster
+    /// has the other nodes do the same when they next need the sample.
+    sample renew(session_core& session, schema::table_layout const& layout, exec::sql_view const& view);
+    /// For views: as `of`, but only changed rows cause a new sample. Null for a small table that nobody has asked about.
+    sample shown(session_core const& session, schema::table_layout const& layout, exec::sql_view const& view);
     /// What is known now; null where nobody has asked.
     sample known(schema::object_id table) const;
-    /// Grows with `renew`.
-    std::uint64_t version() const { return version_.load(std::memory_order_relaxed); }
+    /// Grows with `renew`, also with that of the leader.
+    std::uint64_t version(mvcc::change_counts const& changes) const {
+        return version_.load(std::memory_order_relaxed) + changes.notices();
+    }
 
 private:
     struct entry {

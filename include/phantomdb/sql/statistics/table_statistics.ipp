@@ -1,3 +1,4 @@
+#include <phantomdb/base/cancellation.hpp>
 #include <phantomdb/base/float_from_chars.hpp>
 #include <phantomdb/database/catalog/object_rights.hpp>
 #include <phantomdb/sql/session/core.hpp>
@@ -5,6 +6,7 @@
 
 #include <algorithm>
 #include <charconv>
+#include <optional>
 #include <string>
 #include <utility>
 
@@ -19,16 +21,43 @@ double numeric_setting(session_core const& session, std::string_view name) {
     return number;
 }
 
-bool is_recent(session_core const& session, table_sample const& sample, schema::table_descriptor const& table,
-               exec::sql_view const& view) {
-    if (sample.table->version != table.version) return false;
-    std::uint64_t const rows = counted_rows(view, table.id), changes = session.shared.usage.changes(table.id);
-    std::uint64_t const growth = rows > sample.rows ? rows - sample.rows : sample.rows - rows;
-    std::uint64_t const writes =
-        changes >= sample.changes ? changes - sample.changes : changes;  // counters can be reset
-    return static_cast<double>(std::max(growth, writes)) <=
+bool are_many_changes(session_core const& session, std::uint64_t changes, std::uint64_t rows) {
+    return static_cast<double>(changes) >
            numeric_setting(session, "autovacuum_analyze_threshold") +
-               numeric_setting(session, "autovacuum_analyze_scale_factor") * static_cast<double>(sample.rows);
+               numeric_setting(session, "autovacuum_analyze_scale_factor") * static_cast<double>(rows);
+}
+
+bool was_analyzed_since(table_sample const& sample) { return sample.counts->notices != sample.analyses; }
+
+/// TRUNCATE and its kin erase spans of keys, which only the count of rows shows.
+bool has_recent_rows(session_core const& session, table_sample const& sample, exec::sql_view const& view) {
+    std::uint64_t const rows = counted_rows(view, sample.table->id);
+    std::uint64_t const growth = rows > sample.rows ? rows - sample.rows : sample.rows - rows;
+    return !was_analyzed_since(sample) &&
+           !are_many_changes(session, std::max(growth, sample.counts->writes - sample.changes), sample.rows);
+}
+
+/// The newest committed rows, or those of `view` if definitions have changed meanwhile. A sample of an older snapshot would lack
+/// changes that it takes as seen.
+exec::sql_view newest_rows(session_core const& session, exec::sql_view const& view) {
+    std::optional<exec::sql_view> rows;
+    auto const take = [&] { rows = session.shared.shard->view(); };
+    return session.shared.catalog.is_still(session.committed_catalog().version(), take) ? *rows : view;
+}
+
+/// ANALYZE works on followers, too: where the notice cannot be committed, it holds for this node alone.
+void tell_other_nodes(session_core& session, schema::object_id table) {
+    if (!session.shared.replica) return;
+    try {
+        mvcc::transaction_options options;
+        options.synchronous = false;
+        options.cancel = &session.cancel;
+        auto notice = session.shared.shard->begin(options);
+        notice.erase(mvcc::change_counts::notice_key(table));
+        notice.commit();
+    } catch (error const&) {
+        check_cancelled();
+    }
 }
 
 std::size_t memory_of(table_sample const& sample) {
@@ -67,8 +96,10 @@ table_sample take_sample(session_core const& session, schema::table_layout const
     table_sample sample;
     sample.table = layout.table;
     sample.target = target;
-    sample.changes = session.shared.usage.changes(table.id);
-    row_sample rows = sample_rows(view, table.id, size.runs * target, size.run_rows, deadline);
+    sample.counts = session.shared.shard->changes().watch(table.id);
+    sample.changes = sample.counts->writes;
+    sample.analyses = sample.counts->notices;
+    row_sample rows = sample_rows(newest_rows(session, view), table.id, size.runs * target, size.run_rows, deadline);
     sample.rows = rows.table_rows;
     sample.looked_at = rows.rows.size();
     for (std::size_t c = 0; c < table.columns.size(); ++c) {
@@ -136,15 +167,28 @@ table_statistics::sample table_statistics::of(session_core const& session, schem
                                               exec::sql_view const& view) {
     schema::table_descriptor const& table = *layout.table;
     std::int64_t const now = session.clock();
-    if (sample last = use(table.id, now); last && is_recent(session, *last, table, view)) return last;
+    sample const last = use(table.id, now);
+    if (last && last->table->version == table.version &&
+        (has_recent_rows(session, *last, view) || has_recent_rows(session, *last, newest_rows(session, view))))
+        return last;
+    sample_size const size = last && was_analyzed_since(*last) ? size_of_analyze : size_on_demand;
     sampling_deadline const deadline(session.settings.active().statement_timeout_ms);
-    sample newest = keep(table.id, take_sample(session, layout, view, size_on_demand, deadline), now);
+    sample newest = keep(table.id, take_sample(session, layout, view, size, deadline), now);
     session.shared.usage.sampled(table.id, now);
     return newest;
 }
 
-table_statistics::sample table_statistics::renew(session_core const& session, schema::table_layout const& layout,
+table_statistics::sample table_statistics::shown(session_core const& session, schema::table_layout const& layout,
                                                  exec::sql_view const& view) {
+    sample last = known(layout.table->id);
+    bool const is_due = last ? !has_recent_rows(session, *last, view)
+                             : are_many_changes(session, counted_rows(view, layout.table->id), 0);
+    return is_due ? of(session, layout, view) : last;
+}
+
+table_statistics::sample table_statistics::renew(session_core& session, schema::table_layout const& layout,
+                                                 exec::sql_view const& view) {
+    tell_other_nodes(session, layout.table->id);  // first, or it would outdate the new sample
     sample newest = keep(layout.table->id, take_sample(session, layout, view, size_of_analyze, sampling_deadline(0)),
                          session.clock());
     version_.fetch_add(1, std::memory_order_relaxed);
