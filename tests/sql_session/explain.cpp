@@ -230,3 +230,17 @@ TEST_CASE("joins of four tables are measured, where statistics of single ones mi
     CHECK(expected > truth / 3);
     CHECK(expected < truth * 3);
 }
+
+TEST_CASE("EXPLAIN of DECLARE shows the plan for the first rows, and opens no cursor") {
+    stage on;
+    on.run("create table t (a int primary key, b int); create index on t (b)");
+    on.run("insert into t select i, i % 2000 from generate_series(1, 20000) i");
+    std::string const pairs = "select x.a + y.a from t x join t y using (b)";
+    CHECK(on.rows("explain " + pairs).find("Hash Join") != std::string::npos);
+    CHECK(on.rows("explain declare c cursor for " + pairs).find("Nested Loop") != std::string::npos);
+    CHECK(on.rows("explain analyze declare c cursor for select * from t").find("rows=20000 loops=1") !=
+          std::string::npos);
+    CHECK(on.rows("select count(*) from pg_cursors") == "0");
+    CHECK(on.run("explain analyze declare c cursor for with d as (delete from t returning a) table d").sqlstate ==
+          "0A000");
+}

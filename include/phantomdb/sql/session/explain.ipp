@@ -219,6 +219,16 @@ std::string run_explain(session_core& session, prepared_statement const& prepare
         }
         inner = found->second;
         require_arguments(node["query"], compile(session, *inner)->bound.parameters.size());
+    } else if (node["query"].is("DeclareCursorStmt")) {
+        auto const select = prepared.inner ? prepared.inner : inner_statement(prepared, node["query"]["query"]);
+        auto of_cursor = std::make_shared<prepared_statement>(*select);
+        of_cursor->is_cursor = true;
+        of_cursor->compiled = nullptr;  // was planned for all rows
+        inner = std::move(of_cursor);
+        if (!compile(session, *inner)->changed_tables.empty()) {
+            throw error(errc::feature_not_supported,
+                        "DECLARE CURSOR must not contain data-modifying statements in WITH");
+        }
     } else if (node["query"].is("CreateTableAsStmt")) {
         if (!prepared.inner) inner = inner_statement(prepared, node["query"]["query"]);
         if (analyze) throw error(errc::feature_not_supported, "EXPLAIN ANALYZE CREATE TABLE AS is not supported");

@@ -1,9 +1,12 @@
 /// @file Defines `lazy_query`: a read-only query that computes its rows when they are asked for.
 ///
 /// 1. Opening it copies what later statements could change: the view of the rows, parameters, formats, the current user.
-/// 2. The first `advance` starts the plan on a thread of its own, with operators of its own: the prepared statement stays free to run.
-/// 3. When there are enough rows, that thread pauses inside the plan's sink, and the session's thread goes on.
-/// 4. A small plan, or one that gets no thread, runs to its end on the session's thread instead.
+/// 2. If the first `advance` asks for a few rows that are expected at once, the plan runs on the session's thread and is stopped when it
+///    has them. Often no more are asked for, and a thread would cost more than the rows.
+/// 3. Otherwise `advance` starts the plan on a thread of its own, with operators of its own: the prepared statement stays free to run.
+///    The rows of step 2 are computed again, and skipped.
+/// 4. When there are enough rows, that thread pauses inside the plan's sink, and the session's thread goes on.
+/// 5. A small plan, or one that gets no thread, runs to its end on the session's thread instead.
 ///
 /// docs/design/sessions.md has the reasons.
 #pragma once
@@ -12,6 +15,7 @@
 #include <phantomdb/sql/session.hpp>
 
 #include <cstddef>
+#include <cstdint>
 #include <memory>
 #include <span>
 
@@ -24,6 +28,7 @@ class session_core;
 class lazy_query {
 public:
     static constexpr std::size_t threads_per_session_max = 32, threads_per_process_max = 512;
+    static constexpr std::int64_t all_rows = INT64_MAX;
 
     /// Whether a query gives the same rows later: it writes nothing, locks nothing and reads no system table.
     static bool is_possible(compiled_query const& query);
@@ -39,9 +44,10 @@ public:
 
     /// Takes rows, perhaps on another thread. Returns false to ask for a pause.
     using consumer = function_ref<bool(row_block const&)>;
-    /// Gives the next rows to `take`, until the plan pauses (true) or ends (false). `to_end` promises that no pause will be asked for.
+    /// Gives the next rows to `take`, until the plan pauses (true) or ends (false). `wanted` says about how many will be
+    /// taken; `all_rows` promises that no pause will be asked for.
     /// Throws what the plan throws, and 34000 once closed. After the end, the next call begins at the first row again.
-    bool advance(consumer take, bool to_end);
+    bool advance(consumer take, std::int64_t wanted);
     /// Whether a second run gives the same rows and has no effects: the query calls no volatile function.
     bool is_repeatable() const;
     /// Makes the next `advance` begin at the first row.

@@ -39,6 +39,16 @@ bool asks_session(query::query_view const& q, query::expression const& e) {
     return is_catalog_type(e.type.id) || std::ranges::any_of(q.list(e.arguments), has_labels);
 }
 
+/// Whether the first rows are expected to cost so little that computing them twice does no harm.
+bool has_rows_at_once(compiled_query const& query, std::int64_t wanted) {
+    constexpr std::int64_t rows_max = 1000;
+    constexpr double cost_ns_max = 200'000;
+    plan::plan_node const& root = query.plan.nodes[query.plan.root];
+    double const share = std::min(1.0, static_cast<double>(wanted) / std::max(1.0, static_cast<double>(root.rows)));
+    auto const startup = static_cast<double>(root.startup);
+    return wanted <= rows_max && startup + share * (static_cast<double>(root.cost) - startup) <= cost_ns_max;
+}
+
 }  // namespace
 
 bool lazy_query::is_possible(compiled_query const& query) {
@@ -67,7 +77,21 @@ struct lazy_query::state final : result_sink {
     void begin_rows(std::vector<result_column> const&) override {}
     bool rows(row_block const& block) override {
         if (take == nullptr) return false;  // the plan is being stopped
-        return (*take)(block) || !thread || thread->pause();
+        if (to_skip >= block.rows) return to_skip -= block.rows, true;
+        if (to_skip == 0) return give(block);
+        row_block rest = block;
+        rest.rows -= to_skip;
+        for (auto& values : rest.columns) values += to_skip;
+        for (auto& nulls : rest.nulls) nulls += nulls == nullptr ? 0 : to_skip;
+        to_skip = 0;
+        return give(rest);
+    }
+    bool give(row_block const& block) {
+        given += block.rows;
+        if ((*take)(block)) return true;
+        if (thread) return thread->pause();
+        if (is_first_rows_run) take = nullptr;
+        return !is_first_rows_run;
     }
 
     void run(exec::executable& operators) {
@@ -96,8 +120,9 @@ struct lazy_query::state final : result_sink {
         run(operators);
     }
 
-    void end_thread() noexcept {
+    void end_run() noexcept {
         take = nullptr;
+        given = 0;
         if (!thread) return;
         thread.reset();
         --threads_in_process;
@@ -118,6 +143,9 @@ struct lazy_query::state final : result_sink {
     std::vector<value> parameters;
 
     consumer const* take = nullptr;  // of the running `advance`
+    std::size_t given = 0,
+                to_skip = 0;  // rows: that consumers have got; of these, that the running plan has yet to pass
+    bool is_first_rows_run = false;
     std::unique_ptr<env::pausable_thread> thread;
 };
 
@@ -152,18 +180,25 @@ void lazy_query::start_thread() {
     if (!state_->thread) --state::threads_in_process;
 }
 
-bool lazy_query::advance(consumer take, bool to_end) {
+bool lazy_query::advance(consumer take, std::int64_t wanted) {
     if (!state_) throw error(errc::invalid_cursor_name, "the portal has ended with its transaction");
-    if (!state_->thread && !to_end && !is_small(*state_->query)) start_thread();
+    if (!state_->thread) {
+        bool const may_pause = wanted != all_rows && !is_small(*state_->query);
+        state_->to_skip = state_->given;
+        state_->is_first_rows_run =
+            may_pause && state_->given == 0 && has_rows_at_once(*state_->query, wanted) && is_repeatable();
+        if (may_pause && !state_->is_first_rows_run) start_thread();
+    }
     state_->take = &take;
     try {
         if (!state_->thread) state_->run(*state_->query->executable);
-        else if (state_->thread->resume()) return state_->take = nullptr, true;
+        bool const has_paused = state_->thread ? state_->thread->resume() : state_->take == nullptr;
+        if (has_paused) return state_->take = nullptr, true;
     } catch (...) {
-        state_->end_thread();
+        state_->end_run();
         throw;
     }
-    state_->end_thread();
+    state_->end_run();
     return false;
 }
 
@@ -174,12 +209,12 @@ bool lazy_query::is_repeatable() const {
 }
 
 void lazy_query::rewind() noexcept {
-    if (state_) state_->end_thread();
+    if (state_) state_->end_run();
 }
 
 void lazy_query::close() noexcept {
     if (!state_) return;
-    state_->end_thread();
+    state_->end_run();
     state_->session.lazy_queries().erase(this);
     state_.reset();
 }

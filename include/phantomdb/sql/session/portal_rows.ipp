@@ -78,11 +78,11 @@ std::vector<value> portal_rows::current(std::size_t first_column, std::size_t co
 
 void portal_rows::complete() {
     way_ = way_back::kept;
-    if (!is_complete_) compute(INT64_MAX);
+    if (!is_complete_) compute(lazy_query::all_rows);
     raise_failure();
 }
 
-/// Computes `wanted` more rows or somewhat more; INT64_MAX: all. Where rows are not kept, wide ones end the batch earlier.
+/// Computes `wanted` more rows or somewhat more. Where rows are not kept, wide ones end the batch earlier.
 void portal_rows::compute(std::int64_t wanted) {
     constexpr std::size_t batch_bytes_max = std::size_t{4} << 20;
     std::int64_t const before = computed();
@@ -97,7 +97,7 @@ void portal_rows::compute(std::int64_t wanted) {
         return computed() - before < wanted && (keeps || kept_.bytes() < batch_bytes_max);
     };
     try {
-        is_complete_ = !query_->advance(take, wanted == INT64_MAX);
+        is_complete_ = !query_->advance(take, wanted);
     } catch (error const& wrong) {
         is_complete_ = true;
         failure_ = wrong;

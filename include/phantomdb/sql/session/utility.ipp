@@ -421,7 +421,7 @@ ast parametrized_part(ast utility) {
     if (utility.is("CallStmt")) return utility;  // bound as the query of its arguments
     if (!utility.is("DeclareCursorStmt") && !utility.is("ExplainStmt") && !utility.is("CreateTableAsStmt")) return {};
     ast part = utility["query"];
-    if (part.is("CreateTableAsStmt")) part = part["query"];  // of EXPLAIN
+    if (part.is("CreateTableAsStmt") || part.is("DeclareCursorStmt")) part = part["query"];  // of EXPLAIN
     return part && is_query(part) ? part : ast();
 }
 
