@@ -80,7 +80,7 @@ private:
     static std::uint32_t id_at(char const* at) { return codec::to_big(codec::load_fixed<std::uint32_t>(at)); }
 
     /// Returns false if the object is not watched.
-    bool add(std::uint32_t object, std::atomic<std::uint64_t> object_counts::*counter, std::uint64_t more) {
+    bool add(std::uint32_t object, std::atomic<std::uint64_t> object_counts::* counter, std::uint64_t more) {
         std::lock_guard const hold(mutex_);
         auto const place = objects_.find(object);
         if (place == objects_.end()) return false;

@@ -93,7 +93,6 @@ private:
     row_block block_;
     std::vector<std::vector<datum>> values_;
     std::vector<std::vector<std::uint8_t>> nulls_;
-    std::vector<std::uint8_t> no_nulls_;
 };
 
 }  // namespace phantomdb::sql

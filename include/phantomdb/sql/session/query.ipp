@@ -29,6 +29,7 @@ void row_forwarder::begin() {
 }
 
 bool row_forwarder::take(exec::chunk const& unit) {
+    static constexpr std::uint8_t no_nulls[chunk_capacity]{};
     begin();
     rows_ += unit.count;
     block_.rows = unit.count;
@@ -39,8 +40,7 @@ bool row_forwarder::take(exec::chunk const& unit) {
         exec::kernel_input const& in = unit.columns[c];
         if (!unit.selection && in.stride == 1) {
             block_.columns[c] = in.values;
-            if (!in.nulls && no_nulls_.size() < unit.count) no_nulls_.resize(chunk_capacity, 0);
-            block_.nulls[c] = in.nulls ? in.nulls : no_nulls_.data();
+            block_.nulls[c] = in.nulls ? in.nulls : no_nulls;
             continue;
         }
         if (values_.size() < width) values_.resize(width), nulls_.resize(width);
