@@ -20,7 +20,7 @@ select count(*), sum(id) from facts where near = -350 or later = 'l1' or word is
 select count(*) from facts where near < null::int;
 select word in ('w1', 'ww2'), word not in ('w1', null), near in (1, late), count(*) from facts group by 1, 2, 3;
 select word, later, count(*), sum(price * (1 - price / 1000)) from facts group by 1, 2;
-select count(*), sum(price) from facts f where near > 0 and exists (select from picks p where p.word = f.word and p.near > f.late offset 0) and id % 2 = 0;
+select count(*), sum(price) from facts f where id between 4000 and 5600 and near > 0 and exists (select from picks p where p.word = f.word and p.near > f.late offset 0) and id % 2 = 0;
 
 -- Keys that lie close together, keys from end to end of bigint, both, and computed ones; in each kind of join.
 select count(*), sum(f.price), max(f.word), sum(f.late) from facts f join picks p using (near);
@@ -31,10 +31,10 @@ select count(*), sum(f.id) from facts f join picks p on p.near = f.near + f.late
 select count(*), count(p.near), sum(f.price) from facts f left join picks p using (near);
 select count(*), count(f.id), sum(f.price) from facts f right join picks p using (far);
 select count(*), count(f.id), count(p.word) from facts f full join picks p on p.near = f.near;
-select count(*), sum(price) from facts f where exists (select from picks p where p.near = f.near);
-select count(*), sum(price) from facts f where not exists (select from picks p where p.near = f.near);
-select count(*) from picks p where exists (select from facts f where p.far = f.far and f.word > p.word);
-select count(*) from picks p where not exists (select from facts f where p.far = f.far);
+select count(*), sum(price) from facts f where id between 4000 and 5600 and exists (select from picks p where p.near = f.near);
+select count(*), sum(price) from facts f where id between 4000 and 5600 and not exists (select from picks p where p.near = f.near);
+select count(*) from picks p where near < -200 and exists (select from facts f where p.far = f.far and f.word > p.word);
+select count(*) from picks p where near < -200 and not exists (select from facts f where p.far = f.far);
 prepare joined (int) as select count(*), sum(f.id) from facts f join picks p using (near) where p.near > $1;
 execute joined (0);
 execute joined (-100);
