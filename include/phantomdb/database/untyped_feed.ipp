@@ -43,6 +43,8 @@ struct untyped_feed::state {
 untyped_feed::untyped_feed(std::shared_ptr<data_directory> directory, database_place const& place,
                            array_view<table_shape const*> tables, std::string_view since)
     : state_(std::make_unique<state>(std::move(directory), place, tables)) {
+    if (state_->directory->parts().simulation)
+        throw error(errc::feature_not_supported, "tables of simulated nodes cannot be watched");
     if (since.empty()) skip_to_end();
     else if (since != "oldest") state_->since = exec::feed_position::parse(since);
     read(0, [](untyped_change const&) {});  // says now what is wrong with the tables or the position

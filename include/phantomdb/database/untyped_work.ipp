@@ -372,7 +372,7 @@ struct untyped_work::engine {
     bool is_lent = false;
     bool changed_sagas = false;  // their workers are woken after the commit
     bool is_step = false;        // of a saga, which commits it together with its record
-    bool is_changing = false;  // what is read now belongs to a change
+    bool is_changing = false;    // what is read now belongs to a change
 
 private:
     template <class End>
@@ -704,7 +704,8 @@ void untyped_work::commit() {
     engine_->refuse_step();
     auto const& simulation = engine_->from->parts().simulation;
     if (!simulation || !is_active()) engine_->commit();
-    else simulation->end_transaction(engine_->transaction.has_writes(), [&] { engine_->commit(); }, [&] { rollback(); });
+    else
+        simulation->end_transaction(engine_->transaction.has_writes(), [&] { engine_->commit(); }, [&] { rollback(); });
     if (engine_->changed_sagas) engine_->from->parts().saga_board->wake();
 }
 void untyped_work::rollback() {

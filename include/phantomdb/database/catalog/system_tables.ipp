@@ -23,8 +23,8 @@ struct system_table_text {
 constexpr system_table_text pg_catalog_texts[] = {PHANTOMDB_PG_CATALOG_TABLES(X) PHANTOMDB_STATISTICS_TABLES(
     X) PHANTOMDB_BUILT_IN_TABLES(X) PHANTOMDB_PG_REPLICATION_TABLES(X) PHANTOMDB_PG_MONITORING_VIEWS(X)};
 constexpr system_table_text information_schema_texts[] = {PHANTOMDB_INFORMATION_SCHEMA_TABLES(X)};
-constexpr system_table_text phantom_texts[] = {PHANTOMDB_SAGA_TABLES(X) PHANTOMDB_CLUSTER_TABLES(X) PHANTOMDB_OWN_REPLICATION_TABLES(X)
-                                                   PHANTOMDB_OWN_MONITORING_VIEWS(X)};
+constexpr system_table_text phantom_texts[] = {PHANTOMDB_SAGA_TABLES(X) PHANTOMDB_CLUSTER_TABLES(
+    X) PHANTOMDB_OWN_REPLICATION_TABLES(X) PHANTOMDB_OWN_MONITORING_VIEWS(X)};
 #undef X
 
 std::string_view name_of_system_schema(schema::object_id id) {

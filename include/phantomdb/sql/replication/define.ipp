@@ -223,7 +223,8 @@ private:
                     .with_detail("TABLES IN SCHEMA, lists of columns and WHERE are not supported.");
             }
             auto table = table_named(session_, name_of(named["relation"]), text_);
-            auto family = named["relation"].flag("inh") ? schema::descendants_of(session_.catalog(), *table) : decltype(tables)();
+            auto family =
+                named["relation"].flag("inh") ? schema::descendants_of(session_.catalog(), *table) : decltype(tables)();
             family.insert(family.begin(), std::move(table));
             for (auto& member : family) {
                 if (std::ranges::count(tables, member) == 0) tables.push_back(std::move(member));
