@@ -116,3 +116,18 @@ TEST_CASE("phantomsql: aggregates are dumped before the views that use them") {
     REQUIRE(shell(to, {"-q", "--stop-on-error", "-f", "-"}, shell(from, {"--dump"}).output).status == 0);
     CHECK(shell(to, {"-t", "--csv", "-c", "table v"}).output == "240\n");
 }
+
+TEST_CASE("phantomsql: a dump keeps inheritance, and each row in its table") {
+    temporary_folder folder;
+    std::string const from = folder / "from", to = folder / "to";
+    REQUIRE(shell(from, {"-q", "--stop-on-error", "-c",
+                         "create table a (v int); create table b (w int); create table child () inherits (b, a); "
+                         "insert into a values (1); insert into child values (2, -3); alter table a add check (v > 0) "
+                         "not valid; create materialized view kept as select count(*) from a"})
+                .status == 0);
+    REQUIRE(shell(to, {"-q", "--stop-on-error", "-f", "-"}, shell(from, {"--dump"}).output).status == 0);
+    CHECK(shell(to, {"-t", "-c",
+                     "select concat_ws(' ', (select string_agg(inhparent::regclass::text, '' order by inhseqno) from "
+                     "pg_inherits), (select count(*) from only a), (select sum(v) from a), (table kept))"})
+              .output == " ba 1 -2 2\n");
+}

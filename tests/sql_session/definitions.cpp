@@ -89,3 +89,36 @@ TEST_CASE("what would miss the rows of children is refused, and works with ONLY"
     CHECK(s.run("update parent set a = 1 where current of c").sqlstate == "0A000");
     CHECK(s.run("create temporary table brief () inherits (parent)").sqlstate == "0A000");
 }
+
+TEST_CASE("a change of a parent refuses what would differ from table to table") {
+    stage s;
+    REQUIRE(
+        s.run("create table jobs (_id bigint primary key, doc jsonb); create table urgent () inherits (jobs)").ok());
+    for (std::string const statement :
+         {"update %jobs set doc = '1' where _id = (select _id from jobs limit 1 for update skip locked)",
+          "delete from %jobs where _id in (select _id from jobs order by random() limit 1)",
+          "delete from %jobs j using (select _id from jobs limit 1 for update) o where j._id = o._id returning 1"}) {
+        INFO(statement);
+        CHECK(s.run(std::string(statement).replace(statement.find('%'), 1, "")).sqlstate == "0A000");
+        CHECK(s.run(std::string(statement).replace(statement.find('%'), 1, "only ")).ok());
+    }
+    CHECK(s.run("select * from phantom.find('jobs')").sqlstate == "0A000");
+    REQUIRE(s.run("alter table urgent no inherit jobs").ok());
+    CHECK(s.run("select * from phantom.find('jobs')").ok());
+}
+
+TEST_CASE("with many children, a long condition reaches each index, and a change does not grow without end") {
+    stage s;
+    REQUIRE(s.run("create table parent (a int primary key)").ok());
+    std::string list = "0";
+    for (int i = 1; i < 700; ++i) {
+        REQUIRE(s.run("create table child" + std::to_string(i) + " (primary key (a)) inherits (parent)").ok());
+        if (i < 40) list += ", " + std::to_string(i);
+        if (i != 100 && i != 699) continue;  // with all rewrites, and with too many tables for them
+        auto const plan = s.run("explain select * from parent where a in (" + list + ")");
+        REQUIRE(plan.ok());
+        CHECK(stage::flat(plan).find("Seq Scan") == std::string::npos);
+    }
+    CHECK(s.run("delete from parent where a = (select max(a) from parent)").sqlstate == "54001");
+    CHECK(s.run("with top as (select max(a) from parent) delete from parent where a = (table top)").ok());
+}

@@ -50,6 +50,15 @@ std::string column_list_of(std::string const& table) {
            table + " AND a.attnum > 0 AND NOT a.attisdropped ORDER BY a.attnum";
 }
 
+/// Partitions are in pg_inherits too, and are dumped as tables of their own.
+std::string users_inheritance() {
+    return std::string(
+               "SELECT format('ALTER TABLE %I.%I INHERIT %s;', n.nspname, c.relname, p.oid::regclass::text) FROM "
+               "pg_inherits i JOIN pg_class c ON c.oid = i.inhrelid JOIN pg_class p ON p.oid = i.inhparent JOIN "
+               "pg_namespace n ON n.oid = c.relnamespace WHERE c.relkind = 'r' AND p.relkind = 'r' AND") +
+           users_schema + "ORDER BY c.oid, i.inhseqno";
+}
+
 /// Without pg_get_statisticsobjdef, which older versions of PhantomDB lack.
 constexpr char const* statistics_objects = R"(
 WITH objects AS (SELECT s.oid, s.stxrelid, s.stxkind::text AS kinds, s.stxstattarget AS target, format('%I.%I', n.nspname, s.stxname) AS name
@@ -128,6 +137,9 @@ public:
                             "i.indexrelid JOIN pg_namespace n ON n.oid = c.relnamespace LEFT JOIN pg_constraint k ON "
                             "k.conindid = i.indexrelid AND k.contype IN ('p', 'u') WHERE") +
                     users_schema + "AND k.oid IS NULL ORDER BY c.oid");
+        constraints("Checks that older rows may break", "= 'c' AND NOT k.convalidated");
+        // A child must have all checks of its parent by now, and materialized views read the rows of children.
+        if (has_rows(" FROM pg_class WHERE oid = 2611")) section("Inheritance", users_inheritance());
         section(
             "Rows of materialized views",
             std::string("SELECT format('REFRESH MATERIALIZED VIEW %I.%I;', n.nspname, c.relname) FROM pg_class c JOIN "
@@ -136,7 +148,6 @@ public:
         section("Statistics", statistics_objects);
         constraints("Unique constraints", "= 'u'");
         constraints("Foreign keys", "= 'f'");
-        constraints("Checks that older rows may break", "= 'c' AND NOT k.convalidated");
         domain_constraints("Conditions of domains that older rows may break", false);
         section(
             "Comments on schemas",

@@ -36,6 +36,11 @@ public:
           most_nodes_(16 * (query.expressions.size() + query.relations.size()) + 10'000) {}
 
     plan run() {
+        if (is_wide_union() && !is_skipped("all")) {
+            is_tree_ = compact(q_, most_nodes_);
+            apply<condition_pusher>("push_conditions");
+            return planned(q_, options_.probe);
+        }
         if (!is_worth_rewriting() || is_skipped("all")) return planned(q_, options_.probe);
         is_tree_ = compact(q_, most_nodes_);
         apply<project_folder>("fold_projects");
@@ -74,6 +79,20 @@ private:
 
     bool has_subqueries() const {
         return std::ranges::any_of(q_.expressions, [](expression const& e) { return e.relation != none; });
+    }
+
+    /// Too large for all rewrites, but shallow, as a table with a thousand children is. Conditions still have to reach their indexes.
+    bool is_wide_union() const {
+        constexpr std::size_t most_depth = 64;
+        if (q_.relations.size() <= most_relations) return false;
+        std::vector<std::size_t> depths(q_.relations.size());
+        for (std::size_t i = 0; i < depths.size(); ++i) {  // inputs come before what reads them
+            for (node const input : {q_.relations[i].left, q_.relations[i].right}) {
+                if (input != none) depths[i] = std::max(depths[i], depths[input] + 1);
+            }
+            if (depths[i] > most_depth) return false;
+        }
+        return std::ranges::count(q_.relations, relation_kind::set_operation, &relation::kind) > 0;
     }
 
     /// Most statements read or change one table, and are planned as they are.

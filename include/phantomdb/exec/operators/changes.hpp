@@ -225,7 +225,7 @@ struct update_rows {
     expression_row values;  ///< over the child's columns
     row_rules rules;
     std::vector<sql_type> types;  ///< of the child's columns
-    query::node number;           ///< in the plan
+    claim_group group;
     bool merges = false;
 
     template <class Sink>
@@ -234,7 +234,7 @@ struct update_rows {
         std::size_t width = rules.types.size();
         row_copy before, after;
         auto& done = context.shared.changed;
-        row_claim claim(context, number, !merges, mvcc::lock_mode::no_key_update);
+        row_claim claim(context, group, !merges, mvcc::lock_mode::no_key_update);
         flow_signal const answer = child.run(context, [&](chunk& unit) {
             values.prepare(context, unit);
             for (std::size_t i = 0; i < unit.count; ++i) {
@@ -275,7 +275,7 @@ struct erase_rows {
     any_operator child;
     std::shared_ptr<schema::table_layout const> layout;
     std::size_t offset;
-    query::node number;  ///< in the plan
+    claim_group group;
     bool merges = false;
 
     template <class Sink>
@@ -283,7 +283,7 @@ struct erase_rows {
         std::size_t width = layout->rows.size();
         row_copy before;
         auto& done = context.shared.changed;
-        row_claim claim(context, number, !merges, mvcc::lock_mode::no_key_update);
+        row_claim claim(context, group, !merges, mvcc::lock_mode::no_key_update);
         flow_signal const answer = child.run(context, [&](chunk& unit) {
             auto fresh = [&](chunk_row const& row) {
                 std::string_view key = row.at(offset + width).value.t;
@@ -319,7 +319,7 @@ struct lock_rows {
 
     template <class Sink>
     flow_signal run(dynamic_context& context, Sink&& sink) {
-        row_claim claim(context, number, runs_once, mode, wait);
+        row_claim claim(context, {number}, runs_once, mode, wait);
         auto const held = [&](chunk_row const& row) {
             nullable_datum key = row.at(key_position);
             return key.null || claim.take(key.value.t, [&] {

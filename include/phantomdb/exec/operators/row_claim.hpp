@@ -6,6 +6,7 @@
 ///      nothing more.
 ///   2. The statement is undone and runs again on a newer snapshot. Nobody else can change the rows that it has locked.
 ///   3. This time the operator takes locked rows alone.
+/// A change of a table with children has an operator for each table. They do this together, and the last one begins again.
 #pragma once
 
 #include <phantomdb/exec/table/writer.hpp>
@@ -16,18 +17,30 @@
 
 namespace phantomdb::exec {
 
+/// The operators that claim rows together, one after the other. Most are alone.
+struct claim_group {
+    query::node key;  ///< in `statement_state::claimed`
+    bool is_last = true;
+
+    /// `number` tells the changes of hierarchies in a statement apart. Their keys are negative, those of lone operators are not.
+    static claim_group of_hierarchy(query::node number, bool is_last) { return {-2 * number - 2, is_last}; }
+    /// Is in `claimed` while the later operators have to lock rows and change none.
+    query::node outdated_key() const { return key - 1; }
+};
+
 /// For one run of an operator. `runs_once`: the statement runs the operator once, to the end of its input; of others it is not known
 /// which rows they would have found, so they start again with whatever matches then.
 class row_claim {
 public:
-    row_claim(dynamic_context& context, query::node operation, bool runs_once, mvcc::lock_mode mode,
+    row_claim(dynamic_context& context, claim_group group, bool runs_once, mvcc::lock_mode mode,
               mvcc::lock_wait wait = mvcc::lock_wait::block)
         : shared_(context.shared),
-          operation_(operation),
+          group_(group),
           mode_(mode),
           wait_(wait),
           runs_once_(runs_once && context.shared.claimed != nullptr),
-          locked_only_(runs_once_ && context.shared.claimed->contains(operation)) {}
+          locked_only_(runs_once_ && context.shared.claimed->contains(group.key)),
+          outdated_(runs_once_ && group.key < 0 && context.shared.claimed->contains(group.outdated_key())) {}
 
     /// Calls `change`, which locks the row under `key` before anything else, and gives its answer; false where the row is not to be taken.
     template <class Change>
@@ -62,17 +75,21 @@ public:
     /// At the end of the input: begins the statement again if a row had changed.
     void finish() const {
         if (!outdated_) return;
-        shared_.claimed->insert(operation_);
+        if (!group_.is_last) {
+            shared_.claimed->insert(group_.outdated_key());
+            return;
+        }
+        if (group_.key < 0) shared_.claimed->erase(group_.outdated_key());
+        shared_.claimed->insert(group_.key);
         throw mvcc::statement_restart();
     }
 
 private:
     statement_state& shared_;
-    query::node operation_;
+    claim_group group_;
     mvcc::lock_mode mode_;
     mvcc::lock_wait wait_;
-    bool runs_once_, locked_only_;
-    bool outdated_ = false;
+    bool runs_once_, locked_only_, outdated_;
 };
 
 }  // namespace phantomdb::exec

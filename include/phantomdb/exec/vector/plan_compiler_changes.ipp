@@ -43,6 +43,9 @@ compiled plan_compiler::changing(node number) {
         return layout;
     };
     auto target_offset = [&] { return static_cast<std::size_t>(child.layout.position(r.target, 0)); };
+    // See `change_with_descendants` in sql/bind/inheritance.ipp.
+    claim_group const group =
+        r.detail == none ? claim_group{number} : claim_group::of_hierarchy(r.detail, r.width == 0);
 
     switch (p.kind) {
         case operator_kind::insert: {
@@ -75,14 +78,14 @@ compiled plan_compiler::changing(node number) {
             made.values = row_of(q_.list(r.expressions), child.layout);
             made.rules = rules_over(r.source != none ? r.source : r.target);
             made.types = child.layout.types;
-            made.number = number;
+            made.group = group;
             made.merges = r.all;
             made.child = std::move(child.run);
             return {erase_type(std::move(made), number), changed_layout()};
         }
         case operator_kind::erase: {
             std::size_t offset = target_offset();
-            return {erase_type(erase_rows{std::move(child.run), layout_of_table(), offset, number, r.all}, number),
+            return {erase_type(erase_rows{std::move(child.run), layout_of_table(), offset, group, r.all}, number),
                     changed_layout()};
         }
         default: {

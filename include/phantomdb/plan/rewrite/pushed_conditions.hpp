@@ -7,6 +7,8 @@
 
 #include <phantomdb/plan/rewrite/query_editor.hpp>
 
+#include <algorithm>
+
 namespace phantomdb::plan {
 
 class condition_pusher : query_editor {
@@ -14,11 +16,24 @@ public:
     using query_editor::query_editor;
 
     void run() {
-        most_expressions_ = q.expressions.size() * 4 + 1000;
+        most_expressions_ = q.expressions.size() * 4 + 1000 + room_for_branches();
         rewrite_each_query([&](node top, bool) { return push(top, {}); });
     }
 
 private:
+    /// A condition is copied for both sides of each set operation, and once more in each branch. A table with children has many.
+    std::size_t room_for_branches() const {
+        constexpr std::size_t most = std::size_t{1} << 21;
+        std::size_t operations = 0, size = 0;
+        for (relation const& r : q.relations) operations += r.kind == relation_kind::set_operation;
+        if (operations == 0) return 0;
+        for (relation const& r : q.relations) {
+            if (r.kind != relation_kind::filter && r.kind != relation_kind::join) continue;
+            for (node c : list(r.expressions)) size += size_of(view(), c);
+        }
+        return std::min(most, 3 * (operations + 1) * size);
+    }
+
     /// The relation with `conditions` applied to its rows.
     node push(node number, nodes conditions) {
         check_cancelled();
@@ -30,14 +45,18 @@ private:
         }
         if (r.kind == relation_kind::common || r.left == none) return filtered(number, conditions);
         if (r.kind == relation_kind::join) return push_into_join(number, conditions);
-        nodes left, right, staying;
+        nodes left, right, staying, left_columns, right_columns;
+        if (r.kind == relation_kind::set_operation && !conditions.empty()) {
+            left_columns = columns(result_source(view(), r.left));
+            right_columns = columns(result_source(view(), r.right));
+        }
         for (node c : conditions) {
             // What stays may keep rows from a later condition for which it fails.
             if (!passes(r, c) || (!staying.empty() && !cannot_fail(view(), c))) {
                 staying.push_back(c);
             } else if (r.kind == relation_kind::set_operation) {
-                left.push_back(copied(c, r.source, columns(result_source(view(), r.left))));
-                right.push_back(copied(c, r.source, columns(result_source(view(), r.right))));
+                left.push_back(copied(c, r.source, left_columns));
+                right.push_back(copied(c, r.source, right_columns));
             } else {
                 bool const computes = r.kind == relation_kind::project || r.kind == relation_kind::aggregate;
                 left.push_back(computes ? copied(c, r.source, list(r.expressions)) : c);

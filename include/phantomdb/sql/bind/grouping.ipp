@@ -176,10 +176,11 @@ node binding::grouped(node relation, std::vector<target>& targets, std::vector<s
         bool known = std::any_of(keys.begin(), keys.end(), [&](node other) { return equal(other, key); });
         if (!known) keys.push_back(key);
     }
-    std::vector<node> const calls = scope_->aggregates;
+    std::vector<node> calls = scope_->aggregates;
 
     // Tables whose whole primary key is grouped by: their other columns are settled too.
-    std::vector<node> settled;
+    // Children may repeat a key of their parent. As in PostgreSQL, the first row of the group then speaks for it.
+    std::vector<node> settled, settled_by_first_row;
     for (auto const& item : scope_->items) {
         auto const* primary = item.table ? item.table->primary_constraint() : nullptr;
         if (!primary || primary->deferrable) continue;
@@ -190,7 +191,7 @@ node binding::grouped(node relation, std::vector<target>& targets, std::vector<s
                 return e.kind == expression_kind::column && e.source == item.source && e.column == part.column;
             });
         });
-        if (whole) settled.push_back(item.source);
+        if (whole) (item.has_descendants ? settled_by_first_row : settled).push_back(item.source);
     }
 
     node made = unary(relation_kind::aggregate, relation);
@@ -209,6 +210,25 @@ node binding::grouped(node relation, std::vector<target>& targets, std::vector<s
         return q_.add(e);
     };
     std::vector<node> references;
+    auto const of_first_row = [&](node column) {
+        sql_type const type = expr(column).type;
+        bool const as_text = is_array(type.id) || !is_known_type(array_of(type.id));
+        node const value = as_text ? coerce(column, {type_id::text}, coercion::explicit_) : column;
+        query::expression list;
+        list.kind = expression_kind::aggregate;
+        list.aggregate = aggregate_id::array_agg;
+        list.type = unmodified(expr(value).type);
+        list.type.id = array_of(list.type.id);
+        list.arguments = q_.add_list({value});
+        calls.push_back(q_.add(list));
+        references.push_back(reference(calls.back(), call_base + static_cast<node>(calls.size() - 1)));
+        node const one = add_literal({type_id::int4}, datum{std::int64_t{1}}, -1);
+        node const first = function_call(function_id::array_element, {references.back(), one}, -1);
+        expr(first).nullable = true;
+        if (as_text) return coerce(first, type, coercion::explicit_);
+        expr(first).type = type;
+        return first;
+    };
     bool in_subquery = false;
     replacement replace = [&](node e) -> node {
         for (std::size_t i = 0; i < calls.size(); ++i) {
@@ -236,6 +256,7 @@ node binding::grouped(node relation, std::vector<target>& targets, std::vector<s
         auto const& part = expr(e);
         if (part.kind == expression_kind::column &&
             source_scopes_[static_cast<std::size_t>(part.source)] == scope_->number) {
+            if (std::ranges::count(settled_by_first_row, part.source) != 0) return of_first_row(e);
             if (std::find(settled.begin(), settled.end(), part.source) != settled.end()) {
                 // Values without equality are carried as their text. That of a point may be rounded.
                 sql_type const type = part.type;

@@ -7,6 +7,8 @@
 /// 3. Only rights on the named table are asked for.
 #pragma once
 
+#include <phantomdb/base/cancellation.hpp>
+#include <phantomdb/plan/rewrite/properties.hpp>
 #include <phantomdb/schema/inheritance.hpp>
 #include <phantomdb/sql/bind/binding.hpp>
 
@@ -24,6 +26,32 @@ void refuse_transition_tables(schema::table_descriptor const& table, schema::tri
         throw error(errc::feature_not_supported,
                     "transition tables of trigger \"" + trigger.name + "\" do not take rows of child tables")
             .with_hint("Change one table at a time, with ONLY.");
+    }
+}
+
+/// A subquery that reads the parent is bound for each table and has a branch for each, so the statement grows with their square.
+constexpr std::size_t most_relations_of_change = 100'000;
+
+/// What a change has to compute once must be the same for each table: no locks, no volatile functions. That is its FROM, which may be
+/// `none`, and subqueries that do not depend on the row. Nodes below the `first_` ones are of WITH items, which all tables share.
+void refuse_repeated_effects(query::query_view const& q, node from, std::size_t first_relation,
+                             std::size_t first_expression) {
+    auto const refuse_effects = [&](node relation) {
+        bool const has_effects = plan::has_relation(q, relation, [&](query::relation const& r) {
+            if (&r < &q.relations[first_relation]) return false;
+            bool found = plan::changes_or_locks(r);
+            plan::for_each_expression(q, r, [&](node e) { found = found || plan::is_volatile(q, e); });
+            return found;
+        });
+        if (!has_effects) return;
+        throw error(errc::feature_not_supported,
+                    "a subquery that locks rows or is volatile is not supported in a change of a table with children")
+            .with_hint("Put the subquery into WITH, which is computed once, or change one table with ONLY.");
+    };
+    if (from != none) refuse_effects(from);
+    for (std::size_t i = first_expression; i < q.expressions.size(); ++i) {
+        node const subquery = q.expressions[i].relation;
+        if (subquery != none && plan::uses_of_relation(q, subquery).empty()) refuse_effects(subquery);
     }
 }
 
@@ -100,7 +128,8 @@ scope_item binding::as_named_table(scope_item row) const {
     return row;
 }
 
-/// `change_of` binds the statement for one table.
+/// `change_of` binds the statement for one table. The changes claim their rows together (exec/operators/row_claim.hpp): they have the
+/// same `detail`, and `width` says how many follow.
 bound_rows binding::change_with_descendants(ast statement, shared_table const& table,
                                             bound_rows (binding::*change_of)(ast, shared_table const&)) {
     if (!changes_descendants(statement["relation"], *table)) return (this->*change_of)(statement, table);
@@ -110,20 +139,37 @@ bound_rows binding::change_with_descendants(ast statement, shared_table const& t
     }
     refuse_transition_tables(*table,
                              statement.is("UpdateStmt") ? schema::trigger_event::update : schema::trigger_event::erase);
+    auto const change_in = [&](bound_rows const& rows) {
+        return rows.source == none ? rows.relation : rel(rows.relation).left;
+    };
+    std::size_t const first_relation = q_.relations.size(), first_expression = q_.expressions.size();
     std::vector<bound_rows> branches{(this->*change_of)(statement, table)};
+    node input = rel(change_in(branches.front())).left;
+    while (rel(input).kind == query::relation_kind::filter) input = rel(input).left;
+    refuse_repeated_effects(q_.view(), rel(input).right, first_relation, first_expression);
     std::size_t const noted_names = made_.names.size();
     scope_->changed_ancestor = table;
     for (shared_table const& descendant : schema::descendants_of(*context_.names.catalog, *table)) {
+        check_cancelled();
+        if (q_.relations.size() > most_relations_of_change) {
+            throw error(errc::statement_too_complex,
+                        "statement too complex: its subqueries are repeated for each child of \"" + table->name + "\"")
+                .with_hint("Put the subqueries into WITH, which is computed once.");
+        }
         scope_->items.clear();
         std::size_t const use = made_.uses.size();  // the changed table's comes first
         branches.push_back((this->*change_of)(statement, descendant));
         made_.uses[use].rights = 0;
-        node const last = branches.back().relation;
-        node const change = branches.back().source == none ? last : rel(last).left;
+        node const change = change_in(branches.back());
         for (node const source : {rel(change).target, rel(change).source})  // for EXPLAIN
             q_.sources[static_cast<std::size_t>(source)].name = q_.add_text(descendant->name);
     }
     made_.names.resize(noted_names);
+    node const group = recursions_++;  // no recursion may have the same `detail`
+    for (std::size_t i = 0; i < branches.size(); ++i) {
+        rel(change_in(branches[i])).detail = group;
+        rel(change_in(branches[i])).width = static_cast<node>(branches.size() - 1 - i);
+    }
     if (branches.front().source != none) return union_of(branches);
     for (bound_rows& branch : branches) branch = projected(branch.relation, {}, "");
     bound_rows without_columns;

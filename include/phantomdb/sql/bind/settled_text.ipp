@@ -95,11 +95,14 @@ void settle_names(bound_statement const& bound, std::string_view text, text_edit
         while (!t.is('*') && !t.text.empty()) t = reader.next();
         return t.end() - at;
     };
-    auto const last_token_before = [&](std::size_t at) {
+    // ONLY and a parenthesis may stand between the word TABLE and the name.
+    auto const word_table_before = [&](std::size_t at) {
         token_reader reader(text);
-        std::size_t begin = 0;
-        for (token t = reader.next(); !t.text.empty() && t.begin < at; t = reader.next()) begin = t.begin;
-        return begin;
+        token word;
+        for (token t = reader.next(); !t.text.empty() && t.begin < at; t = reader.next()) {
+            if (t.is_word("table")) word = t;
+        }
+        return word;
     };
     for (noted_name const& name : bound.names) {
         if (name.location < 0) continue;  // of the query that CREATE RECURSIVE VIEW is short for
@@ -109,8 +112,8 @@ void settle_names(bound_statement const& bound, std::string_view text, text_edit
             case noted_name::kind::word: edits.replace(at, token_reader(text, at).next().text.size(), name.text); break;
             case noted_name::kind::star: edits.replace(at, length_to_star(at), name.text); break;
             case noted_name::kind::table: {
-                std::size_t const begin = last_token_before(at);  // the word TABLE
-                edits.replace(begin, at - begin, "SELECT " + name.text + " FROM ");
+                token const word = word_table_before(at);
+                edits.replace(word.begin, word.text.size(), "SELECT " + name.text + " FROM");
                 break;
             }
             case noted_name::kind::column:
