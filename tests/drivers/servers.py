@@ -81,10 +81,10 @@ class Phantomd(Server):
         self.wait(self.port_file.exists)
 
 
-def cluster(program, folder):
+def cluster(program, folder, *options):
     """Three nodes, ready for clients."""
     peers = ",".join(f"{number}=127.0.0.1:{free_port()}" for number in (1, 2, 3))
-    nodes = [Phantomd(program, folder / f"node{number}", "--node-id", str(number), "--peers", peers) for number in (1, 2, 3)]
+    nodes = [Phantomd(program, folder / f"node{number}", "--node-id", str(number), "--peers", peers, *options) for number in (1, 2, 3)]
     for node in nodes:
         node.wait_until_ready()
     return nodes

@@ -36,6 +36,25 @@ TEST_CASE("phantomsql: a dump tells what PhantomDB will not load, and what it le
     CHECK(shell(folder / "to", {"-t", "-c", "select * from kept"}).output == "  1 | x\n");
 }
 
+TEST_CASE("phantomsql: a dump names the sagas that it leaves out, and lets none go on") {
+    temporary_folder folder;
+    std::string const from = folder / "from";
+    auto const run = [&](std::string const& text) { return shell(from, {"-qt", "--stop-on-error", "-c", text}); };
+    // ALTER SYSTEM RESET counts from the next opening.
+    for (char const* const text :
+         {"alter system set phantomdb.saga_workers = 0",
+          "create table t (at timestamptz);"
+          "select phantom.define_saga('s', jsonb_build_array(phantom.saga_step('a', 'insert into t values (now())')));"
+          "select phantom.start_saga('s', '{}', 'k')",
+          "alter system reset phantomdb.saga_workers"})
+        REQUIRE(run(text).status == 0);
+    auto const first = shell(from, {"--dump"});
+    CHECK(first.errors == "phantomsql: not in the dump: sagas (1): s\n");
+    CHECK(shell(from, {"--dump"}).output == first.output);
+    REQUIRE(run("select phantom.wait_saga('s', 'k')").status == 0);
+    CHECK(shell(from, {"--dump"}).output != first.output);
+}
+
 TEST_CASE("phantomsql: what old rows break is dumped behind them, and stays NOT VALID") {
     temporary_folder folder;
     std::string const from = folder / "from", to = folder / "to";

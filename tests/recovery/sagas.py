@@ -28,6 +28,8 @@ import servers  # noqa: E402
 PHANTOMD = pathlib.Path(sys.argv.pop(1)).resolve() / "phantomd"
 KILLS = int(os.environ.get("PHANTOMDB_SAGA_KILLS", "2"))
 Node = servers.Phantomd
+# Debian's wrapper takes longer to start than psql takes to answer.
+PSQL = str(max(pathlib.Path("/usr/lib/postgresql").glob("*/bin/psql"), default="psql"))
 
 # Each step and undo appends its name to the saga's trace. Then it sleeps or fails if `traps` says so; "c" refuses keys that begin with "bad".
 TABLES = """
@@ -61,7 +63,7 @@ def start(key: str) -> str:
 
 def psql(node: Node, text: str, user: str = "postgres", database: str = "postgres") -> subprocess.CompletedProcess[str]:
     address = f"postgresql://{user}@127.0.0.1:{node.port}/{database}"
-    command = ["psql", "-XAtq", "-v", "ON_ERROR_STOP=1", "-v", "VERBOSITY=verbose", address]
+    command = [PSQL, "-XAtq", "-v", "ON_ERROR_STOP=1", "-v", "VERBOSITY=verbose", address]
     return subprocess.run(command, input=text, capture_output=True, text=True, check=False, timeout=120)
 
 
@@ -123,6 +125,29 @@ class OneServer(Case):
         self.sql(start("k") + "select phantom.wait_saga('s', 'k')")
         progress = json.loads(self.sql("select phantom.saga_progress('s', 'k')")[0])
         self.assertEqual(progress, {"status": "done", "attempts": 0, "state": {"n": 2, "z": "UTC", "key": "k", "token": True}})
+
+    def test_what_a_deferred_trigger_sets_does_not_reach_the_next_step(self) -> None:
+        self.sql("""create function late() returns trigger language plpgsql as $$ begin set timezone = 'Asia/Tokyo'; return null; end $$;
+                    create constraint trigger late after insert on traces initially deferred for each row execute function late();
+                    alter database postgres set timezone = 'UTC'""")
+        self.sql(define([{"name": "a", "do": "select act($3, 'a')", "undo": ""}, {"name": "b", "do": "select current_setting('timezone') as z"}]))
+        self.assertEqual(self.sql(start("k") + "select phantom.wait_saga('s', 'k'); select state->>'z' from phantom.sagas"), ["k", "done", "UTC"])
+
+    def test_a_locked_definition_holds_up_only_its_own_sagas(self) -> None:
+        self.sql("alter system set phantomdb.saga_workers = 0; alter system set max_prepared_transactions = 1; select pg_reload_conf()")
+        self.sql(chain() + define([{"name": "a", "do": ""}], name="held") + "select phantom.start_saga('held', '{}') from generate_series(1, 200)")
+        self.sql("begin; select phantom.grant_saga('held', 'public'); prepare transaction 'p';" + start("k"))
+        self.sql("alter system reset phantomdb.saga_workers; select pg_reload_conf()")
+        self.assertEqual((self.ending("k"), self.sql(OPEN)), ("done a b c", ["200"]))
+        self.sql("rollback prepared 'p'")
+        self.until(OPEN, "0")
+
+    def test_drops_are_refused_without_waiting_for_a_step(self) -> None:
+        self.sql("create database other; create role owner superuser")
+        self.sql(TABLES + "insert into traps values ('a', null); set role owner;" + chain() + start("k"), database="other")
+        self.until(SLEEPERS, "1", database="other")
+        for text, database in ("select phantom.drop_saga('s')", "other"), ("drop owned by owner", "other"), ("drop database other", "postgres"):
+            self.refused(f"set statement_timeout = '20s'; {text}", "55006", database=database)
 
     def test_bad_definitions_and_starts_are_refused(self) -> None:
         good: dict[str, object] = {"name": "a", "do": "select 1"}
@@ -251,7 +276,7 @@ class Kills(Case):
     nodes: list[Node]
 
     def begin(self, is_cluster: bool) -> None:
-        self.nodes = servers.cluster(PHANTOMD, self.folder) if is_cluster else [Node(PHANTOMD, self.folder / "one")]
+        self.nodes = servers.cluster(PHANTOMD, self.folder, "--set", "phantomdb.election_timeout=250") if is_cluster else [Node(PHANTOMD, self.folder / "one")]
         self.node = self.leader(self.nodes)
         self.sql(TABLES + chain(first_pause="10ms"))
 
@@ -346,7 +371,7 @@ class Kills(Case):
         self.begin(is_cluster=True)
         former = self.node
         steps: list[dict[str, object]] = [{"name": "a", "do": "select act($3, 'a'); select pg_advisory_lock(1)"}]
-        with subprocess.Popen(["psql", "-XAtq", f"postgresql://postgres@127.0.0.1:{former.port}"], stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True) as holder:
+        with subprocess.Popen([PSQL, "-XAtq", f"postgresql://postgres@127.0.0.1:{former.port}"], stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True) as holder:
             print("select pg_advisory_lock(1);", file=holder.stdin, flush=True)
             self.until("select count(*) from pg_locks where locktype = 'advisory'", "1")
             self.sql(define(steps) + start("k"))

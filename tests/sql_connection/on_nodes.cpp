@@ -71,6 +71,14 @@ void sign(pdb::unit_of_work<store>& tx, no_state&) {
     if (++signatures_begun == 1) first_may_sign.wait(false);
 }
 
+/// Lets the first call go on, also after an exception: its runner waits for it.
+struct signing_permit {
+    ~signing_permit() {
+        first_may_sign = true;
+        first_may_sign.notify_all();
+    }
+};
+
 }  // namespace
 
 TEST_CASE("typed programs work on the nodes of a cluster") {
@@ -110,12 +118,11 @@ TEST_CASE(
     auto const there = pdb::run_saga<signing>(pdb::database<store>(nodes[heir], {.migrate = false}));
     {
         auto const here = pdb::run_saga<signing>(db);
+        signing_permit const at_the_end;
         here.start({}, {.key = "k"});
         while (signatures_begun == 0) std::this_thread::yield();
         CHECK_NOTHROW(nodes[former].replica()->transfer_leadership(static_cast<pdb::cluster::node_id>(heir + 1)));
         CHECK(there.wait("k", std::chrono::minutes(1))->status == pdb::saga_status::done);
-        first_may_sign = true;
-        first_may_sign.notify_all();
     }
     CHECK(signatures_begun == 2);
     CHECK(db.find<notes>(1)->text == "once signed");

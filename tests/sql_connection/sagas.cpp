@@ -8,6 +8,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include <atomic>
 #include <chrono>
 #include <csignal>
 #include <filesystem>
@@ -250,6 +251,70 @@ TEST_CASE("a runner ends although its step waits for a lock") {
     holder.commit();
     CHECK(pdb::run_saga<chain>(on.db).wait("k")->attempts == 0);
     CHECK(on.trace_of("k") == "held a b c ");
+}
+
+TEST_CASE("a runner ends although its step waits for a lock after it has used SQL") {
+    bench const on;
+    on.db.transact([](transaction& tx) { tx.insert(trace{"held", ""}); });
+    auto holder = on.db.begin();
+    holder.update(trace{"held", "by the holder"});
+    std::atomic<bool> has_used_sql{false};
+    during_step = [&](std::string_view, transaction& tx, pdb::saga_call const&) {
+        pdb::connection(tx).run("select 1");
+        has_used_sql = true;
+        tx.update(trace{"held", "by the step"});
+    };
+    {
+        auto const chains = pdb::run_saga<chain>(on.db);
+        chains.start({}, {.key = "k"});
+        while (!has_used_sql) std::this_thread::yield();
+    }
+    CHECK(on.sql("select step || attempts from phantom.sagas") == "a0");
+}
+
+TEST_CASE("a typed saga belongs to whoever owns its database now") {
+    bench const on;
+    on.sql("create role ann; create role bob; alter database postgres owner to ann");
+    static_cast<void>(pdb::run_saga<chain>(on.db));
+    on.sql("alter database postgres owner to bob");
+    CHECK(on.sql("select owner::text from phantom.saga_definitions") == "bob");
+    CHECK(on.sql("set role ann; select phantom.drop_saga('chain')") == "must be owner of saga chain");
+    on.sql("set role bob; select phantom.drop_saga('chain')");
+    CHECK(on.sql("select count(*) from phantom.saga_definitions") == "0");
+}
+
+TEST_CASE("a state that cannot be read does not drop an outside step, which may have been called") {
+    bench const on;
+    using call = pdb::saga<"call", tally, step_b>;
+    auto const calls = pdb::run_saga<call>(on.db, {.first_pause = 1h, .longest_pause = 1h});
+    on.sql(R"(select phantom.start_saga('call', '{"steps": "none"}', 'k'))");
+    while (on.sql("select count(*) from phantom.sagas where status = 'running' and attempts = 0") == "1")
+        std::this_thread::yield();
+    CHECK(on.sql("select concat_ws(' ', status, step, sqlstate) from phantom.sagas") == "running b 42804");
+}
+
+TEST_CASE("a runner defines its saga again after it was dropped or replaced") {
+    bench const on;
+    auto const chains = pdb::run_saga<chain>(on.db);
+    on.sql("select phantom.drop_saga('chain')");
+    CHECK(chains.wait(chains.start({}))->status == pdb::saga_status::done);
+    static_cast<void>(pdb::run_saga<pdb::saga<"chain", tally, step_a, step_c>>(on.db));
+    on.sql("select phantom.start_saga('chain', '{}', 'k')");
+    chains.wait("k");
+    CHECK(on.trace_of("k") == "a b c ");
+}
+
+TEST_CASE("a runner that cannot continue the sagas of another version says so, and undoes none") {
+    bench const on;
+    auto const faulty = pdb::run_saga<pdb::saga<"chain", tally, step_c>>(on.db, {.attempts = 1});
+    static_cast<void>(pdb::run_saga<chain>(on.db, {.attempts = 1}));
+    on.sql("select count(phantom.start_saga('chain', '{}', i::text)) from generate_series(1, 3) i");
+    std::string const shown =
+        "select count(*) from phantom.sagas where status <> 'running' or waits_for = 'a repair' "
+        "and sqlstate = '55006' and error like 'this version%' and attempts = 0";
+    while (on.sql(shown) != "3") std::this_thread::yield();
+    auto const chains = pdb::run_saga<chain>(on.db, {.attempts = 1});
+    for (std::string const key : {"1", "2", "3"}) CHECK(chains.wait(key)->status == pdb::saga_status::done);
 }
 
 TEST_CASE("a saga is on disk before its outside step, also where commits do not wait for that") {

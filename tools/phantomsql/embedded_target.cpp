@@ -125,9 +125,11 @@ private:
 
 }  // namespace
 
-std::unique_ptr<target> open_embedded(std::string const& directory, std::string const& database) {
+std::unique_ptr<target> open_embedded(std::string const& directory, std::string const& database, bool holds_sagas) {
     try {
-        auto store = std::make_shared<sql::instance>(sql::instance::open(directory));
+        sql::instance_options how;
+        if (holds_sagas) how.settings["phantomdb.saga_workers"] = "0";
+        auto store = std::make_shared<sql::instance>(sql::instance::open(directory, std::move(how)));
         return std::make_unique<embedded_target>(std::move(store), directory, database);
     } catch (phantomdb::error const& e) {
         throw report_of(e);

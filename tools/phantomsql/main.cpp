@@ -6,6 +6,7 @@
 #include "dump.hpp"
 #include "facts.hpp"
 #include "prompt.hpp"
+#include "queries.hpp"
 #include "report_text.hpp"
 
 #include <unistd.h>
@@ -26,16 +27,29 @@ int ended(outcome how) {
 }
 
 /// Makes a directory where there is none, and says so: its name may be mistyped. Null where the user does not want it.
-std::unique_ptr<target> open_directory(address const& where, bool may_ask) {
+std::unique_ptr<target> open_directory(address const& where, bool may_ask, bool holds_sagas) {
     bool const is_new = !is_in_use(where.where);
     if (is_new && may_ask) {
         std::cout << "There is no database in '" << where.where << "'. Make one? [Y/n] " << std::flush;
         std::string answer;
         if (!std::getline(std::cin, answer) || answer.starts_with('n') || answer.starts_with('N')) return nullptr;
     }
-    auto opened = open_embedded(where.where, where.database.empty() ? "postgres" : where.database);
+    auto opened = open_embedded(where.where, where.database.empty() ? "postgres" : where.database, holds_sagas);
     if (is_new && !may_ask) std::cerr << "phantomsql: made a new database in '" << where.where << "'\n";
     return opened;
+}
+
+/// No dump has them. PostgreSQL and older servers lack the view.
+void name_sagas(target& from) {
+    bool has_view = false;
+    query(from, "SELECT 1 WHERE to_regclass('phantom.saga_definitions') IS NOT NULL",
+          [&](std::vector<cell> const&) { has_view = true; });
+    if (!has_view) return;
+    query(from, "SELECT count(*), string_agg(saga, ', ' ORDER BY saga) FROM phantom.saga_definitions",
+          [](std::vector<cell> const& cells) {
+              if (cells[1])
+                  std::cerr << "phantomsql: not in the dump: sagas (" << *cells[0] << "): " << *cells[1] << "\n";
+          });
 }
 
 outcome write_dump(shell& sh, bool with_privileges) {
@@ -43,6 +57,7 @@ outcome write_dump(shell& sh, bool with_privileges) {
         dump(sh.connection(), [&](std::string_view text) { sh.results.write(text); }, with_privileges);
     std::fflush(stdout);
     for (std::string const& things : gaps.left_out) std::cerr << "phantomsql: not in the dump: " << things << "\n";
+    if (is_phantomdb(sh.connection())) name_sagas(sh.connection());
     for (std::string const& statement : gaps.refused)
         std::cerr << "phantomsql: PhantomDB will not load: " << statement << "\n";
     if (gaps.followed > 0) std::cerr << "phantomsql: statements that need these: " << gaps.followed << "\n";
@@ -108,7 +123,7 @@ outcome open_and_run(invocation const& asked) {
     bool const is_interactive = isatty(0) != 0 && isatty(1) != 0 && !only_looks && !asked.dump && !asked.has_script();
     auto to = !where             ? open_in_memory()
               : where->is_server ? connect_to_server(where->where)
-                                 : open_directory(*where, is_interactive);
+                                 : open_directory(*where, is_interactive, asked.dump || asked.facts);
     if (!to) return outcome::fine;
     shell sh(std::move(to), asked.printing);
     sh.input.is_interactive = is_interactive;

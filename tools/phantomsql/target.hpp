@@ -63,8 +63,8 @@ public:
 };
 
 /// Opens a directory (created if it is not there) or connects to a postgresql:// URL or key=value string.
-/// Throws `report`.
-std::unique_ptr<target> open_embedded(std::string const& directory, std::string const& database);
+/// Throws `report`. With `holds_sagas`, those of the directory do not go on while it is open.
+std::unique_ptr<target> open_embedded(std::string const& directory, std::string const& database, bool holds_sagas);
 std::unique_ptr<target> connect_to_server(std::string const& url);
 /// An empty database that ends with the process.
 std::unique_ptr<target> open_in_memory();

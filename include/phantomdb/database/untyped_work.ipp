@@ -332,6 +332,7 @@ struct untyped_work::engine {
     void take_back(exec::lent_transaction& lent) {
         is_lent = false;
         transaction = std::move(*lent.transaction);
+        transaction.set_cancel(cancel);  // the session has had its own in there
         checks = std::move(lent.checks);
         exclusive = std::move(lent.exclusive);
         written = std::move(lent.written);
@@ -362,8 +363,9 @@ struct untyped_work::engine {
     schema::object_id first_written = 0;
     bool writes_unlocked = false;  // definitions could not change when it began to write: the tables are not locked yet
     bool is_lent = false;
-    bool changed_sagas = false;  // their workers are woken after the commit
-    bool is_step = false;        // of a saga, which commits it together with its record
+    mvcc::interrupt* cancel = nullptr;  // ends its waits for locks
+    bool changed_sagas = false;         // their workers are woken after the commit
+    bool is_step = false;               // of a saga, which commits it together with its record
 
 private:
     template <class End>

@@ -109,7 +109,8 @@ instance::shared_state::shared_state(data_directory::engine& opened, std::string
         } catch (error const&) {  // on a full disk, say: later, then
         }
     }
-    sagas = std::make_shared<saga_service>(*this);  // last: steps may run at once
+    sagas = std::make_shared<saga_service>(*this);
+    sagas->configure();  // last: steps may run at once, and reload the settings
 }
 
 /// What typed databases have to heed on a node.
@@ -209,6 +210,7 @@ void instance::shared_state::join_group(instance_options const& options) {
 }
 
 instance::shared_state::~shared_state() {
+    sagas->stop();  // first: a step that reloads the settings uses the pointer
     sagas.reset();
     idle_sessions.clear();
     if (replica) replica->stop();

@@ -23,11 +23,18 @@ struct unreadable_state : error {
     using error::error;
 };
 
+/// Thrown by a host that can run no saga of a definition now.
+struct unfit_host : error {
+    using error::error;
+};
+
 /// Runs steps on one thread: statements in a session, or functions of a program.
 class step_host {
 public:
     virtual ~step_host() = default;
 
+    /// Called before an attempt. What it throws is no failure of the step, and is not counted.
+    virtual void prepare(definition const&) {}
     /// The transaction stays where it is until `commit` or `rollback`.
     virtual exec::sql_transaction& begin(definition const& saga) = 0;
     /// Runs the current step of `one`, or its undo, and returns the new state.
@@ -48,6 +55,9 @@ public:
 /// What outside calls are to send along: the same for every attempt at a step and at its undo.
 inline std::string token_of(record const& one) { return one.id + '/' + one.path.back(); }
 
+/// The exception that is being handled, whatever its type.
+error current_failure();
+
 enum class attempt_outcome : std::uint8_t {
     goes_on,            ///< more can be done at once
     conflict,           ///< with another transaction; nothing is noted
@@ -56,8 +66,8 @@ enum class attempt_outcome : std::uint8_t {
     definition_locked,  ///< the same, for all of its sagas
 };
 
-/// Throws where not even the failure of the step could be noted. Conflicts are noted as failures unless `forgives_conflict`; nothing is
-/// once `is_stopping` is set.
+/// Throws `unfit_host`, and where not even the failure of the step could be noted. Conflicts are noted as failures unless
+/// `forgives_conflict`; nothing is once `is_stopping` is set.
 attempt_outcome advance(data_directory::engine& parts, step_host& host, std::string const& record_key,
                         bool forgives_conflict, std::atomic<bool> const& is_stopping);
 

@@ -12,9 +12,6 @@
 
 namespace phantomdb::sagas {
 
-namespace {
-
-/// The exception that is being handled.
 error current_failure() {
     constexpr sqlstate external_routine_exception{"38000"};
     try {
@@ -31,6 +28,8 @@ error current_failure() {
         return error(external_routine_exception, "the step threw something that is no std::exception");
     }
 }
+
+namespace {
 
 class step_attempt {
 public:
@@ -52,14 +51,16 @@ public:
         if (record_bytes_.empty() || record_.due > now()) return attempt_outcome::rests;
         if (record_.is_over()) return note(nullptr);
         if (!can_continue(saga_, record_)) throw error(errc::data_corrupted, "a saga does not fit its definition");
+        host.prepare(saga_);
         if (is_overdue(saga_, record_, now())) return note(after_deadline(saga_, record_, now()));
         try {
             return run_step(host);
         } catch (unreadable_state const& failure) {
             host.rollback();
-            // A client's mistake is refused. Anything else waits for a program that can read it.
+            // A client's mistake is refused. Anything else waits for a program that can read it: so does an outside step, which
+            // an earlier version may have called just before it was killed.
             if (record_.starter != 0 && record_.status == phase::running && record_.path.size() == 1 &&
-                record_.attempts == 0)
+                record_.attempts == 0 && !current_step(saga_, record_).is_outside)
                 return note(turned_back(saga_, record_, failure.message, now(), false));
             return note(after_failure(saga_, record_, failure, now()));
         } catch (...) {

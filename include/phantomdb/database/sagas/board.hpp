@@ -1,6 +1,8 @@
 /// @file Defines `board`: where those who change sagas, run them and wait for them meet within one process. Private to the library.
 #pragma once
 
+#include <phantomdb/base/error.hpp>
+
 #include <chrono>
 #include <condition_variable>
 #include <cstddef>
@@ -27,6 +29,8 @@ public:
     std::size_t workers_of(std::string const& queue) const;
     /// The keys of the records that are being worked on, each with the number of its session; 0 for a typed step.
     std::map<std::string, std::int32_t> running() const;
+    /// Why workers could not advance a saga a moment ago, by the key of its record or of its definition.
+    std::map<std::string, error> troubles() const;
 
     /// Hears of the end of one saga, for as long as it lives.
     class listener {

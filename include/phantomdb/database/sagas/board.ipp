@@ -40,6 +40,13 @@ std::map<std::string, std::int32_t> board::running() const {
     return all;
 }
 
+std::map<std::string, error> board::troubles() const {
+    std::lock_guard const hold(pools_mutex_);
+    std::map<std::string, error> all;
+    for (worker_pool const* const pool : pools_) all.merge(pool->troubles());
+    return all;
+}
+
 board::listener::listener(board& where, std::string const& record_key) : board_(where) {
     std::lock_guard const hold(board_.listeners_mutex_);
     place_ = board_.listeners_.emplace(record_key, this);

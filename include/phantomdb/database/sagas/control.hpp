@@ -27,6 +27,8 @@ void require_sound(definition const& saga);
 /// 55006 where `saga` could not continue a record that is not over. `obstacle_of` may know another obstacle; empty: there is none.
 void require_continuable(exec::sql_view const& view, definition const& saga,
                          function_ref<std::string(record const&)> obstacle_of);
+/// 55006 with `hint` where some are not over. Call it before `lock_definition`, which would wait for their steps.
+void require_all_over(exec::sql_view const& view, definition const& saga, char const* hint);
 /// Erases a locked definition with its records. 55006 where some are not over, unless `force`; `hint` says what to do then.
 void erase_saga(exec::sql_transaction& transaction, definition const& saga, bool force, char const* hint);
 

@@ -125,14 +125,20 @@ void require_continuable(exec::sql_view const& view, definition const& saga,
         .with_hint("Let them end under the old version, keep the steps that they have begun, or use another name.");
 }
 
+void require_all_over(exec::sql_view const& view, definition const& saga, char const* hint) {
+    each_record(view, saga, [&](record const& one) {
+        check_cancelled();
+        if (one.is_over()) return;
+        throw error(errc::object_in_use, "saga " + in_quotes(saga.name) + " is in use")
+            .with_detail("The one with key " + in_quotes(one.key) + " is " + std::string(name_of(one.status)) + ".")
+            .with_hint(hint);
+    });
+}
+
 void erase_saga(exec::sql_transaction& transaction, definition const& saga, bool force, char const* hint) {
+    if (!force) require_all_over(transaction.latest_view(), saga, hint);
     each_record(transaction.latest_view(), saga, [&](record const& one) {
         check_cancelled();
-        if (!one.is_over() && !force) {
-            throw error(errc::object_in_use, "saga " + in_quotes(saga.name) + " is in use")
-                .with_detail("The one with key " + in_quotes(one.key) + " is " + std::string(name_of(one.status)) + ".")
-                .with_hint(hint);
-        }
         write_record(transaction, saga, &one, nullptr);
     });
     transaction.erase(definition_key(saga.database, saga.name));

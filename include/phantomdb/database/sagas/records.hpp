@@ -57,7 +57,7 @@ struct definition {
     schema::object_id database = 0;
     std::string name;
     bool is_typed = false;
-    schema::object_id owner = 0;           ///< steps in SQL run with this role's rights
+    schema::object_id owner = 0;           ///< steps in SQL run with this role's rights; 0 where it is typed
     std::set<schema::object_id> starters;  ///< other roles that may start it; 0: all
     std::string search_path;
     std::vector<step_definition> steps;

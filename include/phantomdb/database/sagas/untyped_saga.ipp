@@ -1,7 +1,6 @@
 /// @file Defines what database/sagas/untyped_saga.hpp declares.
 #pragma once
 
-#include <phantomdb/database/catalog/object_rights.hpp>
 #include <phantomdb/database/sagas/control.hpp>
 #include <phantomdb/database/sagas/untyped_saga.hpp>
 #include <phantomdb/database/sagas/worker_pool.hpp>
@@ -26,7 +25,6 @@ struct untyped_saga::engine {
         wanted.database = catalog->find_database(database_name)->id;
         wanted.name = shape.name;
         wanted.is_typed = true;
-        wanted.owner = sql::owner_of_database(*catalog, wanted.database);
         for (saga_step_shape const& step : shape.steps)
             wanted.steps.push_back({std::string(step.name), {}, {}, step.undo != nullptr, step.is_outside});
         wanted.policy.first_pause = microseconds_of(options.first_pause);
@@ -61,7 +59,6 @@ struct untyped_saga::engine {
             throw error(errc::duplicate_object, "saga \"" + wanted.name + "\" is defined in SQL")
                 .with_hint("Use another name, or remove it with phantom.drop_saga.");
         }
-        next.owner = stored->owner;
         next.starters = stored->starters;
         sagas::require_continuable(view, next, [&](sagas::record const& one) {
             bool const is_from_client =
@@ -71,19 +68,26 @@ struct untyped_saga::engine {
         return next;
     }
 
-    /// Stores the definition. A node that does not lead only checks it, and stores it when it first writes.
-    void define() {
-        if (is_defined) return;
+    /// Whether `stored` is this program's, and was checked against the sagas that run.
+    bool is_in_force(sagas::definition const& stored) const {
+        return is_checked && stored.is_typed && stored.steps == wanted.steps && stored.policy == wanted.policy;
+    }
+
+    /// Stores the definition, also after it was dropped or another version has stored its own. A node that does not lead only checks
+    /// it, and stores it when it first writes.
+    void define(mvcc::interrupt* cancel = nullptr) {
         exec::sql_view const view = parts().view();
         auto const stored = sagas::read_definition(view, sagas::definition_key(wanted.database, wanted.name));
+        if (stored && is_in_force(*stored)) return;
         if (checked(view, stored) != stored) {
             if (parts().group.refuse_writes) parts().group.refuse_writes();
             exec::sql_transaction transaction = parts().begin({});
+            transaction.set_cancel(cancel);
             auto const locked = sagas::lock_definition(transaction, wanted.database, wanted.name);
             sagas::write_definition(transaction, checked(transaction.latest_view(), locked));
             transaction.commit();
         }
-        is_defined = true;
+        is_checked = true;
     }
 
     /// The transaction of `work`, ready for a change of these sagas.
@@ -91,8 +95,11 @@ struct untyped_saga::engine {
         if (work.directory() != directory || work.place().database != database_name)
             throw error(errc::invalid_parameter_value, "the transaction is of another database than the saga");
         if (parts().group.refuse_writes) parts().group.refuse_writes();
-        define();
-        return work.parts().for_sagas();
+        exec::sql_transaction& transaction = work.parts().for_sagas();
+        // With a share of the lock it would wait for itself.
+        if (!transaction.holds(sagas::definition_key(wanted.database, wanted.name), mvcc::lock_mode::key_share))
+            define(work.parts().cancel);
+        return transaction;
     }
 
     std::function<untyped_work()> const begin;
@@ -100,7 +107,7 @@ struct untyped_saga::engine {
     std::shared_ptr<data_directory> directory;
     std::string database_name;
     sagas::definition wanted;
-    std::atomic<bool> is_defined{false};
+    std::atomic<bool> is_checked{false};
     std::optional<sagas::worker_pool> workers;  // last: they use the rest
 };
 
@@ -108,10 +115,18 @@ class untyped_saga::engine::host final : public sagas::step_host {
 public:
     explicit host(engine& runner) : runner_(runner) {}
 
+    void prepare(sagas::definition const& saga) override {
+        try {
+            if (!runner_.is_in_force(saga)) runner_.define(&stop_);
+        } catch (error const& failure) {
+            throw sagas::unfit_host(failure.code, failure.message);
+        }
+    }
+
     exec::sql_transaction& begin(sagas::definition const&) override {
-        runner_.define();
         untyped_work::engine& work = work_.emplace(runner_.begin()).parts();
         work.is_step = true;
+        work.cancel = &stop_;
         work.transaction.set_cancel(&stop_);
         return work.transaction;
     }

@@ -8,6 +8,7 @@
 
 #include <phantomdb/database/data_directory.hpp>
 #include <phantomdb/database/sagas/attempt.hpp>
+#include <phantomdb/env/stacked_thread.hpp>
 
 #include <atomic>
 #include <condition_variable>
@@ -20,7 +21,6 @@
 #include <mutex>
 #include <set>
 #include <string>
-#include <thread>
 
 namespace phantomdb::sagas {
 
@@ -33,8 +33,10 @@ public:
     worker_pool(data_directory::engine& parts, std::string queue, std::size_t limit, host_factory make_host);
     worker_pool(worker_pool const&) = delete;
     worker_pool& operator=(worker_pool const&) = delete;
-    /// Interrupts the steps that run, and waits for them.
-    ~worker_pool();
+    ~worker_pool() { stop(); }
+
+    /// Interrupts the steps that run, and waits for them. No more begin. For the thread that owns the pool.
+    void stop();
 
     void wake() noexcept;
     /// The most threads; 0 has the sagas wait after their current step.
@@ -43,21 +45,28 @@ public:
     std::string const& queue() const { return queue_; }
     /// As `board::running`.
     std::map<std::string, std::int32_t> running() const;
+    /// As `board::troubles`.
+    std::map<std::string, error> troubles() const;
 
 private:
     struct worker {
         std::unique_ptr<step_host> host;
-        std::thread thread;
+        env::stacked_thread thread;
         bool has_ended = false;
     };
     struct outlook {
         std::string claim;      ///< the key of a record that is due; empty: there is none
         std::int64_t next = 0;  ///< when the queue needs another look; `never`
     };
+    struct trouble {
+        std::int64_t until = 0;
+        error cause;
+    };
     static constexpr std::int64_t never = INT64_MAX;
 
     // With `mutex_` held.
-    outlook look(std::int64_t now);
+    /// Lets go of the mutex while it passes over the sagas of a definition, which may be many.
+    outlook look(std::int64_t now, std::unique_lock<std::mutex>& hold);
     void call_worker();
     bool is_watched(std::int64_t time) const { return !alarms_.empty() && *alarms_.begin() <= time; }
 
@@ -77,8 +86,9 @@ private:
     std::size_t living_ = 0, starting_ = 0;
     std::multiset<std::int64_t> alarms_;  ///< until when each idle worker sleeps
     std::map<std::string, step_host*, std::less<>> claims_;
-    /// Keys of records and of definitions to pass over until a time: they were locked, or could not be written.
-    std::map<std::string, std::int64_t, std::less<>> locked_, troubled_;
+    /// Keys of records and of definitions to pass over until a time: they were locked, or could not be advanced.
+    std::map<std::string, std::int64_t, std::less<>> locked_;
+    std::map<std::string, trouble, std::less<>> troubled_;
 };
 
 }  // namespace phantomdb::sagas

@@ -9,6 +9,7 @@
 #include <chrono>
 #include <optional>
 #include <random>
+#include <thread>
 #include <utility>
 
 namespace phantomdb::sagas {
@@ -24,6 +25,8 @@ constexpr std::int64_t new_leader_pause = one_second / 100;
 /// The clock may be set meanwhile.
 constexpr std::int64_t longest_sleep = 60 * one_second;
 constexpr int most_conflicts = 30;
+/// As for the sessions of a server. Threads get as little as 512 kB by default.
+constexpr std::size_t worker_stack_bytes = std::size_t{8} << 20;
 
 }  // namespace
 
@@ -33,7 +36,7 @@ worker_pool::worker_pool(data_directory::engine& parts, std::string queue, std::
     wake();
 }
 
-worker_pool::~worker_pool() {
+void worker_pool::stop() {
     parts_.saga_board->remove(*this);
     {
         std::lock_guard const hold(mutex_);
@@ -42,6 +45,7 @@ worker_pool::~worker_pool() {
     }
     called_.notify_all();
     for (worker& one : workers_) one.thread.join();
+    workers_.clear();
 }
 
 void worker_pool::wake() noexcept {
@@ -62,6 +66,13 @@ std::map<std::string, std::int32_t> worker_pool::running() const {
     return all;
 }
 
+std::map<std::string, error> worker_pool::troubles() const {
+    std::lock_guard const hold(mutex_);
+    std::map<std::string, error> all;
+    for (auto const& [key, pause] : troubled_) all.emplace(key, pause.cause);
+    return all;
+}
+
 void worker_pool::call_worker() {
     if (!alarms_.empty()) return called_.notify_one();
     if (is_stopping_ || starting_ > 0 || living_ >= limit_) return;
@@ -73,33 +84,43 @@ void worker_pool::call_worker() {
         std::list<worker> fresh(1);
         worker& self = fresh.front();
         self.host = make_host_();
-        self.thread = std::thread([this, &self] { serve(self); });
+        self.thread = env::stacked_thread(worker_stack_bytes, [this, &self] { serve(self); });
         workers_.splice(workers_.end(), fresh);
         ++living_, ++starting_;
     } catch (std::exception const&) {  // no thread, no memory: the next call tries again
     }
 }
 
-worker_pool::outlook worker_pool::look(std::int64_t now) {
+worker_pool::outlook worker_pool::look(std::int64_t now, std::unique_lock<std::mutex>& hold) {
     outlook found{{}, never};
-    for (auto* const pauses : {&locked_, &troubled_}) {
-        std::erase_if(*pauses, [&](auto const& pause) { return pause.second <= now; });
-        for (auto const& [key, until] : *pauses) found.next = std::min(found.next, until);
-    }
-    auto const is_passed_over = [&](std::string_view key) {
-        return claims_.contains(key) || troubled_.contains(key) ||
-               (!locked_.empty() && (locked_.contains(key) || locked_.contains(definition_key_of(key))));
-    };
+    std::erase_if(locked_, [&](auto const& pause) { return pause.second <= now; });
+    std::erase_if(troubled_, [&](auto const& pause) { return pause.second.until <= now; });
+    for (auto const& [key, until] : locked_) found.next = std::min(found.next, until);
+    for (auto const& [key, pause] : troubled_) found.next = std::min(found.next, pause.until);
+    auto const is_paused = [&](std::string_view key) { return locked_.contains(key) || troubled_.contains(key); };
+    std::string paused_definition;
     try {
         each_queued(parts_.view(), queue_, [&](queue_entry entry) {
-            if (entry.due <= now && is_passed_over(entry.record_key)) return true;
-            if (entry.due <= now && found.claim.empty()) return found.claim = entry.record_key, true;
+            if (entry.due <= now) {
+                std::string definition = definition_key_of(entry.record_key);
+                if (!hold && definition == paused_definition) return true;
+                if (!hold) hold.lock();
+                if (claims_.contains(entry.record_key) || is_paused(entry.record_key)) return true;
+                if (found.claim.empty()) {
+                    if (!is_paused(definition)) return found.claim = entry.record_key, true;
+                    // A call that is missed meanwhile is made up for when this pause ends.
+                    paused_definition = std::move(definition);
+                    found.next = std::min(found.next, now + locked_pause);
+                    return hold.unlock(), true;
+                }
+            }
             found.next = std::min(found.next, entry.due);
             return false;
         });
     } catch (std::exception const&) {  // the store cannot be read now
         found.next = std::min(found.next, now + trouble_pause);
     }
+    if (!hold) hold.lock();
     return found;
 }
 
@@ -114,7 +135,7 @@ void worker_pool::serve(worker& self) {
         hold.lock();
         std::int64_t const now = parts_.clock();
         bool const is_idle = now - busy_at >= idle_life || now < busy_at;
-        outlook next = look(now);
+        outlook next = look(now, hold);
         if (!leads && !next.claim.empty()) next = {{}, now + (is_idle ? one_second : new_leader_pause)};
 
         if (!next.claim.empty()) {
@@ -122,15 +143,21 @@ void worker_pool::serve(worker& self) {
             if (next.next != never && (next.next <= now || !is_watched(next.next))) call_worker();
             hold.unlock();
             std::optional<attempt_outcome> outcome;
+            std::optional<error> failure;
+            std::string troubled_key = next.claim;
             try {
                 outcome = work_on(*self.host, next.claim);
-            } catch (std::exception const&) {  // a full disk, another leader: the record is as it was
+            } catch (unfit_host const& cause) {
+                failure = cause;
+                troubled_key = definition_key_of(next.claim);
+            } catch (...) {  // a full disk, another leader: the record is as it was
+                failure = current_failure();
             }
             hold.lock();
             claims_.erase(claim);
             busy_at = parts_.clock();
             has_rested = false;
-            if (!outcome) troubled_[next.claim] = busy_at + trouble_pause;
+            if (failure) troubled_.insert_or_assign(troubled_key, trouble{busy_at + trouble_pause, *failure});
             if (outcome == attempt_outcome::record_locked) locked_[next.claim] = busy_at + locked_pause;
             if (outcome == attempt_outcome::definition_locked)
                 locked_[definition_key_of(next.claim)] = busy_at + locked_pause;

@@ -29,8 +29,7 @@ public:
             case function_id::saga_step_undo: return step();
             case function_id::define_saga:
             case function_id::define_saga_options: return define(), result("");
-            case function_id::drop_saga:
-                return sagas::erase_saga(writing(), lock_own(), false, unfinished_sagas_hint), result("");
+            case function_id::drop_saga: return drop(), result("");
             case function_id::grant_saga: return grant(true), result("");
             case function_id::revoke_saga: return grant(false), result("");
             case function_id::start_saga:
@@ -141,6 +140,13 @@ private:
         }
     }
 
+    void drop() const {
+        exec::sql_transaction& transaction = writing();
+        require_owner(named());
+        sagas::require_all_over(transaction.latest_view(), named(), unfinished_sagas_hint);
+        sagas::erase_saga(transaction, lock_own(), false, unfinished_sagas_hint);
+    }
+
     void grant(bool gives) const {
         auto const* const role = session_.catalog().find_role(text(1));
         if (!role && text(1) != "public")
@@ -238,6 +244,7 @@ nullable_datum call_saga_function(session_core& session, function_id which, exec
 
 void drop_sagas_of_database(session_core& session, schema::object_id database, bool force) {
     exec::sql_transaction& transaction = *session.transaction;
+    char const* const hint = "Wait until all are over, or use DROP DATABASE … WITH (FORCE); then nothing is undone.";
     auto const stop_workers = [&shared = session.shared, database] {
         std::lock_guard const hold(shared.sessions_mutex);
         for (auto const& [number, activity] : shared.sessions) {
@@ -246,13 +253,12 @@ void drop_sagas_of_database(session_core& session, schema::object_id database, b
         }
     };
     for (sagas::definition const& seen : sagas::definitions_in(transaction.latest_view(), database)) {
+        if (!force) sagas::require_all_over(transaction.latest_view(), seen, hint);
         // A little later: no more steps begin once the lock is waited for.
         auto const alarm =
             !force ? statement_timer::alarm() : session.shared.timer.set(std::chrono::milliseconds(100), stop_workers);
-        if (auto const saga = sagas::lock_definition(transaction, database, seen.name)) {
-            sagas::erase_saga(transaction, *saga, force,
-                              "Wait until all are over, or use DROP DATABASE … WITH (FORCE); then nothing is undone.");
-        }
+        if (auto const saga = sagas::lock_definition(transaction, database, seen.name))
+            sagas::erase_saga(transaction, *saga, force, hint);
     }
 }
 
@@ -268,11 +274,14 @@ std::vector<std::pair<schema::object_id, std::string>> sagas_owned_by(session_co
 void disown_sagas(session_core& session, schema::object_id role, std::optional<schema::object_id> heir) {
     exec::sql_transaction& transaction = *session.transaction;
     for (sagas::definition const& seen : sagas::definitions_in(transaction.latest_view(), session.database)) {
-        if (seen.owner != role && (heir || !seen.starters.contains(role))) continue;
+        if (heir && seen.is_typed) continue;  // it goes with its database
+        bool const is_owned = owner_of_saga(session, seen) == role;
+        if (!is_owned && (heir || !seen.starters.contains(role))) continue;
+        if (is_owned && !heir) sagas::require_all_over(transaction.latest_view(), seen, unfinished_sagas_hint);
         auto saga = sagas::lock_definition(transaction, session.database, seen.name);
         if (!saga) continue;
         session.changed_sagas = true;
-        if (saga->owner == role && !heir) {
+        if (owner_of_saga(session, *saga) == role && !heir) {
             sagas::erase_saga(transaction, *saga, false, unfinished_sagas_hint);
             continue;
         }

@@ -1,6 +1,7 @@
 /// @file Defines who may do what with a saga. Private to the library.
 #pragma once
 
+#include <phantomdb/database/catalog/object_rights.hpp>
 #include <phantomdb/database/catalog/role_rights.hpp>
 #include <phantomdb/database/sagas/records.hpp>
 #include <phantomdb/sql/session/core.hpp>
@@ -9,9 +10,14 @@
 
 namespace phantomdb::sql {
 
+/// A typed saga belongs to whoever owns its database now.
+inline schema::object_id owner_of_saga(session_core const& session, sagas::definition const& saga) {
+    return saga.is_typed ? owner_of_database(session.catalog(), saga.database) : saga.owner;
+}
+
 /// May redefine, drop and grant it, and see and steer all that were started.
 inline bool owns_saga(session_core const& session, sagas::definition const& saga) {
-    return acts_for(session.catalog(), session.role, saga.owner);
+    return acts_for(session.catalog(), session.role, owner_of_saga(session, saga));
 }
 
 inline bool may_start_saga(session_core const& session, sagas::definition const& saga) {

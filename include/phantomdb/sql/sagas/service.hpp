@@ -17,9 +17,12 @@ namespace phantomdb::sql {
 /// One for an instance, for all of its databases. It has no thread while there is no saga.
 class saga_service {
 public:
+    /// Runs nothing before `configure`.
     explicit saga_service(instance::shared_state& shared);
     /// Takes over `phantomdb.saga_workers`.
     void configure();
+    /// Returns once no step runs, and none will.
+    void stop() { workers_.stop(); }
 
 private:
     instance::shared_state& shared_;

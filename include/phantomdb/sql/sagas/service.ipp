@@ -3,6 +3,7 @@
 
 #include <phantomdb/base/cancellation.hpp>
 #include <phantomdb/exec/functions/json_build.hpp>
+#include <phantomdb/sql/routine/triggers.hpp>
 #include <phantomdb/sql/sagas/service.hpp>
 #include <phantomdb/value/document.hpp>
 #include <phantomdb/value/document_edit.hpp>
@@ -94,9 +95,12 @@ public:
     }
 
     void commit() override {
-        bool const has_set = session_->settings.mark() != 0;
+        bool has_set = false;
         {
             cancellable const here(&session_->cancelled);  // for deferred triggers
+            // Ahead of the commit, which forgets that they have changed settings.
+            if (!session_->routines.deferred.empty()) pl::fire_deferred(*session_, true);
+            has_set = session_->settings.mark() != 0;
             session_->commit();
         }
         end_step(has_set);
@@ -184,7 +188,7 @@ std::size_t configured_saga_workers(instance::shared_state const& shared) {
 }  // namespace
 
 saga_service::saga_service(instance::shared_state& shared)
-    : shared_(shared), workers_(shared.engine, sagas::sql_queue(), configured_saga_workers(shared), [&shared] {
+    : shared_(shared), workers_(shared.engine, sagas::sql_queue(), 0, [&shared] {
           return std::make_unique<saga_session_host>(shared);
       }) {}
 

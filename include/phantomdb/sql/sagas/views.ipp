@@ -39,6 +39,7 @@ void fill_sagas(system_rows& rows) {
     session_core& session = rows.session;
     sagas::board const& board = *session.shared.engine.saga_board;
     auto const running = board.running();
+    auto const troubles = board.troubles();
     exec::sql_view const view = view_of_sagas(session);
     auto const text = [](std::string_view some) { return some.empty() ? nullable_datum() : datum{some}; };
     auto const number = [](std::int64_t some) { return some == 0 ? nullable_datum() : datum{some}; };
@@ -48,16 +49,21 @@ void fill_sagas(system_rows& rows) {
             session.cancel.check();
             if (!may_see_saga(session, saga, one)) return;
             bool const is_open = !one.is_over();
-            auto const worker = is_open ? running.find(sagas::record_key(saga, one.key)) : running.end();
+            std::string const key = sagas::record_key(saga, one.key);
+            auto const worker = is_open ? running.find(key) : running.end();
+            auto trouble = troubles.find(key);
+            if (trouble == troubles.end() && is_open) trouble = troubles.find(sagas::definition_key_of(key));
+            error const* const cause = trouble != troubles.end() ? &trouble->second : nullptr;
             char const* const awaited = !is_open                  ? ""
                                         : worker != running.end() ? "its step"
+                                        : cause                   ? "a repair"
                                                                   : awaited_by_saga(session, saga, one, workers);
             bool const is_step_open = one.status == sagas::phase::running || one.is_in_doubt;
             rows.add(saga.name, one.key, name_of(one.status), text(is_open ? one.path.back() : std::string_view()),
                      one.path.size() - (is_step_open ? 1 : 0), text(awaited), one.attempts,
-                     number(is_open && one.attempts > 0 ? one.due : 0), text(one.sqlstate), text(one.error),
-                     text(one.reason), one.state, one.started, one.changed, number(one.deadline),
-                     one.starter != 0 ? std::optional(rows.role_name(one.starter)) : std::nullopt,
+                     number(is_open && one.attempts > 0 ? one.due : 0), text(cause ? cause->code.view() : one.sqlstate),
+                     text(cause ? cause->message : one.error), text(one.reason), one.state, one.started, one.changed,
+                     number(one.deadline), one.starter != 0 ? std::optional(rows.role_name(one.starter)) : std::nullopt,
                      number(worker != running.end() ? worker->second : 0));
         });
     }
@@ -77,8 +83,8 @@ void fill_saga_definitions(system_rows& rows) {
         steps.begin_array();
         for (sagas::step_definition const& step : saga.steps) write_saga_step(steps, step, saga.is_typed);
         steps.end_array();
-        rows.add(saga.name, saga.is_typed ? "c++" : "sql", rows.role_name(saga.owner), starters.take(), steps.take(),
-                 saga_policy_document(saga.policy),
+        rows.add(saga.name, saga.is_typed ? "c++" : "sql", rows.role_name(owner_of_saga(session, saga)),
+                 starters.take(), steps.take(), saga_policy_document(saga.policy),
                  session.shared.engine.saga_board->workers_of(sagas::queue_of(saga)));
     }
 }
