@@ -253,7 +253,8 @@ TEST_CASE("a runner ends although its step waits for a lock") {
     CHECK(on.trace_of("k") == "held a b c ");
 }
 
-TEST_CASE("a runner ends although its step waits for a lock after it has used SQL") {
+TEST_CASE("a runner ends although its step waits for a lock in SQL, or after it has used SQL") {
+    bool const waits_in_sql = GENERATE(false, true);
     bench const on;
     on.db.transact([](transaction& tx) { tx.insert(trace{"held", ""}); });
     auto holder = on.db.begin();
@@ -262,13 +263,17 @@ TEST_CASE("a runner ends although its step waits for a lock after it has used SQ
     during_step = [&](std::string_view, transaction& tx, pdb::saga_call const&) {
         pdb::connection(tx).run("select 1");
         has_used_sql = true;
-        tx.update(trace{"held", "by the step"});
+        if (waits_in_sql) pdb::connection(tx).run("update traces set steps = 'by the step' where key = 'held'");
+        else tx.update(trace{"held", "by the step"});
     };
     {
         auto const chains = pdb::run_saga<chain>(on.db);
         chains.start({}, {.key = "k"});
-        while (!has_used_sql) std::this_thread::yield();
+        while (!has_used_sql || on.sql("select count(*) from pg_locks where not granted") != "1")
+            std::this_thread::yield();
     }
+    auto later = on.db.begin();  // gets no session that was stopped
+    CHECK_NOTHROW(pdb::connection(later).run("select 1"));
     CHECK(on.sql("select step || attempts from phantom.sagas") == "a0");
 }
 

@@ -25,6 +25,8 @@ public:
     /// Ends the transaction with all that its statements in SQL need. Throws what a commit throws; then everything is rolled back.
     virtual void commit(exec::lent_transaction& whole) = 0;
     virtual void rollback(exec::lent_transaction& whole) = 0;
+    /// Stops the statement that runs, and all later ones. From any thread.
+    virtual void terminate() noexcept = 0;
 
     // What SQL declared for the rows of a table and only SQL can compute.
 

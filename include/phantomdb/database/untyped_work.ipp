@@ -10,6 +10,7 @@
 #include <phantomdb/database/schema_binding.hpp>
 #include <phantomdb/database/transaction_companion.hpp>
 #include <phantomdb/database/untyped_work.hpp>
+#include <phantomdb/database/work_stopper.hpp>
 #include <phantomdb/exec/statement_view.hpp>
 #include <phantomdb/exec/table/plain_default.hpp>
 #include <phantomdb/exec/table/table_locks.hpp>
@@ -328,11 +329,15 @@ struct untyped_work::engine {
         to.written = std::move(written);
         to.numbers = numbers;
         if (first_written != 0) to.written.insert(first_written);
+        if (stopper) stopper->set_borrower(companion.get());
     }
     void take_back(exec::lent_transaction& lent) {
         is_lent = false;
         transaction = std::move(*lent.transaction);
-        transaction.set_cancel(cancel);  // the session has had its own in there
+        if (stopper) {
+            stopper->set_borrower(nullptr);
+            transaction.set_cancel(stopper->flag());  // the session has had its own in there
+        }
         checks = std::move(lent.checks);
         exclusive = std::move(lent.exclusive);
         written = std::move(lent.written);
@@ -363,9 +368,9 @@ struct untyped_work::engine {
     schema::object_id first_written = 0;
     bool writes_unlocked = false;  // definitions could not change when it began to write: the tables are not locked yet
     bool is_lent = false;
-    mvcc::interrupt* cancel = nullptr;  // ends its waits for locks
-    bool changed_sagas = false;         // their workers are woken after the commit
-    bool is_step = false;               // of a saga, which commits it together with its record
+    work_stopper* stopper = nullptr;  // null: no other thread stops it
+    bool changed_sagas = false;       // their workers are woken after the commit
+    bool is_step = false;             // of a saga, which commits it together with its record
 
 private:
     template <class End>
@@ -374,7 +379,10 @@ private:
         lend(whole);
         struct ending {
             engine& of;
-            ~ending() { of.is_lent = false; }
+            ~ending() {
+                of.is_lent = false;
+                if (of.stopper) of.stopper->set_borrower(nullptr);
+            }
         } const at_the_end{*this};
         end(whole);
     }

@@ -100,6 +100,7 @@ public:
         : open_(open), place_(std::move(place)), session_(std::move(used)) {}
     ~embedded_session() override {
         constexpr std::size_t most_idle = 64;
+        if (is_terminated_) return;
         try {
             if (takes_statements || rules_left_state_) reset();
             std::lock_guard const hold(open_.idle_mutex);
@@ -110,6 +111,10 @@ public:
 
     void commit(exec::lent_transaction& whole) override { session_->end(whole, true); }
     void rollback(exec::lent_transaction& whole) override { session_->end(whole, false); }
+    void terminate() noexcept override {
+        is_terminated_ = true;
+        session_->terminate();
+    }
     value default_of(exec::lent_transaction& whole, schema::table_descriptor const& table,
                      std::size_t column) override {
         note_calls(table.columns[column].code);
@@ -147,6 +152,7 @@ private:
     sql::instance::shared_state& open_;
     std::string place_;
     std::unique_ptr<sql::session> session_;
+    bool is_terminated_ = false;  // ordered by the mutex of `work_stopper`
     bool rules_left_state_ = false;
 };
 

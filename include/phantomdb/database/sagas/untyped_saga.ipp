@@ -98,7 +98,7 @@ struct untyped_saga::engine {
         exec::sql_transaction& transaction = work.parts().for_sagas();
         // With a share of the lock it would wait for itself.
         if (!transaction.holds(sagas::definition_key(wanted.database, wanted.name), mvcc::lock_mode::key_share))
-            define(work.parts().cancel);
+            define();
         return transaction;
     }
 
@@ -117,7 +117,7 @@ public:
 
     void prepare(sagas::definition const& saga) override {
         try {
-            if (!runner_.is_in_force(saga)) runner_.define(&stop_);
+            if (!runner_.is_in_force(saga)) runner_.define(stopper_.flag());
         } catch (error const& failure) {
             throw sagas::unfit_host(failure.code, failure.message);
         }
@@ -126,8 +126,8 @@ public:
     exec::sql_transaction& begin(sagas::definition const&) override {
         untyped_work::engine& work = work_.emplace(runner_.begin()).parts();
         work.is_step = true;
-        work.cancel = &stop_;
-        work.transaction.set_cancel(&stop_);
+        work.stopper = &stopper_;
+        work.transaction.set_cancel(stopper_.flag());
         return work.transaction;
     }
 
@@ -155,11 +155,11 @@ public:
         work_.reset();
     }
     void rollback() noexcept override { work_.reset(); }
-    void interrupt() noexcept override { stop_.raise(mvcc::interrupt_reason::shutdown); }
+    void interrupt() noexcept override { stopper_.stop(); }
 
 private:
     engine& runner_;
-    mvcc::interrupt stop_;
+    work_stopper stopper_;
     std::optional<untyped_work> work_;
 };
 
