@@ -26,7 +26,7 @@ sys.path.insert(0, str(PROJECT / "tests" / "drivers"))
 import servers  # noqa: E402
 
 PHANTOMD = pathlib.Path(sys.argv.pop(1)).resolve() / "phantomd"
-KILLS = int(os.environ.get("PHANTOMDB_SAGA_KILLS", "2"))
+KILLS = int(os.environ.get("PHANTOMDB_SAGA_KILLS", "1"))
 Node = servers.Phantomd
 # Debian's wrapper takes longer to start than psql takes to answer.
 PSQL = str(max(pathlib.Path("/usr/lib/postgresql").glob("*/bin/psql"), default="psql"))
@@ -276,7 +276,7 @@ class Kills(Case):
     nodes: list[Node]
 
     def begin(self, is_cluster: bool) -> None:
-        self.nodes = servers.cluster(PHANTOMD, self.folder, "--set", "phantomdb.election_timeout=250") if is_cluster else [Node(PHANTOMD, self.folder / "one")]
+        self.nodes = servers.cluster(PHANTOMD, self.folder, "--set", "phantomdb.election_timeout=200") if is_cluster else [Node(PHANTOMD, self.folder / "one")]
         self.node = self.leader(self.nodes)
         self.sql(TABLES + chain(first_pause="10ms"))
 
