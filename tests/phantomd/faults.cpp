@@ -6,6 +6,7 @@
 
 #include <optional>
 #include <string>
+#include <vector>
 
 namespace {
 
@@ -49,6 +50,24 @@ std::string fates_of(phantomd_server const& server, std::string const& database,
     return fates;
 }
 
+/// Sends `texts` with one Sync at their end. Whether all were answered without an error.
+bool passes_as_batch(sql_client& client, std::vector<std::string> const& texts) {
+    PGconn* const connection = client.handle();
+    PQenterPipelineMode(connection);
+    for (std::string const& text : texts)
+        PQsendQueryParams(connection, text.c_str(), 0, nullptr, nullptr, nullptr, nullptr, 0);
+    PQpipelineSync(connection);
+    while (PQstatus(connection) == CONNECTION_OK) {
+        PGresult* const result = PQgetResult(connection);
+        if (result == nullptr) continue;
+        ExecStatusType const status = PQresultStatus(result);
+        PQclear(result);
+        if (status == PGRES_PIPELINE_SYNC) return PQexitPipelineMode(connection) == 1;
+        if (status == PGRES_FATAL_ERROR) break;
+    }
+    return false;
+}
+
 }  // namespace
 
 TEST_CASE("faults: a stream has all kinds, and the same ones in either protocol") {
@@ -64,6 +83,43 @@ TEST_CASE("faults: a stream has all kinds, and the same ones in either protocol"
 
     CHECK_THROWS_WITH(sql_client(server.connection(stream_of("often"))), contains("Say off, a seed"));
     CHECK(std::string(PQparameterStatus(sql_client(server.connection()).handle(), "phantomdb.faults")) == "5.1");
+}
+
+TEST_CASE("faults: a transaction has one fate, however it is sent") {
+    temporary_folder folder;
+    phantomd_server const server(folder / "data", {"--faults", "5", "--http", "", "-c", "fsync=off", "--fault-kinds",
+                                                   "dropped_connection,lost_answer"});
+    std::string const insert = "insert into t values (1)", set = "set application_name = 'a;b'; ";
+    int databases = 0;
+    // For each of 40 attempts: Committed, Dropped, or committed with the answer Lost.
+    auto const fates = [&](auto attempt) {
+        std::string const database = "d" + std::to_string(++databases);
+        sql_client(server.connection(stream_of("off"))).query("create database " + database);
+        sql_client judge(server.connection(stream_of("off", database)));
+        REQUIRE(judge.query("create table t (n int)").ok());
+        std::optional<sql_client> client;
+        std::string letters;
+        while (letters.size() < 40) {
+            if (!client) client.emplace(server.connection(stream_of("17.1", database)));
+            if (!attempt(*client)) client.reset();
+            letters += client ? 'C' : judge.query("select count(*) from t").value() == "0" ? 'D' : 'L';
+            REQUIRE(judge.query("delete from t").ok());
+        }
+        return letters;
+    };
+    std::string const alone = fates([&](sql_client& client) { return client.query(insert).ok(); });
+    for (std::string const letter : {"C", "D", "L"}) CHECK_THAT(alone, contains(letter));
+
+    std::vector<std::string> batch(20, insert);
+    batch.emplace_back("select 1");
+    CHECK(fates([&](sql_client& client) { return passes_as_batch(client, batch); }) == alone);
+    CHECK(fates([&](sql_client& client) { return client.query(set + insert).ok(); }) == alone);
+    CHECK(fates([&](sql_client& client) {
+              return client.query(set + "begin").ok() && client.query(insert).ok() && client.query("commit").ok();
+          }) == alone);
+    CHECK(fates([&](sql_client& client) {
+              return client.query(set + "show timezone;").ok() && passes_as_batch(client, {"begin", insert, "commit"});
+          }) == alone);
 }
 
 TEST_CASE("faults: kinds can be chosen") {

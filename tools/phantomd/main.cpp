@@ -441,12 +441,12 @@ int serve(command_line& line, server::event_log& log) {
     server::background_log background(log);
     server::cluster_log cluster_events(log);
     sql::instance store = open_store(line, log, background, cluster_events, web);
-    if (first_password) set_first_password(store, *first_password, log);
     std::optional<server::fault_source> faults;
-    if (line.fault_seed) {
+    if (line.fault_seed) {  // at once: opening has removed the mark, and this writes it again
         faults.emplace(fault_options_of(line), line.data);
         log.write(log_level::warning, "making faults on purpose", {{"seed", std::to_string(*line.fault_seed)}});
     }
+    if (first_password) set_first_password(store, *first_password, log);
     server::server_context context{.store = store,
                                    .log = log,
                                    .who_must_authenticate = line.who_must_authenticate,

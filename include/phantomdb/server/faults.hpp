@@ -3,7 +3,8 @@
 /// 1. A client has a *stream*: its name is the start-up setting `phantomdb.faults`, or else the server's seed and the connection's
 ///    number. A named stream goes on over new connections.
 /// 2. The fate of a transaction is drawn at its first statement, from the stream's name and the count of its transactions. So it does
-///    not depend on other clients or on timing, and a long transaction gets through as often as a short one.
+///    not depend on other clients or on timing, and a long transaction gets through as often as a short one. Without BEGIN, all up to
+///    a Sync is one transaction.
 /// 3. Statements and faults are written to the file `phantomdb.faults`, which also marks the directory as one for tests.
 ///    Whoever opens the directory removes it (database/data_directory.ipp).
 #pragma once
@@ -64,7 +65,7 @@ public:
     void greet(reply_buffer& replies) const;
     /// What is to happen in the place of a statement. Sleeps if the answer is to be late.
     action before_statement(std::string_view text, sql::transaction_status status);
-    /// After a statement: whether it may have committed, and the client is not to hear of it.
+    /// Where a transaction may have ended, as before ReadyForQuery: whether it may have committed, and the client is not to hear of it.
     bool loses_answer(sql::transaction_status status);
 
 private:
@@ -78,7 +79,9 @@ private:
     fate fate_ = fate::none;
     std::uint64_t statements_left_ = 0;  // before a drop or a conflict
     bool has_chosen_ = false;            // the client has named its stream
-    bool may_commit_ = false;            // the last statement
+    bool has_fate_ = false;              // `fate_` is that of the transaction under way
+    bool was_in_block_ = false;          // before the last statement
+    bool may_commit_ = false;            // the last statement, or the batch that it belongs to
 };
 
 }  // namespace phantomdb::server

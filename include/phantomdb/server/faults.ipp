@@ -3,12 +3,14 @@
 
 #include <phantomdb/server/conversation.hpp>
 #include <phantomdb/server/faults.hpp>
+#include <phantomdb/sql/parse/parser.hpp>
 
 #include <algorithm>
 #include <chrono>
 #include <initializer_list>
 #include <system_error>
 #include <thread>
+#include <vector>
 
 namespace phantomdb::server {
 
@@ -38,6 +40,25 @@ std::string first_keyword(std::string_view text) {
 
 bool is_keyword_among(std::string_view word, std::initializer_list<std::string_view> words) {
     return std::ranges::find(words, word) != words.end();
+}
+
+/// The first word of each statement that meets faults.
+std::vector<std::string> words_that_meet_faults(std::string_view text, bool is_idle) {
+    std::vector<std::string> words{first_keyword(text)};
+    if (text.find(';') != text.npos) {
+        try {
+            sql::parsed_script const script = sql::parse_uninterrupted(text);
+            words.clear();
+            for (auto const& part : script.statements()) words.push_back(first_keyword(script.text(part)));
+        } catch (error const&) {  // the session will report it
+        }
+    }
+    // Drivers and pools send these whenever they like; a replay has to draw the same without them.
+    std::erase_if(words, [&](std::string const& word) {
+        return is_keyword_among(word, {"", "show", "set", "reset", "discard", "deallocate"}) ||
+               (is_idle && is_keyword_among(word, {"rollback", "abort"}));
+    });
+    return words;
 }
 
 bool is_stream_name(std::string_view name) {
@@ -119,6 +140,7 @@ void client_faults::draw_fate() {
     fault_options const& chosen = source_.options_;
     random_ = sim::random_source(source_.next_seed(database_, stream_));
     std::uint64_t const percent = random_.below(100);
+    has_fate_ = true;
     fate_ = fate::none;
     if (percent < 8 && chosen.dropped_connections) fate_ = fate::drop;
     if (percent >= 8 && percent < 20 && chosen.conflicts) fate_ = fate::conflict;
@@ -127,18 +149,22 @@ void client_faults::draw_fate() {
 }
 
 client_faults::action client_faults::before_statement(std::string_view text, sql::transaction_status status) {
-    may_commit_ = false;
     if (stream_ == "off") return action::none;
-    std::string const word = first_keyword(text);
+    // A batch is idle between its statements, so that alone does not tell a new transaction.
     bool const is_idle = status == sql::transaction_status::idle;
-    // Drivers and pools send these whenever they like; a replay has to draw the same without them.
-    if (is_keyword_among(word, {"", "show", "set", "reset", "discard", "deallocate"})) return action::none;
-    bool const rolls_back = is_keyword_among(word, {"rollback", "abort"});
-    if (is_idle && rolls_back) return action::none;
+    if (std::exchange(was_in_block_, !is_idle) && is_idle) has_fate_ = false;
+    may_commit_ = may_commit_ && is_idle && has_fate_;
+    std::vector<std::string> const words = words_that_meet_faults(text, is_idle);
+    if (words.empty()) return action::none;
+    std::string const& word = words.front();
+    bool const begins_another = !is_idle && words.size() > 1 && is_keyword_among(words.back(), {"begin", "start"});
     tell(loggable(text));
-    if (rolls_back || status == sql::transaction_status::failed) return action::none;
+    if (is_keyword_among(word, {"rollback", "abort"}) || status == sql::transaction_status::failed) {
+        if (begins_another) has_fate_ = false;
+        return action::none;
+    }
 
-    if (is_idle) draw_fate();
+    if (!has_fate_) draw_fate();
     bool const is_late = random_.chance(1, 4);
     std::uint64_t const delay_ms = 1 + random_.below(random_.chance(1, 10) ? 20 : 4);
     if (is_late && source_.options_.late_answers) {
@@ -158,12 +184,18 @@ client_faults::action client_faults::before_statement(std::string_view text, sql
         tell("FAULT: that fails with 40001");
         return is_commit ? action::fail_commit : action::fail_statement;
     }
-    may_commit_ = !is_idle || !is_keyword_among(word, {"select", "values", "table", "explain"});
+    auto const reads = [](std::string const& one) {
+        return is_keyword_among(one, {"select", "values", "table", "explain"});
+    };
+    may_commit_ = may_commit_ || !is_idle || !std::ranges::all_of(words, reads);
+    if (begins_another) has_fate_ = false;
     return action::none;
 }
 
 bool client_faults::loses_answer(sql::transaction_status status) {
-    if (!may_commit_ || fate_ != fate::lost_answer || status != sql::transaction_status::idle) return false;
+    if (status != sql::transaction_status::idle) return false;
+    has_fate_ = false;
+    if (!std::exchange(may_commit_, false) || fate_ != fate::lost_answer) return false;
     tell("FAULT: that has run, but its answer is lost with the connection");
     return true;
 }
