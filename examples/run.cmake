@@ -8,6 +8,8 @@ function(run output)
     set(${output} "${printed}" PARENT_SCOPE)
 endfunction()
 
+unset(ENV{PHANTOMDB_SEED})   # what is printed depends on the seeds
+unset(ENV{PHANTOMDB_SEEDS})
 file(REMOVE_RECURSE "${FOLDER}")
 file(MAKE_DIRECTORY "${FOLDER}")
 run(printed "${PROGRAM}")

@@ -6,6 +6,7 @@
 
 #include "support/catch.hpp"
 #include "support/folder.hpp"
+#include "support/own_seeds.hpp"
 
 #include <atomic>
 #include <cstdlib>
@@ -16,7 +17,7 @@
 namespace {
 
 namespace pdb = phantomdb;
-using pdb::test::contains;
+using pdb::test::contains, pdb::test::own_seeds;
 using pdb::testing::fault, pdb::testing::for_seeds;
 using namespace std::chrono_literals;
 
@@ -137,7 +138,7 @@ std::string code_of(auto call) {
 
 }  // namespace
 
-TEST_CASE("world: a retry loop that repeats after a lost commit is found within 200 seeds") {
+TEST_CASE_METHOD(own_seeds, "world: a retry loop that repeats after a lost commit is found within 200 seeds") {
     CHECK_THAT(complaint(payments(pay_again_and_again)), contains("\"each is paid once\" does not hold at the end"));
     // Also where nodes alone lose the answer.
     CHECK_THAT(complaint([](world& w) { w.only(fault::crash), payments(pay_again_and_again)(w); }),
@@ -145,25 +146,27 @@ TEST_CASE("world: a retry loop that repeats after a lost commit is found within 
     CHECK(for_seeds(50, [](world& w) { w.only(fault::conflict), payments(pay_again_and_again)(w); }).commits == 150);
 }
 
-TEST_CASE("world: a missing row lock is found within 200 seeds") {
+TEST_CASE_METHOD(own_seeds, "world: a missing row lock is found within 200 seeds") {
     CHECK_THAT(complaint(payments(pay_without_lock)), contains("does not hold"));
     CHECK(for_seeds(200, payments(pay_with_lock)).clients_that_gave_up == 0);
 }
 
-TEST_CASE("world: a read outside its transaction is found within 200 seeds") {
+TEST_CASE_METHOD(own_seeds, "world: a read outside its transaction is found within 200 seeds") {
     CHECK_THAT(complaint(payments(pay_by_an_earlier_read)),
                contains("\"the sum stays\" does not hold") && contains("outside any transaction"));
 }
 
+// This one heeds PHANTOMDB_SEEDS and PHANTOMDB_SEED: it is the long run, and its replay.
 TEST_CASE("world: the corrected program passes, under every kind of fault") {
     auto const report = for_seeds(300, payments(pay_once));
-    CHECK(report.runs >= 300);
     CHECK(report.clients == 3 * report.runs);
     CHECK(report.clients_that_gave_up == 0);
+    if (std::getenv("PHANTOMDB_SEED") || std::getenv("PHANTOMDB_SEEDS")) return;
+    CHECK(report.runs == 300);
     for (std::uint64_t const count : report.faults) CHECK(count > 0);
 }
 
-TEST_CASE("world: a seed is a run, and the printed command replays it") {
+TEST_CASE_METHOD(own_seeds, "world: a seed is a run, and the printed command replays it") {
     CHECK(for_seeds(20, payments(pay_once)).digest == for_seeds(20, payments(pay_once)).digest);
     CHECK(for_seeds(20, payments(pay_once)).digest != for_seeds({20, 2}, payments(pay_once)).digest);
 
@@ -174,11 +177,10 @@ TEST_CASE("world: a seed is a run, and the printed command replays it") {
     std::string const again = complaint(payments(pay_again_and_again)), before = first.what();
     ::setenv("PHANTOMDB_SEED", "seven", 1);
     CHECK(code_of([] { for_seeds(1, payments(pay_once)); }) == "22023");
-    ::unsetenv("PHANTOMDB_SEED");
     CHECK(again.ends_with(before.substr(before.size() - 1000)));
 }
 
-TEST_CASE("world: faults are those that were chosen") {
+TEST_CASE_METHOD(own_seeds, "world: faults are those that were chosen") {
     auto const report = for_seeds(40, [](world& w) {
         w.only(fault::full_disk, fault::pause, fault::conflict);
         w.without(fault::pause);
@@ -190,7 +192,7 @@ TEST_CASE("world: faults are those that were chosen") {
     }
 }
 
-TEST_CASE("world: a full disk holds commits up, and wrong clocks go backwards") {
+TEST_CASE_METHOD(own_seeds, "world: a full disk holds commits up, and wrong clocks go backwards") {
     auto const never_slow = [](world& w) {
         w.client([&w](database& db) {
             for (int id = 0; id < 20; ++id) {
@@ -217,7 +219,8 @@ TEST_CASE("world: a full disk holds commits up, and wrong clocks go backwards") 
     CHECK_THAT(complaint([&](world& w) { w.only(fault::wrong_clock), never_back(w); }), contains("has its clock off"));
 }
 
-TEST_CASE("world: what was acknowledged is there, what was refused is not, and no number is given twice") {
+TEST_CASE_METHOD(own_seeds,
+                 "world: what was acknowledged is there, what was refused is not, and no number is given twice") {
     auto const report = for_seeds(60, [](world& w) {
         std::set<int> acknowledged, unknown;
         for (int const first : {0, 100, 200}) {
@@ -238,7 +241,18 @@ TEST_CASE("world: what was acknowledged is there, what was refused is not, and n
     CHECK(report.commits > 30 * report.runs);
 }
 
-TEST_CASE("world: an invariant sees a state that lasts for one commit") {
+TEST_CASE_METHOD(own_seeds, "world: every node knows a schema that is opened after it was read") {
+    using savings = pdb::table<"savings", account, pdb::primary_key<&account::id>>;
+    for_seeds(10, [](world& w) {
+        open_accounts(w);
+        for (int i = 0; i < 10; ++i) REQUIRE(money_of(w.db(), 1) == 100);
+        pdb::database<pdb::schema_of<savings>> other{w.db()};
+        other.insert(account{1, 7});
+        for (int i = 0; i < 10; ++i) REQUIRE(other.find(savings(), 1)->money + money_of(w.db(), 1) == 107);
+    });
+}
+
+TEST_CASE_METHOD(own_seeds, "world: an invariant sees a state that lasts for one commit") {
     CHECK_THAT(complaint([](world& w) {
                    open_accounts(w);
                    w.only();
@@ -248,7 +262,7 @@ TEST_CASE("world: an invariant sees a state that lasts for one commit") {
                contains("seed 1: \"invariant 1\" does not hold"));
 }
 
-TEST_CASE("world: clients may use the database in a handler, side by side") {
+TEST_CASE_METHOD(own_seeds, "world: clients may use the database in a handler, side by side") {
     for_seeds(20, [](world& w) {
         open_accounts(w);
         w.only();
@@ -269,7 +283,7 @@ TEST_CASE("world: clients may use the database in a handler, side by side") {
     });
 }
 
-TEST_CASE("world: deadlocks and lock timeouts are the product's") {
+TEST_CASE_METHOD(own_seeds, "world: deadlocks and lock timeouts are the product's") {
     int deadlocks = 0;
     for_seeds(20, [&](world& w) {
         open_accounts(w);
@@ -292,7 +306,7 @@ TEST_CASE("world: deadlocks and lock timeouts are the product's") {
     CHECK_THROWS_WITH(for_seeds(1, waits_for_itself, {.lock_timeout = 1s}), contains("Ada throws 55P03"));
 }
 
-TEST_CASE("world: whatever else goes wrong names its seed") {
+TEST_CASE_METHOD(own_seeds, "world: whatever else goes wrong names its seed") {
     auto const with_client = [](std::function<void(world&, database&)> work) {
         return std::string(failure_of({.first = 7, .time_limit = 3s}, [&](world& w) {
                                w.only();
@@ -328,7 +342,7 @@ TEST_CASE("world: whatever else goes wrong names its seed") {
     CHECK(code_of([] { for_seeds(0, payments(pay_once)); }) == "22023");
 }
 
-TEST_CASE("world: the same scenario runs on a real directory") {
+TEST_CASE_METHOD(own_seeds, "world: the same scenario runs on a real directory") {
     pdb::test::temporary_folder folder;
     pdb::testing::on_directory(folder / "good", payments(pay_once));
     auto db = pdb::open<bank>(folder / "good");

@@ -52,6 +52,11 @@ public:
     void plan(fault kind) {
         after(around_.random.below(12), [this, kind] { befall(kind); });
     }
+    /// Definitions are about to change on `leader`.
+    void forget_other_catalogs(typed_node const& leader) {
+        for (auto const& each : nodes_)
+            if (each.get() != &leader) each->forget_directory();
+    }
     /// Ends all faults.
     void calm_down() {
         events_.clear();

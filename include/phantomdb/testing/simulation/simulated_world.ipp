@@ -184,6 +184,7 @@ std::shared_ptr<data_directory> simulated_world::choose_node(purpose why) {
         if (node != nullptr && has_caught_up(*node) && (!to_write || node->takes_writes())) {
             if (to_write) tell("begins on node " + std::to_string(node->id()));
             else tell("asks node " + std::to_string(node->id()) + ", outside any transaction");
+            if (why == purpose::opening) group_->forget_other_catalogs(*node);
             return node->directory();
         }
         sleep(std::chrono::milliseconds(5));

@@ -1,7 +1,8 @@
 /// @file Defines `typed_node`: a simulated node that the typed API works on. Private to the library.
 ///
 /// Its store is the product's own type, in memory; what is on its simulated disk is the group's log. Catalog and counters follow the
-/// group as in sql/replicated_instance.hpp. Definitions change only before the first fault, so the catalog is read once.
+/// group as in sql/replicated_instance.hpp. Definitions change only before the first fault, so the catalog is not followed:
+/// when a schema is opened, the other nodes forget their directories, and read it anew.
 #pragma once
 
 #include <phantomdb/database/directory_engine.hpp>
