@@ -1,7 +1,7 @@
 """Compiles PhantomDB against the headers of macOS and libc++, which zig carries. Nothing is linked or run.
 
 macos.py short FOLDER     the page's program and the engine, for Apple silicon
-macos.py long FOLDER      those for Intel; every header and the SQL library for Apple silicon
+macos.py long FOLDER      those for Intel; every header but LINUX_HEADERS, and the SQL library for Apple silicon
 """
 
 from __future__ import annotations
@@ -20,6 +20,8 @@ LIBCXX_SETTINGS = ["ABI_VERSION=1", "ABI_NAMESPACE=__1", "HARDENING_MODE=_LIBCPP
 INCLUDE = pathlib.Path("/usr/include")
 CORE_LIBRARIES = ["lz4.h", "zstd.h", "zstd_errors.h"]
 SQL_LIBRARIES = ["unicode", "fmt", "spdlog", "pg_query.h", "crypt.h"]
+# Fibers, and what includes them: phantomdb::testing is built on Linux alone.
+LINUX_HEADERS = {"include/phantomdb/sim/fiber.hpp", "include/phantomdb/testing/simulation/simulated_world.hpp"}
 
 
 def compiles(work: pathlib.Path, processor: str, name: str, sources: list[str], *options: str) -> bool:
@@ -54,7 +56,7 @@ def everything_compiles(work: pathlib.Path) -> bool:
     link_libraries(work, CORE_LIBRARIES + SQL_LIBRARIES)
     for header in (*INCLUDE.glob("openssl/*.h"), *INCLUDE.glob("*-linux-gnu/openssl/*.h")):
         common.link(work / "deps" / "openssl" / header.name, header)
-    headers = sorted(str(path.relative_to(work)) for path in (work / "include").rglob("*.hpp"))
+    headers = sorted({str(path.relative_to(work)) for path in (work / "include").rglob("*.hpp")} - LINUX_HEADERS)
     units = sorted(str(path) for path in (common.PROJECT / "tools").glob("*engine/*.cpp"))
     subprocess.run(["cmake", "-Dgenerated_folder=deps", "-P", common.PROJECT / "cmake/embed_console.cmake"], cwd=work, check=True)
     return compiles(work, "arm64", "everything.cpp", headers + units, "-D__THROW=")  # Debian's crypt.h expects that of glibc
