@@ -32,6 +32,7 @@ class Runner:
 
     def __init__(self, command: list[str], environment: dict[str, str], is_orm: bool) -> None:
         self.command, self.environment, self.is_orm = command, environment, is_orm
+        self.patience = 90  # seconds for an answer
         self.process: subprocess.Popen[bytes] | None = None
         self.log = tempfile.TemporaryFile()  # noqa: SIM115 (as long as the runner)
 
@@ -43,7 +44,7 @@ class Runner:
         assert self.process.stdin and self.process.stdout
         self.process.stdin.write(json.dumps({"op": op, **request}).encode() + b"\n")
         self.process.stdin.flush()
-        assert select.select([self.process.stdout], [], [], 90)[0], f"no answer to {op} {request}"
+        assert select.select([self.process.stdout], [], [], self.patience)[0], f"no answer to {op} {request}"
         line = self.process.stdout.readline()
         assert line, "the runner has ended"
         answer: Json = json.loads(line)

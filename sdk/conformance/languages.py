@@ -44,6 +44,8 @@ class Language(ABC):
         }
         for name in ("GIT_DIR", "GIT_INDEX_FILE", "GIT_WORK_TREE"):  # under a hook, these would name the checkout
             self.environment.pop(name, None)
+        for name in ("PHANTOMDB_SEED", "PHANTOMDB_SEEDS"):  # the checks choose their seeds
+            self.environment.pop(name, None)
 
     def run(self, *command: object, cwd: Path | None = None, **variables: str) -> str:
         words = [str(word) for word in command]

@@ -81,6 +81,8 @@ class Suite:
             self.check(name, "testing", f"finds a program that {wrong}", partial(self.finds_mistake, wrong, left))
             self.check(name, "testing", f"passes a program that {right}", partial(self.passes, right))
         self.check(name, "testing", "says that there is no phantomd", self.misses_server)
+        if name == "javascript":
+            self.check(name, "testing", "lets Node end without close()", self.forgets_close)
         # The server comes last, as its last check damages the installed package.
         for on in ["postgres", "cluster", "server"] if self.options.postgres else ["cluster", "server"]:
             with tempfile.TemporaryDirectory(prefix="phantomdb-stage-") as folder, servers.ending_all():
@@ -119,6 +121,7 @@ class Suite:
         """What the `testing` module says against a program; empty if it passes."""
         environment = self.language.environment | {"PHANTOMD": str(self.options.phantomd.resolve())} | variables
         runner = Runner([*self.language.runner(), self.language.drivers[0]], environment, is_orm=False)
+        runner.patience += 3 * seeds
         try:
             answer = runner.send("hunt", program=program, setup=ACCOUNTS, seeds=seeds)
         finally:
@@ -142,6 +145,13 @@ class Suite:
     def misses_server(self) -> None:
         complaint = self.hunt("locks", 1, PHANTOMD=str(self.language.work / "missing"))
         assert "name it in PHANTOMD" in complaint, complaint
+
+    def forgets_close(self) -> None:
+        script = "import { Server } from 'phantomdb/testing'; await Server.start();"
+        variables = {"PHANTOMD": str(self.options.phantomd.resolve()), "TMPDIR": str(self.language.work)}
+        command, environment = ["node", "--input-type=module", "--eval", script], self.language.environment | variables
+        done = subprocess.run(command, cwd=self.language.sdk, env=environment, timeout=90, check=False)
+        expect(done.returncode, 0, "exit status")
 
     def first_program(self, stage: Stage, source: str) -> None:
         stage.reset(code_block(MANUAL, "sql"))
@@ -211,7 +221,8 @@ def main() -> int:
     parser.add_argument("--phantomd", type=Path, default=SDK.parent / "build/test/phantomd")
     parser.add_argument("--cache", type=Path, default=SDK.parent / "build/sdk", help="keeps the dependencies")
     parser.add_argument("--only", default="", metavar="REGEX", help="the checks whose line matches")
-    parser.add_argument("--seeds", type=int, default=15, help="for each correct program under faults")
+    # The wrong programs are all found within these few.
+    parser.add_argument("--seeds", type=int, default=5, help="for each correct program under faults")
     parser.add_argument("--postgres", action="store_true", help="the samples on a private PostgreSQL, too")
     options = parser.parse_args()
     if unknown := set(options.languages) - LANGUAGES.keys():

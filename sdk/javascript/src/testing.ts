@@ -12,6 +12,7 @@
  */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { existsSync, mkdtempSync, readFileSync, rmSync, truncateSync } from 'node:fs';
+import type { Socket } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -149,6 +150,7 @@ export class Server {
       await server.close();
       throw new Error(`phantomd does not start: ${complaint}`);
     }
+    for (const handle of server.#handles()) handle.unref(); // or a forgotten `close` would keep Node alive
     return server;
   }
 
@@ -173,9 +175,14 @@ export class Server {
   }
 
   async close(): Promise<void> {
+    for (const handle of this.#handles()) handle.ref(); // Node is to wait for the end
     if (this.child.pid !== undefined) this.child.kill('SIGKILL');
     await this.ended;
     rmSync(this.folder, { recursive: true, force: true });
+  }
+
+  #handles(): (ChildProcess | Socket)[] {
+    return [this.child, this.child.stdin as Socket, this.child.stderr as Socket];
   }
 
   #baseUrl(database: string): string {
