@@ -11,6 +11,7 @@
 #include <phantomdb/base/assert.hpp>
 #include <phantomdb/codec/engine.hpp>
 #include <phantomdb/env/environment.hpp>
+#include <phantomdb/mvcc/change_counts.hpp>
 #include <phantomdb/mvcc/commit_queue.hpp>
 #include <phantomdb/mvcc/shard_options.hpp>
 #include <phantomdb/storage/any_log.hpp>
@@ -40,8 +41,9 @@ public:
         store.publish(1);
     };
 
-    applier(Store& store, commit_queue& queue, foreign_listener around_foreign)
-        : store_(store), queue_(queue), around_foreign_(std::move(around_foreign)) {}
+    /// `changes` counts the batches of other processes. Those of this one are counted by whoever commits them.
+    applier(Store& store, commit_queue& queue, change_counts& changes, foreign_listener around_foreign)
+        : store_(store), queue_(queue), changes_(changes), around_foreign_(std::move(around_foreign)) {}
 
     /// Applies every commit up to `lsn`, which the log holds, and what is durable behind it. Throws what the store has thrown, now or
     /// earlier.
@@ -139,6 +141,7 @@ private:
                 return found;
             },
             apply_group);
+        for (queued_commit const& commit : group) changes_.count(*commit.batch);
     }
 
     /// Makes a group visible in one step where the store can.
@@ -153,6 +156,7 @@ private:
 
     Store& store_;
     commit_queue& queue_;
+    change_counts& changes_;
     foreign_listener const around_foreign_;
     std::mutex mutex_;
 };

@@ -4,6 +4,7 @@
 #include <phantomdb/codec/varint.hpp>
 #include <phantomdb/storage/write_batch.hpp>
 
+#include <array>
 #include <atomic>
 #include <cstddef>
 #include <cstdint>
@@ -23,7 +24,7 @@ public:
         std::atomic<std::uint64_t> notices{0};  ///< see `notice_key`
     };
 
-    /// A commit that erases this key tells every node that the object was analysed. Nothing is ever stored under it.
+    /// A commit that erases this key tells the nodes that watch the object that it was analysed. Nothing is ever stored under it.
     static std::string notice_key(std::uint32_t object) {
         std::uint32_t const ids[] = {codec::to_big(notices_id), codec::to_big(object)};
         return {reinterpret_cast<char const*>(ids), sizeof ids};
@@ -45,27 +46,29 @@ public:
     /// Of all watched objects together.
     std::uint64_t notices() const { return notices_.load(std::memory_order_relaxed); }
 
-    /// Counts a batch that has become visible. Allocates nothing.
+    /// Counts a batch that has become visible. Allocates nothing, and takes the mutex once: for most batches, after reading them.
     void count(storage::write_batch const& batch) {
         if (!is_watched()) return;
-        std::uint32_t object = 0;
-        std::uint64_t writes = 0;  // to `object`, in a row
+        std::array<key_run, 32> runs;
+        std::size_t used = 0;
+        std::unique_lock hold(mutex_, std::defer_lock);
         auto const settle = [&] {
-            if (writes != 0) add(object, &object_counts::writes, writes);
-            writes = 0;
+            if (!hold.owns_lock()) hold.lock();
+            for (std::size_t i = 0; i < used; ++i) add(runs[i]);
+            used = 0;
         };
         auto const look = [&](std::string_view key, auto&&...) {
             if (key.size() < id_bytes) return;
-            std::uint32_t const id = id_at(key.data());
-            if (id != object) settle();
-            object = id;
-            ++writes;
-            if (id == notices_id && key.size() == 2 * id_bytes &&
-                add(id_at(key.data() + id_bytes), &object_counts::notices, 1))
-                ++notices_;
+            bool const is_notice = key.size() == 2 * id_bytes && id_at(key.data()) == notices_id;
+            std::uint32_t const object = id_at(key.data() + (is_notice ? id_bytes : 0));
+            if (used == 0 || runs[used - 1].object != object || runs[used - 1].is_notice != is_notice) {
+                if (used == runs.size()) settle();
+                runs[used++] = {object, is_notice, 0};
+            }
+            ++runs[used - 1].keys;
         };
         batch.for_each(look, look, [](std::string_view, std::string_view) {});
-        settle();
+        if (used != 0) settle();
     }
     /// For an image, which may have changed anything.
     void count_all_as_changed() {
@@ -79,13 +82,19 @@ private:
 
     static std::uint32_t id_at(char const* at) { return codec::to_big(codec::load_fixed<std::uint32_t>(at)); }
 
-    /// Returns false if the object is not watched.
-    bool add(std::uint32_t object, std::atomic<std::uint64_t> object_counts::* counter, std::uint64_t more) {
-        std::lock_guard const hold(mutex_);
-        auto const place = objects_.find(object);
-        if (place == objects_.end()) return false;
-        (*place->second).*counter += more;
-        return true;
+    /// Keys of one object that follow each other in a batch.
+    struct key_run {
+        std::uint32_t object;
+        bool is_notice;
+        std::uint64_t keys;
+    };
+
+    /// The caller holds the mutex.
+    void add(key_run const& run) {
+        auto const place = objects_.find(run.object);
+        if (place == objects_.end()) return;
+        (run.is_notice ? place->second->notices : place->second->writes) += run.keys;
+        if (run.is_notice) notices_ += run.keys;
     }
 
     std::mutex mutex_;

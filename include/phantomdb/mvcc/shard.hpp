@@ -285,10 +285,6 @@ public:
     void apply_log(std::span<storage::logged_batch const> batches) {
         if (epoch() == 0) held_.forget_all();
         applier_.apply_log(batches);
-        for (storage::logged_batch const& other : batches) {
-            if (!other.is_own && changes_.is_watched())
-                changes_.count(storage::write_batch::from_bytes(std::string(other.bytes)));
-        }
         if (checkpoints_.is_log_long(*log_)) background_.wake();
     }
 
@@ -326,7 +322,7 @@ private:
           lock_(lock_directory(environment_, directory_, options_.open_log != nullptr)),
           store_(open_store()),
           locks_(options_.describe_key),
-          applier_(store_, queue_, options_.around_foreign),
+          applier_(store_, queue_, changes_, options_.around_foreign),
           checkpoints_(store_, options_.checkpoint_log_bytes),
           moves_(*this, store_, applier_, checkpoints_, options_.advice),
           background_(duties(), options_.on_background_event, options_.checkpoint_timeout) {
@@ -503,6 +499,7 @@ private:
 
     commit_queue queue_;
     held_transactions held_{locks_, queue_};
+    change_counts changes_;
     applier<Store> applier_;
     checkpointer<Store> checkpoints_;
     engine_moves<Store> moves_;
@@ -512,7 +509,6 @@ private:
     std::atomic<bool> freed_much_{false};
     std::uint64_t replayed_ = 0;
     background_work background_;  // uses all of the above
-    change_counts changes_;
 };
 
 }  // namespace phantomdb::mvcc
