@@ -13,6 +13,7 @@
 #include <map>
 #include <memory>
 #include <mutex>
+#include <set>
 #include <vector>
 
 namespace phantomdb::sql {
@@ -31,6 +32,10 @@ struct table_sample {
     std::size_t bytes = 0;  ///< of memory, about
     std::shared_ptr<mvcc::change_counts::object_counts const> counts;
     std::uint64_t analyses = 0;  ///< `counts->notices` then
+    bool is_of_analyze = false;
+    /// Taken from a transaction's old snapshot, so it may lack what `changes` and `analyses` count. It serves only those sessions that
+    /// cannot read newer rows either.
+    bool is_provisional = false;
 };
 
 /// Keeps up to 128 MiB of samples; those that were used longest ago keep fewer rows, and then go. Thread-safe.
@@ -39,6 +44,7 @@ public:
     using sample = std::shared_ptr<table_sample const>;
 
     /// The known sample of a table if it is recent enough by the session's settings, else a new one. `view`: the committed rows.
+    /// While another session takes a new one, the known one serves, unless the table was altered.
     sample of(session_core const& session, schema::table_layout const& layout, exec::sql_view const& view);
     /// ANALYZE: a new sample, of eight times as many rows. Statements that were planned before are planned anew. The leader of a cluster
     /// has the other nodes do the same when they next need the sample.
@@ -47,7 +53,7 @@ public:
     sample shown(session_core const& session, schema::table_layout const& layout, exec::sql_view const& view);
     /// What is known now; null where nobody has asked.
     sample known(schema::object_id table) const;
-    /// Grows with `renew`, also with that of the leader.
+    /// Grows with `renew`. With that of the leader it grows twice: when the notice arrives, and when the new sample is kept.
     std::uint64_t version(mvcc::change_counts const& changes) const {
         return version_.load(std::memory_order_relaxed) + changes.notices();
     }
@@ -58,12 +64,16 @@ private:
         std::int64_t last_use = 0;  ///< by the sessions' clock
     };
 
+    class claim;
+
     sample use(schema::object_id table, std::int64_t now);
     void make_room(std::size_t wanted_bytes);
-    sample keep(schema::object_id table, table_sample content, std::int64_t now);
+    /// The caller holds the mutex.
+    void keep(sample const& newest, std::int64_t now);
 
     mutable std::mutex mutex_;
     std::map<schema::object_id, entry> samples_;
+    std::set<schema::object_id> claimed_;  // the tables that are being sampled
     std::atomic<std::uint64_t> version_{0};
 };
 

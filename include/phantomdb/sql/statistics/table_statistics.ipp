@@ -29,20 +29,24 @@ bool are_many_changes(session_core const& session, std::uint64_t changes, std::u
 
 bool was_analyzed_since(table_sample const& sample) { return sample.counts->notices != sample.analyses; }
 
-/// TRUNCATE and its kin erase spans of keys, which only the count of rows shows.
-bool has_recent_rows(session_core const& session, table_sample const& sample, exec::sql_view const& view) {
-    std::uint64_t const rows = counted_rows(view, sample.table->id);
-    std::uint64_t const growth = rows > sample.rows ? rows - sample.rows : sample.rows - rows;
-    return !was_analyzed_since(sample) &&
-           !are_many_changes(session, std::max(growth, sample.counts->writes - sample.changes), sample.rows);
+bool awaits_analysis(table_sample const& sample) {
+    return was_analyzed_since(sample) || (sample.is_provisional && sample.is_of_analyze);
 }
 
-/// The newest committed rows, or those of `view` if definitions have changed meanwhile. A sample of an older snapshot would lack
-/// changes that it takes as seen.
-exec::sql_view newest_rows(session_core const& session, exec::sql_view const& view) {
+/// The newest committed rows, unless definitions have changed since the session read them.
+std::optional<exec::sql_view> newest_rows(session_core const& session) {
     std::optional<exec::sql_view> rows;
     auto const take = [&] { rows = session.shared.shard->view(); };
-    return session.shared.catalog.is_still(session.committed_catalog().version(), take) ? *rows : view;
+    if (!session.shared.catalog.is_still(session.committed_catalog().version(), take)) rows.reset();
+    return rows;
+}
+
+/// TRUNCATE and its kin erase spans of keys, which only the count of rows shows.
+bool has_recent_rows(session_core const& session, table_sample const& sample, exec::sql_view const& view) {
+    if (was_analyzed_since(sample) || (sample.is_provisional && newest_rows(session))) return false;
+    std::uint64_t const rows = counted_rows(view, sample.table->id);
+    std::uint64_t const growth = rows > sample.rows ? rows - sample.rows : sample.rows - rows;
+    return !are_many_changes(session, std::max(growth, sample.counts->writes - sample.changes), sample.rows);
 }
 
 /// ANALYZE works on followers, too: where the notice cannot be committed, it holds for this node alone.
@@ -83,9 +87,10 @@ struct sample_size {
 constexpr sample_size size_on_demand{10, 4, 40, 100}, size_of_analyze{40, 8, 80, 1}, size_for_objects{40, 8, 320, 100};
 
 table_sample take_sample(session_core const& session, schema::table_layout const& layout, exec::sql_view const& view,
-                         sample_size size, sampling_deadline deadline) {
+                         bool is_of_analyze, sampling_deadline deadline) {
     constexpr std::size_t kept_row_bytes = 256, most_kept_rows = 1 << 16;
     schema::table_descriptor const& table = *layout.table;
+    sample_size size = is_of_analyze ? size_of_analyze : size_on_demand;
     auto target =
         std::max(size.least_target, static_cast<std::size_t>(numeric_setting(session, "default_statistics_target")));
     for (schema::statistics_descriptor const& object : table.statistics) {
@@ -99,7 +104,10 @@ table_sample take_sample(session_core const& session, schema::table_layout const
     sample.counts = session.shared.shard->changes().watch(table.id);
     sample.changes = sample.counts->writes;
     sample.analyses = sample.counts->notices;
-    row_sample rows = sample_rows(newest_rows(session, view), table.id, size.runs * target, size.run_rows, deadline);
+    sample.is_of_analyze = is_of_analyze;
+    auto const newest = newest_rows(session);  // after the counts, so that it has all that they count
+    sample.is_provisional = !newest;
+    row_sample rows = sample_rows(newest ? *newest : view, table.id, size.runs * target, size.run_rows, deadline);
     sample.rows = rows.table_rows;
     sample.looked_at = rows.rows.size();
     for (std::size_t c = 0; c < table.columns.size(); ++c) {
@@ -114,6 +122,30 @@ table_sample take_sample(session_core const& session, schema::table_layout const
 }
 
 }  // namespace
+
+/// Tells other sessions, while it lives, that a table is being sampled.
+class table_statistics::claim {
+public:
+    claim(table_statistics& owner, schema::object_id table) : owner_(owner), table_(table) {
+        std::lock_guard const hold(owner_.mutex_);
+        is_first_ = !owner_.claimed_.contains(table);
+        if (is_first_) owner_.claimed_.insert(table);
+    }
+    claim(claim const&) = delete;
+    claim& operator=(claim const&) = delete;
+    ~claim() {
+        if (!is_first_) return;
+        std::lock_guard const hold(owner_.mutex_);
+        owner_.claimed_.erase(table_);
+    }
+
+    bool is_first() const { return is_first_; }
+
+private:
+    table_statistics& owner_;
+    schema::object_id table_;
+    bool is_first_ = false;
+};
 
 table_statistics::sample table_statistics::known(schema::object_id table) const {
     std::lock_guard const hold(mutex_);
@@ -154,27 +186,33 @@ void table_statistics::make_room(std::size_t wanted_bytes) {
     }
 }
 
-table_statistics::sample table_statistics::keep(schema::object_id table, table_sample content, std::int64_t now) {
-    auto newest = std::make_shared<table_sample const>(std::move(content));
-    std::lock_guard const hold(mutex_);
-    samples_.erase(table);
+void table_statistics::keep(sample const& newest, std::int64_t now) {
+    samples_.erase(newest->table->id);
     make_room(newest->bytes);
-    samples_[table] = {newest, now};
-    return newest;
+    samples_[newest->table->id] = {newest, now};
+    if (newest->is_of_analyze) version_.fetch_add(1, std::memory_order_relaxed);
 }
 
 table_statistics::sample table_statistics::of(session_core const& session, schema::table_layout const& layout,
                                               exec::sql_view const& view) {
     schema::table_descriptor const& table = *layout.table;
     std::int64_t const now = session.clock();
-    sample const last = use(table.id, now);
-    if (last && last->table->version == table.version &&
-        (has_recent_rows(session, *last, view) || has_recent_rows(session, *last, newest_rows(session, view))))
+    auto const fits = [&](sample const& one) { return one && one->table->version == table.version; };
+    sample last = use(table.id, now);
+    if (fits(last) &&
+        (has_recent_rows(session, *last, view) || has_recent_rows(session, *last, newest_rows(session).value_or(view))))
         return last;
-    sample_size const size = last && was_analyzed_since(*last) ? size_of_analyze : size_on_demand;
+    claim const sampling(*this, table.id);
+    if (sample current = known(table.id); fits(current) && (current != last || !sampling.is_first())) return current;
     sampling_deadline const deadline(session.settings.active().statement_timeout_ms);
-    sample newest = keep(table.id, take_sample(session, layout, view, size, deadline), now);
+    auto newest = std::make_shared<table_sample const>(
+        take_sample(session, layout, view, last && awaits_analysis(*last), deadline));
     session.shared.usage.sampled(table.id, now);
+    std::lock_guard const hold(mutex_);
+    // A sample that was kept meanwhile stays: it may be ANALYZE's, and the deadline may have cut this one short.
+    if (auto const other = samples_.find(table.id); other != samples_.end() && other->second.content != last)
+        return fits(other->second.content) ? other->second.content : newest;
+    keep(newest, now);
     return newest;
 }
 
@@ -188,10 +226,12 @@ table_statistics::sample table_statistics::shown(session_core const& session, sc
 
 table_statistics::sample table_statistics::renew(session_core& session, schema::table_layout const& layout,
                                                  exec::sql_view const& view) {
-    tell_other_nodes(session, layout.table->id);  // first, or it would outdate the new sample
-    sample newest = keep(layout.table->id, take_sample(session, layout, view, size_of_analyze, sampling_deadline(0)),
-                         session.clock());
-    version_.fetch_add(1, std::memory_order_relaxed);
+    claim const sampling(*this, layout.table->id);  // or the notice would make this node's other sessions sample, too
+    tell_other_nodes(session, layout.table->id);    // first, or it would outdate the new sample
+    auto newest = std::make_shared<table_sample const>(take_sample(session, layout, view, true, sampling_deadline(0)));
+    std::int64_t const now = session.clock();
+    std::lock_guard const hold(mutex_);
+    keep(newest, now);
     return newest;
 }
 

@@ -200,8 +200,10 @@ void fill_statistic_ext(system_rows& rows) {
 
 void fill_stats_ext(system_rows& rows) {
     rows.each_table([&](schema::table_descriptor const& table) {
-        auto const sample = table.statistics.empty() ? nullptr : shown_sample(rows, table);
-        if (!sample || !owns(rows.catalog, rows.session.role, guarded_object_of(rows.catalog, table))) return;
+        if (table.statistics.empty() || !owns(rows.catalog, rows.session.role, guarded_object_of(rows.catalog, table)))
+            return;
+        auto const sample = shown_sample(rows, table);
+        if (!sample) return;
         for (schema::statistics_descriptor const& object : table.statistics) {
             bool const was_sampled =
                 std::ranges::count(sample->table->statistics, object.id, &schema::statistics_descriptor::id) > 0;
