@@ -222,7 +222,7 @@ std::string run_explain(session_core& session, prepared_statement const& prepare
     } else if (node["query"].is("DeclareCursorStmt")) {
         auto const select = prepared.inner ? prepared.inner : inner_statement(prepared, node["query"]["query"]);
         auto of_cursor = std::make_shared<prepared_statement>(*select);
-        of_cursor->is_cursor = true;
+        of_cursor->is_cursor = of_cursor->has_row_keys = true;
         of_cursor->compiled = nullptr;  // was planned for all rows
         inner = std::move(of_cursor);
         if (!compile(session, *inner)->changed_tables.empty()) {

@@ -39,6 +39,26 @@ bool asks_session(query::query_view const& q, query::expression const& e) {
     return is_catalog_type(e.type.id) || std::ranges::any_of(q.list(e.arguments), has_labels);
 }
 
+/// No table limits the length of a recursion or a series, so their estimates are guesses.
+bool has_guessed_length(compiled_query const& query) {
+    for (plan::plan_node const& step : query.plan.view().nodes) {
+        if (step.kind == plan::operator_kind::recursive) return true;
+    }
+    return calls_function(query, [](function_signature const& function) { return function.name == "generate_series"; });
+}
+
+/// Whether a second run on the same view is sure to give the rows in the same order, wherever its chunks end. These operators keep the
+/// order of their input; a join gives the partners of a row in the order in which it has read them.
+bool has_fixed_order(compiled_query const& query) {
+    using enum plan::operator_kind;
+    static constexpr plan::operator_kind order_keepers[] = {one_row,   table_scan, values,      filter, project,
+                                                            hash_join, loop_join,  lookup_join, limit};
+    for (plan::plan_node const& step : query.plan.view().nodes) {
+        if (std::ranges::count(order_keepers, step.kind) == 0) return false;
+    }
+    return true;
+}
+
 /// Whether the first rows are expected to cost so little that computing them twice does no harm.
 bool has_rows_at_once(compiled_query const& query, std::int64_t wanted) {
     constexpr std::int64_t rows_max = 1000;
@@ -46,7 +66,8 @@ bool has_rows_at_once(compiled_query const& query, std::int64_t wanted) {
     plan::plan_node const& root = query.plan.nodes[query.plan.root];
     double const share = std::min(1.0, static_cast<double>(wanted) / std::max(1.0, static_cast<double>(root.rows)));
     auto const startup = static_cast<double>(root.startup);
-    return wanted <= rows_max && startup + share * (static_cast<double>(root.cost) - startup) <= cost_ns_max;
+    return wanted <= rows_max && startup + share * (static_cast<double>(root.cost) - startup) <= cost_ns_max &&
+           !has_guessed_length(query);
 }
 
 }  // namespace
@@ -61,13 +82,8 @@ bool lazy_query::is_possible(compiled_query const& query) {
 bool lazy_query::is_small(compiled_query const& query) {
     constexpr std::int64_t rows_max = 1000, cost_ns_max = 500'000;
     plan::plan_view const chosen = query.plan.view();
-    if (chosen.nodes[chosen.root].rows > rows_max || chosen.nodes[chosen.root].cost > cost_ns_max) return false;
-    // No table limits the length of a recursion or a series, and the estimate is a guess.
-    for (plan::plan_node const& step : chosen.nodes) {
-        if (step.kind == plan::operator_kind::recursive) return false;
-    }
-    return !calls_function(query,
-                           [](function_signature const& function) { return function.name == "generate_series"; });
+    return chosen.nodes[chosen.root].rows <= rows_max && chosen.nodes[chosen.root].cost <= cost_ns_max &&
+           !has_guessed_length(query);
 }
 
 struct lazy_query::state final : result_sink {
@@ -185,8 +201,8 @@ bool lazy_query::advance(consumer take, std::int64_t wanted) {
     if (!state_->thread) {
         bool const may_pause = wanted != all_rows && !is_small(*state_->query);
         state_->to_skip = state_->given;
-        state_->is_first_rows_run =
-            may_pause && state_->given == 0 && has_rows_at_once(*state_->query, wanted) && is_repeatable();
+        state_->is_first_rows_run = may_pause && state_->given == 0 && has_rows_at_once(*state_->query, wanted) &&
+                                    has_fixed_order(*state_->query) && is_repeatable();
         if (may_pause && !state_->is_first_rows_run) start_thread();
     }
     state_->take = &take;
