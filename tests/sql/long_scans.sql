@@ -4,12 +4,13 @@ create table facts (id int primary key, near int, far bigint, price numeric, wor
 insert into facts select g, case when g not between 5000 and 5100 then g % 700 - 350 end, (g % 900)::bigint * 9007199254740993 - 4000000000000000000, case when g % 4000 <> 0 then g % 1000 / 8.0 end, case when g <> 7000 then repeat('w', g % 9) || g % 5 end, date '2020-01-01' + g % 400 from generate_series(1, 9000) g;
 alter table facts add late int default 7;
 alter table facts add later text;
-insert into facts select g, g % 700, -9223372036854775807 - 1 + g % 2, 1e40 + g, 'w1', null, nullif(g % 9, 0), 'l' || g % 3 from generate_series(9001, 14000) g;
+insert into facts select g, g % 700, -9223372036854775807 - 1 + g % 400, case when g % 16 = 0 then 1e40 + g else g end, 'w1', null, nullif(g % 9, 0), 'l' || g % 3 from generate_series(9001, 14000) g;
 create table picks (near int, far bigint, word text);
 insert into picks select near, far, word from facts where id % 397 = 0;
-insert into picks values (null, null, null), (0, 9223372036854775807, ''), (-350, 0, 'w1');
+insert into picks values (null, null, null), (1, -9223372036854775807 - 1, null), (0, 9223372036854775807, ''), (-350, 0, 'w1');
 create table bits (flag boolean);
 insert into bits select case when g <> 3000 then g % 3 = 0 end from generate_series(1, 5000) g;
+set default_statistics_target = 10;
 analyze;
 
 select count(*), count(flag), count(*) filter (where flag) from bits;
