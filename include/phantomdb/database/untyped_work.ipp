@@ -379,7 +379,7 @@ struct untyped_work::engine {
     work_stopper* stopper = nullptr;  // null: no other thread stops it
     bool changed_sagas = false;       // their workers are woken after the commit
     bool is_step = false;             // of a saga, which commits it together with its record
-    bool is_changing = false;    // what is read now belongs to a change
+    bool is_changing = false;         // what is read now belongs to a change
 
 private:
     template <class End>

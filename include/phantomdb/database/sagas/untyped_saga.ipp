@@ -165,6 +165,7 @@ private:
 
 untyped_saga::untyped_saga(std::function<untyped_work()> begin, saga_shape shape, saga_options const& options)
     : engine_(std::make_unique<engine>(std::move(begin), shape, options)) {
+    if (engine_->parts().simulation) throw error(errc::feature_not_supported, "simulated nodes run no sagas");
     try {
         engine_->define();
     } catch (error const& failure) {
