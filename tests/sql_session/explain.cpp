@@ -165,6 +165,8 @@ TEST_CASE("each rewrite spares rows, and can be switched off") {
              {"fold_projects",
               "select * from (select o.id, placed from o join c on c.id = cid) v order by placed limit 3"},
              {"split_conditions", "select * from o where (cid, n) in ((1, 2), (3, 4))"},
+             {"split_conditions", "select * from o where id = 7 or cid = 3"},
+             {"split_conditions", "update o set n = n where id in (7, 8) or (cid = 3 and n > 0)"},
              {"simplify_outer_joins", "select * from o left join c on c.id = o.cid where c.id = 5"},
              {"spread_constants",
               "select * from c join (select cid, count(*) from o group by cid) t on t.cid = c.id where c.id = 5"},

@@ -17,6 +17,7 @@
 #include <phantomdb/plan/rewrite/split_conditions.hpp>
 #include <phantomdb/plan/rewrite/split_row_tests.hpp>
 #include <phantomdb/plan/rewrite/spread_constants.hpp>
+#include <phantomdb/plan/rewrite/united_indexes.hpp>
 #include <phantomdb/plan/rewrite/unnested_subqueries.hpp>
 #include <phantomdb/plan/rewrite/verify.hpp>
 
@@ -50,6 +51,7 @@ public:
         apply<condition_pusher>("push_conditions");
         apply<outer_join_simplifier>("simplify_outer_joins");  // conditions have reached joins below groups
         apply<index_end_reader>("read_index_ends");
+        unite_indexes();
         auto const is_row_test = [&](expression const& e) { return is_row_membership(q_.view(), e); };
         if (std::ranges::any_of(q_.expressions, is_row_test)) apply<row_test_splitter>("unnest_subqueries");
         bool const is_nested = has_subqueries() || std::ranges::any_of(q_.relations, &relation::lateral);
@@ -132,6 +134,32 @@ private:
                     "the rewrite " + std::string(rewrite) + " has lost a column of this statement")
             .with_hint("SET phantomdb.skip_rewrites = '" + std::string(rewrite) +
                        "' runs it without. Please report it.");
+    }
+
+    /// Tries it for the first few ORs. Without `keep_cheap_subqueries` costs are not asked, so that tests reach it with small tables.
+    void unite_indexes() {
+        constexpr std::size_t most_ors = 4;
+        if (!is_tree_ || is_skipped("split_conditions")) return;
+        std::optional<std::int64_t> cost;
+        auto const cost_of = [&](query::query_builder const& query) {
+            plan const operators = planned(query);
+            return operators.nodes[operators.root].cost;
+        };
+        for (std::size_t turn = 0; turn < most_ors; ++turn) {
+            auto const candidates = index_uniter(q_, tables_).candidates();
+            if (turn >= candidates.size()) return;
+            bool const always = is_skipped("keep_cheap_subqueries");
+            if (!cost) cost = cost_of(q_);
+            if (!always && *cost < planning_ns_per_relation) return;
+            query::query_builder united = q_;
+            index_uniter(united, tables_).unite(candidates[turn]);
+            if (!compact(united, most_nodes_)) return;
+            verify(united, "split_conditions");
+            if (std::int64_t const other = cost_of(united); always || other < *cost) {
+                q_ = std::move(united);
+                cost = other;
+            }
+        }
     }
 
     plan planned(query::query_builder const& query, join_probe* probe = nullptr) const {
