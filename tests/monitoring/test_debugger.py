@@ -46,6 +46,14 @@ class Debugger(Inside):
         self.assertEqual(list(self.sample(self.operator("HashAggregate"))[0][1]), ["a.name", "count", "sum"])
         self.fails("select phantom.debug_step()", "55000")
 
+    def test_a_scan_shows_the_columns_that_a_join_would_decode_later(self) -> None:
+        self.make_plays()
+        self.root.execute("alter table plays add title text; update plays set title = 'title ' || id")
+        self.call("debug", "select p.title, a.name from plays p join artists a on a.id = p.artist where p.length > 0")
+        scan = self.operator("Seq Scan on plays p")
+        self.call("debug_run_to", scan, "title = 'title 5000'")
+        self.assertEqual([cells["p.title"] for _, cells in self.sample(scan)], ["title 5000"])
+
     def test_a_search_passes_over_no_row(self) -> None:
         self.make_plays()
         self.call("debug", JOIN)

@@ -14,6 +14,8 @@ public:
     /// The operator is about to pass `rows` on. They stay valid until this returns, which may be much later. What it throws ends
     /// the statement.
     virtual void passes(query::node plan_node, chunk const& rows) = 0;
+    /// Whether `passes` reads the rows. Scans then decode all their columns at once, instead of leaving that to operators above.
+    virtual bool reads_rows() const noexcept { return true; }
 
 protected:
     ~operator_observer() = default;

@@ -5,6 +5,7 @@
 #include <phantomdb/exec/flow.hpp>
 #include <phantomdb/exec/vector/chunk.hpp>
 #include <phantomdb/exec/vector/dynamic_context.hpp>
+#include <phantomdb/exec/vector/operator_observer.hpp>
 
 #include <algorithm>
 #include <cstdint>
@@ -31,10 +32,11 @@ public:
     static sql_view const& view(dynamic_context& context) { return context.shared.view; }
 
     template <class Sink>
-    flow_signal pass(dynamic_context&, schema::table_layout const& layout, std::span<storage::slice const> rows,
+    flow_signal pass(dynamic_context& context, schema::table_layout const& layout, std::span<storage::slice const> rows,
                      Sink& sink) {
         begin(layout, rows);
-        if (late_readers_ == 0) decode_all(unit_);
+        operator_observer const* const observer = context.shared.observer;
+        if (late_readers_ == 0 || (observer != nullptr && observer->reads_rows())) decode_all(unit_);
         return sink(unit_);
     }
 

@@ -36,6 +36,7 @@ public:
     }
     query::node switch_to(query::node plan_node) noexcept override { return stopwatch.switch_to(plan_node); }
     void passes(query::node, exec::chunk const&) override {}
+    bool reads_rows() const noexcept override { return false; }
 };
 
 }  // namespace phantomdb::sql::debug
