@@ -75,7 +75,8 @@ struct untyped_saga::engine {
 
     /// Stores the definition, also after it was dropped or another version has stored its own. A node that does not lead only checks
     /// it, and stores it when it first writes.
-    void define(mvcc::interrupt* cancel = nullptr) {
+    /// `patience`: for a caller whose own transaction may hold what a step waits for; the lock table cannot see that circle. 40001 then.
+    void define(mvcc::interrupt* cancel = nullptr, time_limit patience = {}) {
         exec::sql_view const view = parts().view();
         auto const stored = sagas::read_definition(view, sagas::definition_key(wanted.database, wanted.name));
         if (stored && is_in_force(*stored)) return;
@@ -83,7 +84,16 @@ struct untyped_saga::engine {
             if (parts().group.refuse_writes) parts().group.refuse_writes();
             exec::sql_transaction transaction = parts().begin({});
             transaction.set_cancel(cancel);
-            auto const locked = sagas::lock_definition(transaction, wanted.database, wanted.name);
+            transaction.set_lock_timeout(patience);
+            std::optional<sagas::definition> locked;
+            try {
+                locked = sagas::lock_definition(transaction, wanted.database, wanted.name);
+            } catch (error const& failure) {
+                if (failure.code != errc::lock_not_available) throw;
+                throw error(errc::serialization_failure,
+                            "saga \"" + wanted.name + "\" cannot be defined while its steps run")
+                    .with_hint("Run the transaction again.");
+            }
             sagas::write_definition(transaction, checked(transaction.latest_view(), locked));
             transaction.commit();
         }
@@ -98,7 +108,7 @@ struct untyped_saga::engine {
         exec::sql_transaction& transaction = work.parts().for_sagas();
         // With a share of the lock it would wait for itself.
         if (!transaction.holds(sagas::definition_key(wanted.database, wanted.name), mvcc::lock_mode::key_share))
-            define();
+            define(nullptr, std::chrono::seconds(1));
         return transaction;
     }
 
