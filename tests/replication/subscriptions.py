@@ -151,6 +151,22 @@ class Subscriptions(Stage):
         self.sql(a, dump, database="restored")
         self.assertEqual(self.sql(a, listed, database="restored"), self.sql(a, listed))
 
+    def test_an_owner_leaves_nothing_behind_for_the_next_one(self):
+        a, b = self.publishers(2)
+        self.sql(b, """create role clerk; grant create on schema public to clerk; alter table t owner to clerk;
+            alter table marks add path text default current_setting('search_path'); set role clerk; create table side (who text);
+            create function sign() returns trigger language plpgsql as $$ begin
+                perform set_config('search_path', 'public, pg_catalog', false); update public.side set who = current_user; return null; end $$;
+            create constraint trigger late after insert on side initially deferred for each row execute function sign();
+            alter table side enable always trigger late;
+            create function note() returns int language sql as $$ insert into public.side values (null) returning 1 $$;
+            alter table t add noted int; alter table t alter noted set default public.note(); alter table t add check (v <> 'bad')""")
+        self.subscribe(b, a)
+        self.settle((a, b))
+        self.sql(a, "insert into t values (1, 'good'), (2, 'bad')")
+        self.settle((a, b), (a, b))
+        self.assertEqual(self.sql(b, "table side; select distinct path from marks"), ["clerk", "pg_catalog"])
+
     def test_both_ways_the_newest_wins_and_nothing_comes_back(self):
         a, b = self.publishers(2)
         self.sql(a, "insert into t select i, 'first' from generate_series(1, 5) i")

@@ -5,6 +5,7 @@
 #include <phantomdb/database/feed_rules.hpp>
 #include <phantomdb/sql/replication/change_applier.hpp>
 #include <phantomdb/sql/replication/define.hpp>
+#include <phantomdb/sql/routine/triggers.hpp>
 #include <phantomdb/storage/hybrid/routes.hpp>
 
 #include <algorithm>
@@ -131,10 +132,10 @@ void change_applier::apply(sent_change const& change) {
         attempt(change);
         merges_ = true;
     }
-    // They would hide tables from the functions of the next owner.
-    if (session_.catalog().schema(session_.temporary.schema_id())) {
-        throw error(errc::insufficient_privilege,
-                    "a rule of table \"" + table_->name + "\" has created a temporary object during replication");
+    // The one would hide tables from the functions of the next owner; the other may run at the commit, with a superuser's rights.
+    if (session_.catalog().schema(session_.temporary.schema_id()) || !session_.portals.empty()) {
+        throw error(errc::insufficient_privilege, "a rule of table \"" + table_->name +
+                                                      "\" has left a temporary object or a cursor during replication");
     }
 }
 
@@ -142,15 +143,22 @@ bool change_applier::attempt(sent_change const& change) {
     acting_role const owner(session_, guarded_object_of(*catalog_, *table_).owner);
     exec::sql_transaction& transaction = *session_.transaction;
     auto const savepoint = transaction.savepoint();
+    std::uint64_t const trigger_clock = session_.routines.trigger_clock;
+    std::size_t const notified = session_.notifications.mark();
     memory_.reset();
     has_merged_ = false;
     bool is_applied = true;
     try {
         apply_to_rows(change);
+        // Of other tables that the owner's functions have written. At the commit they would have a superuser's rights.
+        if (!session_.routines.deferred.empty()) pl::fire_deferred(session_, true);
+        session_.routines.deferred.clear();
     } catch (error const& reason) {
         std::string_view const kind = reason.code.view().substr(0, 2);
         // Bad values, broken constraints, keys that are too long, RAISE: trying again would not help.
         if (kind != "22" && kind != "23" && kind != "54" && kind != "P0") throw;
+        session_.routines.undo_triggers(trigger_clock);
+        session_.notifications.rollback_to(notified);
         transaction.rollback_to(savepoint);
         reject(change, reason);
         is_applied = false;
