@@ -51,7 +51,8 @@ TEST_CASE("an index is read for each value of a list") {
               "Project|  Output: t.c|  ->  Index Scan using " + index + " on t|        Index Cond: " + shown);
     }
     CHECK(plan("a not in (5, 10)").find("Seq Scan") != std::string::npos);
-    CHECK(plan("a = 5 or b = 6").find("Seq Scan") != std::string::npos);
+    CHECK(plan("a = 5 or b = 6").find("Seq Scan") == std::string::npos);
+    CHECK(plan("a = 5 or c = 'x6'").find("Seq Scan") != std::string::npos);  // no index begins with c
     std::string const page = plan("(b, c) > (98, 'x7') order by b, c limit 5");
     INFO(page);
     CHECK(page.find("Index Cond: (b >= 98)") != std::string::npos);
