@@ -105,7 +105,7 @@ class Scripts(ShellTest):
             self.assertIn(words, shown)
 
     def test_refusals_speak_sql(self) -> None:
-        self.assertIn("CREATE PUBLICATION", self.run_script("create publication p", status=3))
+        self.assertIn("CREATE POLICY", self.run_script("create policy p on t", status=3))
 
 
 if __name__ == "__main__":
