@@ -122,7 +122,8 @@ class Statements(Served):
         for statement in ("alter role clerk PASSWORD 'sesame'", "alter user clerk password $x$sesame$x$ -- sesame",
                           r"alter role clerk password E'\'sesame'", "alter role clerk password 'a'\n'sesame'",
                           "do $$ begin execute 'alter role clerk password ''sesame'''; end $$",
-                          "select /**/ from t where crypt('sesame', note) = note"):
+                          "select /**/ from t where crypt('sesame', note) = note",
+                          "prepare login as select from t where crypt('sesame', note) = note", "execute login"):
             other.execute(statement)
             seen += self.rows("table pg_stat_activity")
         for rest in ("open-sesame", '"sesame"', "'sesame", "= sesame"):

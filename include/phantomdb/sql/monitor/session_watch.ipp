@@ -242,9 +242,13 @@ void session_watch::report(std::string_view failure, bool is_slow, bool logs_pla
     if (query_) {
         query_->is_timed = true;
         if (counters_.empty()) counters_.assign(query_->plan.nodes.size(), {.rows = run_.rows, .loops = 1});
-        entry.plan = plan_of_run(session_, *query_,
-                                 {counters_, as_ms(run_.duration_ns), timing_ != exec::operator_clock::stopped,
-                                  may_hold_password(statement_text_)});
+        auto const plan = [&](bool hides_strings) {
+            bool const is_timed = timing_ != exec::operator_clock::stopped;
+            return plan_of_run(session_, *query_, {counters_, as_ms(run_.duration_ns), is_timed, hides_strings});
+        };
+        entry.plan = plan(may_hold_password(statement_text_));
+        // The text of EXECUTE, or of a query of a view, does not tell what its plan compares.
+        if (may_hold_password(entry.plan)) entry.plan = plan(true);
     }
     if (logs_plan) kept.tell([&](server_facts& server) { server.log_run("plan", entry); });
     if (is_slow) kept.slow_runs.add(std::move(entry));
