@@ -131,6 +131,7 @@ TEST_CASE("every frame comes back as it was") {
         comes_back(make.piece());
         comes_back(make.piece_reply());
         comes_back(entry_part{static_cast<std::uint32_t>(make.number()), 1000, "x" + make.text(200)});
+        comes_back(node_message{make.number(), make.number(), static_cast<message_topic>(round % 2), make.text(200)});
         comes_back(make.greeting());
         comes_back(hello_reply{static_cast<refusal>(round % 8), 1, make.text(20)});
         comes_back(ping{make.number()});

@@ -103,7 +103,7 @@ private:
         }
         greeted_ = true;
         wire_.in.allow(shared_.options.limits);
-        shared_.tell(transport_event::kind::accepted, said.from, said.use == lane::urgent ? "urgent" : "bulk");
+        shared_.tell(transport_event::kind::accepted, said.from, name_of_lane(said.use));
     }
     void hear(hello_reply const&) { raft::wire::require(false, "It answers what nobody asked."); }
     void hear(pong const&) { raft::wire::require(false, "It answers what nobody asked."); }
@@ -148,6 +148,10 @@ private:
     void hear(image_piece_reply& reply) {
         check_names(reply.from, reply.to);
         if (shared_.handlers.piece_reply) shared_.handlers.piece_reply(std::move(reply));
+    }
+    void hear(node_message& message) {
+        check_names(message.from, message.to);
+        if (shared_.handlers.other) shared_.handlers.other(std::move(message));
     }
     std::uint64_t most_bytes() const { return shared_.options.limits.message_bytes; }
     void check_names(node_id from, node_id to) const {

@@ -19,7 +19,7 @@ namespace links {
 /// finds it open.
 class caller : public std::enable_shared_from_this<caller> {
 public:
-    using item = std::variant<raft::message, image_piece, image_piece_reply>;
+    using item = std::variant<raft::message, image_piece, image_piece_reply, node_message>;
 
     caller(shared_part& shared, node_id node, lane use)
         : shared_(shared), node_(node), use_(use), pause_timer_(shared.loop), resolver_(shared.loop) {}
@@ -61,6 +61,7 @@ public:
         failed_in_a_row_ = 0;
         connect();
     }
+    bool is_pausing() const { return at_ == stage::pausing; }
     void end() {
         ended_ = true;
         drop_connection("ended");
@@ -211,7 +212,8 @@ private:
                 ++numbers_.connections;
                 numbers_.connected = true;
             }
-            shared_.tell(transport_event::kind::connected, node_, use_ == lane::urgent ? "urgent" : "bulk");
+            shared_.tell(transport_event::kind::connected, node_, name_of_lane(use_));
+            if (use_ == lane::urgent) shared_.on_agreed(node_, protocol_);
             send_more();
             return true;
         }
@@ -317,7 +319,7 @@ private:
     }
 
     void tell_unreachable() {
-        if (!ended_ && shared_.handlers.unreachable) shared_.handlers.unreachable(node_);
+        if (!ended_ && use_ != lane::calls && shared_.handlers.unreachable) shared_.handlers.unreachable(node_);
     }
 
     void drop_connection(std::string why, bool tell_attempts = false) {

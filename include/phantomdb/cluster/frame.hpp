@@ -28,8 +28,9 @@ namespace phantomdb::cluster {
 
 using raft::node_id;
 
-/// Which of the two connections to a peer: `raft::is_urgent` messages must not wait behind large ones.
-enum class lane : std::uint8_t { urgent, bulk };
+/// Which of the connections to a peer: `raft::is_urgent` messages must not wait behind large ones, nor entries and calls behind each
+/// other. `calls` is opened from protocol 3 on.
+enum class lane : std::uint8_t { urgent, bulk, calls };
 
 /// The first frame of who opens a connection. To nobody: to find out who is at an address.
 struct hello {
@@ -130,7 +131,23 @@ struct entry_part {
     friend bool operator==(entry_part const&, entry_part const&) = default;
 };
 
-using frame = std::variant<hello, hello_reply, ping, pong, raft::message, image_piece, image_piece_reply, entry_part>;
+enum class message_topic : std::uint8_t {
+    call,    ///< cluster/calls.hpp
+    status,  ///< what a node tells of itself
+};
+
+/// What nodes tell each other beside Raft. The topic says how to read the bytes. From protocol 3 on.
+struct node_message {
+    node_id from = raft::nobody;
+    node_id to = raft::nobody;
+    message_topic topic = message_topic::call;
+    std::string bytes;
+
+    friend bool operator==(node_message const&, node_message const&) = default;
+};
+
+using frame = std::variant<hello, hello_reply, ping, pong, raft::message, image_piece, image_piece_reply, entry_part,
+                           node_message>;
 
 /// In the order of `frame`'s alternatives. Numbers are for ever; new ones come at the end.
 enum class frame_kind : std::uint8_t {
@@ -141,12 +158,14 @@ enum class frame_kind : std::uint8_t {
     message,
     image_piece,
     image_piece_reply,
-    entry_part
+    entry_part,
+    node_message
 };
 
 inline constexpr unsigned frame_format = 1;
 inline constexpr std::size_t frame_head_bytes = 12;
-inline constexpr std::uint32_t protocol_version = 2, oldest_protocol_version = 1;
+inline constexpr std::uint32_t protocol_version = 3, oldest_protocol_version = 1;
+inline constexpr std::uint32_t first_protocol_with_calls = 3;
 
 /// The longest payloads that are written and read.
 struct frame_limits {
@@ -156,14 +175,16 @@ struct frame_limits {
 
     constexpr std::uint32_t of(frame_kind kind) const {
         if (kind == frame_kind::message) return message_bytes;
-        return kind == frame_kind::image_piece || kind == frame_kind::entry_part ? piece_bytes : small_bytes;
+        bool const is_piece =
+            kind == frame_kind::image_piece || kind == frame_kind::entry_part || kind == frame_kind::node_message;
+        return is_piece ? piece_bytes : small_bytes;
     }
 };
 
 template <class Archive>
 void serialize(Archive& archive, hello& h, unsigned) {
     archive & h.cluster & h.from & h.to;
-    raft::wire::enumerator(archive, h.use, lane::bulk);
+    raft::wire::enumerator(archive, h.use, lane::calls);
     archive & h.process & h.address & h.oldest_protocol & h.newest_protocol & h.clients & h.data & h.joins &
         h.known_data;
 }
@@ -204,6 +225,12 @@ void serialize(Archive& archive, entry_part& part, unsigned) {
     if constexpr (Archive::is_loading::value)
         raft::wire::require(!part.bytes.empty() && part.bytes.size() <= part.total,
                             "A part lies outside of its entry.");
+}
+template <class Archive>
+void serialize(Archive& archive, node_message& message, unsigned) {
+    archive & message.from & message.to;
+    raft::wire::enumerator(archive, message.topic, message_topic::status);
+    archive & message.bytes;
 }
 
 namespace detail {

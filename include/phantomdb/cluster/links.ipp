@@ -23,12 +23,15 @@ struct shared_part {
     mutable std::mutex mutex;     // guards queues, statistics and the table of peers
     transport_statistics totals;  // without peers
     std::uint16_t port = 0;
+    std::function<void(node_id, std::uint32_t protocol)> on_agreed;  ///< the urgent lane to a peer is open
 
     void tell(transport_event::kind what, node_id node, std::string text) const {
         if (handlers.event) handlers.event({what, node, std::move(text)});
     }
     bool encrypts() const { return options.tls.has_value(); }
 };
+
+std::string name_of_lane(lane use) { return use == lane::urgent ? "urgent" : use == lane::bulk ? "bulk" : "calls"; }
 
 hello_reply refuse(refusal why, std::string text) { return {why, 0, std::move(text)}; }
 

@@ -53,6 +53,14 @@ public:
     virtual void install(std::string const& file, storage::lsn_type lsn) = 0;
     /// Writes what is there now to `file`; its LSN is that of what was applied last.
     virtual storage::image_facts write_image(std::string const& file) = 0;
+
+    // For calls between nodes (cluster/calls.hpp). None of these may wait, or call the replica back but for `send_call`.
+
+    /// Who leads now, or nobody, and this node's term.
+    virtual void follow(node_id, raft::term_number) {}
+    /// Everything up to `last` is applied: by these batches, or by an image that skips some.
+    virtual void advanced(std::span<storage::logged_batch const>, raft::entry_id /*last*/, bool /*skips*/) {}
+    virtual void hear_call(node_id /*from*/, std::string_view) {}
 };
 
 /// Something for the log of the server.
@@ -145,6 +153,13 @@ public:
     bool takes_writes() const;
     /// The refusal of a write here, with whom to ask instead. 25006.
     error not_the_leader() const;
+
+    /// This node as `state_machine::follow` and calls name it: with its incarnation. Once the log is open.
+    node_id id() const;
+    /// To `state_machine::hear_call` of another node. It may get lost.
+    void send_call(node_id to, std::string bytes);
+    /// False where the node that leads is known to be of a version that takes no calls.
+    bool leader_takes_calls() const;
 
     replica_status status() const;
     leader_place leader() const;

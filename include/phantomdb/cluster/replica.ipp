@@ -151,6 +151,7 @@ void replica::state::start(state_machine& machine) {
         place_.install([&](std::string const& file) { machine.install(file, log_->first_index() - 1); });
         stored_ = applied_;
     }
+    machine.advanced({}, {0, applied_}, true);
     image_exchange::callbacks back;
     back.send_piece = [this](image_piece piece) { return network->send(std::move(piece)); };
     back.send_reply = [this](image_piece_reply reply) { return network->send(std::move(reply)); };
@@ -262,6 +263,11 @@ void replica::state::hear_refusal(refusal why) {
     if (why != refusal::other_data && why != refusal::removed_node && why != refusal::other_incarnation) return;
     std::lock_guard const hold(mutex_);
     notice_loss();
+}
+
+/// From the transport's thread, without the lock.
+void replica::state::hear(node_message message) {
+    if (message.topic == message_topic::call) machine_->hear_call(message.from, message.bytes);
 }
 
 /// Who founds a cluster that others have founded before has been one of them, and has lost its disk since, or was removed and is wanted
@@ -506,6 +512,7 @@ replica::replica(replica_options options) : state_(std::make_shared<state>(std::
     };
     handlers.piece = [self](image_piece piece) { self->images_->take(std::move(piece)); };
     handlers.piece_reply = [self](image_piece_reply reply) { self->images_->take(std::move(reply)); };
+    handlers.other = [self](node_message message) { self->hear(std::move(message)); };
     handlers.unreachable = [self](node_id node) {
         std::lock_guard const hold(self->mutex_);
         self->member_->core().report_unreachable(node);
@@ -536,6 +543,14 @@ std::chrono::microseconds replica::wait_for_reads(std::chrono::milliseconds limi
 }
 bool replica::takes_writes() const { return state_->epoch() != 0; }
 error replica::not_the_leader() const { return state_->not_the_leader(); }
+node_id replica::id() const { return state_->options.cluster.node; }
+void replica::send_call(node_id to, std::string bytes) {
+    state_->network->send(node_message{id(), to, message_topic::call, std::move(bytes)});
+}
+bool replica::leader_takes_calls() const {
+    std::uint32_t const protocol = state_->network->protocol_of(state_->followed_);
+    return protocol == 0 || protocol >= first_protocol_with_calls;
+}
 replica_status replica::status() const { return state_->status(); }
 leader_place replica::leader() const { return state_->leader(); }
 std::uint16_t replica::port() const { return state_->network->port(); }

@@ -58,7 +58,11 @@ void replica::state::turn(std::unique_lock<std::mutex>& hold) {
     take_inbox();
     if (!member_->has_work()) return;
     raft::ready work = member_->take_work();
-    term_.store(member_->core().term(), std::memory_order_relaxed);
+    auto const& core = member_->core();
+    if (core.term() != term_ || core.leader() != followed_) {
+        term_ = core.term(), followed_ = core.leader();
+        machine_->follow(core.leader(), core.term());
+    }
     if (work.changed_role) tell_role(*work.changed_role);
     std::vector<raft::message> messages = std::exchange(work.messages, {});
     if (work.persists() || work.to_persist || work.to_apply) jobs_.push_back(std::move(work));
@@ -159,6 +163,7 @@ void replica::state::install(std::unique_lock<std::mutex>& hold, raft::ready con
     tell(replica_event::kind::image_installed, options.cluster.node, "to " + std::to_string(image.id.index));
     hold.lock();
     member_->installed(work);
+    machine_->advanced({}, image.id, true);
     stored_ = std::max(stored_, image.id.index);
     images_->settled(image.id, image_from_, true);
 }
@@ -172,6 +177,7 @@ void replica::state::apply(std::unique_lock<std::mutex>& hold, raft::ready const
     }
     raft::node_set const before = member_->core().members().everyone();
     member_->applied(work);
+    machine_->advanced(batches, {work.committed.back().term, work.committed.back().index}, false);
     if (member_->core().members().everyone() != before) note_members(before);
 }
 

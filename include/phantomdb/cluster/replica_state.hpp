@@ -153,6 +153,7 @@ private:
     void fail(std::exception const& why);
     std::string judge_greeting(hello const& said);
     void hear_refusal(refusal why);
+    void hear(node_message message);
     void notice_loss();
     void meet(std::string const& address, hello_reply const& who);
 
@@ -174,6 +175,7 @@ private:
     clock::time_point next_tick_{}, next_look_{};
     std::optional<clock::time_point> fresh_at_;  // everything that was acknowledged anywhere before is applied
     std::atomic<raft::term_number> term_{0};
+    std::atomic<node_id> followed_{raft::nobody};  // as the machine was told
     raft::log_index compacted_for_ = 0, promotion_ = 0;
     node_id image_from_ = raft::nobody;
     std::string failed_;         // why this node does not take part any more

@@ -1,6 +1,6 @@
 /// @file Defines `transport`: how a node's messages reach the other nodes of its cluster.
 ///
-/// 1. To each peer there are two connections that this node opens and sends on, one a `lane`: what leadership hangs on never waits
+/// 1. To each peer there are connections that this node opens and sends on, one a `lane`: what leadership hangs on never waits
 ///    behind entries or an image. What peers send comes over connections that they open.
 /// 2. A connection begins with `hello` and its reply: same cluster, the node that was meant, a protocol that both speak, nobody twice.
 ///    Under TLS both sides show certificates of the cluster's authority, and the certificate has to name the node: `node-<number>` or
@@ -80,7 +80,8 @@ struct transport_handlers {
     std::function<void(raft::message)> message;
     std::function<void(image_piece)> piece;
     std::function<void(image_piece_reply)> piece_reply;
-    std::function<void(node_id)> unreachable;  ///< something that was sent to it is lost
+    std::function<void(node_message)> other;
+    std::function<void(node_id)> unreachable;  ///< something of Raft that was sent to it is lost
     std::function<void(transport_event const&)> event;
 };
 
@@ -98,7 +99,8 @@ struct lane_statistics {
 struct peer_statistics {
     node_id node = raft::nobody;
     std::string address;
-    lane_statistics urgent, bulk;
+    lane_statistics urgent, bulk, calls{};
+    std::uint32_t protocol = 0;  ///< that was agreed on last; 0: never
 };
 
 struct transport_statistics {
@@ -130,6 +132,7 @@ public:
     bool send(raft::message message);
     bool send(image_piece piece);
     bool send(image_piece_reply reply);
+    bool send(node_message message);  ///< false, too, toward a node of protocol 2 or older
 
     /// Finds out who is at an address, however long it takes; `met` is told. 22023 for what is no address.
     void ask(std::string const& address);
@@ -139,6 +142,8 @@ public:
     void remove_peer(node_id node);
 
     transport_statistics statistics() const;
+    /// As in `peer_statistics`.
+    std::uint32_t protocol_of(node_id node) const;
 
 private:
     struct state;

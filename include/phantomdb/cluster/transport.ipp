@@ -20,7 +20,14 @@ using namespace links;
 struct transport::state : shared_part {
     struct peer {
         std::string address;
-        std::shared_ptr<caller> urgent, bulk;
+        std::shared_ptr<caller> urgent, bulk, calls;  // the last only while the peer is known to take calls
+        std::uint32_t protocol = 0;
+
+        std::vector<std::shared_ptr<caller>> lanes() const {
+            std::vector<std::shared_ptr<caller>> all{urgent, bulk, calls};
+            std::erase(all, nullptr);
+            return all;
+        }
     };
 
     std::list<tcp::acceptor> acceptors;
@@ -41,6 +48,7 @@ struct transport::state : shared_part {
         std::seed_seq seed{entropy(), entropy(), entropy(), entropy()};
         random.seed(seed);
         process = random() | 1;
+        on_agreed = [this](node_id node, std::uint32_t protocol) { note_protocol(node, protocol); };
         check_options();
         if (options.tls) load_tls(tls, *options.tls);
         listen();
@@ -128,7 +136,9 @@ struct transport::state : shared_part {
         asio::post(loop, [this] {
             handlers = {};
             for (auto& acceptor : acceptors) acceptor.close();
-            for (auto& [node, known] : peers) known.urgent->end(), known.bulk->end();
+            for (auto& [node, known] : peers) {
+                for (auto const& each : known.lanes()) each->end();
+            }
             for (auto& each : askers) each->end();
             for (auto& each : callees) each->end("this node stops");
             loop.stop();
@@ -139,7 +149,7 @@ struct transport::state : shared_part {
     // -- callers
 
     void place(node_id node, std::string const& address) {
-        std::shared_ptr<caller> urgent, bulk;
+        std::vector<std::shared_ptr<caller>> lanes;
         {
             std::lock_guard hold(mutex);
             auto& known = peers[node];
@@ -149,10 +159,27 @@ struct transport::state : shared_part {
                 known.bulk = std::make_shared<caller>(*this, node, lane::bulk);
             }
             known.address = address;
-            urgent = known.urgent, bulk = known.bulk;
+            lanes = known.lanes();
         }
-        urgent->call(address);
-        bulk->call(address);
+        for (auto const& each : lanes) each->call(address);
+    }
+    /// An older node cannot read the greeting of a lane for calls, so that one is opened only once the protocol is known.
+    void note_protocol(node_id node, std::uint32_t protocol) {
+        bool const takes_calls = protocol >= first_protocol_with_calls;
+        std::shared_ptr<caller> calls;
+        std::string address;
+        {
+            std::lock_guard hold(mutex);
+            auto const found = peers.find(node);
+            if (found == peers.end()) return;
+            peer& known = found->second;
+            known.protocol = protocol;
+            if (takes_calls && !known.calls) known.calls = std::make_shared<caller>(*this, node, lane::calls);
+            calls = takes_calls ? known.calls : std::exchange(known.calls, nullptr);
+            address = known.address;
+        }
+        if (calls && !takes_calls) calls->end();
+        else if (calls && calls->is_pausing()) calls->call(address);
     }
     void remove(node_id node) {
         removed.insert(node);
@@ -162,7 +189,7 @@ struct transport::state : shared_part {
             auto const found = peers.find(node);
             if (found != peers.end()) gone = std::move(found->second), peers.erase(found);
         }
-        if (gone.urgent) gone.urgent->end(), gone.bulk->end();
+        for (auto const& each : gone.lanes()) each->end();
         for (auto const& each : callees) {
             if (each->who().from == node) each->end("it was removed");
         }
@@ -173,7 +200,9 @@ struct transport::state : shared_part {
         std::lock_guard hold(mutex);
         auto const found = peers.find(item.to);
         if (found == peers.end() || stopped) return false;
-        return (use == lane::urgent ? found->second.urgent : found->second.bulk)->offer(std::move(item), bytes);
+        peer const& known = found->second;
+        auto const& way = use == lane::urgent ? known.urgent : use == lane::bulk ? known.bulk : known.calls;
+        return way != nullptr && way->offer(std::move(item), bytes);
     }
 
     // -- callees
@@ -283,7 +312,9 @@ struct transport::state : shared_part {
             std::vector<std::shared_ptr<caller>> all;
             {
                 std::lock_guard hold(mutex);
-                for (auto const& [node, known] : peers) all.push_back(known.urgent), all.push_back(known.bulk);
+                for (auto const& [node, known] : peers) {
+                    for (auto& each : known.lanes()) all.push_back(std::move(each));
+                }
             }
             for (auto const& each : all) each->look_after(now);
             for (auto const& each : askers) each->look_after(now);
@@ -318,6 +349,10 @@ bool transport::send(image_piece_reply reply) {
     std::size_t const bytes = 64 + reply.message.size();
     return state_->send(std::move(reply), lane::urgent, bytes);
 }
+bool transport::send(node_message message) {
+    std::size_t const bytes = 64 + message.bytes.size();
+    return state_->send(std::move(message), lane::calls, bytes);
+}
 
 void transport::ask(std::string const& address) {
     state::check_address(raft::nobody, address);
@@ -342,9 +377,15 @@ transport_statistics transport::statistics() const {
     std::lock_guard hold(state_->mutex);
     transport_statistics made = state_->totals;
     for (auto const& [node, known] : state_->peers) {
-        made.peers.push_back({node, known.address, known.urgent->numbers(), known.bulk->numbers()});
+        made.peers.push_back({node, known.address, known.urgent->numbers(), known.bulk->numbers(),
+                              known.calls ? known.calls->numbers() : lane_statistics{}, known.protocol});
     }
     return made;
+}
+std::uint32_t transport::protocol_of(node_id node) const {
+    std::lock_guard hold(state_->mutex);
+    auto const found = state_->peers.find(node);
+    return found != state_->peers.end() ? found->second.protocol : 0;
 }
 
 std::string_view name_of(transport_event::kind what) {
