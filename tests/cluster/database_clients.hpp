@@ -7,6 +7,7 @@
 ///     accounts    transfers, and sums in snapshots that are held for a while   nothing is lost, at any time
 ///     scratch     puts, erasures, truncations, a change of the table's engine  the content is what was agreed on
 ///
+/// In every other run they write on any node, through its calls to the leader.
 /// Every commit writes a row of its own, by which is judged what the client was told of it.
 #pragma once
 
@@ -137,7 +138,7 @@ private:
     /// Who takes writes, as far as one knows; now and then anybody.
     database_node& some_node(sim::random_source& random, bool to_write) {
         if (around_.goes_on != raft::nobody) return *nodes_[around_.goes_on - 1];
-        if (to_write && !random.chance(1, 12)) {
+        if (to_write && !random.chance(1, around_.writes_anywhere ? 2 : 12)) {
             std::vector<database_node*> who;
             for (auto const& n : nodes_) {
                 if (n->answers() && n->member().epoch() != 0) who.push_back(n.get());
@@ -177,13 +178,13 @@ private:
             for (bool asks = node.member().epoch() == 0 || random.chance(1, 3);; asks = true) {
                 if (asks) ask(node);
                 if (node.member().epoch() == 0) around_.reach(sight::read_by_follower);
-                transaction t = node.shard().begin(level);
+                transaction t = node.shard().begin({.level = level, .may_be_remote = around_.writes_anywhere});
                 if (around_.is_chaos && random.chance(1, 12)) wait_for_another_epoch(node);
                 if (!finish(t, body)) return fate::aborted;
                 around_.say(node.id(), "a client has read to ", t.snapshot_lsn(), " in epoch ", t.epoch(),
                             asks ? ", having asked" : "", t.has_writes() ? ", and commits " : "", transactions_ + 1);
                 if (t.has_writes()) {
-                    commit(t, number);
+                    commit(node, t, number);
                     return fate::committed;
                 }
                 // Nothing will show now. It has to ask, and what was read has to be all there is still: it may have led no more; and
@@ -225,11 +226,15 @@ private:
         return false;
     }
     /// `number`: its own, once it may be told of.
-    void commit(transaction& t, std::uint64_t& number) {
+    void commit(database_node& node, transaction& t, std::uint64_t& number) {
         number = ++transactions_;
         t.put(key_of(table::told, number), "");
         told_[number] = fate::unknown;
+        std::uint64_t const remote_epoch = t.is_remote() ? t.leader_epoch() : 0;
         raft::log_index const place = t.commit();
+        if (remote_epoch != 0) around_.reach(sight::remote_commit);
+        if (remote_epoch != 0 && node.member().core().term() > remote_epoch)
+            around_.reach(sight::remote_commit_outlives_leader);
         if (around_.agreed.place_of(number) != place) {
             throw violation("transaction " + std::to_string(number) + " was acknowledged at " + std::to_string(place) +
                             ", where something else was agreed on");
@@ -372,6 +377,11 @@ private:
         auto const amount = static_cast<std::int64_t>(random.below(50));
         auto const level = static_cast<mvcc::isolation>(random.below(3));
         run(some_node(random, true), level, random, [&](transaction& t) {
+            if (t.is_remote() && random.chance(1, 2)) {  // both in one call; now and then given back, and taken anew
+                mvcc::lock_request const both[]{{from}, {to}};
+                t.link()->lock_free_ones(both);
+                if (random.chance(1, 3)) t.release_locks_since(random.below(2));
+            }
             for (std::string const* key : {&from, &to}) {
                 t.lock_row(*key, mvcc::lock_mode::update, mvcc::lock_wait::nowait);
                 think(random);

@@ -11,6 +11,7 @@
 
 #include "cluster/database_clients.hpp"
 
+#include <algorithm>
 #include <cstdint>
 #include <memory>
 #include <optional>
@@ -25,6 +26,7 @@ public:
     explicit database_simulation(std::uint64_t seed, blunder made = blunder::none)
         : around_(seed, made, database_clients::accounts * database_clients::opening_balance) {
         sim::random_source& random = around_.random;
+        around_.writes_anywhere = seed % 2 == 0;
         size_ = random.chance(1, 2) ? 3 : 5;
         faults_ = static_cast<unsigned>(random.below(1u << kinds) | random.below(1u << kinds));
         pause_between_ = 1 + random.below(5);
@@ -194,6 +196,8 @@ private:
                     "no commits succeed after the faults have ended");
         clients_->stop();
         go_on_until([&] { return clients_->have_stopped(); }, "clients wait for ever");
+        go_on_until([&] { return std::ranges::none_of(nodes_, [](auto const& n) { return n->has_transactions(); }); },
+                    "locks outlive their transactions");
         go_on_until([&] { return agree(); }, "members don't come to hold the same after the faults have ended");
         for (auto const& n : nodes_) n->compare();
     }

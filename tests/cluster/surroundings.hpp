@@ -71,6 +71,8 @@ struct surroundings final : testing::node_surroundings {
     sight_counts seen;
     std::vector<std::unique_ptr<client>> clients;
     client* running = nullptr;
+    bool writes_anywhere = false;  ///< clients write on nodes that do not lead
+    std::uint64_t processes = 0;   ///< that have started
     raft::node_id goes_on =
         raft::nobody;  ///< a node that stood still until now, and serves whoever has waited for it first
 };

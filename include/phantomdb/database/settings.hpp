@@ -148,7 +148,8 @@ public:
         logged_statements log_statement = logged_statements::nothing;
         bool synchronous_commit = true;
         bool standard_strings = true;
-        bool reads_locally = false;  ///< phantomdb.read_consistency
+        bool reads_locally = false;    ///< phantomdb.read_consistency
+        bool writes_anywhere = false;  ///< phantomdb.on_follower = serve
         std::int64_t cluster_timeout_ms = 5000, max_staleness_ms = 0;
         bool default_read_only = false, default_deferrable = false;
         std::string default_isolation;  ///< as SHOW has it

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <phantomdb/codec/varint.hpp>
+#include <phantomdb/mvcc/notice_keys.hpp>
 #include <phantomdb/storage/write_batch.hpp>
 
 #include <array>
@@ -77,7 +78,6 @@ public:
     }
 
 private:
-    static constexpr std::uint32_t notices_id = 7;  // see schema/store_keys.hpp
     static constexpr std::size_t id_bytes = 4;
 
     static std::uint32_t id_at(char const* at) { return codec::to_big(codec::load_fixed<std::uint32_t>(at)); }

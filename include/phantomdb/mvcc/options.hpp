@@ -32,6 +32,7 @@ struct transaction_options {
     isolation level = isolation::read_committed;
     bool read_only = false;       ///< `put`, `erase` are refused with 25006
     bool synchronous = true;      ///< false: `commit` returns before the log is synced; a crash may lose it
+    bool may_be_remote = false;   ///< on a node that does not lead, it locks and commits through the one that does
     time_limit lock_timeout{};    ///< 0: wait for ever
     interrupt* cancel = nullptr;  ///< looked at while waiting; outlives the transaction
 };

@@ -46,6 +46,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <exception>
+#include <functional>
 #include <memory>
 #include <mutex>
 #include <span>
@@ -88,8 +89,11 @@ public:
     }
 
     transaction_type begin(transaction_options options = {}) {
-        return transaction_type(*this, next_transaction_.fetch_add(1, std::memory_order_relaxed), options);
+        return transaction_type(*this, new_transaction_id(), options);
     }
+    std::uint64_t new_transaction_id() { return next_transaction_.fetch_add(1, std::memory_order_relaxed); }
+    /// Where remote transactions get their links. Before the first of them begins.
+    void reach_leader_by(std::function<std::unique_ptr<leader_link>()> make_link) { make_link_ = std::move(make_link); }
     transaction_type begin(isolation level) {
         transaction_options options;
         options.level = level;
@@ -229,6 +233,8 @@ public:
         if constexpr (has_any_log) return log_->epoch();
         return 0;
     }
+
+    std::unique_ptr<leader_link> link_to_leader() override { return make_link_ ? make_link_() : nullptr; }
 
     /// Of the commits that have become visible here.
     change_counts& changes() { return changes_; }
@@ -520,6 +526,7 @@ private:
     std::unique_ptr<Log> log_;
     lock_table locks_;
     std::atomic<std::uint64_t> next_transaction_{1};
+    std::function<std::unique_ptr<leader_link>()> make_link_;
 
     commit_queue queue_;
     feed_clock feed_;

@@ -14,11 +14,15 @@
 ///
 /// A statement under READ COMMITTED begins with `refresh_snapshot()`; on `statement_restart` it rolls back to its
 /// savepoint, refreshes, and runs again.
+///
+/// A *remote* transaction runs on a node that does not lead. It is used in the same way; its locks and its commit go through a
+/// `leader_link`, and so they can fail with serialization_failure and 57P03.
 #pragma once
 
 #include <phantomdb/base/assert.hpp>
 #include <phantomdb/base/error.hpp>
 #include <phantomdb/mvcc/feed_records.hpp>
+#include <phantomdb/mvcc/leader_link.hpp>
 #include <phantomdb/mvcc/lock_table.hpp>
 #include <phantomdb/mvcc/options.hpp>
 #include <phantomdb/mvcc/read_set.hpp>
@@ -78,6 +82,8 @@ public:
     virtual lock_table& locks() = 0;
     /// A commit is taken in the epoch alone in which its transaction began (storage/any_log.hpp).
     virtual std::uint64_t epoch() const { return 0; }
+    /// Null where there is no group.
+    virtual std::unique_ptr<leader_link> link_to_leader() { return nullptr; }
 };
 
 /// One transaction. Movable; used by one thread at a time. Independent of the kind of log. Must not outlive its host.
@@ -93,12 +99,9 @@ public:
 
     transaction(transaction_host<Store>& host, std::uint64_t id, transaction_options options)
         : host_(&host), options_(options), id_(id), epoch_(host.epoch()) {  // before the snapshot
-        if (options_.level == isolation::serializable && !options_.read_only) {
-            reads_ = std::make_unique<read_set>();
-            snapshot_ = host_->begin_serializable(id);
-        } else {
-            snapshot_ = host_->newest();
-        }
+        if (options_.may_be_remote && epoch_ == 0) [[unlikely]]
+            link_ = host.link_to_leader();
+        take_snapshot();
     }
     transaction(transaction&& other) noexcept
         : host_(std::exchange(other.host_, nullptr)),
@@ -107,6 +110,7 @@ public:
           epoch_(other.epoch_),
           changes_(other.changes_),
           owner_(std::move(other.owner_)),
+          link_(std::move(other.link_)),
           snapshot_(std::move(other.snapshot_)),
           reads_(std::move(other.reads_)),
           writes_(std::move(other.writes_)),
@@ -125,7 +129,12 @@ public:
     bool is_active() const { return host_ != nullptr; }
     std::uint64_t id() const { return id_; }
     isolation level() const { return options_.level; }
-    std::uint64_t epoch() const { return epoch_; }
+    std::uint64_t epoch() const { return epoch_; }  ///< 0 for a remote one
+    bool is_remote() const { return link_ != nullptr; }
+    /// Null unless it is remote; until it ends.
+    leader_link* link() const { return link_.get(); }
+    /// The epoch in which alone it can commit. A remote one settles on a leader for that.
+    std::uint64_t leader_epoch() const { return link_ != nullptr ? link_->open() : epoch_; }
     bool is_read_only() const { return options_.read_only; }
     bool has_writes() const { return writes_ != nullptr && (writes_->tree.size() > 0 || writes_->erased != nullptr); }
     storage::lsn_type snapshot_lsn() const { return snapshot_.lsn(); }
@@ -172,6 +181,8 @@ public:
         auto const found = newest.get(key);
         return found ? std::optional<std::string>(found->value) : std::nullopt;
     }
+    /// Whether the newest committed state has `key`, whatever this transaction has written.
+    bool is_committed(std::string_view key) const { return host_->newest().get(key).has_value(); }
 
     /// The next statement of a READ COMMITTED transaction sees what is committed now. Other levels keep their snapshot.
     void refresh_snapshot() {
@@ -182,16 +193,14 @@ public:
     /// savepoints stay.
     void take_first_snapshot(isolation level) {
         PHANTOMDB_ASSERT(!has_writes());
-        if (reads_ != nullptr) host_->end_serializable(id_);
+        if (reads_ != nullptr && link_ == nullptr) host_->end_serializable(id_);
         reads_.reset();
         options_.level = level;
-        if (owner_ == nullptr) epoch_ = host_->epoch();  // locks are worth something in their own epoch alone
-        if (level == isolation::serializable && !options_.read_only) {
-            reads_ = std::make_unique<read_set>();
-            snapshot_ = host_->begin_serializable(id_);
-        } else {
-            snapshot_ = host_->newest();
+        if (owner_ == nullptr && link_ == nullptr) {  // locks are worth something in their own epoch alone
+            epoch_ = host_->epoch();
+            if (options_.may_be_remote && epoch_ == 0) link_ = host_->link_to_leader();
         }
+        take_snapshot();
     }
 
     // ---- writing ----
@@ -215,6 +224,10 @@ public:
     /// Locks any byte string; nothing need be stored under it. True when held; false only with `lock_wait::skip`.
     /// Throws deadlock_detected, lock_not_available, query_canceled.
     bool lock(std::string_view key, lock_mode mode = lock_mode::update, lock_wait wait = lock_wait::block) {
+        if (link_ != nullptr) [[unlikely]] {
+            if (link_->collector != nullptr && link_->collector->collect(key, mode, wait)) return true;
+            return link_->lock(key, mode, wait, options_.lock_timeout, options_.cancel);
+        }
         if (owner_ == nullptr) owner_ = std::make_unique<lock_owner>(id_);
         return host_->locks().acquire(*owner_, key, mode, wait, std::chrono::milliseconds(options_.lock_timeout.count),
                                       options_.cancel);
@@ -234,14 +247,16 @@ public:
     }
 
     /// How many locks it has taken so far; `release_locks_since` such a mark gives back what came later.
-    std::size_t locks() const { return owner_ != nullptr ? owner_->locks() : 0; }
+    std::size_t locks() const { return owner_ != nullptr ? owner_->locks() : link_ != nullptr ? link_->locks() : 0; }
     /// For who has undone everything that was written under these locks.
     void release_locks_since(std::size_t mark) {
         if (owner_ != nullptr) host_->locks().release_since(*owner_, mark);
+        if (link_ != nullptr) link_->release_since(mark);
     }
 
     /// Whether this transaction holds `mode` or more on `key`.
     bool holds(std::string_view key, lock_mode mode) const {
+        if (link_ != nullptr) return link_->holds(key, mode);
         return owner_ != nullptr && host_->locks().holds(*owner_, key, mode);
     }
 
@@ -283,19 +298,23 @@ public:
     // ---- the end ----
 
     /// Makes the writes durable and visible, all or none. The transaction is over, also when this throws:
-    /// serialization_failure (SERIALIZABLE), io_error, disk_full. Without writes it costs nothing and never fails.
+    /// serialization_failure (SERIALIZABLE), io_error, disk_full. Without writes it costs nothing, and fails only where a remote one
+    /// has lost its locks.
     /// Returns the position in the log, 0 without writes.
     storage::lsn_type commit() {
         PHANTOMDB_ASSERT(is_active());
         if (!has_writes()) {
+            auto const link = std::move(link_);
+            if (link != nullptr) reads_.reset();
             finish();
+            if (link != nullptr) link->require_locks();
             return 0;
         }
         commit_request request{{}, snapshot_.lsn(), reads_.get(), options_.synchronous, epoch_};
         request.batch = own_batch(&request.is_stamped);
         storage::lsn_type lsn = 0;
         try {
-            lsn = host_->commit(std::move(request));
+            lsn = link_ != nullptr ? link_->commit(std::move(request)) : host_->commit(std::move(request));
         } catch (...) {
             host_->rolled_back();
             finish();
@@ -312,7 +331,8 @@ public:
         try {
             commit_request request{{}, snapshot_.lsn(), nullptr, true, epoch_};
             if (has_writes()) request.batch = own_batch(), request.reads = reads_.get();
-            host_->hold(std::move(request), {label, owner_, most_held});
+            if (link_ != nullptr) link_->hold(std::move(request), label, most_held);
+            else host_->hold(std::move(request), {label, owner_, most_held});
         } catch (...) {
             rollback();
             throw;
@@ -328,6 +348,16 @@ public:
     }
 
 private:
+    void take_snapshot() {
+        if (options_.level != isolation::serializable || options_.read_only) {
+            snapshot_ = host_->newest();
+            return;
+        }
+        reads_ = std::make_unique<read_set>();
+        if (link_ != nullptr) link_->keep_commits();
+        snapshot_ = link_ != nullptr ? host_->newest() : host_->begin_serializable(id_);
+    }
+
     static error changed_since_snapshot(bool is_there) {
         return error(errc::serialization_failure, is_there ? "could not serialize access due to concurrent update"
                                                            : "could not serialize access due to concurrent delete")
@@ -377,7 +407,8 @@ private:
             memory += owner_->locks() * lock_table::bytes_of_a_lock;
             host.locks().release_all(*owner_);
         }
-        if (reads_ != nullptr) host.end_serializable(id_);
+        if (link_ != nullptr) link_.reset();
+        else if (reads_ != nullptr) host.end_serializable(id_);
         savepoints_.clear();
         writes_.reset();
         snapshot_ = {};
@@ -390,6 +421,7 @@ private:
     std::uint64_t epoch_;
     std::uint32_t changes_ = 0;
     std::unique_ptr<lock_owner> owner_;  // made for the first lock
+    std::unique_ptr<leader_link> link_;  // in its place, of a remote one
     typename Store::snapshot_type snapshot_;
     std::unique_ptr<read_set> reads_;
     std::shared_ptr<write_set> writes_;

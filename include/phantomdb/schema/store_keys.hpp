@@ -18,7 +18,7 @@ using codec::engine_records_id;  // 4
 inline constexpr object_id transaction_outcomes_id = 5;
 /// Indexes whose entries are being written before they are in the catalog (sql/define/index_build.hpp).
 inline constexpr object_id unfinished_indexes_id = 6;
-// 7: mvcc/change_counts.hpp
+// 7: mvcc/notice_keys.hpp
 // 8: mvcc/held_records.hpp
 /// Sagas, their definitions and their queue (database/sagas/records.hpp).
 inline constexpr object_id sagas_id = 10;

@@ -106,7 +106,7 @@ private:
     message_channel channel_;
     sql::session_options asked_;  ///< for the audit log; has a client's address once the start-up was read
     std::chrono::steady_clock::time_point const opened_ = std::chrono::steady_clock::now();
-    std::atomic<bool> started_{false}, stopping_{false}, began_on_leader_{false}, deposed_{false};
+    std::atomic<bool> started_{false}, stopping_{false}, needs_leadership_{false}, deposed_{false};
     bool was_closed_ = false;  ///< at the last `end_if_abandoned`
     std::mutex session_mutex_;
     sql::session* session_ = nullptr;  ///< guarded by `session_mutex_`

@@ -65,7 +65,7 @@ void connection::cut() {
 }
 
 void connection::end_where_deposed(bool leads) {
-    if (leads || !began_on_leader_ || deposed_.exchange(true)) return;
+    if (leads || !needs_leadership_ || deposed_.exchange(true)) return;
     wire_->stop_reading();  // what runs ends by itself; its commit learns what became of it
 }
 
@@ -304,7 +304,7 @@ void connection::wait_while(Condition unsettled) const {
 /// Between two transactions of a connection that was made to the leader: ends it where another node leads now. It does not wait for
 /// the next sweep: writes refused with 25006 would leave a pool with this connection.
 void connection::end_if_deposed(cluster::replica const& replica) {
-    if (!began_on_leader_ || replica.takes_writes()) return;
+    if (!needs_leadership_ || replica.takes_writes()) return;
     wait_while([&] { return !replica.takes_writes() && replica.leader().node == 0; });
     if (replica.leader().node != 0) end_where_deposed(replica.takes_writes());
 }
@@ -321,11 +321,12 @@ void connection::converse(sql::session_options options) {
     };
     // A node that was elected just now takes writes in a moment. Whoever looks for the leader would pass it by.
     if (replica != nullptr) wait_while([&] { return !replica->takes_writes() && replica->leader().is_self; });
-    began_on_leader_ = replica != nullptr && replica->takes_writes();  // before the session looks: it tells the client
+    bool const leads = replica != nullptr && replica->takes_writes();  // before the session looks: it tells the client
     shorten_application_name(options.application_name, channel_.replies());
     std::optional<client_faults> faults;
     if (context_.faults) faults.emplace(*context_.faults, options);
     sql::session session(context_.store, std::move(options));
+    needs_leadership_ = leads && !session.writes_anywhere();
     std::int32_t cancel_key = 0;
     std::memcpy(&cancel_key, sql::random_bytes(sizeof cancel_key).data(), sizeof cancel_key);
     session_registry::membership const member(context_.sessions, session, cancel_key);

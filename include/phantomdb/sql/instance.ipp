@@ -91,7 +91,7 @@ instance::shared_state::shared_state(data_directory::engine& opened, std::string
       replica(replica_of(directory, options)),
       closes{engine, engine.shard == nullptr},
       shard(open_shard(std::move(directory), options)),
-      replicated(replica ? std::make_unique<replicated_instance>(*shard, *replica) : nullptr),
+      replicated(replica ? std::make_unique<replicated_instance>(*this) : nullptr),
       catalog(open_catalog(options)),
       numbers(engine.numbers),
       sequences(*engine.sequences) {
@@ -105,12 +105,13 @@ instance::shared_state::shared_state(data_directory::engine& opened, std::string
         tell_group_rules();
     } else {
         try {
-            erase_unfinished(*this);
+            erase_unfinished(shard->begin());
         } catch (error const&) {  // on a full disk, say: later, then
         }
     }
     sagas = std::make_shared<saga_service>(*this);
     sagas->configure();  // last: steps may run at once, and reload the settings
+    if (replicated) replicated->take_calls();
 }
 
 /// What typed databases have to heed on a node.
@@ -213,7 +214,7 @@ instance::shared_state::~shared_state() {
     sagas->stop();  // first: a step that reloads the settings uses the pointer
     sagas.reset();
     idle_sessions.clear();
-    if (replica) replica->stop();
+    if (replicated) replicated->stop();
     engine.close();
 }
 

@@ -96,10 +96,8 @@ struct instance::shared_state {
     /// Sessions that took part in typed transactions, for the next ones; by database and schema. They refer to this.
     std::mutex idle_mutex;
     std::multimap<std::string, std::unique_ptr<session>> idle_sessions;
-    std::mutex building_mutex;
-    std::set<schema::object_id> building;  ///< large indexes, by the sessions that are making them now
-    std::mutex backup_mutex;               ///< held by the session that writes a backup
-    std::int64_t opened_at = 0;            ///< µs since 2000-01-01 UTC
+    std::mutex backup_mutex;     ///< held by the session that writes a backup
+    std::int64_t opened_at = 0;  ///< µs since 2000-01-01 UTC
 
     /// Reads the configuration again, and tells the shard. Sessions take it over at their next transaction.
     bool reload();

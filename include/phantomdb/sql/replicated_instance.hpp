@@ -1,12 +1,15 @@
 /// @file Defines `replicated_instance`: an open data directory as the state machine of a replica. Private to the library.
 ///
 /// What other nodes have done comes in here: it is put into the shard, and what sessions keep in memory of the store follows
-/// (the catalog at once; counters of sequences and of rows when this node begins to lead, before it takes a write).
+/// (the catalog at once; counters of sequences and of rows when this node begins to lead, before it takes a write). Calls between nodes
+/// pass through here, too.
 #pragma once
 
+#include <phantomdb/cluster/call_host.hpp>
 #include <phantomdb/cluster/replica.hpp>
 #include <phantomdb/database/directory_engine.hpp>
 #include <phantomdb/database/sagas/board.hpp>
+#include <phantomdb/sql/leader_duties.hpp>
 
 #include <atomic>
 #include <functional>
@@ -18,14 +21,31 @@ namespace phantomdb::sql {
 
 class replicated_instance final : public cluster::state_machine {
 public:
-    replicated_instance(mvcc::local_shard& shard, cluster::replica& replica) : shard_(shard), replica_(replica) {}
+    /// Of `shared`, only the shard and the replica need be there before `keep`.
+    explicit replicated_instance(instance::shared_state& shared)
+        : shared_(shared),
+          shard_(*shared.shard),
+          replica_(*shared.replica),
+          duties_(shared),
+          calls_(replica_, shard_, duties_) {
+        shard_.reach_leader_by([this] { return calls_.link(); });
+    }
     replicated_instance(replicated_instance const&) = delete;
     replicated_instance& operator=(replicated_instance const&) = delete;
-    ~replicated_instance() override { replica_.stop(); }  // also where opening fails half-way
+    ~replicated_instance() override { stop(); }  // also where opening fails half-way
+
+    /// From now on transactions of other nodes are served.
+    void take_calls() { calls_.serve(); }
+    /// Nothing uses the shard from here once this returns.
+    void stop() {
+        replica_.stop();
+        calls_.stop();
+    }
 
     /// From now on the catalog and the counters of `parts` follow; they catch up first.
     void keep(data_directory::engine& parts) {
         kept_ = &parts;
+        parts.catalog->share_with_other_nodes();
         ready_.store(true, std::memory_order_release);
         parts.catalog->follow([this] { return shard_.begin(); }, [] {});
         heed_prepared_transactions(parts);
@@ -36,7 +56,10 @@ public:
         kept_->catalog->follow([this] { return shard_.begin(); }, apply);
     }
 
-    void apply(std::span<storage::logged_batch const> batches) override { shard_.apply_log(batches); }
+    void apply(std::span<storage::logged_batch const> batches) override {
+        shard_.apply_log(batches);
+        if (ready_.load(std::memory_order_acquire)) shared_.notifications.deliver(batches);
+    }
     void begin_epoch() override {
         shard_.begin_epoch();
         if (!ready_.load(std::memory_order_acquire)) return;
@@ -47,6 +70,7 @@ public:
     }
     void install(std::string const& file, storage::lsn_type lsn) override {
         shard_.install_image(file, lsn);
+        if (ready_.load(std::memory_order_acquire)) shared_.notifications.end_listeners();
         shard_.checkpoint();
     }
     storage::image_facts write_image(std::string const& file) override {
@@ -54,9 +78,18 @@ public:
         return storage::write_image(shard_.environment(), file, view.base());
     }
 
+    void follow(cluster::node_id leader, raft::term_number term) override { calls_.own_calls().follow(leader, term); }
+    void advanced(std::span<storage::logged_batch const> batches, raft::entry_id last, bool skips) override {
+        calls_.own_calls().advanced(batches, last, skips);
+    }
+    void hear_call(cluster::node_id from, std::string_view bytes) override { calls_.hear(from, bytes); }
+
 private:
+    instance::shared_state& shared_;
     mvcc::local_shard& shard_;
     cluster::replica& replica_;
+    leader_duties duties_;
+    cluster::call_host calls_;
     data_directory::engine* kept_ = nullptr;
     std::atomic<bool> ready_{false};
 };

@@ -3,6 +3,7 @@
 
 #include <phantomdb/database/catalog/object_rights.hpp>
 #include <phantomdb/database/system/call.hpp>
+#include <phantomdb/exec/table/remote_counters.hpp>
 #include <phantomdb/schema/temporary_schema.hpp>
 
 #include <algorithm>
@@ -31,7 +32,7 @@ public:
                 auto const sequence = sequence_of(oid(0));
                 require_any_right(catalog_, caller_.role(), guarded_object_of(catalog_, *sequence),
                                   schema::rights::usage | schema::rights::select);
-                auto const state = caller_.directory().sequences->now(*sequence);
+                auto const state = counters().now(*sequence);
                 return state.is_called || which == function_id::sequence_value ? number(state.last_value)
                                                                                : nullable_datum{};
             }
@@ -40,6 +41,8 @@ public:
     }
 
 private:
+    exec::sequence_access counters() const { return {*caller_.directory().sequences, caller_.transaction()}; }
+
     std::shared_ptr<schema::sequence_descriptor const> sequence_named(std::string_view written) const {
         if (!written.empty() &&
             std::all_of(written.begin(), written.end(), [](char c) { return c >= '0' && c <= '9'; })) {
@@ -69,7 +72,7 @@ private:
     std::int64_t next(std::shared_ptr<schema::sequence_descriptor const> const& sequence) {
         require_right(*sequence, schema::rights::usage | schema::rights::update);
         if (!is_temporary(*sequence)) caller_.require_writing("cannot execute nextval() in a read-only transaction");
-        std::int64_t value = caller_.directory().sequences->next(*sequence);
+        std::int64_t value = counters().next(*sequence);
         caller_.numbers().note(sequence->id, value);
         return value;
     }
@@ -81,7 +84,7 @@ private:
                      bool called) {
         require_right(*sequence, schema::rights::update);
         if (!is_temporary(*sequence)) caller_.require_writing("cannot execute setval() in a read-only transaction");
-        caller_.directory().sequences->set(*sequence, value, called);
+        counters().set(*sequence, value, called);
         if (called) caller_.numbers().by_sequence[sequence->id] = value;
         return value;
     }

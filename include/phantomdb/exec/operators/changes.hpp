@@ -63,6 +63,7 @@ struct row_copy {
     std::vector<std::uint8_t> nulls;
 
     schema::row_reference reference() const { return {values.data(), nulls.data()}; }
+    void put(std::size_t column, nullable_datum const& cell) { values[column] = cell.value, nulls[column] = cell.null; }
     void take(chunk const& rows, std::size_t row, std::size_t offset, std::size_t width) {
         row_rules::copy_row(rows, row, values, nulls, offset, width);
     }
@@ -117,6 +118,7 @@ struct insert_rows {
         std::unordered_set<std::string> touched;
         flow_signal signal = child.run(context, [&](chunk& unit) {
             values.prepare(context, unit);
+            if (takes_locks_in_batches(writer.transaction())) rehearse(writer, unit);
             for (std::size_t i = 0; i < unit.count; ++i) {
                 auto cells = values.get(unit.row(i));
                 for (std::size_t c = 0; c < width; ++c) out.put(c, cells[c]);
@@ -147,6 +149,18 @@ struct insert_rows {
     }
 
 private:
+    [[gnu::noinline]] void rehearse(table_writer const& real, chunk const& unit) {
+        row_copy row{std::vector<datum>(rules.types.size()), std::vector<std::uint8_t>(rules.types.size())};
+        rehearse_changes(real, *layout, unit.count, [&](table_writer& writer, std::size_t i) {
+            auto const cells = values.get(unit.row(i));
+            for (std::size_t c = 0; c < row.values.size(); ++c) row.put(c, cells[c]);
+            auto const rival = conflict.action != query::conflict_action::fail
+                                   ? writer.find_conflict(*layout, row.reference(), conflict.index)
+                                   : std::nullopt;
+            if (!rival) writer.insert(*layout, row.reference());
+            else if (conflict.action == query::conflict_action::update) writer.transaction().lock(rival->row_key);
+        });
+    }
     void finish_row(dynamic_context& context, chunk_builder& out) {
         ++context.shared.changed_rows;
         out.next_row();
@@ -237,6 +251,7 @@ struct update_rows {
         row_claim claim(context, group, !merges, mvcc::lock_mode::no_key_update);
         flow_signal const answer = child.run(context, [&](chunk& unit) {
             values.prepare(context, unit);
+            if (claim.takes_batches()) rehearse(context.shared.writer, unit);
             for (std::size_t i = 0; i < unit.count; ++i) {
                 std::size_t row = unit.row(i);
                 std::string_view key = unit.at(offset + width, row).value.t;
@@ -269,6 +284,18 @@ struct update_rows {
         claim.finish();
         return answer;
     }
+
+    [[gnu::noinline]] void rehearse(table_writer const& real, chunk const& unit) {
+        std::size_t const width = rules.types.size();
+        row_copy before, after;
+        rehearse_changes(real, *layout, unit.count, [&](table_writer& writer, std::size_t i) {
+            before.take(unit, unit.row(i), offset, width);
+            after = before;
+            auto const cells = values.get(unit.row(i));
+            for (std::size_t k = 0; k < assigned.size(); ++k) after.put(assigned[k], cells[k]);
+            writer.update(*layout, unit.at(offset + width, unit.row(i)).value.t, before.reference(), after.reference());
+        });
+    }
 };
 
 struct erase_rows {
@@ -285,6 +312,12 @@ struct erase_rows {
         auto& done = context.shared.changed;
         row_claim claim(context, group, !merges, mvcc::lock_mode::no_key_update);
         flow_signal const answer = child.run(context, [&](chunk& unit) {
+            if (claim.takes_batches()) {
+                rehearse_changes(context.shared.writer, *layout, unit.count, [&](table_writer& writer, std::size_t i) {
+                    before.take(unit, unit.row(i), offset, width);
+                    writer.erase(*layout, unit.at(offset + width, unit.row(i)).value.t, before.reference());
+                });
+            }
             auto fresh = [&](chunk_row const& row) {
                 std::string_view key = row.at(offset + width).value.t;
                 if (!is_first_change(done, key, merges)) return false;
@@ -328,6 +361,14 @@ struct lock_rows {
             });
         };
         flow_signal const answer = child.run(context, [&](chunk& unit) {
+            if (!one_by_one && claim.takes_batches()) {
+                rehearsal run(context.shared.transaction);
+                for (std::size_t i = 0; i < unit.count; ++i) {
+                    nullable_datum const key = unit.at(key_position, unit.row(i));
+                    if (!key.null) context.shared.transaction.lock(key.value.t, mode);
+                }
+                run.take_locks();
+            }
             if (!one_by_one) return chunk_flow::keep_rows(unit, held, sink);
             for (std::size_t i = 0; i < unit.count; ++i) {
                 if (!held({&unit, unit.row(i)})) continue;

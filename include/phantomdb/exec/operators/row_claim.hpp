@@ -9,6 +9,7 @@
 /// A change of a table with children has an operator for each table. They do this together, and the last one begins again.
 #pragma once
 
+#include <phantomdb/exec/table/lock_batches.hpp>
 #include <phantomdb/exec/table/writer.hpp>
 #include <phantomdb/exec/vector/dynamic_context.hpp>
 #include <phantomdb/mvcc/options.hpp>
@@ -41,6 +42,9 @@ public:
           runs_once_(runs_once && context.shared.claimed != nullptr),
           locked_only_(runs_once_ && context.shared.claimed->contains(group.key)),
           outdated_(runs_once_ && group.key < 0 && context.shared.claimed->contains(group.outdated_key())) {}
+
+    /// Whether the locks of the next rows are to be taken together beforehand: exec/table/lock_batches.hpp.
+    bool takes_batches() const { return !locked_only_ && takes_locks_in_batches(shared_.transaction); }
 
     /// Calls `change`, which locks the row under `key` before anything else, and gives its answer; false where the row is not to be taken.
     template <class Change>

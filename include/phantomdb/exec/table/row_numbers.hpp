@@ -41,6 +41,27 @@ public:
         if (is_numbered(catalog, table)) raise(*of(transaction, table), after(key));
     }
 
+    /// For a transaction of another node: the first of `count` numbers in a row, `least` or more.
+    std::uint64_t take(sql_transaction const& transaction, schema::catalog const& catalog, schema::object_id table,
+                       std::uint64_t count, std::uint64_t least) {
+        std::lock_guard hold(mutex_);
+        auto& found = counters_[table];
+        // A table whose primary key the other node is just dropping has keys here that are no numbers.
+        if (!found) found = std::make_shared<counter>(is_numbered(catalog, table) ? after_last(transaction, table) : 1);
+        raise(*found, least);
+        return found->fetch_add(count);
+    }
+
+    /// The number behind that of the last row which the transaction has written, or others have committed.
+    static std::uint64_t after_last(sql_transaction const& transaction, schema::object_id table) {
+        std::string from, to;
+        schema::append_id(from, table);
+        schema::append_id(to, table + 1);
+        auto scan = transaction.latest_view().scan_backward(from, to);
+        storage::slice last[1];
+        return scan.next_chunk(last) == 0 ? 1 : after(last[0].key);
+    }
+
 private:
     static bool is_numbered(schema::catalog const& catalog, schema::object_id id) {
         auto const table = catalog.table(id);
@@ -55,14 +76,6 @@ private:
         std::uint64_t number = 0;
         for (char byte : key.substr(schema::id_bytes)) number = number << 8 | static_cast<unsigned char>(byte);
         return number + 1;
-    }
-    static std::uint64_t after_last(sql_transaction const& transaction, schema::object_id table) {
-        std::string from, to;
-        schema::append_id(from, table);
-        schema::append_id(to, table + 1);
-        auto scan = transaction.latest_view().scan_backward(from, to);
-        storage::slice last[1];
-        return scan.next_chunk(last) == 0 ? 1 : after(last[0].key);
     }
 
     std::mutex mutex_;

@@ -10,6 +10,7 @@
 #include <phantomdb/schema/catalog_archive.hpp>
 #include <phantomdb/schema/descriptor.hpp>
 
+#include <algorithm>
 #include <atomic>
 #include <functional>
 #include <map>
@@ -18,6 +19,7 @@
 #include <optional>
 #include <string>
 #include <utility>
+#include <vector>
 
 namespace phantomdb::exec {
 
@@ -29,6 +31,17 @@ struct sequence_state {
     template <class Archive>
     void serialize(Archive& a, unsigned) {
         a & last_value & is_called;
+    }
+};
+
+/// Numbers of a sequence that follow each other.
+struct number_block {
+    std::int64_t first = 0, step = 1, count = 0;
+    std::uint64_t turn = 0;  ///< tells whether anybody has used the sequence since
+
+    template <class Archive>
+    void serialize(Archive& a, unsigned) {
+        a & first & step & count & turn;
     }
 };
 
@@ -120,60 +133,102 @@ public:
         counters_.clear();
     }
 
-    /// The next number. 2200H at the end of a sequence that does not cycle.
-    std::int64_t next(schema::sequence_descriptor const& sequence) {
-        auto found = of(sequence.id, &sequence);
-        std::lock_guard hold(found->mutex);
-        sequence_state next = found->state;
-        if (next.is_called) {
-            std::int64_t step = sequence.increment;
-            bool ends =
-                step > 0 ? next.last_value > sequence.maximum - step : next.last_value < sequence.minimum - step;
-            if (step > 0 && sequence.maximum < INT64_MIN + step) ends = true;
-            if (ends && !sequence.cycle) {
-                bool up = step > 0;
-                throw error(sqlstate{"2200H"}, std::string("nextval: reached ") + (up ? "maximum" : "minimum") +
-                                                   " value of sequence \"" + sequence.name + "\" (" +
-                                                   std::to_string(up ? sequence.maximum : sequence.minimum) + ")");
-            }
-            next.last_value = ends ? (step > 0 ? sequence.minimum : sequence.maximum) : next.last_value + step;
-        }
-        next.is_called = true;
-        if (!found->uncommitted && found->reserved <= 0) {
-            sequence_state ahead = next;
-            int128 farthest =
-                static_cast<int128>(next.last_value) + static_cast<int128>(sequence.increment) * reserved_ahead;
-            bool fits = farthest <= sequence.maximum && farthest >= sequence.minimum;
-            if (fits) ahead.last_value = static_cast<std::int64_t>(farthest);
-            store(sequence.id, ahead, found->epoch);
-            found->reserved = fits ? reserved_ahead + 1 : 1;
-        }
-        --found->reserved;
-        found->state = next;
-        return next.last_value;
+    /// The state once the next number is taken. 2200H at the end of a sequence that does not cycle.
+    static sequence_state after(schema::sequence_descriptor const& sequence, sequence_state state) {
+        if (!state.is_called) return {state.last_value, true};
+        std::int64_t const step = sequence.increment;
+        bool const up = step > 0;
+        int128 const next = static_cast<int128>(state.last_value) + step;
+        if (up ? next <= sequence.maximum : next >= sequence.minimum) return {static_cast<std::int64_t>(next), true};
+        if (sequence.cycle) return {up ? sequence.minimum : sequence.maximum, true};
+        throw error(sqlstate{"2200H"}, std::string("nextval: reached ") + (up ? "maximum" : "minimum") +
+                                           " value of sequence \"" + sequence.name + "\" (" +
+                                           std::to_string(up ? sequence.maximum : sequence.minimum) + ")");
+    }
+    /// For setval. 22003 outside of the sequence's bounds.
+    static void require_within(schema::sequence_descriptor const& sequence, std::int64_t value) {
+        if (value >= sequence.minimum && value <= sequence.maximum) return;
+        throw error(errc::numeric_value_out_of_range,
+                    "setval: value " + std::to_string(value) + " is out of bounds for sequence \"" + sequence.name +
+                        "\" (" + std::to_string(sequence.minimum) + ".." + std::to_string(sequence.maximum) + ")");
     }
 
-    /// setval. 22003 outside of the sequence's bounds.
-    void set(schema::sequence_descriptor const& sequence, std::int64_t value, bool is_called) {
-        if (value < sequence.minimum || value > sequence.maximum) {
-            throw error(errc::numeric_value_out_of_range,
-                        "setval: value " + std::to_string(value) + " is out of bounds for sequence \"" + sequence.name +
-                            "\" (" + std::to_string(sequence.minimum) + ".." + std::to_string(sequence.maximum) + ")");
+    /// The next number. Throws as `after`.
+    std::int64_t next(schema::sequence_descriptor const& sequence) { return take(sequence, 1).first; }
+
+    /// The next numbers: one or more, up to `most` and to the sequence's bound.
+    number_block take(schema::sequence_descriptor const& sequence, std::int64_t most) {
+        auto found = of(sequence.id, &sequence);
+        std::lock_guard hold(found->mutex);
+        number_block block{after(sequence, found->state).last_value, sequence.increment, 1, 0};
+        if (most > 1) {
+            int128 const bound = block.step > 0 ? sequence.maximum : sequence.minimum;
+            block.count =
+                static_cast<std::int64_t>(std::clamp<int128>((bound - block.first) / block.step + 1, 1, most));
         }
+        int128 const last = block.first + static_cast<int128>(block.step) * (block.count - 1);
+        if (!found->uncommitted && found->reserved < block.count) {
+            int128 const farthest = last + static_cast<int128>(block.step) * reserved_ahead;
+            bool const fits = farthest <= sequence.maximum && farthest >= sequence.minimum;
+            store(sequence.id, {static_cast<std::int64_t>(fits ? farthest : last), true}, found->epoch);
+            found->reserved = block.count + (fits ? reserved_ahead : 0);
+        }
+        found->reserved -= block.count;
+        found->state = {static_cast<std::int64_t>(last), true};
+        block.turn = ++found->turn;
+        return block;
+    }
+    /// Has the sequence give the rest of a block again, unless it was used or set since.
+    void take_back(schema::object_id id, number_block const& rest) {
+        auto const found = find(id);
+        if (!found) return;
+        std::lock_guard hold(found->mutex);
+        int128 const last = rest.first + static_cast<int128>(rest.step) * (rest.count - 1);
+        if (found->turn != rest.turn || found->state.last_value != last) return;
+        found->state.last_value = rest.first - rest.step;
+        found->reserved += rest.count;
+        ++found->turn;
+    }
+
+    /// setval. Throws as `require_within`.
+    void set(schema::sequence_descriptor const& sequence, std::int64_t value, bool is_called) {
+        require_within(sequence, value);
         auto found = of(sequence.id, &sequence);
         std::lock_guard hold(found->mutex);
         found->state = {value, is_called};
         found->reserved = 0;
+        ++found->turn;
         if (!found->uncommitted) store(sequence.id, found->state, found->epoch);
+    }
+
+    /// Calls `commit`, which stores these states for a transaction of another node, and counts on from them. Nobody takes a number of
+    /// these sequences meanwhile: the reservation would overwrite the new state.
+    template <class Commit>
+    void replace(std::map<schema::object_id, sequence_state> const& states, Commit const& commit) {
+        std::vector<std::pair<std::shared_ptr<counter>, sequence_state>> counters;
+        std::vector<std::unique_lock<std::mutex>> held;
+        for (auto const& [id, state] : states) counters.emplace_back(of(id, nullptr), state);
+        for (auto const& entry : counters) held.emplace_back(entry.first->mutex);
+        commit();
+        for (auto const& [one, state] : counters) {
+            if (!one->uncommitted) one->state = state, one->reserved = 0, ++one->turn;
+        }
     }
 
     /// Where the log has the newest reservation. What stands up to there has to be durable before anybody is told a number.
     storage::lsn_type stored() const { return stored_.load(std::memory_order_acquire); }
 
+    /// Where another node counts, this is what it has reserved.
     sequence_state now(schema::sequence_descriptor const& sequence) {
-        auto found = of(sequence.id, &sequence);
-        std::lock_guard hold(found->mutex);
-        return found->state;
+        auto transaction = begin_({.read_only = true});
+        sequence_state state{sequence.start, false};
+        if (auto const stored = transaction.get(key(sequence.id))) state = codec::unpack<sequence_state>(*stored);
+        if (auto const found = find(sequence.id)) {
+            std::lock_guard hold(found->mutex);
+            if (found->epoch == transaction.epoch()) state = found->state;
+        }
+        transaction.commit();
+        return state;
     }
 
 private:
@@ -181,6 +236,7 @@ private:
         std::mutex mutex;
         sequence_state state;
         std::int64_t reserved = 0;  // numbers that may still be given out before the store must be told
+        std::uint64_t turn = 0;     // counts changes of the state
         bool uncommitted = false;
         std::uint64_t epoch = 0;          // in which the state was read
         std::shared_ptr<counter> before;  // of one that was restarted and is not committed: what a rollback brings back
@@ -193,6 +249,11 @@ private:
         return bytes;
     }
 
+    std::shared_ptr<counter> find(schema::object_id id) {
+        std::lock_guard hold(mutex_);
+        auto const found = counters_.find(id);
+        return found != counters_.end() ? found->second : nullptr;
+    }
     std::shared_ptr<counter> of(schema::object_id id, schema::sequence_descriptor const* sequence) {
         std::lock_guard hold(mutex_);
         auto& found = counters_[id];

@@ -6,10 +6,12 @@
 ///    so that it has to know which are its own (`own_definitions`).
 /// 3. Its commit makes the data visible and then publishes the newest catalog with these objects. `pair_with_snapshot` sees to it that nobody
 ///    takes a snapshot from one side of this step and a catalog from the other.
-/// 4. Where other processes write as well (a group of nodes), what they have changed comes in by `follow`, in the same way.
+/// 4. Where other processes write as well (a group of nodes), what they have changed comes in by `follow`, in the same way. So do
+///    the definitions of a remote transaction: the leader gives it ids, and commits it as one of its own (`commit_for_another_node`).
 #pragma once
 
 #include <phantomdb/exec/table/change_feed.hpp>
+#include <phantomdb/exec/table/leader_questions.hpp>
 #include <phantomdb/exec/table/row_numbers.hpp>
 #include <phantomdb/schema/catalog.hpp>
 #include <phantomdb/schema/catalog_archive.hpp>
@@ -53,6 +55,7 @@ public:
         {
             sql_transaction transaction = begin();
             header = load(transaction, edit);
+            published_lsn_ = transaction.snapshot_lsn();
         }
         std::uint64_t const version = header ? header->version : 1;
         next_version_ = version + 1;
@@ -76,7 +79,7 @@ public:
         add_system_ = std::move(add);
         schema::catalog_edit edit(*current());
         add_system_(edit);
-        publish(std::move(edit).finish(new_version()));
+        publish(std::move(edit).finish(new_public_version()));
         commits_.fetch_add(1, std::memory_order_acq_rel);
     }
 
@@ -102,6 +105,7 @@ public:
             if (header && header->version != version()) {
                 if (add_system_) add_system_(edit);
                 publish(std::move(edit).finish(header->version));
+                published_lsn_ = transaction.snapshot_lsn();
             }
         } catch (...) {
             commits_.fetch_add(1, std::memory_order_acq_rel);
@@ -153,7 +157,7 @@ public:
         shared newest = pair_with_snapshot(own.base, take_snapshot);
         if (newest == own.base) return known;
         own.base = std::move(newest);
-        return joined(*own.base, *known, own.objects);
+        return joined(*own.base, *known, own.objects, new_version());
     }
 
     /// The same for those who only need to know whether the catalog is still the one of `known_version`: calls
@@ -170,7 +174,25 @@ public:
 
     /// The first of `count` ids in a row.
     schema::object_id new_id(schema::object_id count = 1) { return next_id_.fetch_add(count); }
-    std::uint64_t new_version() { return next_version_.fetch_add(1); }
+    /// The same for `transaction`, which may be remote.
+    schema::object_id new_id(sql_transaction const& transaction, schema::object_id count) {
+        if (!transaction.is_remote()) return new_id(count);
+        // A new leader does not know which ids the last one gave to transactions that are still open here.
+        auto const first =
+            codec::unpack<schema::object_id>(ask_leader(*transaction.link(), take_object_ids{count, next_id_.load()}));
+        raise(next_id_, first + count);
+        return first;
+    }
+    /// The same, none of them below `least`.
+    schema::object_id new_id_from(schema::object_id least, schema::object_id count) {
+        raise(next_id_, least);
+        return new_id(count);
+    }
+
+    /// For a catalog that is not committed yet. What is compiled is kept by version, so no two catalogs of a process may share one.
+    std::uint64_t new_version() { return new_public_version() | private_versions_.load(std::memory_order_relaxed); }
+    /// Other nodes publish versions, too: from now on those of `new_version` are of a range of their own.
+    void share_with_other_nodes() { private_versions_ = std::uint64_t{1} << 62; }
 
     /// Writes the records of the objects that changed since `before` into the transaction, with those that tell the store
     /// which engine keeps them, and the starts and ends of their feeds.
@@ -190,7 +212,8 @@ public:
     /// Commits `ahead`, which writes for another transaction, with a word on which ids are taken: they are not given out again, neither after
     /// a crash nor by who leads next.
     void commit_ahead(sql_transaction& ahead) {
-        std::lock_guard hold(commit_mutex_);
+        std::unique_lock hold(commit_mutex_, std::defer_lock);
+        if (!ahead.is_remote()) hold.lock();  // else the leader writes the header anew
         write_header(ahead, version());
         ahead.commit();
     }
@@ -200,21 +223,35 @@ public:
     template <class Begin, class Commit>
     void commit_records(sql_transaction& transaction, Begin const& begin, Commit const& commit) {
         follow(begin, [&] {
-            write_header(transaction, new_version());
+            write_header(transaction, new_public_version());
             commit();
         });
+    }
+
+    /// On the leader, for the batch of a remote transaction: adds the header, and calls `commit`. If it `defines` something, publishes
+    /// what the store then says; else it only claims ids, as `commit_ahead` does.
+    template <class Begin, class Commit>
+    void commit_for_another_node(storage::write_batch& batch, bool defines, Begin const& begin, Commit const& commit) {
+        auto const commit_as = [&](std::uint64_t version) {
+            write_header(batch, version);
+            commit();
+        };
+        if (defines) return follow(begin, [&] { commit_as(new_public_version()); });
+        std::lock_guard hold(commit_mutex_);
+        commit_as(version());
     }
 
     /// Commits a transaction that changed the catalog, and publishes what it made of it: `next`, with what others have defined since.
     /// Throws what `commit` throws; then nothing is published.
     void commit(sql_transaction& transaction, shared next, own_definitions const& own) {
+        if (transaction.is_remote()) return void(transaction.commit());
         std::lock_guard hold(commit_mutex_);
         commits_.fetch_add(1, std::memory_order_acq_rel);
         try {
-            if (shared const newest = current(); newest->version() != own.base->version())
-                next = joined(*newest, *next, own.objects);
+            if (shared const newest = current(); newest->version() != own.base->version() || private_versions_ != 0)
+                next = joined(*newest, *next, own.objects, new_public_version());
             write_header(transaction, next->version());
-            transaction.commit();
+            published_lsn_ = transaction.commit();
             publish(std::move(next));
         } catch (...) {
             commits_.fetch_add(1, std::memory_order_acq_rel);
@@ -224,19 +261,22 @@ public:
     }
 
 private:
-    void write_header(sql_transaction& transaction, std::uint64_t version) const {
-        transaction.put(change_key(), codec::pack(schema::catalog_header{version, next_id_.load()}));
+    std::uint64_t new_public_version() { return next_version_.fetch_add(1); }
+    template <class Writes>
+    void write_header(Writes& into, std::uint64_t version) const {
+        into.put(change_key(), codec::pack(schema::catalog_header{version, next_id_.load()}));
     }
     /// What is committed, with what a transaction has made of some objects.
-    shared joined(schema::catalog const& committed, schema::catalog const& own,
-                  schema::changed_objects const& objects) {
+    static shared joined(schema::catalog const& committed, schema::catalog const& own,
+                         schema::changed_objects const& objects, std::uint64_t version) {
         schema::catalog_edit edit(committed);
         edit.take_over(objects, own);
-        return std::move(edit).finish(new_version());
+        return std::move(edit).finish(version);
     }
 
     /// Reads what is stored into `edit`; nothing where the store is empty.
-    static std::optional<schema::catalog_header> load(sql_transaction& transaction, schema::catalog_edit& edit) {
+    std::optional<schema::catalog_header> load(sql_transaction& transaction, schema::catalog_edit& edit) const {
+        shared const known = current();
         std::optional<schema::catalog_header> header;
         std::string from, to;
         schema::append_id(from, schema::catalog_records_id);
@@ -246,10 +286,23 @@ private:
         while (std::size_t n = scan.next_chunk(records)) {
             for (std::size_t i = 0; i < n; ++i) {
                 if (records[i].key == change_key()) header = codec::unpack<schema::catalog_header>(records[i].value);
-                else schema::load_record(edit, records[i].key, records[i].value);
+                else if (!known || !keep_unchanged(transaction, records[i], *known, edit))
+                    schema::load_record(edit, records[i].key, records[i].value);
             }
         }
         return header;
+    }
+    /// Puts the descriptor of `known` into `edit` if nobody has written its record since. Transactions tell by the address of a descriptor
+    /// whether it has changed, and must not fail because another node has defined something else.
+    bool keep_unchanged(sql_transaction const& transaction, storage::slice const& record, schema::catalog const& known,
+                        schema::catalog_edit& edit) const {
+        if (record.key.size() != change_key().size() || transaction.view().base().get(record.key)->lsn > published_lsn_)
+            return false;
+        auto const kind = static_cast<schema::record_kind>(record.key[schema::id_bytes]);
+        schema::object_id const id = storage::object_of(record.key.substr(schema::id_bytes + 1));
+        if (schema::record_of(known, kind, id) != record.value) return false;
+        edit.take_over({{kind, id}}, known);
+        return true;
     }
     template <class T>
     static void raise(std::atomic<T>& number, T least) {
@@ -296,9 +349,10 @@ private:
     mutable std::mutex mutex_;
     shared current_;
     std::atomic<std::uint64_t> version_{0};
-    std::atomic<std::uint64_t> next_version_{1};
+    std::atomic<std::uint64_t> next_version_{1}, private_versions_{0};
     std::atomic<schema::object_id> next_id_{schema::first_user_id};
     mutable std::shared_mutex commit_mutex_;
+    storage::lsn_type published_lsn_ = 0;    // `current_` has every record up to here; guarded by `commit_mutex_`
     std::atomic<std::uint64_t> commits_{0};  // odd while a change is being committed
 };
 

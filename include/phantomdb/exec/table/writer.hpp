@@ -16,6 +16,7 @@
 #include <phantomdb/exec/table/index_rows.hpp>
 #include <phantomdb/exec/table/reference_key.hpp>
 #include <phantomdb/exec/table/relation_usage.hpp>
+#include <phantomdb/exec/table/remote_counters.hpp>
 #include <phantomdb/exec/table/request_meter.hpp>
 #include <phantomdb/exec/table/row_errors.hpp>
 #include <phantomdb/exec/table/row_numbers.hpp>
@@ -301,6 +302,7 @@ public:
     std::size_t turn() const { return checks_run_ + now_.size(); }
 
     sql_transaction& transaction() const { return with_.transaction; }
+    writer_surroundings const& surroundings() const { return with_; }
     format_settings const& settings() const { return with_.settings; }
 
 private:
@@ -345,6 +347,11 @@ private:
             row_key_.clear();
             schema::append_id(row_key_, layout.table->id);
             schema::append_columns(row_key_, layout.row_key, row);
+            return;
+        }
+        if (auto* const remote = remote_counters::of(with_.transaction)) [[unlikely]] {
+            row_key_ = schema::numbered_row_key(layout.table->id,
+                                                remote->next_row_number(with_.transaction, layout.table->id));
             return;
         }
         if (numbered_ != layout.table->id) {

@@ -1,4 +1,5 @@
 #include <phantomdb/database/settings.hpp>
+#include <phantomdb/exec/table/lock_batches.hpp>
 #include <phantomdb/schema/materialized.hpp>
 #include <phantomdb/sql/copy/advice.hpp>
 #include <phantomdb/sql/copy/binary.hpp>
@@ -309,11 +310,14 @@ public:
         }
         if (!plain) prepare_insert();
         triggers_.begin_rows(*layout_, schema::trigger_event::insert, {});
+        if (table_->triggers.empty() && exec::takes_locks_in_batches(*session.transaction))
+            key_locks_.emplace(*session.transaction, *layout_);
     }
 
     /// `current_column` says which one a failure is about. False: WHERE leaves the row out.
     bool add(std::vector<copy_field> const& fields, std::string& current_column) {
         memory_.reset();
+        if (key_locks_) key_locks_->settle_if_many();
         for (std::size_t i = 0; i < fields_; ++i) {
             auto column = static_cast<std::size_t>(columns_[i]);
             current_column.clear();
@@ -353,6 +357,8 @@ public:
     std::uint64_t left_out() const { return left_out_; }
 
     void finish() {
+        if (key_locks_) key_locks_->settle();
+        key_locks_.reset();
         triggers_.end_query(writer_.turn());
         writer_.finish();
     }
@@ -403,6 +409,7 @@ private:
     std::uint64_t left_out_ = 0;
     pl::running_statement triggers_;
     exec::table_writer writer_;
+    std::optional<exec::deferred_key_locks> key_locks_;
     std::vector<datum> values_;
     std::vector<std::uint8_t> nulls_;
     std::shared_ptr<prepared_statement> insert_;

@@ -133,7 +133,7 @@ void table_builder::add_sequence(schema::column_descriptor& column, std::int16_t
     column.default_expression = "nextval('" + std::to_string(sequence.id) + "'::oid)";
     column.not_null = true;
     session_.edit().put(sequence);
-    session_.shared.sequences.create(sequence);
+    session_.sequences().create(sequence);
     session_.new_sequences.push_back(sequence.id);
     if (first) session_.restart_sequence(sequence, *first);
 }

@@ -67,7 +67,7 @@ void create_composite(session_core& session, ast node, std::string_view text) {
     type.schema = place.id;
     type.schema_name = place.name;
     type.labels.name = name.name;
-    type.id = session.shared.catalog.new_id(3);  // its own, of its array, of its entry in pg_class
+    type.id = session.new_id(3);  // its own, of its array, of its entry in pg_class
     type.attributes.emplace();
     for (ast const definition : node.list("coldeflist")) {
         if (std::string const column(definition.text("colname")); find_attribute(type, column))

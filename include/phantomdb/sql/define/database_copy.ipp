@@ -87,7 +87,7 @@ private:
         schema::object_id const count = type.range        ? 2 * multirange_distance
                                         : type.attributes ? 3
                                                           : 2,
-                                first = session_.shared.catalog.new_id(count);
+                                first = session_.new_id(count);
         for (schema::object_id i = 0; i < count; ++i) ids_.add(type.id + i, first + i);
     }
 
@@ -121,7 +121,7 @@ private:
     /// The state is newer than the snapshot, so it is behind every number in the copied rows.
     void copy_state(schema::sequence_descriptor const& sequence) {
         exec::sequence_states::begin_with(*session_.transaction, ids_.of(sequence.id),
-                                          session_.shared.sequences.now(sequence));
+                                          session_.sequences().now(sequence));
     }
 
     static bool stores_ids(schema::table_descriptor const& table) {

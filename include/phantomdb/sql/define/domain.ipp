@@ -240,7 +240,7 @@ std::string create_domain(session_core& session, ast node, std::string_view text
             .at(character_position(text, node["typeName"].location()));
     }
     domain.value.collation = column_collation(session, node["collClause"], domain.value.type.id, domain.over, text);
-    made.id = session.shared.catalog.new_id(2);  // its own and that of its array
+    made.id = session.new_id(2);  // its own and that of its array
 
     bool null_said = false, default_said = false;
     for (ast constraint : node.list("constraints")) {

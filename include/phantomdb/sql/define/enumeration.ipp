@@ -228,7 +228,7 @@ std::string create_enum(session_core& session, ast node, std::string_view text) 
         auto const number = static_cast<std::int64_t>(made.labels.labels.size()) * distance;
         made.labels.labels.push_back({static_cast<std::int32_t>(number), label});
     }
-    made.id = session.shared.catalog.new_id(2);  // its own and that of its array
+    made.id = session.new_id(2);  // its own and that of its array
     session.edit().put(std::move(made));
     return "CREATE TYPE";
 }

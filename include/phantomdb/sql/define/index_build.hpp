@@ -3,9 +3,9 @@
 /// 1. Those of a small index are writes of the transaction that makes it.
 /// 2. Those of a large one would not fit into memory. Nobody looks at them before the catalog names the index, so they are committed
 ///    ahead, some megabytes at a time, by transactions of their own.
-/// 3. A record says meanwhile that the index is unfinished. The transaction that makes the index erases it with its commit. Where
-///    there is none, whoever finds the record erases the entries: the session, the next one to build a large index, or
-///    opening the database.
+/// 3. A record says meanwhile that the index is unfinished. The transaction that makes the index locks it, and erases it with
+///    its commit. Where there is none, whoever finds the record unlocked erases the entries: the session, the next one to build a
+///    large index, or opening the database.
 #pragma once
 
 #include <phantomdb/codec/engine.hpp>
@@ -14,7 +14,6 @@
 
 #include <algorithm>
 #include <cstdint>
-#include <mutex>
 #include <optional>
 #include <string>
 #include <utility>
@@ -22,22 +21,17 @@
 
 namespace phantomdb::sql {
 
-/// Erases what there is of indexes that did not come to be: of all with a record that nobody is building, or only of `some`. Throws as a
-/// commit does.
-inline void erase_unfinished(instance::shared_state& shared, std::vector<schema::object_id> const* some = nullptr) {
-    // The transaction comes first: if another node leads meanwhile, whose records say something else, it is refused.
-    auto transaction = shared.shard->begin();
-    auto left = exec::unfinished_indexes(transaction.view());
-    if (some != nullptr) {
-        std::erase_if(left, [&](auto index) { return std::ranges::find(*some, index) == some->end(); });
-    } else {
-        std::lock_guard const hold(shared.building_mutex);
-        std::erase_if(left, [&](auto index) { return shared.building.contains(index); });
-    }
-    for (schema::object_id index : left) {
+/// Erases by `transaction`, a new one, what there is of indexes that did not come to be: of all with a record that nobody is building, or
+/// only of `some`. Throws as a commit does.
+inline void erase_unfinished(exec::sql_transaction transaction, std::vector<schema::object_id> const* some = nullptr) {
+    for (schema::object_id index : exec::unfinished_indexes(transaction.view())) {
+        if (some != nullptr && std::ranges::find(*some, index) == some->end()) continue;
+        std::string const record = exec::unfinished_index_key(index);
+        if (!transaction.lock(record, mvcc::lock_mode::update, mvcc::lock_wait::skip) || !transaction.latest(record))
+            continue;
         transaction.erase_span(storage::object_prefix(index), storage::object_end(index));
         transaction.erase(codec::engine_record_key(index));
-        transaction.erase(exec::unfinished_index_key(index));
+        transaction.erase(record);
     }
     transaction.commit();
 }
@@ -55,12 +49,9 @@ public:
             writer_.emplace(session.writing(*session.transaction));
             return;
         }
-        if (session.unfinished.empty()) erase_unfinished(session.shared);
+        if (session.unfinished.empty()) erase_unfinished(session.begin_apart());
         session.unfinished.push_back(object);
-        {
-            std::lock_guard const hold(session.shared.building_mutex);
-            session.shared.building.insert(object);
-        }
+        session.transaction->lock(exec::unfinished_index_key(object));
         session.transaction->erase(exec::unfinished_index_key(object));
         begin_part();
         part_->put(exec::unfinished_index_key(object), {});
@@ -96,9 +87,9 @@ private:
     void begin_part() {
         mvcc::transaction_options how;
         how.synchronous = false;  // the log is in order: the commit that names the index makes all of it durable
-        part_.emplace(session_.shared.shard->begin(how));
-        if (part_->epoch() != session_.transaction->epoch())
-            throw error(errc::serialization_failure, "this node stopped leading its cluster while the index was built")
+        part_.emplace(session_.begin_apart(how));
+        if (part_->leader_epoch() != session_.transaction->leader_epoch())
+            throw error(errc::serialization_failure, "leadership of the cluster has moved while the index was built")
                 .with_hint("Run the transaction again, on the node that leads now.");
         writer_.emplace(session_.writing(*part_));
         bytes_ = 0;

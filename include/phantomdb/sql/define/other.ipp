@@ -139,7 +139,7 @@ std::optional<std::int64_t> apply_sequence_options(session_core& session, schema
 void change_sequence(session_core& session, schema::sequence_descriptor& sequence, ast_list options,
                      std::string_view text) {
     auto const restart = apply_options(sequence, options, text, false);
-    require_within(sequence, "RESTART", restart ? *restart : session.shared.sequences.now(sequence).last_value);
+    require_within(sequence, "RESTART", restart ? *restart : session.sequences().now(sequence).last_value);
     if (restart) session.restart_sequence(sequence, *restart);
     warn_of_cache(session, options, text);
 }
@@ -197,7 +197,7 @@ std::string create_sequence(session_core& session, ast node, std::string_view te
     apply_owner(session, sequence, node.list("options"), session.role);
     sequence.id = session.new_id();
     sequence.access = new_access(session, 'S', place.id);
-    session.shared.sequences.create(sequence);
+    session.sequences().create(sequence);
     session.new_sequences.push_back(sequence.id);
     if (first) session.restart_sequence(sequence, *first);
     edit.put(std::move(sequence));

@@ -116,7 +116,7 @@ std::string create_range(session_core& session, ast node, std::string_view text)
     if (said["subtype_diff"]) session.note(severity::warning, errc::warning, "subtype_diff has no effect");
 
     // With its array, the multirange, and that one's array.
-    schema::object_id const id = session.shared.catalog.new_id(2 * multirange_distance);
+    schema::object_id const id = session.new_id(2 * multirange_distance);
     written_name name = name_of(node.list("typeName"));
     add_range_entry(session, name, range, text, id);
     if (ast const given = said["multirange_type_name"]) name = name_of(given.list("names"));

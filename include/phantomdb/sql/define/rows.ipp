@@ -156,7 +156,7 @@ void ask_for_engine(session_core& session, schema::object_id object, schema::eng
 }
 
 void forget_engine(session_core& session, schema::object_id object) {
-    auto transaction = session.shared.shard->begin();
+    auto transaction = session.begin_apart();
     transaction.erase(codec::engine_record_key(object));
     transaction.commit();
 }

@@ -174,7 +174,8 @@ public:
     std::unique_ptr<exec::sql_transaction> transaction;  ///< made by the first statement that needs it
     bool read_only = false;
     bool follows = false;  ///< this node did not take writes when the transaction began
-    bool has_led = false;  ///< it did when an earlier one began
+    bool has_led = false;  ///< it led when an earlier one began
+    bool serves = false;   ///< the transaction writes through the leader where this node does not lead
     bool deferrable = false;
     mvcc::isolation level = mvcc::isolation::read_committed;
     std::string_view level_name = "read committed";  ///< as it was asked for: "read uncommitted" is the same level
@@ -198,17 +199,21 @@ public:
     /// What ROLLBACK TO goes back to.
     savepoint now(std::string name);
     /// Before a snapshot is taken on a node of a group: whether it will show everything that was committed before is made sure of,
-    /// unless the session does not ask for that. 57P03.
-    void await_group() const;
+    /// unless the session does not ask for that, which counts for nothing where a remote transaction is about `to_write`. 57P03.
+    void await_group(bool to_write = false) const;
     /// How old the node's last word from its leader was when the snapshot was taken: phantomdb.max_staleness.
     mutable std::chrono::microseconds staleness{0};
     /// The same, and a snapshot from after it where the isolation level allows a new one.
-    void see_group();
+    void see_group(bool to_write = false);
     /// Notes whether this node takes writes; as PostgreSQL's clients ask it, whether it is a standby.
     void look_at_group();
     /// 25006, and where writes are taken instead. 40001 where that was here until now: clients run a transaction again then.
     error refuse_writing(std::string message) const;
     void ensure_transaction();
+    /// A transaction beside the session's own, which writes where that one would.
+    exec::sql_transaction begin_apart(mvcc::transaction_options how = {}) const;
+    /// As the transaction uses them.
+    exec::sequence_access sequences() const { return {shared.sequences, *transaction}; }
     /// Commits, or rolls back a failed block; false in that case. When the commit fails, all is rolled back and it throws.
     bool commit();
     /// PREPARE TRANSACTION (two_phase.ipp). When it fails, all is rolled back and it throws.
@@ -260,7 +265,8 @@ public:
 
     /// The edit of this statement. What it changes is locked when it is finished.
     schema::catalog_edit& edit();
-    schema::object_id new_id();
+    /// The first of `count` in a row.
+    schema::object_id new_id(schema::object_id count = 1);
     /// Makes the edit what this transaction sees, and part of its writes. `exec::definitions_moved`: the statement has to be run again.
     void finish_edit();
     void drop_edit() { edit_.reset(); }
@@ -343,8 +349,15 @@ public:
     std::shared_ptr<prepared_statement const> parse_again(prepared_statement const& outdated, bool keep);
     struct advisory_lock {
         std::unique_ptr<mvcc::lock_owner> owner;
+        std::unique_ptr<mvcc::leader_link> link;  ///< holds it instead, where the session outlives a change of leader
         int count = 0;
     };
+    /// Nothing but the end of its session tells a client that it has lost such a lock.
+    struct advisory_watch final : mvcc::loss_listener {
+        explicit advisory_watch(session_core& of) : session(of) {}
+        void link_lost() noexcept override { session.interrupt(mvcc::interrupt_reason::shutdown); }
+        session_core& session;
+    } advisory_loss{*this};
     std::map<std::int64_t, advisory_lock> advisory;  ///< held by the session, not by its transactions
     void release_advisory();
 
@@ -372,6 +385,7 @@ private:
     void write_last_records();
     /// Rolls back after a commit that failed with the exception being handled, and throws what the client is to hear.
     [[noreturn]] void fail_to_end(error const& wrong);
+    void leave_leaders_counters() noexcept;
     void end_transaction();
     void forget_indexes();
 

@@ -58,11 +58,11 @@ session_core::session_core(instance::shared_state& where, session_options wanted
     settings.set_internal("data_directory", shared.shard->directory());
     settings.set_internal("session_authorization", options.user);
     settings.set_internal("is_superuser", described->superuser ? "on" : "off");
-    look_at_group();
     ddl::apply_stored_settings(*this);
     settings.is_superuser = [this] { return is_superuser(); };
     for (auto const& [name, text] : options.settings) settings.set_initial(name, text);
     if (!options.application_name.empty()) settings.set_initial("application_name", options.application_name);
+    look_at_group();
     facts.user = facts.session_user = options.user;
     facts.database = options.database;
     settings.on_role_change = [this] { settle_roles(); };
@@ -220,9 +220,9 @@ schema::catalog_edit& session_core::edit() {
     return edit_.emplace(*current_catalog);
 }
 
-schema::object_id session_core::new_id() {
+schema::object_id session_core::new_id(schema::object_id count) {
     edit();
-    return shared.catalog.new_id();
+    return shared.catalog.new_id(*transaction, count);
 }
 
 void session_core::finish_edit() {
@@ -261,7 +261,7 @@ void session_core::lock_for_definition(schema::object_id table) {
 }
 
 void session_core::restart_sequence(schema::sequence_descriptor const& sequence, std::int64_t value) {
-    shared.sequences.restart(sequence, value);
+    sequences().restart(sequence, value);
     if (std::ranges::find(new_sequences, sequence.id) == new_sequences.end()) new_sequences.push_back(sequence.id);
 }
 

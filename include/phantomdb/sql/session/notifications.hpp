@@ -6,9 +6,13 @@
 ///    is heard after it.
 /// 4. A notification goes to the inbox of each listener, whose thread is woken. A listener that has left `inbox_bytes_max` unread is
 ///    terminated: senders never wait or fail for it.
+///
+/// In a cluster the log takes the place of 2 and 3: notifications are notices in the commit (mvcc/notice_keys.hpp), and each node hands
+/// them to its own listeners as it applies them.
 #pragma once
 
 #include <phantomdb/sql/notification.hpp>
+#include <phantomdb/storage/any_log.hpp>
 
 #include <algorithm>
 #include <condition_variable>
@@ -18,6 +22,7 @@
 #include <map>
 #include <mutex>
 #include <set>
+#include <span>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -30,6 +35,13 @@ class session_notifications;
 
 /// One for an instance.
 class notification_hub {
+public:
+    /// Hands out the notifications in batches that a node of a cluster has just applied.
+    void deliver(std::span<storage::logged_batch const> batches);
+    /// Terminates the sessions that listen: this node has skipped a part of the log.
+    void end_listeners();
+
+private:
     friend class session_notifications;
 
     std::mutex mutex_;  // guards all members, and the inboxes of all sessions
@@ -73,6 +85,7 @@ public:
     double queue_usage() const;
 
 private:
+    friend class notification_hub;
     enum class verb : std::uint8_t { listen, unlisten, notify };
     struct request {
         verb what = verb::notify;
@@ -80,6 +93,7 @@ private:
     };
 
     notification_hub& hub() const;
+    void write_notices();
     // These need the hub's lock.
     void subscribe(std::string const& channel);
     void unsubscribe(std::string const& channel);
@@ -89,6 +103,7 @@ private:
     session_core& session_;
     std::vector<request> requests_;
     std::vector<std::string> channels_;
+    std::vector<std::string> early_channels_;  // subscribed to before a commit that may still fail
     std::uint64_t ticket_ = 0;
     // Guarded by the hub's lock.
     notification_list inbox_;

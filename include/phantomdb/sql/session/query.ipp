@@ -162,7 +162,10 @@ bool reads_rows(compiled_query const& query) {
 std::shared_ptr<compiled_query const> compile_for_group(session_core& session, prepared_statement const& prepared,
                                                         assurance& how) {
     how = assurance::given;
-    if (!session.shared.replica || session.settings.active().reads_locally) return compile(session, prepared);
+    if (!session.shared.replica) return compile(session, prepared);
+    mvcc::leader_link const* const link = session.transaction->link();
+    // With a collector this is one row of a COPY, which has asked the group when it began.
+    if (link ? link->collector != nullptr : session.settings.active().reads_locally) return compile(session, prepared);
     std::shared_ptr<compiled_query const> query;
     try {
         query = compile(session, prepared);
@@ -179,7 +182,7 @@ std::shared_ptr<compiled_query const> compile_for_group(session_core& session, p
         return query;
     }
     std::uint64_t const version = session.catalog().version();
-    session.see_group();
+    session.see_group(link != nullptr && !query->bound.read_only);
     return session.catalog().version() == version ? query : compile(session, prepared);
 }
 

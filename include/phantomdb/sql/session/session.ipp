@@ -605,6 +605,8 @@ notification_list session::take_notifications() {
 
 void session::on_notification(std::function<void()> wake) { state_->notifications.on_arrival(std::move(wake)); }
 
+bool session::writes_anywhere() const { return state_->settings.active().writes_anywhere; }
+
 transaction_status session::status() const {
     switch (state_->block) {
         case block_state::block: return transaction_status::active;

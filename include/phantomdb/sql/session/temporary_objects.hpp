@@ -3,6 +3,8 @@
 /// 1. Temporary objects are ordinary objects in a schema of the stored catalog, which is made with the first of them.
 /// 2. The session claims the schema's id in memory before the schema exists, and drops the schema when it ends.
 /// 3. A temporary schema without a claim was left by a crash or by another leader. The next session of its database drops it.
+/// 4. Where the session may write on any node, the schema's comment names the node that has the claim. Only that node can judge it
+///    then, for as long as it is a member of the cluster.
 ///
 /// docs/design/session-objects.md has the reasons.
 #pragma once
@@ -40,6 +42,7 @@ public:
     void end_session() noexcept;
 
 private:
+    bool is_abandoned(schema::schema_descriptor const& place) const;
     void drop_schema(schema::object_id id);
     void drop_in_own_transaction(schema::object_id id) noexcept;
     void require_emptied_referrers(schema::table_descriptor const& table) const;

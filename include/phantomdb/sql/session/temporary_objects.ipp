@@ -1,3 +1,4 @@
+#include <phantomdb/cluster/replica.hpp>
 #include <phantomdb/env/memory_gauge.hpp>
 #include <phantomdb/schema/temporary_schema.hpp>
 #include <phantomdb/sql/define/ddl.hpp>
@@ -5,6 +6,7 @@
 #include <phantomdb/sql/define/rows.hpp>
 #include <phantomdb/sql/session/temporary_objects.hpp>
 
+#include <algorithm>
 #include <mutex>
 #include <utility>
 
@@ -17,6 +19,10 @@ schema::object_id oldest_superuser(session_core const& session) {
         if (role->superuser) return id;
     }
     return session.role;
+}
+
+std::string comment_of_claim(cluster::node_id node) {
+    return "Temporary objects of a session on node " + std::to_string(node);
 }
 
 /// While it lives, neither the session's role nor READ ONLY keeps temporary objects from going.
@@ -70,6 +76,7 @@ schema::schema_descriptor const& temporary_objects::ensure_schema() {
         place.database = session_.database;
         place.name = schema::temporary_schema_name(schema_);
         place.access.owner = oldest_superuser(session_);  // other sessions of the same role get no rights
+        if (session_.serves) place.comment = comment_of_claim(session_.shared.replica->status().self);
         edit.put(std::move(place));
     }
     return *edit.now().schema(schema_);
@@ -141,6 +148,8 @@ void temporary_objects::drop_in_own_transaction(schema::object_id id) noexcept {
         session_.level = mvcc::isolation::read_committed;
         session_.read_only = session_.follows;
         session_.settings.set("lock_timeout", std::to_string(patience_ms), session_settings::scope::transaction);
+        session_.settings.set("phantomdb.cluster_timeout", std::to_string(5 * patience_ms),
+                              session_settings::scope::transaction);
         // If this commit is lost in a crash, the schema is dropped again.
         session_.settings.set("synchronous_commit", "off", session_settings::scope::transaction);
         session_.start_statement();
@@ -151,15 +160,25 @@ void temporary_objects::drop_in_own_transaction(schema::object_id id) noexcept {
     }
 }
 
-void temporary_objects::drop_abandoned() noexcept {
-    if (session_.follows) return;  // the claims are on the node that leads
-    auto const is_claimed = [&](schema::object_id id) {
+bool temporary_objects::is_abandoned(schema::schema_descriptor const& place) const {
+    {
         std::lock_guard const hold(session_.shared.sessions_mutex);
-        return session_.shared.temporary_schemas.contains(id);
-    };
+        if (session_.shared.temporary_schemas.contains(place.id)) return false;
+    }
+    cluster::replica const* const replica = session_.shared.replica.get();
+    if (replica == nullptr) return true;
+    if (place.comment.empty()) return replica->takes_writes();
+    return std::ranges::none_of(replica->status().members, [&](cluster::member_status const& member) {
+        return !member.is_self && place.comment == comment_of_claim(member.node);
+    });
+}
+
+void temporary_objects::drop_abandoned() noexcept {
+    if (session_.follows) return;
     auto const catalog = session_.current_catalog;
     for (auto const& [id, place] : catalog->schemas()) {
-        if (place->database == session_.database && schema::is_temporary_schema(id, place->name) && !is_claimed(id))
+        if (place->database == session_.database && schema::is_temporary_schema(id, place->name) &&
+            is_abandoned(*place))
             drop_in_own_transaction(id);
     }
 }

@@ -54,9 +54,9 @@ void session_core::begin(block_state as) {
     read_only = read_only || follows;
 }
 
-void session_core::see_group() {
-    if (!shared.replica || settings.active().reads_locally) return;
-    await_group();
+void session_core::see_group(bool to_write) {
+    if (!shared.replica || (settings.active().reads_locally && !to_write)) return;
+    await_group(to_write);
     if (level == mvcc::isolation::read_committed) return start_statement();
     take_first_snapshot();
 }
@@ -71,16 +71,22 @@ void session_core::take_first_snapshot() {
 void session_core::look_at_group() {
     if (!shared.replica) return;
     bool const followed = follows;
-    follows = !shared.replica->takes_writes();
-    has_led |= !follows;
+    bool const leads = shared.replica->takes_writes();
+    auto const& wanted = settings.active();
+    // Workers run on the node that leads, and the debugger looks for waits in this node's lock table.
+    serves = wanted.writes_anywhere && !wanted.reads_locally && !options.is_worker && !is_debugged &&
+             (leads || shared.replica->leader_takes_calls());
+    follows = !leads && !serves;
+    has_led |= leads && !wanted.writes_anywhere;
     if (follows != followed) settings.set_internal("in_hot_standby", follows ? "on" : "off");
 }
 
-void session_core::await_group() const {
-    if (!shared.replica || settings.active().reads_locally) return;
+void session_core::await_group(bool to_write) const {
+    if (!shared.replica || (settings.active().reads_locally && !to_write)) return;
     monitor::session_watch::waiting const shown(watch, monitor::wait_kind::cluster);
-    auto const age = shared.replica->wait_for_reads(std::chrono::milliseconds(settings.active().cluster_timeout_ms),
-                                                    std::chrono::milliseconds(settings.active().max_staleness_ms));
+    auto const age =
+        shared.replica->wait_for_reads(std::chrono::milliseconds(settings.active().cluster_timeout_ms),
+                                       std::chrono::milliseconds(to_write ? 0 : settings.active().max_staleness_ms));
     if (level == mvcc::isolation::read_committed || !statement_ran) staleness = age;
 }
 
@@ -109,12 +115,20 @@ void session_core::ensure_transaction() {
     how.synchronous = settings.active().synchronous_commit;
     how.lock_timeout = std::chrono::milliseconds(settings.active().lock_timeout_ms);
     how.cancel = &cancel;
+    how.may_be_remote = serves;
     auto const begin = [&] { transaction = std::make_unique<exec::sql_transaction>(shared.shard->begin(how)); };
     // Copies of the pointer are counted in memory that all processors share.
     if (!current_catalog || !shared.catalog.is_still(current_catalog->version(), begin))
         current_catalog = shared.catalog.pair_with_snapshot(current_catalog, begin);
     if (!checks) checks = std::make_unique<exec::constraint_checks>();
+    if (auto* const link = transaction->link())
+        link->patience = std::chrono::milliseconds(settings.active().cluster_timeout_ms);
     watch.show_transaction(transaction_time, transaction->id());
+}
+
+exec::sql_transaction session_core::begin_apart(mvcc::transaction_options how) const {
+    how.may_be_remote = serves;
+    return shared.shard->begin(how);
 }
 
 void session_core::start_statement(bool reads) {
@@ -156,16 +170,25 @@ void session_core::complete_work() {
     close_lazy_queries();
     merge_usage();
     if (!transaction || checks->waiting.empty()) return;
+    if (transaction->is_remote()) await_group(true);  // a target that is not there is not locked, so nothing else would
     exec::table_writer writer(writing());
     writer.run_deferred();
+}
+
+/// A remote transaction has nothing in this node's counters that a commit or a rollback would have to settle.
+void session_core::leave_leaders_counters() noexcept {
+    if (!transaction || !transaction->is_remote()) return;
+    if (transaction->link()->attachment) exec::remote_counters::of(*transaction)->give_back_all();
+    new_sequences.clear();
 }
 
 void session_core::write_last_records() {
     // READ ONLY may have been set after the definitions, whose last records are written now.
     if (defined) transaction->set_read_only(false);
     for (schema::object_id id : new_sequences) {
-        if (catalog().sequence(id)) shared.sequences.make_durable(*transaction, id);
+        if (catalog().sequence(id)) sequences().make_durable(id);
     }
+    leave_leaders_counters();
     record_outcome(*this);
 }
 
@@ -226,6 +249,7 @@ bool session_core::commit() {
 void session_core::rollback() {
     close_lazy_queries();
     drop_edit();
+    leave_leaders_counters();
     if (transaction && transaction->is_active()) transaction->rollback();
     for (schema::object_id id : new_sequences) shared.sequences.forget(id);
     new_sequences.clear();
@@ -261,11 +285,9 @@ void session_core::end_transaction() {
 /// Those that did not come to be: of the others the record is gone.
 void session_core::forget_indexes() {
     try {
-        erase_unfinished(shared, &unfinished);
+        erase_unfinished(begin_apart(), &unfinished);
     } catch (error const&) {  // the records stay, and others heed them
     }
-    std::lock_guard const hold(shared.building_mutex);
-    for (schema::object_id const index : unfinished) shared.building.erase(index);
     unfinished.clear();
 }
 

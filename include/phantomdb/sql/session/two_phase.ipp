@@ -55,6 +55,17 @@ void require_detachable_work(session_core const& session) {
         throw refusal("built a large index").with_hint("Create the index in a transaction of its own.");
 }
 
+void finish_at_leader(session_core& session, std::string const& name, bool commits,
+                      function_ref<void(mvcc::held_label const&)> permit) {
+    session.see_group(true);
+    auto const record = session.transaction->latest(mvcc::held_label_key(name));
+    if (!record)
+        throw error(errc::undefined_object, "prepared transaction with identifier \"" + name + "\" does not exist");
+    auto const label = codec::unpack<mvcc::held_label>(*record);
+    permit(label);
+    session.transaction->link()->decide(codec::pack(exec::leader_question(exec::finish_prepared{label, commits})));
+}
+
 }  // namespace
 
 void session_core::prepare(std::string const& name) {
@@ -73,7 +84,7 @@ void session_core::prepare(std::string const& name) {
         cancellable const to_its_end(nullptr);
         write_last_records();
         if (defined) {  // the ids of its new objects must not be given out again after a restart
-            exec::sql_transaction ahead = shared.shard->begin();
+            exec::sql_transaction ahead = begin_apart();
             shared.catalog.commit_ahead(ahead);
         }
         mvcc::held_label const label{name, transaction->id(), database, role, clock()};
@@ -126,6 +137,7 @@ std::string run_finish_prepared(session_core& session, std::string const& name, 
                 .with_hint("Connect to the database where the transaction was prepared to finish it.");
         }
     };
+    if (session.transaction->is_remote()) return finish_at_leader(session, name, commits, permit), tag;
     try {
         cancellable const to_its_end(nullptr);
         monitor::session_watch::waiting const shown(session.watch, monitor::wait_kind::io);
@@ -136,6 +148,10 @@ std::string run_finish_prepared(session_core& session, std::string const& name, 
         session.shared.replica->wait_for_reads(std::chrono::milliseconds(session.settings.active().cluster_timeout_ms));
         if (epoch != 0 && session.shared.shard->epoch() == epoch) throw;
         session.look_at_group();
+        if (session.serves) {
+            throw error(errc::serialization_failure, "leadership of the cluster has moved during " + tag)
+                .with_hint("Send it again.");
+        }
         throw session.refuse_writing("cannot execute " + tag + " on a node that does not lead");
     }
     return tag;

@@ -56,7 +56,7 @@ void tell_other_nodes(session_core& session, schema::object_id table) {
         mvcc::transaction_options options;
         options.synchronous = false;
         options.cancel = &session.cancel;
-        auto notice = session.shared.shard->begin(options);
+        auto notice = session.begin_apart(options);
         notice.erase(mvcc::change_counts::notice_key(table));
         notice.commit();
     } catch (error const&) {

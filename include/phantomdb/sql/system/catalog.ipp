@@ -341,7 +341,7 @@ void fill_sequence(system_rows& rows) {
 
 void fill_pg_sequences(system_rows& rows) {
     rows.each_sequence([&](schema::sequence_descriptor const& one) {
-        auto state = rows.session.shared.sequences.now(one);
+        auto state = rows.session.sequences().now(one);
         nullable_datum last;
         if (state.is_called) last = nullable_datum{datum{state.last_value}};
         rows.add(one.schema_name, one.name, rows.owner_name(one), facts(one.type).oid, one.start, one.minimum,

@@ -92,6 +92,7 @@ public:
 
             case function_id::pg_advisory_lock: return advisory_lock(mvcc::lock_wait::block), made("");
             case function_id::pg_try_advisory_lock: return boolean(advisory_lock(mvcc::lock_wait::skip));
+            case function_id::pg_advisory_xact_lock: return refuse_own_advisory_lock(), common_answer(which);
             case function_id::pg_advisory_unlock: return advisory_unlock();
             case function_id::pg_advisory_unlock_all: return session_.release_advisory(), made("");
             case function_id::pg_postmaster_start_time: return number(session_.shared.opened_at);
@@ -234,11 +235,34 @@ private:
             auto const serial = static_cast<std::uint32_t>(session_.shared.advisory_owner.fetch_add(1));
             held.owner = std::make_unique<mvcc::lock_owner>(monitor::session_lock_owner(session_.number, serial));
         }
+        if (session_.serves) return advisory_lock_at_leader(held, wait);
         bool got = session_.shared.shard->locks().acquire(
             *held.owner, advisory_key(integer(0)), mvcc::lock_mode::update, wait,
             std::chrono::milliseconds(session_.settings.active().lock_timeout_ms), &session_.cancel);
         if (got) ++held.count;
         return got;
+    }
+    /// Also on the node that leads: only a link tells the session when the lock is lost.
+    bool advisory_lock_at_leader(session_core::advisory_lock& held, mvcc::lock_wait wait) {
+        std::string const key = advisory_key(integer(0));
+        if (wait == mvcc::lock_wait::block && session_.transaction->holds(key, mvcc::lock_mode::update))
+            throw own_advisory_lock();
+        auto link = session_.shared.shard->link_to_leader();
+        link->watch(session_.advisory_loss, held.owner->id());
+        auto const timeout = std::chrono::milliseconds(session_.settings.active().lock_timeout_ms);
+        if (!link->lock(key, mvcc::lock_mode::update, wait, timeout, &session_.cancel)) return false;
+        held.link = std::move(link);
+        held.count = 1;
+        return true;
+    }
+    /// The leader's lock table does not know that a link and a transaction are of one session, and would let it wait for ever.
+    static error own_advisory_lock() {
+        return error(errc::lock_not_available, "could not obtain lock on advisory lock: this session itself keeps it")
+            .with_hint("Take a key either for the session or for its transaction.");
+    }
+    void refuse_own_advisory_lock() const {
+        auto const found = session_.advisory.find(integer(0));
+        if (found != session_.advisory.end() && found->second.link) throw own_advisory_lock();
     }
     nullable_datum advisory_unlock() {
         auto found = session_.advisory.find(integer(0));
@@ -246,7 +270,9 @@ private:
             session_.note(severity::warning, errc::warning, "you don't own a lock of type ExclusiveLock");
             return boolean(false);
         }
-        if (--found->second.count == 0) session_.shared.shard->locks().release_all(*found->second.owner);
+        if (--found->second.count > 0) return boolean(true);
+        session_.shared.shard->locks().release_all(*found->second.owner);
+        session_.advisory.erase(found);
         return boolean(true);
     }
 

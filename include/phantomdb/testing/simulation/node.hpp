@@ -92,13 +92,16 @@ public:
                 if (is_lit()) turn();
             }
             send_images();
+            if (is_lit()) steps();
         });
     }
 
     void receive(raft::node_id from, packet p) {
         if (!answers()) return;
         work_as("taking a message", [&] {
-            if (p.tells_of_image) {
+            if (!p.call.empty()) {
+                hear_call(from, p.call);
+            } else if (p.tells_of_image) {
                 std::erase_if(awaited_, [&](auto const& each) { return each.second == from; });
                 member_->core().report_image(from, p.installed);
             } else if (p.message.kind == raft::message_kind::image) {
@@ -123,6 +126,7 @@ public:
         if (how == ending::power) next = after_power_ ? *after_power_ : world_.power_cut(around_.random());
         if (how == ending::killed) next = world_.restarted();
         if (member_) member_->give_up(cluster::commit_fate::stopped);
+        closes();
         around_.node_ends(id());
         if (log_link_) *log_link_ = nullptr;
         if (how != ending::stopped) world_.machine().on_change = nullptr;
@@ -181,6 +185,14 @@ protected:
     /// Everything of other leaders is applied, and no write is taken yet.
     virtual void epoch_begins() {}
     virtual void apply_batches(std::span<storage::logged_batch const> batches) { shard_->apply_log(batches); }
+
+    // For calls between nodes: the life of the process, and what `cluster::state_machine` is told.
+    virtual void opened() {}
+    virtual void steps() {}
+    virtual void closes() {}
+    virtual void follow(raft::node_id /*leader*/, raft::term_number) {}
+    virtual void advanced(std::span<storage::logged_batch const>, raft::entry_id /*last*/, bool /*skips*/) {}
+    virtual void hear_call(raft::node_id /*from*/, std::string const&) {}
 
 private:
     enum class stage { storing, applying, telling, beginning };
@@ -313,6 +325,8 @@ private:
         member_ =
             std::make_shared<member_type>(options_, resolution_ticks, *log_, log_->state(), log_->members_at(applied),
                                           applied, sim::random_source(around_.random()));
+        opened();
+        advanced({}, {0, applied}, true);
     }
     void open_log(storage::lsn_type applied) {
         stored_ = applied;
@@ -378,6 +392,7 @@ private:
         while (is_lit() && member_->has_work()) {
             raft::ready work = member_->take_work();
             watch_leader();
+            follow(member_->core().leader(), member_->core().term());
             send(std::exchange(work.messages, {}));
             if (!work.persists() && !work.to_persist && !work.to_apply) continue;
             std::uint64_t const before = jobs_.empty() ? around_.now : std::max(around_.now, jobs_.back().due);
@@ -430,7 +445,10 @@ private:
                 one.next = stage::telling;
                 break;
             case stage::telling:
-                if (!work.committed.empty()) tell(work);
+                if (!work.committed.empty()) {
+                    tell(work);
+                    advanced(one.batches, {work.committed.back().term, work.committed.back().index}, false);
+                }
                 one.epoch = member_->epoch_to_begin();
                 if (one.epoch) shard_->begin_epoch(), epoch_begins();
                 one.next = stage::beginning;
@@ -522,6 +540,7 @@ private:
         }
         if (!is_lit()) return around_.reach(sight::power_while_installing);
         member_->installed(work);
+        advanced({}, work.image->id, true);
         around_.say(id(), "has installed an image to ", index);
         stored_ = std::max(stored_, index);
         ++images_installed_;

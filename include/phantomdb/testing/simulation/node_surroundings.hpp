@@ -40,7 +40,11 @@ struct violation : std::runtime_error {
     X(acknowledges_unsynced, "acknowledges what is not synced") \
     X(begins_epochs_early, "takes writes before everything of other leaders is applied") \
     X(compacts_too_far, "forgets entries that are in no checkpoint") \
-    X(takes_unknown_for_refused, "says of a commit of unknown fate that it was refused")
+    X(takes_unknown_for_refused, "says of a commit of unknown fate that it was refused") \
+    X(locks_without_catching_up, "takes a lock of the leader for granted before it has the leader's rows") \
+    X(overlooks_commit_marks, "does not look for its commits in the log") \
+    X(settles_commits_too_soon, "takes the end of an epoch for the end of its commits") \
+    X(keeps_locks_of_silent_nodes, "keeps the locks of nodes that are gone")
 
 enum class blunder : std::uint8_t {
     none,
@@ -63,6 +67,11 @@ inline constexpr std::string_view blunder_texts[]{"none",
     X(unknown_was_not_done, "a commit of unknown fate was not done") \
     X(old_epoch, "a transaction comes to commit after the epoch in which it began") \
     X(follower_write, "a write is tried on a node that takes none") \
+    X(remote_commit, "a node that does not lead commits") \
+    X(remote_commit_outlives_leader, "a node finds its commit in the log of the next leader") \
+    X(call_sent_again, "a call was lost, and is sent again") \
+    X(call_in_parts, "a call comes in parts") \
+    X(ticket_lost, "the leader no longer knows a transaction of another node") \
     X(not_serializable, "a transaction is refused for what others have written") \
     X(row_locked, "a row is locked by another transaction") \
     X(statement_restart, "a row has changed since it was seen") \
@@ -111,11 +120,12 @@ inline constexpr std::string_view sight_texts[]{
 #undef PHANTOMDB_SIGHTS
 inline constexpr std::size_t sights = std::size(sight_texts);
 
-/// What nodes send each other: messages of Raft, images with the file that goes with them, and what became of these.
+/// What nodes send each other: messages of Raft, images with the file that goes with them, what became of these, and calls.
 struct packet {
     raft::message message;
     std::shared_ptr<std::string const> file{};
     bool tells_of_image = false, installed = false;
+    std::string call{};
 };
 
 /// Time is in milliseconds.

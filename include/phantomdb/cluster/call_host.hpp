@@ -1,0 +1,64 @@
+/// @file Defines `call_host`: the threads, the clock and the connections of a real node's calls (cluster/calls.hpp).
+#pragma once
+
+#include <phantomdb/cluster/coordinator.hpp>
+#include <phantomdb/cluster/participant.hpp>
+#include <phantomdb/cluster/replica.hpp>
+#include <phantomdb/mvcc/local_shard.hpp>
+
+#include <atomic>
+#include <condition_variable>
+#include <deque>
+#include <functional>
+#include <list>
+#include <memory>
+#include <mutex>
+#include <string_view>
+#include <thread>
+
+namespace phantomdb::cluster {
+
+/// Thread-safe. Its definitions are in `phantomdb::sql`.
+class call_host final : private call_surroundings {
+public:
+    /// All three outlive it; the replica's log is open. It answers no calls until `serve`.
+    call_host(replica& node, mvcc::local_shard& shard, leader_services& services);
+    ~call_host() override;
+
+    /// The services can be used from now on.
+    void serve() { serves_.store(true, std::memory_order_release); }
+    /// Returns once no task runs any more. After `replica::stop`, which ends the commits that wait.
+    void stop();
+
+    /// To be told who leads and what is applied.
+    coordinator& own_calls() { return coordinator_; }
+    std::unique_ptr<mvcc::leader_link> link();
+    /// What `state_machine::hear_call` gets. Bytes that are no call are dropped.
+    void hear(node_id from, std::string_view bytes) noexcept;
+
+private:
+    void send(node_id to, call_message const& message) noexcept override;
+    std::chrono::milliseconds now() const override;
+    void wait(std::unique_lock<std::mutex>& hold, std::condition_variable& changed, std::function<bool()> const& done,
+              std::chrono::milliseconds limit) override;
+    void run(std::function<void()> task) override;
+
+    void deliver(node_id from, call_message message);
+    void work(std::list<std::thread>::iterator self);
+    void keep_time();
+
+    replica& node_;
+    coordinator coordinator_;
+    participant<mvcc::local_shard> participant_;
+    std::atomic<bool> serves_{false};
+
+    std::mutex mutex_;  // taken after those of both sides
+    std::condition_variable has_task_, stops_;
+    std::deque<std::function<void()>> tasks_;
+    std::list<std::thread> workers_, ended_workers_;
+    std::size_t idle_workers_ = 0;
+    bool is_stopping_ = false;
+    std::thread ticker_;
+};
+
+}  // namespace phantomdb::cluster

@@ -1,0 +1,138 @@
+// A task may wait for a lock as long as another transaction holds it, so no task may wait for a thread: there are as many as tasks
+// run at once. That is at most one for each session of the other nodes.
+#pragma once
+
+#include <phantomdb/cluster/call_host.hpp>
+#include <phantomdb/cluster/transaction_link.hpp>
+#include <phantomdb/env/memory_gauge.hpp>
+
+#include <random>
+#include <system_error>
+#include <utility>
+
+namespace phantomdb::cluster {
+
+namespace {
+
+constexpr std::chrono::milliseconds call_tick{100};
+constexpr std::chrono::seconds idle_worker_lifetime{10};
+
+std::uint64_t new_process_number() {
+    std::random_device source;
+    return std::uint64_t{source()} << 32 | source();
+}
+
+}  // namespace
+
+call_host::call_host(replica& node, mvcc::local_shard& shard, leader_services& services)
+    : node_(node),
+      coordinator_(*this, node.id(), new_process_number()),
+      participant_(*this, shard, services),
+      ticker_([this] { keep_time(); }) {}
+
+call_host::~call_host() { stop(); }
+
+void call_host::stop() {
+    coordinator_.stop();
+    participant_.stop();
+    std::unique_lock hold(mutex_);
+    is_stopping_ = true;
+    has_task_.notify_all();
+    stops_.notify_all();
+    stops_.wait(hold, [&] { return workers_.empty(); });
+    auto ended = std::exchange(ended_workers_, {});
+    hold.unlock();
+    for (std::thread& worker : ended) worker.join();
+    if (ticker_.joinable()) ticker_.join();
+}
+
+std::unique_ptr<mvcc::leader_link> call_host::link() { return std::make_unique<transaction_link>(coordinator_); }
+
+// ---- messages ----
+
+void call_host::hear(node_id from, std::string_view bytes) noexcept {
+    try {
+        deliver(from, codec::unpack<call_message>(bytes));
+    } catch (std::exception const&) {  // as if it were lost: its sender asks again
+    }
+}
+
+void call_host::deliver(node_id from, call_message message) {
+    if (is_from_leader(message.kind)) coordinator_.receive(from, std::move(message));
+    else if (serves_.load(std::memory_order_acquire)) participant_.receive(from, std::move(message));
+}
+
+void call_host::send(node_id to, call_message const& message) noexcept {
+    try {
+        std::string bytes = codec::pack(message);
+        if (to != node_.id()) node_.send_call(to, std::move(bytes));
+        else run([this, to, own = std::move(bytes)] { hear(to, own); });
+    } catch (std::exception const&) {  // as if it were lost
+    }
+}
+
+// ---- time ----
+
+std::chrono::milliseconds call_host::now() const {
+    return std::chrono::duration_cast<std::chrono::milliseconds>(std::chrono::steady_clock::now().time_since_epoch());
+}
+
+void call_host::wait(std::unique_lock<std::mutex>& hold, std::condition_variable& changed,
+                     std::function<bool()> const& done, std::chrono::milliseconds limit) {
+    changed.wait_for(hold, limit, std::cref(done));
+}
+
+void call_host::keep_time() {
+    std::unique_lock hold(mutex_);
+    while (!stops_.wait_for(hold, call_tick, [&] { return is_stopping_; })) {
+        auto ended = std::exchange(ended_workers_, {});
+        hold.unlock();
+        for (std::thread& worker : ended) worker.join();
+        try {
+            coordinator_.tick();
+            participant_.tick();
+        } catch (std::exception const&) {  // out of memory or threads: the next tick tries again
+        }
+        hold.lock();
+    }
+}
+
+// ---- tasks ----
+
+void call_host::run(std::function<void()> task) {
+    std::lock_guard const hold(mutex_);
+    if (is_stopping_) return;  // only messages to this node itself come so late
+    if (idle_workers_ <= tasks_.size()) {
+        auto const place = workers_.emplace(workers_.end());
+        try {
+            *place = std::thread([this, place] { work(place); });
+        } catch (...) {
+            workers_.erase(place);
+            throw;
+        }
+        ++idle_workers_;
+    }
+    tasks_.push_back(std::move(task));
+    has_task_.notify_one();
+}
+
+void call_host::work(std::list<std::thread>::iterator self) {
+    env::memory_gauge::begin_statement();  // so that what the thread has taken is settled when it ends
+    env::memory_gauge::exemption const no_task_is_left_half_done;
+    std::unique_lock hold(mutex_);
+    while (has_task_.wait_for(hold, idle_worker_lifetime, [&] { return is_stopping_ || !tasks_.empty(); }) &&
+           !tasks_.empty()) {
+        auto task = std::move(tasks_.front());
+        tasks_.pop_front();
+        --idle_workers_;
+        hold.unlock();
+        std::exchange(task, nullptr)();
+        hold.lock();
+        ++idle_workers_;
+    }
+    --idle_workers_;
+    ended_workers_.splice(ended_workers_.end(), workers_, self);
+    if (is_stopping_) stops_.notify_all();
+}
+
+}  // namespace phantomdb::cluster

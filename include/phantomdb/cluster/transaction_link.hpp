@@ -1,0 +1,164 @@
+/// @file Defines `transaction_link`, the model of `mvcc::leader_link`: which calls a transaction makes, and what it remembers of them.
+#pragma once
+
+#include <phantomdb/base/wait_times.hpp>
+#include <phantomdb/cluster/coordinator.hpp>
+#include <phantomdb/mvcc/lock_table.hpp>
+#include <phantomdb/mvcc/transaction.hpp>
+
+#include <memory>
+#include <span>
+#include <string>
+#include <string_view>
+#include <utility>
+
+namespace phantomdb::cluster {
+
+class transaction_link final : public mvcc::leader_link {
+public:
+    /// `calls` outlives it.
+    explicit transaction_link(coordinator& calls) : calls_(calls) { patience = calls.limits().patience; }
+    transaction_link(transaction_link const&) = delete;
+    transaction_link& operator=(transaction_link const&) = delete;
+    /// Waits for the release: the client's next statement must not meet its own old locks.
+    ~transaction_link() override {
+        if (!has_committed_) release_since(0);
+        calls_.close(line_);
+    }
+
+    std::uint64_t open() override {
+        if (calls_.is_lost(line_)) throw coordinator::lost_error();
+        if (calls_.epoch_of(line_) == 0) call(call_kind::open, {}, options());
+        return calls_.epoch_of(line_);
+    }
+
+    bool lock(std::string_view key, mvcc::lock_mode mode, mvcc::lock_wait wait, time_limit timeout,
+              mvcc::interrupt const* cancel) override {
+        if (holds(key, mode)) return true;
+        timed_wait const waiting(&wait_times::lock_ns);
+        return take({{{std::string(key), mode}}, wait, timeout.count}, cancel) == 1;
+    }
+    void lock_free_ones(std::span<mvcc::lock_request const> wanted) override {
+        if (!wanted.empty()) take({{wanted.begin(), wanted.end()}, mvcc::lock_wait::skip, 0}, nullptr);
+    }
+    bool holds(std::string_view key, mvcc::lock_mode mode) const override {
+        return held_ && held_->table.holds(held_->owner, key, mode);
+    }
+    std::size_t locks() const override { return held_ ? held_->owner.locks() : 0; }
+    void release_since(std::size_t mark) noexcept override {
+        if (locks() <= mark) return;
+        held_->table.release_since(held_->owner, mark);
+        try {
+            call(call_kind::release, codec::pack(std::uint64_t{mark}), options());
+        } catch (...) {
+            calls_.give_up(line_);
+        }
+    }
+    void require_locks() const override {
+        if (locks() > 0 && calls_.is_lost(line_)) throw coordinator::lost_error();
+    }
+
+    void keep_commits() override {
+        if (keeps_commits_) return;
+        auto how = options();
+        how.waits_for_election = false;
+        try {
+            catch_up(call(call_kind::keep_commits, {}, how));
+            keeps_commits_ = true;
+        } catch (error const&) {  // the leader refuses the commit then
+        }
+    }
+
+    storage::lsn_type commit(mvcc::commit_request request) override {
+        return send_commit(body_of(std::move(request), nullptr, 0), false);
+    }
+    void hold(mvcc::commit_request request, mvcc::held_label const& label, std::size_t most_held) override {
+        send_commit(body_of(std::move(request), &label, most_held), true);
+    }
+
+    std::string ask(std::string question) override { return call(call_kind::ask, question, options()).body; }
+    std::string decide(std::string question) override {
+        open();
+        auto reply = calls_.call(line_, call_kind::ask, question, options());
+        if (!reply) throw coordinator::unknown_error("Look at what has become of it before you try again.");
+        if (reply->kind == call_kind::failed) throw coordinator::error_of(*reply);
+        calls_.catch_up(line_, reply->applied, options().patience);
+        return std::move(reply->body);
+    }
+
+    void watch(mvcc::loss_listener& listener, std::uint64_t owner) override { calls_.watch(line_, listener, owner); }
+
+private:
+    /// A copy of what the leader's table has for this transaction, step for step, so that marks mean the same in both.
+    struct held_locks {
+        mvcc::lock_table table;
+        mvcc::lock_owner owner{0};
+    };
+
+    coordinator::call_options options(mvcc::interrupt const* cancel = nullptr) const {
+        return {std::chrono::milliseconds(patience.count), cancel};
+    }
+
+    call_message call(call_kind kind, std::string_view body, coordinator::call_options const& how) {
+        auto reply = calls_.call(line_, kind, body, how);
+        if (!reply) throw coordinator::lost_error();
+        if (reply->kind == call_kind::done) return *std::move(reply);
+        error const failure = coordinator::error_of(*reply);
+        if (failure.code == errc::query_canceled && how.cancel != nullptr) how.cancel->check();  // it knows why
+        throw failure;
+    }
+
+    void catch_up(call_message const& reply) {
+        if (calls_.catch_up(line_, reply.applied, options().patience)) return;
+        calls_.give_up(line_);
+        throw coordinator::lost_error();
+    }
+
+    std::uint64_t take(lock_call const& wanted, mvcc::interrupt const* cancel) {
+        call_message const reply = call(call_kind::lock, codec::pack(wanted), options(cancel));
+        try {
+            catch_up(reply);
+            auto const granted = codec::unpack<std::uint64_t>(reply.body);
+            if (!held_) held_ = std::make_unique<held_locks>();
+            for (std::size_t i = 0; i < granted; ++i) {
+                auto const& [key, mode] = wanted.wanted.at(i);
+                held_->table.acquire(held_->owner, key, mode, mvcc::lock_wait::skip);
+            }
+            return granted;
+        } catch (...) {  // the two tables differ now
+            calls_.give_up(line_);
+            throw;
+        }
+    }
+
+    storage::lsn_type send_commit(std::string const& body, bool is_held) {
+        open();
+        has_committed_ = true;
+        try {
+            return calls_.commit(line_, body, is_held, options());
+        } catch (...) {
+            calls_.give_up(line_);
+            throw;
+        }
+    }
+
+    std::string body_of(mvcc::commit_request request, mvcc::held_label const* label, std::size_t most_held) const {
+        commit_call call{request.batch.bytes(), request.snapshot, {}, request.is_stamped, {}, most_held};
+        request.batch = {};
+        if (request.reads != nullptr) call.reads = *request.reads;
+        if (label != nullptr) call.label = *label;
+        std::string body = codec::pack(call);
+        if (body.size() <= calls_.limits().body_bytes) return body;
+        throw error(errc::program_limit_exceeded, "transaction is too large for a replicated database")
+            .with_detail("Its changes have " + std::to_string(body.size()) + " bytes.")
+            .with_hint("Commit in smaller steps.");
+    }
+
+    coordinator& calls_;
+    coordinator::line line_;
+    std::unique_ptr<held_locks> held_;
+    bool keeps_commits_ = false;
+    bool has_committed_ = false;  // or tried to: the leader gives back the locks by itself then
+};
+
+}  // namespace phantomdb::cluster

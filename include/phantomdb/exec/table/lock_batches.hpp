@@ -1,0 +1,152 @@
+/// @file Defines two ways for a remote transaction to take the locks of many rows in one call to the leader, not in a call each.
+///
+/// - `rehearse_changes`, where the rows are known beforehand: they are written once for nothing, to learn which locks that asks for.
+///   So nothing here has to know which keys a table's indexes and foreign keys lock.
+/// - `deferred_key_locks`, for COPY, whose rows come one by one and whose defaults cannot be computed twice: keys that are free on this
+///   node are locked afterwards, and must still be free then.
+#pragma once
+
+#include <phantomdb/exec/table/writer.hpp>
+#include <phantomdb/mvcc/leader_link.hpp>
+
+#include <algorithm>
+#include <cstddef>
+#include <span>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+namespace phantomdb::exec {
+
+/// Sees the requests of a link for as long as it lives.
+class lock_batch : protected mvcc::lock_collector {
+public:
+    lock_batch(lock_batch const&) = delete;
+    lock_batch& operator=(lock_batch const&) = delete;
+
+protected:
+    explicit lock_batch(mvcc::leader_link& link) : link_(link) { link_.collector = this; }
+    ~lock_batch() { link_.collector = nullptr; }
+
+    mvcc::leader_link& link_;
+    std::vector<mvcc::lock_request> wanted_;
+};
+
+class rehearsal final : lock_batch {
+public:
+    explicit rehearsal(sql_transaction& transaction)
+        : lock_batch(*transaction.link()), transaction_(transaction), before_(transaction.savepoint()) {}
+    ~rehearsal() {
+        transaction_.rollback_to(before_);
+        transaction_.release(before_);
+    }
+
+    /// A single lock costs one call either way.
+    void take_locks() {
+        if (wanted_.size() > 1) link_.lock_free_ones(wanted_);
+    }
+
+private:
+    bool collect(std::string_view key, mvcc::lock_mode mode, mvcc::lock_wait) override {
+        bool const is_repeated = !wanted_.empty() && wanted_.back().key == key && wanted_.back().mode >= mode;
+        if (!is_repeated && !link_.holds(key, mode)) wanted_.push_back({std::string(key), mode});
+        return true;
+    }
+
+    sql_transaction& transaction_;
+    sql_transaction::savepoint_type before_;
+};
+
+/// Whether the locks of a transaction's next changes are worth a rehearsal.
+inline bool takes_locks_in_batches(sql_transaction const& transaction) {
+    return transaction.is_remote() && transaction.link()->collector == nullptr;
+}
+
+/// Calls `change(writer, i)` for each of `count` rows with a writer whose work is undone, and takes the locks that it has asked for, as far
+/// as they are free. Only where the transaction `takes_locks_in_batches`. Triggers cannot be rehearsed, so their tables are left out.
+template <class Change>
+void rehearse_changes(table_writer const& real, schema::table_layout const& layout, std::size_t count,
+                      Change&& change) {
+    writer_surroundings const& with = real.surroundings();
+    bool const is_exclusive = with.exclusive != nullptr && with.exclusive->contains(layout.table->id);
+    if (!layout.table->triggers.empty() || (is_exclusive && layout.table->foreign_keys.empty())) return;
+    constraint_checks checks;
+    checks.roll_back_to(with.checks.said());  // which keys are deferred, and so lock nothing yet
+    table_writer writer(
+        {with.transaction, with.catalog, with.layouts, with.numbers, checks, with.settings, with.exclusive, {}});
+    rehearsal run(with.transaction);
+    for (std::size_t i = 0; i < count; ++i) {
+        try {
+            change(writer, i);
+        } catch (mvcc::statement_restart const&) {  // the real run locks the other rows all the same
+        } catch (error const&) {                    // the real run says it, in its turn
+            break;
+        }
+    }
+    run.take_locks();
+}
+
+/// While it lives, inserts into one table do not wait for the locks of their unique keys. The table has no triggers.
+class deferred_key_locks final : lock_batch {
+public:
+    /// Only where the transaction `takes_locks_in_batches`.
+    deferred_key_locks(sql_transaction& transaction, schema::table_layout const& layout)
+        : lock_batch(*transaction.link()), transaction_(transaction), layout_(layout) {}
+
+    /// Between two rows.
+    void settle_if_many() {
+        if (wanted_.size() >= many) settle();
+    }
+    /// Takes the locks, and waits for them if need be. 23505 where another transaction has committed one of the keys meanwhile.
+    /// Has to be called after the last row.
+    void settle() {
+        auto const batch = std::exchange(wanted_, {});
+        is_settling_ = true;
+        for (std::span<mvcc::lock_request const> rest = batch; !rest.empty();) {
+            link_.lock_free_ones(rest);
+            while (!rest.empty() && link_.holds(rest.front().key, rest.front().mode)) rest = rest.subspan(1);
+            if (!rest.empty()) transaction_.lock(rest.front().key);
+        }
+        is_settling_ = false;
+        auto const newest = transaction_.latest_view();
+        for (mvcc::lock_request const& one : batch) {
+            if (newest.base().get(one.key)) refuse_duplicate(*index_of(one.key));
+        }
+    }
+
+private:
+    static constexpr std::size_t many = 2048;
+
+    bool collect(std::string_view key, mvcc::lock_mode mode, mvcc::lock_wait wait) override {
+        if (is_settling_ || mode != mvcc::lock_mode::update || wait != mvcc::lock_wait::block) return false;
+        if (index_of(key) == nullptr || transaction_.is_committed(key)) return false;
+        wanted_.push_back({std::string(key), mode});
+        return true;
+    }
+
+    /// Null unless `key` is that of a row, or of an entry that is locked under its own key.
+    schema::index_descriptor const* index_of(std::string_view key) const {
+        schema::object_id const object = storage::object_of(key);
+        for (std::size_t i = 0; i < layout_.indexes.size(); ++i) {
+            auto const& index = layout_.indexes[i];
+            schema::index_descriptor const& described = layout_.table->indexes[i];
+            if (object == (index.primary ? layout_.table->id : described.id))
+                return index.deferrable || !index.paths.empty() ? nullptr : &described;
+        }
+        return nullptr;
+    }
+
+    [[noreturn]] void refuse_duplicate(schema::index_descriptor const& index) const {
+        throw error(errc::unique_violation, "duplicate key value violates unique constraint \"" + index.name + "\"")
+            .with_detail("Another transaction has added the key of one of the last rows meanwhile.")
+            .on_table(layout_.table->schema_name, layout_.table->name)
+            .on_constraint(index.name);
+    }
+
+    sql_transaction& transaction_;
+    schema::table_layout const& layout_;
+    bool is_settling_ = false;
+};
+
+}  // namespace phantomdb::exec

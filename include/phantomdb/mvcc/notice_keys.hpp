@@ -1,0 +1,23 @@
+/// @file Defines the keys of notices: what a commit tells the nodes that apply it, without storing anything.
+///
+/// A notice is the erasure of a key under which nothing ever stands. It needs no new kind of change, so every version can apply it.
+///
+///     7 · u32 object                                                      a table was analysed: mvcc/change_counts.hpp
+///     7 · 'c' · u64 process · u64 transaction                             cluster/calls.hpp
+///     7 · 'n' · u32 database · u32 session · u32 number · channel · 0 · payload      NOTIFY: sql/session/notifications.hpp
+#pragma once
+
+#include <cstdint>
+#include <string>
+
+namespace phantomdb::mvcc {
+
+inline constexpr std::uint32_t notices_id = 7;
+
+enum class notice_kind : char { commit_mark = 'c', notification = 'n' };
+
+inline std::string notice_prefix(notice_kind kind) {
+    return {'\0', '\0', '\0', static_cast<char>(notices_id), static_cast<char>(kind)};
+}
+
+}  // namespace phantomdb::mvcc

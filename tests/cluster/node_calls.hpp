@@ -1,0 +1,111 @@
+/// @file Defines `node_calls`: both sides of calls between nodes (cluster/calls.hpp) for one process of a simulated node.
+///
+/// Messages go through the simulated network, which loses, delays and doubles them. The leader's tasks are fibers.
+#pragma once
+
+#include <phantomdb/cluster/participant.hpp>
+#include <phantomdb/cluster/transaction_link.hpp>
+
+#include "cluster/surroundings.hpp"
+
+#include <algorithm>
+#include <memory>
+#include <string>
+#include <utility>
+#include <vector>
+
+namespace phantomdb::test {
+
+template <class Shard>
+class node_calls final : cluster::call_surroundings, cluster::leader_services {
+    using milliseconds = std::chrono::milliseconds;
+
+public:
+    node_calls(surroundings& around, raft::node_id self, Shard& shard)
+        : around_(around),
+          self_(self),
+          coordinator_(*this, self, ++around.processes, limits()),
+          participant_(*this, shard, *this, limits()) {
+        shard.reach_leader_by([this] { return std::make_unique<cluster::transaction_link>(coordinator_); });
+    }
+
+    void follow(raft::node_id leader, raft::term_number term) { coordinator_.follow(leader, term); }
+    void advanced(std::span<storage::logged_batch const> batches, raft::entry_id last, bool skips) {
+        if (around_.made == blunder::overlooks_commit_marks) batches = {};
+        coordinator_.advanced(batches, last, skips);
+    }
+    void hear(raft::node_id from, std::string const& bytes) {
+        auto message = codec::unpack<cluster::call_message>(bytes);
+        using enum cluster::call_kind;
+        if (message.kind == missing) around_.reach(sight::call_sent_again);
+        if (message.kind == lost) around_.reach(sight::ticket_lost);
+        if (message.kind == part) around_.reach(sight::call_in_parts);
+        if (around_.made == blunder::locks_without_catching_up && message.kind == done) message.applied = 0;
+        if (around_.made == blunder::settles_commits_too_soon && message.kind == elsewhere) message.kind = lost;
+        if (cluster::is_from_leader(message.kind)) coordinator_.receive(from, std::move(message));
+        else participant_.receive(from, std::move(message));
+    }
+
+    void step() {
+        if (around_.now % 10 == 0) {
+            coordinator_.tick();
+            if (around_.made != blunder::keeps_locks_of_silent_nodes) participant_.tick();
+        }
+        for (auto const& task : tasks_) {
+            if (task->wakes_at <= around_.now || (task->until && task->until())) around_.resume(*task);
+        }
+        std::erase_if(tasks_, [](auto const& task) { return task->run.is_done(); });
+    }
+
+    /// The commits of the node have their fate, so every task can end.
+    void stop() {
+        coordinator_.stop();
+        participant_.stop();
+        for (auto const& task : tasks_) {
+            while (!task->run.is_done()) around_.resume(*task);
+        }
+    }
+
+    std::size_t remote_transactions() const { return participant_.transactions(); }
+
+private:
+    /// Those of real nodes, shrunk as the simulated election timeout is.
+    static cluster::call_limits limits() {
+        return {milliseconds(600),
+                milliseconds(10),
+                milliseconds(60),
+                milliseconds(50),
+                milliseconds(300),
+                milliseconds(400),
+                2000};
+    }
+
+    void send(raft::node_id to, cluster::call_message const& message) noexcept override {
+        testing::packet packet;
+        packet.call = codec::pack(message);
+        around_.network.send(around_.now, self_, to, std::move(packet));
+    }
+    milliseconds now() const override { return milliseconds(around_.now); }
+    void wait(std::unique_lock<std::mutex>& hold, std::condition_variable&, std::function<bool()> const& done,
+              milliseconds limit) override {
+        if (done()) return;
+        hold.unlock();
+        around_.wait(done, around_.now + static_cast<std::uint64_t>(limit.count()));
+        hold.lock();
+    }
+    void run(std::function<void()> task) override {
+        tasks_.push_back(std::make_unique<client>(std::move(task)));
+        tasks_.back()->wakes_at = around_.now + around_.random.below(around_.random.chance(1, 30) ? 200 : 2);
+    }
+
+    std::string answer(std::string_view, std::uint64_t) override { throw violation("nobody asks questions here"); }
+    void around_commit(storage::write_batch&, std::function<void()> const& commit) override { commit(); }
+
+    surroundings& around_;
+    raft::node_id self_;
+    cluster::coordinator coordinator_;
+    cluster::participant<Shard> participant_;
+    std::vector<std::unique_ptr<client>> tasks_;
+};
+
+}  // namespace phantomdb::test
