@@ -164,9 +164,10 @@ def build_etcd_load(folder):
     return program
 
 
-def write_with_pgbench(pgbench, script, port, clients, seconds):
+def write_with_pgbench(pgbench, script, port, clients, seconds, on_follower="redirect"):
+    database = f"dbname=postgres options='-c phantomdb.on_follower={on_follower}'"
     done = subprocess.run([pgbench, "-n", "-M", "prepared", "-f", script, "-c", str(clients), "-j", "1", "-T", str(seconds), "-h",
-                           "127.0.0.1", "-p", str(port), "-U", "postgres", "postgres"], text=True, capture_output=True)
+                           "127.0.0.1", "-p", str(port), "-U", "postgres", database], text=True, capture_output=True)
     found = re.search(r"tps = ([0-9.]+)", done.stdout)
     latency = re.search(r"latency average = ([0-9.]+)", done.stdout)
     if done.returncode != 0 or not found:
@@ -175,7 +176,7 @@ def write_with_pgbench(pgbench, script, port, clients, seconds):
 
 
 def measure_writes(program, pgbench, loader, scratch, rounds, seconds, say):
-    """{(system, clients): (writes a second, mean ms)} of a cluster, one node alone, and etcd, which take turns."""
+    """{(system, clients): (writes a second, mean ms)} of a cluster's leader, a follower, one node alone, and etcd, which take turns."""
     script = scratch / "write.sql"
     script.write_text(WRITE.format(value="x" * 100))
     samples = {}
@@ -190,6 +191,7 @@ def measure_writes(program, pgbench, loader, scratch, rounds, seconds, say):
         endpoints = stack.enter_context(etcd(scratch)) if loader else None
         time.sleep(1)
         leader = cluster.ports[cluster.leader()]
+        follower = next(port for port in cluster.ports.values() if port != leader)
         for port in (leader, alone_port):
             ask(port, "create table kv (k int primary key, v text)")
         for number in range(rounds):
@@ -197,6 +199,7 @@ def measure_writes(program, pgbench, loader, scratch, rounds, seconds, say):
                 say(f"writes, round {number + 1} of {rounds}, {clients} clients")
                 for system, port in (("cluster", leader), ("alone", alone_port)):
                     samples.setdefault((system, clients), []).append(write_with_pgbench(pgbench, script, port, clients, seconds))
+                samples.setdefault(("follower", clients), []).append(write_with_pgbench(pgbench, script, follower, clients, seconds, "serve"))
                 if endpoints:
                     told = json.loads(subprocess.run([loader, "-endpoints", endpoints, "-clients", str(clients), "-seconds",
                                                       str(seconds)], text=True, capture_output=True, check=True).stdout)

@@ -179,6 +179,8 @@ private:
                 if (asks) ask(node);
                 if (node.member().epoch() == 0) around_.reach(sight::read_by_follower);
                 transaction t = node.shard().begin({.level = level, .may_be_remote = around_.writes_anywhere});
+                if (!asks && t.choose_leader() != nullptr)
+                    continue;  // what was not asked, only a commit here would show
                 if (around_.is_chaos && random.chance(1, 12)) wait_for_another_epoch(node);
                 if (!finish(t, body)) return fate::aborted;
                 around_.say(node.id(), "a client has read to ", t.snapshot_lsn(), " in epoch ", t.epoch(),
@@ -230,7 +232,7 @@ private:
         number = ++transactions_;
         t.put(key_of(table::told, number), "");
         told_[number] = fate::unknown;
-        std::uint64_t const remote_epoch = t.is_remote() ? t.leader_epoch() : 0;
+        std::uint64_t const remote_epoch = t.choose_leader() != nullptr ? t.leader_epoch() : 0;
         raft::log_index const place = t.commit();
         if (remote_epoch != 0) around_.reach(sight::remote_commit);
         if (remote_epoch != 0 && node.member().core().term() > remote_epoch)
@@ -377,7 +379,8 @@ private:
         auto const amount = static_cast<std::int64_t>(random.below(50));
         auto const level = static_cast<mvcc::isolation>(random.below(3));
         run(some_node(random, true), level, random, [&](transaction& t) {
-            if (t.is_remote() && random.chance(1, 2)) {  // both in one call; now and then given back, and taken anew
+            if (t.choose_leader() != nullptr &&
+                random.chance(1, 2)) {  // both in one call; now and then given back, and taken anew
                 mvcc::lock_request const both[]{{from}, {to}};
                 t.link()->lock_free_ones(both);
                 if (random.chance(1, 3)) t.release_locks_since(random.below(2));

@@ -22,6 +22,7 @@ struct listing_shard {
     };
 
     std::uint64_t epoch() const { return current_epoch; }
+    bool is_handing_over() const { return hands_over; }
     snapshot newest() const { return {commits.size()}; }
     mvcc::lock_table& locks() { return table; }
     std::uint64_t new_transaction_id() { return ++last_id; }
@@ -34,6 +35,7 @@ struct listing_shard {
     void hold(mvcc::commit_request, mvcc::hold_request) {}
 
     std::uint64_t current_epoch = 2, last_id = 0;
+    bool hands_over = false;
     mvcc::lock_table table;
     std::vector<std::string> commits;
 };
@@ -72,7 +74,7 @@ struct leader_on_stage final : cluster::call_surroundings, cluster::leader_servi
 };
 
 call_message call_of(call_kind kind, std::uint64_t ticket, std::uint64_t serial, std::string body = {}) {
-    return {kind, 77, 2, 1, ticket, serial, 0, 0, std::move(body)};
+    return {kind, 77, 2, 1, ticket, serial, 0, false, 0, std::move(body)};
 }
 call_message first_lock() { return call_of(call_kind::lock, 0, 1, codec::pack(cluster::lock_call{{{"key"}}})); }
 call_message commit_with(std::uint64_t ticket, std::uint64_t serial) {
@@ -148,6 +150,18 @@ TEST_CASE("participant: locks end with the roll, the process and the epoch") {
         stage.pass(1ms);
     }
     CHECK(stage.shard.table.locked_keys() == 0);
+    CHECK(stage.leader.transactions() == 0);
+}
+
+TEST_CASE("participant: before a hand-over, transactions go on and none begins") {
+    leader_on_stage stage;
+    std::uint64_t const ticket = stage.reply_to(first_lock()).ticket;
+    stage.shard.hands_over = true;
+    call_message next = first_lock();
+    next.transaction = 2;
+    CHECK(stage.reply_to(next).kind == call_kind::elsewhere);
+    CHECK(stage.leader.transactions() == 1);
+    CHECK(stage.reply_to(commit_with(ticket, 2)).kind == call_kind::done);
     CHECK(stage.leader.transactions() == 0);
 }
 

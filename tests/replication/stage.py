@@ -22,6 +22,37 @@ def psql(server, text, database="postgres", user="postgres"):
     return subprocess.run(command, input=text, capture_output=True, text=True, check=False, timeout=200)
 
 
+class Client:
+    """A session that stays. A call gives the lines of the answers, with the SQLSTATE in the place of one that is an error."""
+
+    def __init__(self, server):
+        command = ["psql", "-XAtq", "-v", "VERBOSITY=sqlstate", f"postgresql://postgres@127.0.0.1:{server.port}/postgres"]
+        self.process = subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, bufsize=0)
+
+    def __enter__(self):
+        return self
+
+    def __exit__(self, *_):
+        self.process.kill()
+        self.process.communicate()
+
+    def __call__(self, text):
+        self.send(text)
+        return self.receive()
+
+    def send(self, text):
+        self.process.stdin.write(f"{text};\n\\echo .\n".encode())
+
+    def receive(self):
+        """Raises ConnectionError if the server has gone."""
+        lines = []
+        while (line := self.process.stdout.readline().decode()) != ".\n":
+            if not line:
+                raise ConnectionError(lines)
+            lines.append(line.rstrip("\n").rpartition("ERROR:  ")[2])
+        return lines
+
+
 def kill(server):
     server.process.kill()
     server.process.wait()

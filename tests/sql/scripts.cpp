@@ -1,6 +1,7 @@
 // Runs every script of this folder on phantomd and on PostgreSQL 15: each statement must answer the same.
 // PHANTOMDB_SCRIPTS=REGEX in the environment chooses some of them.
 
+#include "cluster/real_cluster.hpp"
 #include "sql/script.hpp"
 #include "support/catch.hpp"
 #include "support/phantomd.hpp"
@@ -21,7 +22,9 @@ using namespace phantomdb::test;
 /// What a script's clients have said to one server and not been answered yet.
 class stage {
 public:
-    explicit stage(std::string connection) : connection_(std::move(connection)) {}
+    explicit stage(std::string connection) : connections_{std::move(connection)} {}
+    /// Clients take these in turns.
+    explicit stage(std::vector<std::string> connections) : connections_(std::move(connections)) {}
 
     /// Sends a statement that has to wait; false where it was answered at once.
     bool begin(script_statement const& statement) {
@@ -47,7 +50,7 @@ private:
         auto& found = clients_[client];
         std::size_t const role = client.find(" as ");
         if (!found) {
-            found = std::make_unique<sql_client>(connection_ +
+            found = std::make_unique<sql_client>(connections_[(clients_.size() - 1) % connections_.size()] +
                                                  (role == client.npos ? "" : " user=" + client.substr(role + 4)));
         }
         return *found;
@@ -55,7 +58,7 @@ private:
 
     static constexpr std::chrono::milliseconds pause{150};
 
-    std::string connection_;
+    std::vector<std::string> connections_;
     std::map<std::string, std::unique_ptr<sql_client>> clients_;
     std::map<std::string, std::future<sql_result>> waiting_;  // before the clients they use
 };
@@ -131,15 +134,8 @@ void run_without_rewrites(std::vector<script_statement> const& statements, std::
     }
 }
 
-}  // namespace
-
-TEST_CASE("scripts: every statement answers as PostgreSQL's, whatever keeps the tables") {
-    private_postgres* const oracle = private_postgres::shared();
-    if (oracle == nullptr) PHANTOMDB_SKIP("PostgreSQL 15 is not installed");
-    temporary_folder folder;
-    phantomd_server const phantom(folder / "data", {"--set", "max_prepared_transactions=4"});
-    sql_client ours(phantom.connection()), theirs(oracle->connection());
-
+/// Those that PHANTOMDB_SCRIPTS names; all without it.
+std::vector<std::filesystem::path> chosen_scripts() {
     char const* const chosen = std::getenv("PHANTOMDB_SCRIPTS");
     std::regex const wanted(chosen != nullptr ? chosen : "");
     std::vector<std::filesystem::path> files;
@@ -149,7 +145,19 @@ TEST_CASE("scripts: every statement answers as PostgreSQL's, whatever keeps the 
     }
     std::sort(files.begin(), files.end());
     REQUIRE(!files.empty());
-    for (auto const& file : files) {
+    return files;
+}
+
+}  // namespace
+
+TEST_CASE("scripts: every statement answers as PostgreSQL's, whatever keeps the tables") {
+    private_postgres* const oracle = private_postgres::shared();
+    if (oracle == nullptr) PHANTOMDB_SKIP("PostgreSQL 15 is not installed");
+    temporary_folder folder;
+    phantomd_server const phantom(folder / "data", {"--set", "max_prepared_transactions=4"});
+    sql_client ours(phantom.connection()), theirs(oracle->connection());
+
+    for (auto const& file : chosen_scripts()) {
         auto const statements = read_script(read_file(file));
         REQUIRE(!statements.empty());
         for (std::string const engine : {"btree", "lsm"}) {
@@ -165,5 +173,32 @@ TEST_CASE("scripts: every statement answers as PostgreSQL's, whatever keeps the 
                     run_without_rewrites(statements, answers, phantom, name);
             }
         }
+    }
+}
+
+TEST_CASE("scripts: the same in a cluster, with each client on another node") {
+    private_postgres* const oracle = private_postgres::shared();
+    if (oracle == nullptr) PHANTOMDB_SKIP("PostgreSQL 15 is not installed");
+    // No election may end a script's transactions, however busy the machine is.
+    real_cluster nodes(3, {"--set", "max_prepared_transactions=4", "--set", "phantomdb.election_timeout=2000"});
+    int const leader = nodes.leader();
+    sql_client theirs(oracle->connection());
+
+    for (auto const& file : chosen_scripts()) {
+        std::string const text = read_file(file), script = file.stem().string(), name = script + "_cluster";
+        bool const is_about_leaders_work =
+            text.find("-- waits") != text.npos || script == "sequences" || script == "temporary_objects";
+        if (!is_about_leaders_work && std::getenv("PHANTOMDB_SCRIPTS") == nullptr) continue;
+        if (script == "activity_and_locks") continue;  // each node shows its own sessions
+        INFO(script);
+        REQUIRE(nodes.on_leader("create database " + name).ok());
+        REQUIRE(theirs.query("create database " + name).ok());
+        std::vector<std::string> connections;
+        for (int const after : {0, 1, 2}) {  // the leader last
+            int const node = (leader + after) % 3 + 1;
+            connections.push_back(nodes.connection(node) + " options='-c phantomdb.on_follower=serve' dbname=" + name);
+        }
+        stage here(connections), there(oracle->connection(name));
+        run_script(read_script(text), here, there);
     }
 }

@@ -33,6 +33,7 @@ public:
     /// To be told who leads and what is applied.
     coordinator& own_calls() { return coordinator_; }
     std::unique_ptr<mvcc::leader_link> link();
+    bool has_remote_transactions() const { return participant_.transactions() > 0; }
     /// What `state_machine::hear_call` gets. Bytes that are no call are dropped.
     void hear(node_id from, std::string_view bytes) noexcept;
 

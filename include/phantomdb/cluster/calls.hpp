@@ -70,12 +70,13 @@ struct call_message {
     std::uint64_t ticket = 0;
     std::uint64_t serial = 0;
     std::uint64_t owner = 0;        ///< in the lock table; 0: the leader chooses
+    bool is_lasting = false;        ///< it holds the lock of a session, whose end no hand-over waits for
     storage::lsn_type applied = 0;  ///< by the leader, when it replied
     std::string body{};
 
     template <class Archive>
     void serialize(Archive& a, unsigned) {
-        a & kind & process & epoch & transaction & ticket & serial & owner & applied & body;
+        a & kind & process & epoch & transaction & ticket & serial & owner & is_lasting & applied & body;
     }
 };
 

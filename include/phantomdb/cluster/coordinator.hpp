@@ -181,12 +181,9 @@ public:
         if (is_held) throw unknown_error("Look for it in pg_prepared_xacts.");
         // The mark alone is not enough while the epoch lasts: the leader may not have applied the commit yet, and it takes what it has
         // applied for all that was acknowledged.
-        auto const is_settled = [&] {
-            return applied_.term > one.epoch || (one.settled && applied_.index >= *one.settled);
-        };
-        around_.wait(hold, one.changed, [&] { return is_settled() || is_stopped_; }, how.patience);
-        if (is_settled() && one.marked_at != 0) return one.marked_at;
-        if (is_settled() && !one.may_have_missed_mark) throw lost_error();
+        bool const is_settled = await_settlement(hold, one, how.patience);
+        if (is_settled && one.marked_at != 0) return one.marked_at;
+        if (is_settled && !one.may_have_missed_mark) throw lost_error();
         throw unknown_error("Ask phantom.transaction_status before you run it again.");
     }
 
@@ -221,7 +218,7 @@ private:
         if (m.kind == call_kind::roll_heard && one.ticket != 0) one.heard_at = around_.now();
         if (m.kind == call_kind::roll_heard || m.serial != one.serial || one.reply) return;
         switch (m.kind) {
-            case call_kind::elsewhere: return one.ticket != 0 ? lose(one) : void();  // or its epoch is about to begin
+            case call_kind::elsewhere: return one.ticket != 0 ? lose(one) : void();  // a leader is about to begin
             case call_kind::missing: one.is_missing = true; break;
             case call_kind::done:
             case call_kind::failed:
@@ -252,7 +249,14 @@ private:
     }
 
     call_message message_of(line const& one, call_kind kind) const {
-        return {kind, process_, one.epoch, one.number, one.ticket, one.serial, one.leader == self_ ? one.owner : 0};
+        return {kind,
+                process_,
+                one.epoch,
+                one.number,
+                one.ticket,
+                one.serial,
+                one.leader == self_ ? one.owner : 0,
+                one.listener != nullptr};
     }
 
     /// Leaves the last part in `body`. Gives the reply to a part that has failed.
@@ -287,7 +291,7 @@ private:
             milliseconds const now = around_.now();
             bool const cancels = how.cancel != nullptr && how.cancel->is_raised();
             if (one.ticket == 0) give_up_if_unanswered(one, now, cancels, how);
-            if (has_wrong_leader(one)) address(one);
+            if (has_wrong_leader(one)) address(one), pause = limits_.first_probe;
             if (std::exchange(one.is_missing, false)) {
                 call_message m = message_of(one, kind);
                 m.body = body;
@@ -319,6 +323,22 @@ private:
         hang_up(one);
         if (cancels) how.cancel->stop();
         throw error(no_leader_answers, "this node does not hear from a leader of its cluster").with_hint("Try again.");
+    }
+
+    /// For a lost line: whether this node comes to apply all that the leader can have committed for it. A leader that still leads is
+    /// told to end the transaction, and asked until it says `lost`.
+    bool await_settlement(std::unique_lock<std::mutex>& hold, line& one, milliseconds patience) {
+        auto const is_settled = [&] {
+            return applied_.term > one.epoch || (one.settled && applied_.index >= *one.settled);
+        };
+        milliseconds const until = around_.now() + patience;
+        for (milliseconds pause = limits_.first_probe; !is_settled() && !is_stopped_ && around_.now() < until;) {
+            for (call_kind const kind : {call_kind::end, call_kind::probe})
+                around_.send(one.leader, message_of(one, kind));
+            around_.wait(hold, one.changed, [&] { return is_settled() || is_stopped_; }, pause);
+            pause = std::min(2 * pause, limits_.longest_probe);
+        }
+        return is_settled();
     }
 
     bool await_log(std::unique_lock<std::mutex>& hold, line& one, storage::lsn_type lsn, milliseconds patience) {

@@ -52,9 +52,11 @@ public:
         if (m.kind == call_kind::end) return is_known ? end(found->second) : void();
         if (is_known) return continue_with(found->second, std::move(m));
         if (m.ticket != 0) return reply(from, m, call_kind::lost);
+        if (shard_.is_handing_over()) return reply(from, m, call_kind::elsewhere);
         if (is_probe(m)) return reply(from, m, call_kind::missing);
         if (m.serial != 1 || m.kind == call_kind::commit) return;  // no coordinator begins so
         auto const made = std::make_shared<remote_transaction>(node.id, m.transaction, ++last_ticket_);
+        made->is_lasting = m.is_lasting;
         node.transactions.emplace(m.transaction, made);
         continue_with(made, std::move(m));
     }
@@ -78,10 +80,13 @@ public:
         for (auto& [id, node] : callers_) end_all(node);
     }
 
+    /// Those that a hand-over waits for.
     std::size_t transactions() const {
         std::lock_guard const hold(mutex_);
         std::size_t count = 0;
-        for (auto const& [id, node] : callers_) count += node.transactions.size();
+        for (auto const& [id, node] : callers_) {
+            for (auto const& [number, one] : node.transactions) count += one->is_lasting ? 0 : 1;
+        }
         return count;
     }
 
@@ -101,7 +106,7 @@ private:
         // Guarded by the mutex.
         std::uint64_t serial = 0;
         call_message last_reply;
-        bool is_busy = false, is_ending = false;
+        bool is_lasting = false, is_busy = false, is_ending = false;
         // Of the one task that works for it.
         std::unique_ptr<mvcc::lock_owner> owner;
         std::uint64_t id = 0;
@@ -132,7 +137,7 @@ private:
     }
 
     call_message reply_to(call_message const& m, call_kind kind) const {
-        return {kind, m.process, m.epoch, m.transaction, m.ticket, m.serial, 0, shard_.newest().lsn()};
+        return {kind, m.process, m.epoch, m.transaction, m.ticket, m.serial, 0, false, shard_.newest().lsn()};
     }
     void reply(raft::node_id to, call_message const& m, call_kind kind) { around_.send(to, reply_to(m, kind)); }
 

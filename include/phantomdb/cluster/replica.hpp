@@ -60,6 +60,8 @@ public:
     virtual void follow(node_id, raft::term_number) {}
     /// Everything up to `last` is applied: by these batches, or by an image that skips some.
     virtual void advanced(std::span<storage::logged_batch const>, raft::entry_id /*last*/, bool /*skips*/) {}
+    /// Before a planned change of leader, and with false afterwards: new writers wait. Returns whether the others have ended.
+    virtual bool hold_writers(bool) { return true; }
     virtual void hear_call(node_id /*from*/, std::string_view) {}
 };
 

@@ -49,6 +49,7 @@
 #include <functional>
 #include <memory>
 #include <mutex>
+#include <optional>
 #include <span>
 #include <string>
 #include <string_view>
@@ -235,6 +236,18 @@ public:
     }
 
     std::unique_ptr<leader_link> link_to_leader() override { return make_link_ ? make_link_() : nullptr; }
+    std::optional<std::uint64_t> admit_writer() override {
+        ++admitted_writers_;  // first, so that a hand-over sees the writer, or the writer the hand-over
+        if (std::uint64_t const now = epoch(); !make_link_ || (now != 0 && !hands_over_)) return now;
+        writer_ended();
+        return std::nullopt;
+    }
+    void writer_ended() override { --admitted_writers_; }
+
+    /// Before a planned change of leader: transactions that may be remote wait for the next leader, unless they have begun to write.
+    void set_handing_over(bool is_so) { hands_over_ = is_so; }
+    bool is_handing_over() const { return hands_over_; }
+    bool has_admitted_writers() const { return admitted_writers_ > 0; }
 
     /// Of the commits that have become visible here.
     change_counts& changes() { return changes_; }
@@ -527,6 +540,8 @@ private:
     lock_table locks_;
     std::atomic<std::uint64_t> next_transaction_{1};
     std::function<std::unique_ptr<leader_link>()> make_link_;
+    std::atomic<std::uint64_t> admitted_writers_{0};
+    std::atomic<bool> hands_over_{false};
 
     commit_queue queue_;
     feed_clock feed_;

@@ -16,7 +16,8 @@
 /// savepoint, refreshes, and runs again.
 ///
 /// A *remote* transaction runs on a node that does not lead. It is used in the same way; its locks and its commit go through a
-/// `leader_link`, and so they can fail with serialization_failure and 57P03.
+/// `leader_link`, and so they can fail with serialization_failure and 57P03. One that `may_be_remote` finds out whether it is when it
+/// first needs a leader (`choose_leader`), so a change of leader before that does not concern it.
 #pragma once
 
 #include <phantomdb/base/assert.hpp>
@@ -84,6 +85,10 @@ public:
     virtual std::uint64_t epoch() const { return 0; }
     /// Null where there is no group.
     virtual std::unique_ptr<leader_link> link_to_leader() { return nullptr; }
+    /// For a transaction that may be remote: the epoch in which it can write here, and then it calls `writer_ended` in the end.
+    /// Nothing where it needs a link.
+    virtual std::optional<std::uint64_t> admit_writer() { return epoch(); }
+    virtual void writer_ended() {}
 };
 
 /// One transaction. Movable; used by one thread at a time. Independent of the kind of log. Must not outlive its host.
@@ -99,8 +104,6 @@ public:
 
     transaction(transaction_host<Store>& host, std::uint64_t id, transaction_options options)
         : host_(&host), options_(options), id_(id), epoch_(host.epoch()) {  // before the snapshot
-        if (options_.may_be_remote && epoch_ == 0) [[unlikely]]
-            link_ = host.link_to_leader();
         take_snapshot();
     }
     transaction(transaction&& other) noexcept
@@ -109,6 +112,7 @@ public:
           id_(other.id_),
           epoch_(other.epoch_),
           changes_(other.changes_),
+          is_admitted_(other.is_admitted_),
           owner_(std::move(other.owner_)),
           link_(std::move(other.link_)),
           snapshot_(std::move(other.snapshot_)),
@@ -130,11 +134,18 @@ public:
     std::uint64_t id() const { return id_; }
     isolation level() const { return options_.level; }
     std::uint64_t epoch() const { return epoch_; }  ///< 0 for a remote one
+    /// Where the transaction `may_be_remote`: decides, once, whether it is. Gives `link()`. Locks, commits and SERIALIZABLE do so
+    /// by themselves.
+    leader_link* choose_leader() {
+        if (options_.may_be_remote) [[unlikely]]
+            choose_leader_now();
+        return link_.get();
+    }
     bool is_remote() const { return link_ != nullptr; }
     /// Null unless it is remote; until it ends.
     leader_link* link() const { return link_.get(); }
     /// The epoch in which alone it can commit. A remote one settles on a leader for that.
-    std::uint64_t leader_epoch() const { return link_ != nullptr ? link_->open() : epoch_; }
+    std::uint64_t leader_epoch() { return choose_leader() != nullptr ? link_->open() : epoch_; }
     bool is_read_only() const { return options_.read_only; }
     bool has_writes() const { return writes_ != nullptr && (writes_->tree.size() > 0 || writes_->erased != nullptr); }
     storage::lsn_type snapshot_lsn() const { return snapshot_.lsn(); }
@@ -196,10 +207,8 @@ public:
         if (reads_ != nullptr && link_ == nullptr) host_->end_serializable(id_);
         reads_.reset();
         options_.level = level;
-        if (owner_ == nullptr && link_ == nullptr) {  // locks are worth something in their own epoch alone
-            epoch_ = host_->epoch();
-            if (options_.may_be_remote && epoch_ == 0) link_ = host_->link_to_leader();
-        }
+        // Locks are worth something in their own epoch alone.
+        if (owner_ == nullptr && link_ == nullptr && !is_admitted_) epoch_ = host_->epoch();
         take_snapshot();
     }
 
@@ -224,7 +233,7 @@ public:
     /// Locks any byte string; nothing need be stored under it. True when held; false only with `lock_wait::skip`.
     /// Throws deadlock_detected, lock_not_available, query_canceled.
     bool lock(std::string_view key, lock_mode mode = lock_mode::update, lock_wait wait = lock_wait::block) {
-        if (link_ != nullptr) [[unlikely]] {
+        if (choose_leader() != nullptr) [[unlikely]] {
             if (link_->collector != nullptr && link_->collector->collect(key, mode, wait)) return true;
             return link_->lock(key, mode, wait, options_.lock_timeout, options_.cancel);
         }
@@ -310,6 +319,7 @@ public:
             if (link != nullptr) link->require_locks();
             return 0;
         }
+        choose_leader();
         commit_request request{{}, snapshot_.lsn(), reads_.get(), options_.synchronous, epoch_};
         request.batch = own_batch(&request.is_stamped);
         storage::lsn_type lsn = 0;
@@ -329,6 +339,7 @@ public:
     void hold(held_label const& label, std::size_t most_held) {
         PHANTOMDB_ASSERT(is_active());
         try {
+            choose_leader();
             commit_request request{{}, snapshot_.lsn(), nullptr, true, epoch_};
             if (has_writes()) request.batch = own_batch(), request.reads = reads_.get();
             if (link_ != nullptr) link_->hold(std::move(request), label, most_held);
@@ -348,13 +359,23 @@ public:
     }
 
 private:
+    [[gnu::noinline]] void choose_leader_now() {
+        auto const here = host_->admit_writer();
+        if (!here) link_ = host_->link_to_leader();
+        if (!here && options_.leader_timeout_ms != 0)
+            link_->patience = std::chrono::milliseconds(options_.leader_timeout_ms);
+        epoch_ = here.value_or(0);
+        is_admitted_ = here.has_value();
+        options_.may_be_remote = false;
+    }
+
     void take_snapshot() {
         if (options_.level != isolation::serializable || options_.read_only) {
             snapshot_ = host_->newest();
             return;
         }
         reads_ = std::make_unique<read_set>();
-        if (link_ != nullptr) link_->keep_commits();
+        if (choose_leader() != nullptr) link_->keep_commits();
         snapshot_ = link_ != nullptr ? host_->newest() : host_->begin_serializable(id_);
     }
 
@@ -407,6 +428,7 @@ private:
             memory += owner_->locks() * lock_table::bytes_of_a_lock;
             host.locks().release_all(*owner_);
         }
+        if (is_admitted_) host.writer_ended();
         if (link_ != nullptr) link_.reset();
         else if (reads_ != nullptr) host.end_serializable(id_);
         savepoints_.clear();
@@ -420,6 +442,7 @@ private:
     std::uint64_t id_;
     std::uint64_t epoch_;
     std::uint32_t changes_ = 0;
+    bool is_admitted_ = false;
     std::unique_ptr<lock_owner> owner_;  // made for the first lock
     std::unique_ptr<leader_link> link_;  // in its place, of a remote one
     typename Store::snapshot_type snapshot_;

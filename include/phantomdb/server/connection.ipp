@@ -15,6 +15,16 @@ namespace phantomdb::server {
 
 namespace {
 
+/// A client may come with a role, a password or a database that it has just made on another node. A node that is cut off lets clients
+/// in by what it knows, to read locally.
+void catch_up_for_login(cluster::replica* replica) {
+    if (replica == nullptr || replica->takes_writes() || replica->leader().node == raft::nobody) return;
+    try {
+        replica->wait_for_reads(std::chrono::milliseconds(250));
+    } catch (error const&) {
+    }
+}
+
 sql::session_options session_options_of(startup_message const& message, std::string user, std::string client_address) {
     sql::session_options options;
     options.user = std::move(user);
@@ -177,6 +187,7 @@ std::optional<sql::session_options> connection::start() {
     if (!replication.empty() && replication != "false" && replication != "off" && replication != "0") {
         throw error(errc::feature_not_supported, "replication connections are not supported");
     }
+    catch_up_for_login(context_.store.replica());
     authenticate(user, context_.store.replica() && !message->parameter("phantomdb.on_follower").empty());
     require_session_room(context_, user);
     return session_options_of(*message, std::move(user), peer_.text);

@@ -82,6 +82,10 @@ public:
     void advanced(std::span<storage::logged_batch const> batches, raft::entry_id last, bool skips) override {
         calls_.own_calls().advanced(batches, last, skips);
     }
+    bool hold_writers(bool holds) override {
+        shard_.set_handing_over(holds);
+        return !shard_.has_admitted_writers() && !calls_.has_remote_transactions();
+    }
     void hear_call(cluster::node_id from, std::string_view bytes) override { calls_.hear(from, bytes); }
 
 private:

@@ -19,8 +19,8 @@ namespace phantomdb::exec {
 class remote_counters final : public mvcc::link_attachment {
 public:
     /// Null where the transaction is not remote.
-    static remote_counters* of(sql_transaction const& transaction) {
-        mvcc::leader_link* const link = transaction.link();
+    static remote_counters* of(sql_transaction& transaction) {
+        mvcc::leader_link* const link = transaction.choose_leader();
         if (link == nullptr) return nullptr;
         if (!link->attachment) link->attachment = std::make_unique<remote_counters>(*link);
         return static_cast<remote_counters*>(link->attachment.get());

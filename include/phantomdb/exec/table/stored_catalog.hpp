@@ -175,8 +175,8 @@ public:
     /// The first of `count` ids in a row.
     schema::object_id new_id(schema::object_id count = 1) { return next_id_.fetch_add(count); }
     /// The same for `transaction`, which may be remote.
-    schema::object_id new_id(sql_transaction const& transaction, schema::object_id count) {
-        if (!transaction.is_remote()) return new_id(count);
+    schema::object_id new_id(sql_transaction& transaction, schema::object_id count) {
+        if (transaction.choose_leader() == nullptr) return new_id(count);
         // A new leader does not know which ids the last one gave to transactions that are still open here.
         auto const first =
             codec::unpack<schema::object_id>(ask_leader(*transaction.link(), take_object_ids{count, next_id_.load()}));
@@ -213,7 +213,7 @@ public:
     /// a crash nor by who leads next.
     void commit_ahead(sql_transaction& ahead) {
         std::unique_lock hold(commit_mutex_, std::defer_lock);
-        if (!ahead.is_remote()) hold.lock();  // else the leader writes the header anew
+        if (ahead.choose_leader() == nullptr) hold.lock();  // else the leader writes the header anew
         write_header(ahead, version());
         ahead.commit();
     }
@@ -244,7 +244,7 @@ public:
     /// Commits a transaction that changed the catalog, and publishes what it made of it: `next`, with what others have defined since.
     /// Throws what `commit` throws; then nothing is published.
     void commit(sql_transaction& transaction, shared next, own_definitions const& own) {
-        if (transaction.is_remote()) return void(transaction.commit());
+        if (transaction.choose_leader() != nullptr) return void(transaction.commit());
         std::lock_guard hold(commit_mutex_);
         commits_.fetch_add(1, std::memory_order_acq_rel);
         try {

@@ -163,9 +163,9 @@ std::shared_ptr<compiled_query const> compile_for_group(session_core& session, p
                                                         assurance& how) {
     how = assurance::given;
     if (!session.shared.replica) return compile(session, prepared);
-    mvcc::leader_link const* const link = session.transaction->link();
-    // With a collector this is one row of a COPY, which has asked the group when it began.
-    if (link ? link->collector != nullptr : session.settings.active().reads_locally) return compile(session, prepared);
+    if (!session.serves && session.settings.active().reads_locally) return compile(session, prepared);
+    // One row of a COPY, which has asked the group when it began.
+    if (session.transaction->is_remote() && session.transaction->link()->collector) return compile(session, prepared);
     std::shared_ptr<compiled_query const> query;
     try {
         query = compile(session, prepared);
@@ -176,13 +176,14 @@ std::shared_ptr<compiled_query const> compile_for_group(session_core& session, p
     // Higher levels keep the snapshot of their first statement, whatever that reads: the group is asked for it, and never again.
     bool const keeps_snapshot = session.level != mvcc::isolation::read_committed;
     if (!query || (keeps_snapshot ? session.statement_ran : !reads_group(*query))) return query;
+    bool const writes_remotely = !query->bound.read_only && session.transaction->choose_leader() != nullptr;
     if (!keeps_snapshot && session.transaction->epoch() != 0 &&
         (!query->bound.read_only || session.transaction->has_writes())) {
         how = assurance::by_commit;
         return query;
     }
     std::uint64_t const version = session.catalog().version();
-    session.see_group(link != nullptr && !query->bound.read_only);
+    session.see_group(writes_remotely);
     return session.catalog().version() == version ? query : compile(session, prepared);
 }
 

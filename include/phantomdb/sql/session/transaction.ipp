@@ -116,13 +116,12 @@ void session_core::ensure_transaction() {
     how.lock_timeout = std::chrono::milliseconds(settings.active().lock_timeout_ms);
     how.cancel = &cancel;
     how.may_be_remote = serves;
+    how.leader_timeout_ms = static_cast<std::uint32_t>(settings.active().cluster_timeout_ms);
     auto const begin = [&] { transaction = std::make_unique<exec::sql_transaction>(shared.shard->begin(how)); };
     // Copies of the pointer are counted in memory that all processors share.
     if (!current_catalog || !shared.catalog.is_still(current_catalog->version(), begin))
         current_catalog = shared.catalog.pair_with_snapshot(current_catalog, begin);
     if (!checks) checks = std::make_unique<exec::constraint_checks>();
-    if (auto* const link = transaction->link())
-        link->patience = std::chrono::milliseconds(settings.active().cluster_timeout_ms);
     watch.show_transaction(transaction_time, transaction->id());
 }
 

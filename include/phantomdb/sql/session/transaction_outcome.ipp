@@ -16,7 +16,7 @@ void record_outcome(session_core& session) {
 
 std::optional<std::string> transaction_status_of(session_core& session, std::string_view id) {
     require_outcome_id(id);
-    if (auto* const link = session.transaction->link())
+    if (auto* const link = session.transaction->choose_leader())
         return codec::unpack<std::optional<std::string>>(
             exec::ask_leader(*link, exec::read_transaction_status{std::string(id)}));
     auto& shared = session.shared;

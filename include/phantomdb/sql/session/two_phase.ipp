@@ -126,6 +126,7 @@ std::string run_finish_prepared(session_core& session, std::string const& name, 
     if (session.statement_ran) throw error(errc::active_sql_transaction, tag + " cannot be executed within a pipeline");
     if (session.follows) throw session.refuse_writing("cannot execute " + tag + " on a node that does not lead");
     session.start_statement();
+    session.transaction->choose_leader();
     std::uint64_t const epoch = session.transaction->epoch();
     auto const permit = [&](mvcc::held_label const& label) {
         if (label.owner != session.role && !session.is_superuser()) {
