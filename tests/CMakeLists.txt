@@ -110,9 +110,10 @@ foreach(folder IN LISTS folders)
 endforeach()
 
 # A test that is the building of a target: a failure names what does not compile, and the rest is tested all the same.
+# These start first and run at the lowest priority, in the time for which other tests wait for servers, timeouts and elections.
 function(add_build_test name target)
-    add_test(NAME ${name} COMMAND ${CMAKE_COMMAND} --build "${PROJECT_BINARY_DIR}" --target ${target} -- -k 0)
-    set_tests_properties(${name} PROPERTIES RESOURCE_LOCK build PROCESSORS 2 TIMEOUT 1800)
+    add_test(NAME ${name} COMMAND nice -n 19 ${CMAKE_COMMAND} --build "${PROJECT_BINARY_DIR}" --target ${target} -- -k 0)
+    set_tests_properties(${name} PROPERTIES RESOURCE_LOCK build COST 1000 TIMEOUT 3600)
 endfunction()
 file(GLOB_RECURSE headers CONFIGURE_DEPENDS RELATIVE "${PROJECT_SOURCE_DIR}/include"
      "${PROJECT_SOURCE_DIR}/include/phantomdb/*.hpp")

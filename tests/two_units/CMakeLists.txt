@@ -5,14 +5,17 @@ set(all_headers "")
 foreach(header IN LISTS headers)
     string(APPEND all_headers "#include <${header}>\n")
 endforeach()
-foreach(unit one two)
-    file(CONFIGURE OUTPUT ${unit}.cpp CONTENT "${all_headers}\nint unit_${unit}() { return 0; }\n")
-endforeach()
-file(CONFIGURE OUTPUT main.cpp CONTENT "int unit_one();\nint unit_two();\nint main() { return unit_one() + unit_two(); }\n")
+file(CONFIGURE OUTPUT unit.cpp CONTENT "${all_headers}")
+file(CONFIGURE OUTPUT main.cpp CONTENT "int main() {}\n")
 
-add_executable(two_units EXCLUDE_FROM_ALL "${CMAKE_CURRENT_BINARY_DIR}/one.cpp" "${CMAKE_CURRENT_BINARY_DIR}/two.cpp"
-                         "${CMAKE_CURRENT_BINARY_DIR}/main.cpp")
+add_library(two_units_unit OBJECT EXCLUDE_FROM_ALL "${CMAKE_CURRENT_BINARY_DIR}/unit.cpp")
+target_compile_options(two_units_unit PRIVATE -O0)
+target_link_libraries(two_units_unit PUBLIC phantomdb $<TARGET_NAME_IF_EXISTS:phantomdb_sql> PRIVATE phantomdb_strict)
+# The second unit is a copy of the first one's object file: compiling it again would take a minute and give the same.
+add_custom_command(OUTPUT copy.o COMMAND ${CMAKE_COMMAND} -E copy $<TARGET_OBJECTS:two_units_unit> copy.o
+                   DEPENDS two_units_unit $<TARGET_OBJECTS:two_units_unit>)
+
+add_executable(two_units EXCLUDE_FROM_ALL "${CMAKE_CURRENT_BINARY_DIR}/main.cpp" "${CMAKE_CURRENT_BINARY_DIR}/copy.o")
 set_target_properties(two_units PROPERTIES OUTPUT_NAME two_units_linked)  # a folder there has the target's name
-target_compile_options(two_units PRIVATE -O0)
-target_link_libraries(two_units PRIVATE phantomdb phantomdb_strict $<TARGET_NAME_IF_EXISTS:phantomdb_sql>)
+target_link_libraries(two_units PRIVATE two_units_unit)
 add_build_test(two_units.link two_units)
