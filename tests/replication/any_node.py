@@ -39,12 +39,46 @@ class AnyNode(Stage):
     def test_a_follower_serves_only_who_asks_for_it(self):
         self.assertEqual(self.sql(self.one, "show in_hot_standby; show transaction_read_only; create table t (a int)"), ["off", "off"])
         self.refused(self.one, "set phantomdb.on_follower = redirect; insert into t values (1)", "25006")
-        self.refused(self.one, "set phantomdb.read_consistency = local; insert into t values (1)", "25006")
         stale = self.client(self.one)
         self.assertEqual(stale("set phantomdb.max_staleness = '1 h'; insert into t values (1); table t"), ["1"])
-        for _ in range(20):  # a write never goes by an old snapshot
-            self.sql(self.leader, "insert into t values (2)")
+        stale("set phantomdb.read_consistency = local; create table p (id int primary key);"
+              "create table c (p int references p initially deferred)")
+        leader = self.client(self.leader)
+        for turn in range(15):  # nothing that writes goes by what the node happens to have
+            leader("insert into t values (2)")
             self.assertEqual(stale("delete from t where a = 2 returning a"), ["2"])
+            self.assertEqual(leader("create table gone (a int)") + stale("drop table if exists gone"), [])
+            leader(f"create sequence s{turn}")
+            self.assertEqual(stale(f"select nextval('s{turn}')"), ["1"])
+            stale(f"begin; insert into c values ({turn})")
+            leader(f"insert into p values ({turn})")
+            self.assertEqual(stale("set constraints all immediate; commit" if turn % 2 else "commit"), [])
+            self.assertEqual(leader(f"""select phantom.define_saga('g{turn}', '[{{"name": "s", "do": "select 1"}}]')"""), [""])
+            self.assertEqual(stale(f"select phantom.start_saga('g{turn}', '{{}}', 'k')"), ["k"])
+        self.eventually(self.other, "select count(*) from phantom.sagas where status = 'done'", ["15"])
+
+    def test_a_session_ends_when_another_node_drops_its_database(self):
+        self.sql(self.one, "create database d")
+        sessions = [self.client(node) for node in (self.leader, self.other)]
+        for session in sessions:
+            session("\\c d\nselect 1")
+        self.sql(self.one, "drop database d")
+        for session in sessions:
+            with self.assertRaises(ConnectionError):
+                session("create schema s; create schema s")
+        for node in self.nodes:
+            self.assertEqual(self.sql(node, "select count(*) from pg_namespace where nspname = 's'"), ["0"])
+
+    def test_locks_on_a_former_leader_do_not_pass_for_held(self):
+        self.sql(self.one, "create table t (id serial primary key); insert into t default values")
+        holder, waiter, writer = (self.client(self.leader) for _ in range(3))
+        holder("begin; select from t for update")
+        writer("begin; insert into t default values")
+        waiter.send("delete from t")
+        self.await_waiters(1)
+        self.hand_over(self.one)
+        self.assertEqual(waiter.receive() + writer("insert into t default values") + holder("commit"), ["40001"] * 3)
+        self.assertEqual(waiter("delete from t returning id"), ["1"])
 
     def test_numbers_rise_over_all_nodes_without_gaps(self):
         self.sql(self.one, "create table t (id serial primary key, v int); create table log (v int); insert into t (v) values (0)")

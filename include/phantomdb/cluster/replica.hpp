@@ -162,6 +162,8 @@ public:
     void send_call(node_id to, std::string bytes);
     /// False where the node that leads is known to be of a version that takes no calls.
     bool leader_takes_calls() const;
+    /// The number of a connected node that speaks an older protocol; nobody where there is none.
+    node_id outdated_node() const;
 
     replica_status status() const;
     leader_place leader() const;

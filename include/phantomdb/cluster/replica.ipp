@@ -547,6 +547,13 @@ node_id replica::id() const { return state_->options.cluster.node; }
 void replica::send_call(node_id to, std::string bytes) {
     state_->network->send(node_message{id(), to, message_topic::call, std::move(bytes)});
 }
+node_id replica::outdated_node() const {
+    for (peer_statistics const& peer : state_->network->statistics().peers) {
+        if (peer.urgent.connected && peer.protocol != 0 && peer.protocol < protocol_version)
+            return number_of(peer.node);
+    }
+    return raft::nobody;
+}
 bool replica::leader_takes_calls() const {
     std::uint32_t const protocol = state_->network->protocol_of(state_->followed_);
     return protocol == 0 || protocol >= first_protocol_with_calls;

@@ -161,6 +161,18 @@ public:
     /// For simulations, where all transactions share one thread: waiters call `wait`, and do not block. Before the first lock.
     void wait_by(wait_function wait) { wait_ = std::move(wait); }
 
+    /// Ends every wait with serialization_failure: this node stopped leading, so what the holders hold means nothing any more.
+    void break_waits() {
+        std::lock_guard const hold(mutex_);
+        ++breaks_;
+        for (lock_owner* const waiter : waiters_) waiter->granted_.notify_one();
+    }
+    static error leadership_lost() {
+        return error(errc::serialization_failure,
+                     "the transaction has lost its locks, as this node stopped leading its cluster")
+            .with_hint("Run the transaction again.");
+    }
+
     /// Grants a lock at once, beside whoever holds it. For locks that are restored from the store.
     void impose(lock_owner& owner, std::string_view key, lock_mode mode) {
         std::lock_guard const hold(mutex_);
@@ -399,7 +411,9 @@ private:
             if (!granted()) throw timed_out(owner);
         }
         bool has_looked_for_thread = false;
+        auto const is_over = [&, breaks = breaks_] { return granted() || breaks_ != breaks; };
         while (!granted()) {
+            if (is_over()) throw leadership_lost();
             // Interrupts don't know what their session waits for, so the waiter looks at them now and then.
             auto pause = cancel != nullptr ? interrupt_poll : std::chrono::milliseconds::max();
             if (!has_looked_for_thread) {
@@ -415,9 +429,9 @@ private:
             }
             if (cancel != nullptr && cancel->is_raised()) cancel->stop();
             if (pause == std::chrono::milliseconds::max()) {
-                owner.granted_.wait(hold, granted);
+                owner.granted_.wait(hold, is_over);
             } else {
-                owner.granted_.wait_for(hold, pause, granted);
+                owner.granted_.wait_for(hold, pause, is_over);
             }
         }
     }
@@ -494,7 +508,7 @@ private:
     mutable std::mutex mutex_;
     boost::unordered_flat_set<slot, slot_hash, same_key> entries_;
     std::vector<lock_owner*> waiters_;
-    std::uint64_t deadlocks_ = 0;
+    std::uint64_t deadlocks_ = 0, breaks_ = 0;
     std::uint64_t search_ = 0;  // number of the deadlock search under way
 };
 

@@ -141,6 +141,11 @@ public:
             choose_leader_now();
         return link_.get();
     }
+    /// Throws serialization_failure where the transaction has chosen this node, which has stopped leading since. Its session goes on,
+    /// so nothing else would tell it.
+    void require_own_epoch() const {
+        if (is_admitted_ && host_->epoch() != epoch_) throw lock_table::leadership_lost();
+    }
     bool is_remote() const { return link_ != nullptr; }
     /// Null unless it is remote; until it ends.
     leader_link* link() const { return link_.get(); }
@@ -237,6 +242,7 @@ public:
             if (link_->collector != nullptr && link_->collector->collect(key, mode, wait)) return true;
             return link_->lock(key, mode, wait, options_.lock_timeout, options_.cancel);
         }
+        require_own_epoch();
         if (owner_ == nullptr) owner_ = std::make_unique<lock_owner>(id_);
         return host_->locks().acquire(*owner_, key, mode, wait, std::chrono::milliseconds(options_.lock_timeout.count),
                                       options_.cancel);
@@ -307,16 +313,18 @@ public:
     // ---- the end ----
 
     /// Makes the writes durable and visible, all or none. The transaction is over, also when this throws:
-    /// serialization_failure (SERIALIZABLE), io_error, disk_full. Without writes it costs nothing, and fails only where a remote one
-    /// has lost its locks.
+    /// serialization_failure (SERIALIZABLE), io_error, disk_full. Without writes it costs nothing, and fails only where one that
+    /// `may_be_remote` has lost its locks.
     /// Returns the position in the log, 0 without writes.
     storage::lsn_type commit() {
         PHANTOMDB_ASSERT(is_active());
         if (!has_writes()) {
+            bool const has_lost_locks = is_admitted_ && locks() > 0 && host_->epoch() != epoch_;
             auto const link = std::move(link_);
             if (link != nullptr) reads_.reset();
             finish();
             if (link != nullptr) link->require_locks();
+            if (has_lost_locks) throw lock_table::leadership_lost();
             return 0;
         }
         choose_leader();

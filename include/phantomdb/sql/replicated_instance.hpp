@@ -16,6 +16,7 @@
 #include <span>
 #include <string>
 #include <string_view>
+#include <utility>
 
 namespace phantomdb::sql {
 
@@ -78,7 +79,10 @@ public:
         return storage::write_image(shard_.environment(), file, view.base());
     }
 
-    void follow(cluster::node_id leader, raft::term_number term) override { calls_.own_calls().follow(leader, term); }
+    void follow(cluster::node_id leader, raft::term_number term) override {
+        calls_.own_calls().follow(leader, term);
+        if (std::exchange(leads_, leader == replica_.id())) shard_.locks().break_waits();
+    }
     void advanced(std::span<storage::logged_batch const> batches, raft::entry_id last, bool skips) override {
         calls_.own_calls().advanced(batches, last, skips);
     }
@@ -96,6 +100,7 @@ private:
     cluster::call_host calls_;
     data_directory::engine* kept_ = nullptr;
     std::atomic<bool> ready_{false};
+    bool leads_ = false;  // as of the last `follow`
 };
 
 }  // namespace phantomdb::sql

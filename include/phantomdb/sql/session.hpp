@@ -221,7 +221,7 @@ public:
     void on_notification(std::function<void()> wake);
 
     transaction_status status() const;
-    /// Whether it is set to write on a node of a cluster that does not lead: phantomdb.on_follower = serve.
+    /// Whether it writes on a node of a cluster that does not lead: it began with phantomdb.on_follower = serve.
     bool writes_anywhere() const;
     /// Asks the running statement to stop with 57014. From any thread.
     void cancel();

@@ -64,6 +64,7 @@ public:
         sequence_states::require_within(sequence, value);
         if (auto const own = own_.find(sequence.id); own != own_.end()) return void(own->second = {value, is_called});
         give_back(sequence.id);
+        link_.open();  // or the next leader might be asked again, and set the sequence back
         ask_leader(link_, set_sequence{{sequence}, value, is_called});
     }
     sequence_state now(schema::sequence_descriptor const& sequence) {
@@ -114,7 +115,9 @@ private:
 class sequence_access {
 public:
     sequence_access(sequence_states& local, sql_transaction& transaction)
-        : local_(local), transaction_(transaction), remote_(remote_counters::of(transaction)) {}
+        : local_(local), transaction_(transaction), remote_(remote_counters::of(transaction)) {
+        transaction.require_own_epoch();
+    }
 
     void create(schema::sequence_descriptor const& sequence) const {
         remote_ ? remote_->begin_own(sequence.id, sequence.start) : local_.create(sequence);

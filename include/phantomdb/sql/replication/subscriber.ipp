@@ -36,6 +36,7 @@ struct subscriber::state {
         options.application_name = "subscription " + definition.name;
         options.settings = {{"default_transaction_isolation", "read committed"},
                             {"default_transaction_read_only", "off"},
+                            {"phantomdb.on_follower", "redirect"},
                             {"search_path", "pg_catalog"},
                             {"lock_timeout", "0"}};
         return options;

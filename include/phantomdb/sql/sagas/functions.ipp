@@ -61,9 +61,15 @@ private:
         if (session_.read_only)
             throw session_.refuse_writing("cannot execute " + function_name() + "() in a read-only transaction");
         session_.changed_sagas = true;
+        see_newest_records();
         return *session_.transaction;
     }
+    /// Records are read before they are locked, so a node that lags would act on old ones.
+    void see_newest_records() const {
+        if (session_.transaction->choose_leader() != nullptr) session_.await_group(true);
+    }
     sagas::definition named() const {
+        see_newest_records();
         return sagas::find_definition(session_.transaction->latest_view(), session_.database, text(0));
     }
     void require_owner(sagas::definition const& saga) const {

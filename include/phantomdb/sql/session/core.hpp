@@ -173,9 +173,10 @@ public:
     block_state block = block_state::idle;
     std::unique_ptr<exec::sql_transaction> transaction;  ///< made by the first statement that needs it
     bool read_only = false;
-    bool follows = false;  ///< this node did not take writes when the transaction began
-    bool has_led = false;  ///< it led when an earlier one began
-    bool serves = false;   ///< the transaction writes through the leader where this node does not lead
+    bool follows = false;              ///< this node did not take writes when the transaction began
+    bool has_led = false;              ///< it led when an earlier one began
+    bool serves = false;               ///< the transaction writes through the leader where this node does not lead
+    bool outlives_leadership = false;  ///< it began with phantomdb.on_follower = serve
     bool deferrable = false;
     mvcc::isolation level = mvcc::isolation::read_committed;
     std::string_view level_name = "read committed";  ///< as it was asked for: "read uncommitted" is the same level
@@ -243,6 +244,8 @@ public:
     std::shared_ptr<schema::catalog const> current_catalog;
     exec::own_definitions defined;  ///< what in it is this transaction's own
     schema::catalog const& catalog() const { return *current_catalog; }
+    /// Makes a newer catalog the session's. Ends the session with 57P01 where another node has dropped its database.
+    void adopt(std::shared_ptr<schema::catalog const> newer);
     /// The same without what the transaction has defined itself.
     schema::catalog const& committed_catalog() const { return defined ? *defined.base : *current_catalog; }
     name_space names() const;

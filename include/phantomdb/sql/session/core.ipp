@@ -1,3 +1,4 @@
+#include <phantomdb/cluster/replica.hpp>
 #include <phantomdb/database/catalog/role_rights.hpp>
 #include <phantomdb/schema/temporary_schema.hpp>
 #include <phantomdb/sql/define/expression_code.hpp>
@@ -62,6 +63,7 @@ session_core::session_core(instance::shared_state& where, session_options wanted
     settings.is_superuser = [this] { return is_superuser(); };
     for (auto const& [name, text] : options.settings) settings.set_initial(name, text);
     if (!options.application_name.empty()) settings.set_initial("application_name", options.application_name);
+    outlives_leadership = settings.active().writes_anywhere;
     look_at_group();
     facts.user = facts.session_user = options.user;
     facts.database = options.database;
@@ -217,6 +219,12 @@ void session_core::settle_roles() {
 schema::catalog_edit& session_core::edit() {
     if (edit_) return *edit_;
     if (read_only) throw refuse_writing("cannot change definitions in a read-only transaction");
+    if (auto const node = shared.replica ? shared.replica->outdated_node() : raft::nobody; node != raft::nobody) {
+        throw error(errc::object_not_in_prerequisite_state,
+                    "cannot change definitions while the cluster is being upgraded")
+            .with_detail("Node " + std::to_string(node) + " is of an older version, which could not read them.")
+            .with_hint("Upgrade that node, or stop it until it is upgraded.");
+    }
     return edit_.emplace(*current_catalog);
 }
 

@@ -149,6 +149,15 @@ bool reads_group(compiled_query const& query) {
            std::ranges::any_of(query.bound.query.view().expressions, reads_feed);
 }
 
+/// Such a query names no table, and yet writes by names that it looks up as it runs.
+bool uses_sequences(compiled_query const& query) {
+    return std::ranges::any_of(query.bound.query.view().expressions, [](query::expression const& part) {
+        using enum function_id;
+        constexpr function_id users[] = {nextval, nextval_oid, setval, setval_called, setval_oid, setval_oid_called};
+        return part.kind == query::expression_kind::call && std::ranges::count(users, part.function) > 0;
+    });
+}
+
 /// Whether there is more to a query than constants, of which PostgreSQL finds the errors before it announces any rows.
 bool reads_rows(compiled_query const& query) {
     auto const relations = query.bound.query.view().relations;
@@ -175,9 +184,12 @@ std::shared_ptr<compiled_query const> compile_for_group(session_core& session, p
     }
     // Higher levels keep the snapshot of their first statement, whatever that reads: the group is asked for it, and never again.
     bool const keeps_snapshot = session.level != mvcc::isolation::read_committed;
-    if (!query || (keeps_snapshot ? session.statement_ran : !reads_group(*query))) return query;
-    bool const writes_remotely = !query->bound.read_only && session.transaction->choose_leader() != nullptr;
-    if (!keeps_snapshot && session.transaction->epoch() != 0 &&
+    if (!query || (keeps_snapshot && session.statement_ran)) return query;
+    std::uint64_t const epoch = session.transaction->epoch();  // one that begins later is newer than the snapshot
+    bool const writes_remotely = session.serves && (!query->bound.read_only || uses_sequences(*query)) &&
+                                 session.transaction->choose_leader() != nullptr;
+    if (!keeps_snapshot && !writes_remotely && !reads_group(*query)) return query;
+    if (!keeps_snapshot && epoch != 0 && epoch == session.transaction->epoch() &&
         (!query->bound.read_only || session.transaction->has_writes())) {
         how = assurance::by_commit;
         return query;

@@ -67,7 +67,7 @@ struct idle_afterwards {
 void look_at_catalog(session_core& session) {
     if (!session.transaction) {
         if (session.shared.catalog.version() != session.catalog().version())
-            session.current_catalog = session.shared.catalog.current();
+            session.adopt(session.shared.catalog.current());
     } else if (session.shared.catalog.settled_version() != session.committed_catalog().version())
         session.start_statement();
 }
@@ -605,7 +605,7 @@ notification_list session::take_notifications() {
 
 void session::on_notification(std::function<void()> wake) { state_->notifications.on_arrival(std::move(wake)); }
 
-bool session::writes_anywhere() const { return state_->settings.active().writes_anywhere; }
+bool session::writes_anywhere() const { return state_->outlives_leadership; }
 
 transaction_status session::status() const {
     switch (state_->block) {

@@ -63,21 +63,27 @@ void session_core::see_group(bool to_write) {
 
 void session_core::take_first_snapshot() {
     if (statement_ran || transaction->has_writes()) return;  // the snapshot is that of the first statement
-    current_catalog =
-        shared.catalog.pair_with_snapshot(current_catalog, [&] { transaction->take_first_snapshot(level); });
+    adopt(shared.catalog.pair_with_snapshot(current_catalog, [&] { transaction->take_first_snapshot(level); }));
     for (savepoint& one : savepoints) one.catalog = current_catalog;
+}
+
+void session_core::adopt(std::shared_ptr<schema::catalog const> newer) {
+    if (shared.replica && !newer->database(database)) {
+        interrupt(mvcc::interrupt_reason::shutdown);
+        throw error(errc::admin_shutdown, "terminating connection because its database was dropped");
+    }
+    current_catalog = std::move(newer);
 }
 
 void session_core::look_at_group() {
     if (!shared.replica) return;
     bool const followed = follows;
     bool const leads = shared.replica->takes_writes();
-    auto const& wanted = settings.active();
+    bool const wants_to = settings.active().writes_anywhere || (leads && outlives_leadership);
     // Workers run on the node that leads, and the debugger looks for waits in this node's lock table.
-    serves = wanted.writes_anywhere && !wanted.reads_locally && !options.is_worker && !is_debugged &&
-             (leads || shared.replica->leader_takes_calls());
+    serves = wants_to && !options.is_worker && !is_debugged && (leads || shared.replica->leader_takes_calls());
     follows = !leads && !serves;
-    has_led |= leads && !wanted.writes_anywhere;
+    has_led |= leads && !wants_to;
     if (follows != followed) settings.set_internal("in_hot_standby", follows ? "on" : "off");
 }
 
@@ -118,15 +124,16 @@ void session_core::ensure_transaction() {
     how.may_be_remote = serves;
     how.leader_timeout_ms = static_cast<std::uint32_t>(settings.active().cluster_timeout_ms);
     auto const begin = [&] { transaction = std::make_unique<exec::sql_transaction>(shared.shard->begin(how)); };
+    if (!checks) checks = std::make_unique<exec::constraint_checks>();
     // Copies of the pointer are counted in memory that all processors share.
     if (!current_catalog || !shared.catalog.is_still(current_catalog->version(), begin))
-        current_catalog = shared.catalog.pair_with_snapshot(current_catalog, begin);
-    if (!checks) checks = std::make_unique<exec::constraint_checks>();
+        adopt(shared.catalog.pair_with_snapshot(current_catalog, begin));
     watch.show_transaction(transaction_time, transaction->id());
 }
 
 exec::sql_transaction session_core::begin_apart(mvcc::transaction_options how) const {
     how.may_be_remote = serves;
+    how.leader_timeout_ms = static_cast<std::uint32_t>(settings.active().cluster_timeout_ms);
     return shared.shard->begin(how);
 }
 
@@ -144,7 +151,7 @@ void session_core::start_statement(bool reads) {
     }
     auto const refresh = [&] { transaction->refresh_snapshot(); };
     if (!shared.catalog.is_still(committed_catalog().version(), refresh))
-        current_catalog = shared.catalog.pair_with_snapshot(current_catalog, defined, refresh);
+        adopt(shared.catalog.pair_with_snapshot(current_catalog, defined, refresh));
 }
 
 /// A cursor that outlives its transaction needs all of its rows before the commit.
@@ -257,7 +264,7 @@ void session_core::rollback() {
     audit.rollback_to(0);
     if (block != block_state::idle) shared.usage.rolled_back(database);
     std::erase_if(portals, [](auto const& named) { return !named.second->hold || !named.second->committed; });
-    if (defined) current_catalog = shared.catalog.current();
+    if (defined) current_catalog = defined.base;
     end_transaction();
 }
 
@@ -300,7 +307,8 @@ void session_core::take_over(exec::lent_transaction& whole) {
     level_name = level == mvcc::isolation::serializable      ? "serializable"
                  : level == mvcc::isolation::repeatable_read ? "repeatable read"
                                                              : "read committed";
-    read_only = read_only || transaction->is_read_only();
+    if (std::exchange(serves, false)) follows = transaction->epoch() == 0;  // a program's transaction is never remote
+    read_only = read_only || follows || transaction->is_read_only();
     current_catalog = std::move(whole.catalog);
     defined = std::move(whole.defined);
     for (auto const& [sequence, taken] : whole.numbers.by_sequence) numbers_taken.by_sequence[sequence] = taken;

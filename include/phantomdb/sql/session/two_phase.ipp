@@ -102,7 +102,7 @@ void session_core::prepare(std::string const& name) {
     settings.commit();
     if (!changed.empty()) shared.usage.changed(changed, shared.shard->checkpoints());
     std::erase_if(portals, [](auto const& named) { return !named.second->hold; });
-    if (defined) current_catalog = shared.catalog.current();
+    if (defined) current_catalog = defined.base;
     end_transaction();
 }
 

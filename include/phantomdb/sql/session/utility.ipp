@@ -398,6 +398,7 @@ std::string run_constraints_set(session_core& session, ast node) {
         if (!found) throw error(errc::undefined_object, "constraint \"" + name + "\" does not exist");
     }
     if (!deferred) {
+        if (session.transaction->is_remote()) session.await_group(true);  // for targets that others have just added
         exec::table_writer writer(session.writing());
         writer.run_undeferred();
         pl::fire_deferred(session, false);
@@ -458,7 +459,11 @@ std::string run_utility(session_core& session, prepared_statement const& prepare
         session.shared.shard->checkpoint();
         return "CHECKPOINT";
     }
-    session.see_group();
+    // What only runs queries leaves it to them to say whether they write.
+    bool const runs_queries = kind == "ExplainStmt" || kind == "PrepareStmt" || kind == "ExecuteStmt" ||
+                              kind == "DeclareCursorStmt" || kind == "DoStmt" || kind == "CallStmt" ||
+                              (kind == "CopyStmt" && !node.flag("is_from"));
+    session.see_group(session.serves && !session.read_only && !runs_queries);
     if (kind == "ExplainStmt") return explain_for_values(session, prepared, parameters, sink);
     if (kind == "CopyStmt") return run_copy(session, prepared, sink);
     if (kind == "PrepareStmt") return run_prepare(session, prepared);

@@ -248,6 +248,7 @@ private:
         if (wait == mvcc::lock_wait::block && session_.transaction->holds(key, mvcc::lock_mode::update))
             throw own_advisory_lock();
         auto link = session_.shared.shard->link_to_leader();
+        link->patience = std::chrono::milliseconds(session_.settings.active().cluster_timeout_ms);
         link->watch(session_.advisory_loss, held.owner->id());
         auto const timeout = std::chrono::milliseconds(session_.settings.active().lock_timeout_ms);
         if (!link->lock(key, mvcc::lock_mode::update, wait, timeout, &session_.cancel)) return false;
