@@ -34,6 +34,26 @@ tests:
   - interval: 1m
     input_series:
       - series: phantomdb_cluster_leader{job="phantomdb", instance="db1"}
+        values: 1+0x10
+      - series: phantomdb_cluster_leader{job="phantomdb", instance="db2"}
+        values: 0+0x10
+      - series: phantomdb_cluster_unmet_goals{job="phantomdb", instance="db1"}
+        values: 0+0x4 1+0x5
+      - series: phantomdb_cluster_unmet_goals{job="phantomdb", instance="db2"}
+        values: 1+0x10
+    alert_rule_test:
+      - {alertname: PhantomDBGoalNotMet, eval_time: 6m, exp_alerts: []}
+      - alertname: PhantomDBGoalNotMet
+        eval_time: 8m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: phantomdb, instance: db1}
+            exp_annotations:
+              summary: db1 leads a cluster that does not meet its goals
+              description: phantom.goals says why, and what to do.
+
+  - interval: 1m
+    input_series:
+      - series: phantomdb_cluster_leader{job="phantomdb", instance="db1"}
         values: 1+0x20
       - series: phantomdb_cluster_reachable{job="phantomdb", instance="db1", node="2"}
         values: 1+0x4 0+0x4 1+0x10

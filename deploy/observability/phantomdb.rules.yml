@@ -31,6 +31,14 @@ groups:
           summary: "{{ $labels.instance }} leads, and node {{ $labels.node }} is unreachable or far behind"
           description: Start that node, or look at its disk and network.
 
+      - alert: PhantomDBGoalNotMet
+        expr: phantomdb_cluster_unmet_goals > 0 and phantomdb_cluster_leader == 1
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} leads a cluster that does not meet its goals"
+          description: phantom.goals says why, and what to do.
+
       - alert: PhantomDBWritesRefused
         expr: phantomdb_writes_refused == 1
         labels: {severity: critical}

@@ -176,6 +176,8 @@ private:
         }
     }
 
+    bool has_learners() const { return options_.nodes > 5; }
+
     /// It comes back as if nothing had been, and gets everything from the others.
     std::string wipe_disk(int node) {
         std::string const name = "node " + std::to_string(node);
@@ -187,7 +189,8 @@ private:
             "select string_agg(role, ',') from phantom.cluster where node = " + std::to_string(node);
         for (int patience = 0; patience < 1500; ++patience) {
             std::string const roles = cluster_.on_leader(incarnations).value();
-            if (roles == "follower" || roles == "leader") return "wiping " + name;
+            if (roles == "follower" || roles == "leader" || (roles == "learner" && has_learners()))
+                return "wiping " + name;
             std::this_thread::sleep_for(milliseconds(20));
         }
         report_.problems.push_back(name + " is not taken in again");
@@ -219,7 +222,8 @@ private:
         cluster_.join(next_number_++, cluster_.leader());
         bool votes = false;
         for (int patience = 0; patience < 1500 && !votes; ++patience) {
-            votes = is_in(number, "follower") || is_in(number, "leader");
+            votes =
+                is_in(number, "follower") || is_in(number, "leader") || (has_learners() && is_in(number, "learner"));
             if (!votes) std::this_thread::sleep_for(milliseconds(20));
         }
         if (!votes) report_.problems.push_back("node " + number + " does not come to vote");

@@ -18,6 +18,7 @@ node_file some() {
     made.data = 0xfedcba9876543210;
     made.peers[1] = {77, "10.0.0.1:7000"};
     made.peers[3] = {0, ""};
+    made.places = {{1, ""}, {3, "eu/a"}};
     return made;
 }
 

@@ -63,6 +63,12 @@ TEST_CASE("the first members of a cluster know each other") {
     CHECK(transport.tls->key == "k");
 }
 
+TEST_CASE("a place is a region and a zone") {
+    CHECK(read({{"node-id", "1"}, {"peers", three}, {"place", "eu-1/a"}}).where == place{"eu-1", "a"});
+    for (char const* wrong : {"eu", "eu/", "/a", "eu/a/1", "e u/a"})
+        CHECK_THAT(complaint({{"node-id", "1"}, {"peers", three}, {"place", wrong}}), test::contains("is not a place"));
+}
+
 TEST_CASE("a later one joins") {
     auto const made = read({{"node-id", "4"}, {"join", "localhost:7001"}, {"cluster-listen", "127.0.0.1:7004"}});
     CHECK(made.join == "localhost:7001");

@@ -1,7 +1,8 @@
 # replication.feeds           phantom.changes on real servers that are killed, and on clusters that lose their leader.
 # replication.subscriptions   one way, both ways and in a ring; conflicts, rejected rows, kills.
 # replication.nodes           reads on followers at a known time; joining by several addresses and by a name.
-foreach(part IN ITEMS feeds subscriptions nodes)
+# replication.regions         goals, lost regions, draining and replacement of voters.
+foreach(part IN ITEMS feeds subscriptions nodes regions)
     add_test(NAME replication.${part} COMMAND Python3::Interpreter "${CMAKE_CURRENT_SOURCE_DIR}/${part}.py" "${PROJECT_BINARY_DIR}")
     set_tests_properties(replication.${part} PROPERTIES TIMEOUT 600 SKIP_RETURN_CODE 77)
 endforeach()

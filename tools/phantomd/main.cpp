@@ -298,6 +298,10 @@ void warn_of_vain_settings(command_line const& line, server::event_log& log) {
     sql::configuration const files(line.data.string(), settings_of(line));
     for (auto const& [name, said] : files.now()->values) {
         auto const* const known = sql::find_setting(name);
+        if (name == "phantomdb.home_region" || name == "phantomdb.survive") {
+            log.write(log_level::warning, "setting without effect",
+                      {{"name", name}, {"file", said.file}, {"next", "state goals with phantom.set_goal"}});
+        }
         if (!known || !known->is_vain(said.text)) continue;
         log.write(log_level::warning, "setting without effect", {{"name", known->name}, {"file", said.file}});
     }

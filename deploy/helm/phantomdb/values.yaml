@@ -3,7 +3,7 @@ image: ""
 imagePullPolicy: IfNotPresent
 imagePullSecrets: []
 
-# 3 to 9. The first three found the cluster, the others join it. Before lowering it: select phantom.remove_node(N).
+# 3 to 9. The first three found the cluster, the others join it; five vote at most. Before lowering it: select phantom.remove_node(N).
 replicas: 3
 
 storage:

@@ -158,7 +158,7 @@ public:
         raft::ready work = core_.take_ready();
         for (raft::confirmed_read const& confirmed : std::exchange(work.reads, {})) {
             auto const found = rounds_.find(codec::unpack<std::uint64_t>(confirmed.context.view()));
-            if (found == rounds_.end()) continue;  // asked again meanwhile
+            if (found == rounds_.end()) continue;  // answered or given up meanwhile
             for (read* reader : found->second.readers) {
                 reader->index = confirmed.index;
                 confirmed_.push_back(reader);
@@ -271,14 +271,19 @@ private:
         }
     }
 
+    /// A question is repeated under its number, so a late answer still counts: between regions, answers may always be late.
     void ask_again() {
         for (auto at = rounds_.begin(); at != rounds_.end();) {
-            if (ticks_ - at->second.asked_at < patience_ticks) {
+            read_round& round = at->second;
+            if (ticks_ - round.asked_at < patience_ticks) {
                 ++at;
-                continue;
+            } else if (core_.leader() != raft::nobody && !round.readers.empty()) {
+                round.asked_at = ticks_;
+                core_.read_index(raft::payload(codec::pack(at++->first)));
+            } else {
+                new_reads_.insert(new_reads_.end(), round.readers.begin(), round.readers.end());
+                at = rounds_.erase(at);
             }
-            new_reads_.insert(new_reads_.end(), at->second.readers.begin(), at->second.readers.end());
-            at = rounds_.erase(at);
         }
     }
     /// One question for all that wait.

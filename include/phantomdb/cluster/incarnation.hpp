@@ -6,7 +6,7 @@
 ///     node_id    incarnation (upper 32 bits) · number (lower 32 bits)
 ///
 /// The first members of a cluster are incarnation 0, so their ids are their numbers. Whoever joins is an incarnation drawn by chance.
-/// Once the new one has caught up, the leader lets it vote and removes the one before, in one change of the membership.
+/// Once the new one has caught up, the leader removes the one before and passes on its vote, in one change of the membership.
 #pragma once
 
 #include <phantomdb/cluster/node_file.hpp>

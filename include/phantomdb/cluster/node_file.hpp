@@ -1,7 +1,7 @@
 /// @file Defines `node_file`: what a node must not forget about itself and about those it has met, in the file phantomdb.node.
 ///
 /// Lines of text; the first one names the format, the last one is a checksum of what is before it. Written whole, under another
-/// name, and renamed.
+/// name, and renamed. Lines of an unknown kind are skipped.
 ///
 ///     phantomdb node 1
 ///     cluster shop
@@ -10,6 +10,7 @@
 ///     joins
 ///     aside damaged-1
 ///     peer 1 970283746152837465 10.0.0.1:7000
+///     place 1 eu/a
 ///     crc32c 2914873620
 #pragma once
 
@@ -44,6 +45,7 @@ struct node_file {
     bool joins = false;      ///< it has to be taken in by the others, and founds no cluster with them
     std::string aside;       ///< where what was stored before is being put; empty: all is in place
     std::map<raft::node_id, known_peer> peers;
+    std::map<raft::node_id, std::string> places{};  ///< as others have reported them; empty: without a place
 
     friend bool operator==(node_file const&, node_file const&) = default;
 };
@@ -62,6 +64,7 @@ inline std::string text_of(node_file const& file) {
     if (!file.aside.empty()) out << "aside " << file.aside << '\n';
     for (auto const& [node, peer] : file.peers)
         out << "peer " << node << ' ' << peer.data << ' ' << (peer.address.empty() ? "-" : peer.address) << '\n';
+    for (auto const& [node, where] : file.places) out << "place " << node << ' ' << where << '\n';
     std::string text = out.str();
     return text + "crc32c " + std::to_string(codec::crc32c(text)) + '\n';
 }
@@ -101,6 +104,10 @@ inline node_file read_node_file(std::string const& text, std::string const& path
             words >> node >> peer.data >> peer.address;
             if (peer.address == "-") peer.address.clear();
             made.peers.emplace(node, std::move(peer));
+        } else if (word == "place") {
+            raft::node_id node = raft::nobody;
+            words >> node;
+            words >> made.places[node];
         }
     }
     return made;

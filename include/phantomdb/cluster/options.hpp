@@ -5,6 +5,7 @@
 /// looked up.
 #pragma once
 
+#include <phantomdb/cluster/goals.hpp>
 #include <phantomdb/cluster/incarnation.hpp>
 #include <phantomdb/cluster/transport.hpp>
 #include <phantomdb/env/address.hpp>
@@ -34,11 +35,12 @@ struct cluster_option {
     }
 };
 
-inline constexpr std::array<cluster_option, 10> cluster_option_table{{
+inline constexpr std::array<cluster_option, 11> cluster_option_table{{
     {"node-id", "this node's number in its cluster, above 0"},
     {"peers", "the first members of the cluster, this node among them: 1=host:port,2=host:port,..."},
     {"join",
      "host:port of members of the cluster that this node is to join, divided by commas; a name may stand for several"},
+    {"place", "region/zone where this node is, for instance eu/a"},
     {"cluster-name", "the cluster's name; nodes of another name are refused (default: phantomdb)"},
     {"cluster-listen", "host:port to listen on for other nodes (default: this node's address in --peers)"},
     {"cluster-advertise",
@@ -94,6 +96,7 @@ struct cluster_options {
     std::string listen, advertise;
     std::string clients;  ///< empty: to be told otherwise
     std::optional<tls_files> tls;
+    place where{};
 
     friend bool operator==(cluster_options const& a, cluster_options const& b) {
         auto const files = [](cluster_options const& o) {
@@ -101,7 +104,7 @@ struct cluster_options {
                          : std::array<std::filesystem::path, 3>{};
         };
         return a.node == b.node && a.name == b.name && a.peers == b.peers && a.join == b.join && a.listen == b.listen &&
-               a.advertise == b.advertise && a.clients == b.clients && files(a) == files(b);
+               a.advertise == b.advertise && a.clients == b.clients && files(a) == files(b) && a.where == b.where;
     }
 };
 
@@ -207,6 +210,14 @@ inline std::optional<cluster_options> read_cluster_options(cluster_words const& 
             wrong_option("\"" + *name + "\" is not a name for a cluster", "It has 1 to 63 bytes.");
         }
         made.name = *name;
+    }
+    if (auto const text = words.find("place")) {
+        auto const where = parse_place(*text);
+        if (!where) {
+            wrong_option("\"" + *text + "\" in " + words.called("place") + " is not a place",
+                         "Write it as region/zone, for instance eu/a. " + std::string(place_name_rule));
+        }
+        made.where = *where;
     }
 
     std::vector<std::string> members;

@@ -18,6 +18,7 @@
 ///    an image: the content of the store in one file, in pieces; verified, then put in the place of everything, in one step.
 ///
 /// 5. Who has lost what it had stored, or finds it damaged, begins anew (`incarnation.hpp`).
+/// 6. The leader moves votes and leadership to where the goals want them (`steward.hpp`).
 ///
 /// Nodes are named by their numbers here, other than in `raft/`, where an id also says which incarnation.
 ///
@@ -25,6 +26,7 @@
 /// (images on their way). All functions are thread-safe. Its definitions are in `phantomdb::sql`.
 #pragma once
 
+#include <phantomdb/cluster/goals.hpp>
 #include <phantomdb/cluster/options.hpp>
 #include <phantomdb/raft/ready.hpp>
 #include <phantomdb/storage/any_log.hpp>
@@ -53,6 +55,8 @@ public:
     virtual void install(std::string const& file, storage::lsn_type lsn) = 0;
     /// Writes what is there now to `file`; its LSN is that of what was applied last.
     virtual storage::image_facts write_image(std::string const& file) = 0;
+    /// As of what is applied.
+    virtual placement_goals goals() = 0;
 
     // For calls between nodes (cluster/calls.hpp). None of these may wait, or call the replica back but for `send_call`.
 
@@ -74,6 +78,7 @@ struct replica_event {
         image_sent,
         image_installed,
         membership,
+        hands_over,
         begins_anew,
         trouble
     };
@@ -105,6 +110,8 @@ struct member_status {
     bool is_self = false, is_leader = false, is_voter = false;
     bool is_reachable = false;                  ///< from here
     std::optional<raft::log_index> replicated;  ///< as the leader knows
+    place where;
+    bool is_draining = false, is_at_home = false;
 };
 
 struct replica_status {
@@ -115,6 +122,7 @@ struct replica_status {
     std::uint64_t log_bytes = 0;
     bool takes_writes = false;
     std::vector<member_status> members;
+    group_picture picture;  ///< its ids include the incarnation
 };
 
 /// Who leads, as this node knows.
@@ -176,8 +184,12 @@ public:
     /// 55000 where this node does not lead, and where a change is under way. 42704 where there is no such node.
     void remove_member(node_id node);
     /// Lets `node` lead. Commits that come meanwhile wait. 42704 where there is no such node, 55000 where this one does not lead, and
-    /// where `node` cannot: it has no vote, or was not heard of lately.
+    /// where `node` cannot: it has no vote, was not heard of lately, or the goals would have it hand back.
     void transfer_leadership(node_id node);
+    /// Tells the others not to hand over to this node any more. From now on `transfer_leadership` does not look at the goals.
+    void announce_stop();
+    /// Whether this node drains and has no lead to hand over any more: its clients should go elsewhere. Takes no lock.
+    bool sheds_sessions() const;
 
 private:
     struct state;

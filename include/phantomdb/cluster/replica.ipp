@@ -1,4 +1,5 @@
 #include <phantomdb/cluster/replica_loop.ipp>
+#include <phantomdb/cluster/replica_members.ipp>
 #include <phantomdb/cluster/replica_state.hpp>
 #include <phantomdb/cluster/replica_upkeep.ipp>
 
@@ -35,6 +36,7 @@ std::string_view name_of(replica_event::kind what) {
         case kind::image_sent: return "image sent";
         case kind::image_installed: return "image installed";
         case kind::membership: return "membership";
+        case kind::hands_over: return "hands over";
         case kind::begins_anew: return "begins anew";
         case kind::trouble: break;
     }
@@ -176,6 +178,8 @@ void replica::state::start(state_machine& machine) {
         auto const resolution_ticks = static_cast<unsigned>(options.resolution_limit / options.tick);
         member_.emplace(core_options_of(options), resolution_ticks, *log_, log_->state(), log_->members_at(applied_),
                         applied_, std::move(random));
+        steward_.emplace(options.cluster.node, options.cluster.where, options.election_ticks * options.tick);
+        for (auto const& [node, text] : self_.places) steward_->remember(node, parse_place(text).value_or(place{}));
         next_tick_ = clock::now() + options.tick;
         running_.store(true, std::memory_order_release);
     }
@@ -268,6 +272,7 @@ void replica::state::hear_refusal(refusal why) {
 /// From the transport's thread, without the lock.
 void replica::state::hear(node_message message) {
     if (message.topic == message_topic::call) machine_->hear_call(message.from, message.bytes);
+    else hear_report(message.from, message.bytes);
 }
 
 /// Who founds a cluster that others have founded before has been one of them, and has lost its disk since, or was removed and is wanted
@@ -461,8 +466,13 @@ replica_status replica::state::status() const {
     made.applied = member_->applied();
     made.log_bytes = log_->statistics().bytes;
     made.takes_writes = epoch() != 0;
-    for (node_id const node : core.members().everyone()) {
+    made.picture = steward_->picture(core, steward_time());
+    for (member_picture const& member : made.picture.members) {
+        node_id const node = member.node;
         member_status one;
+        one.where = member.where.value_or(place{});
+        one.is_draining = made.picture.drains(member);
+        one.is_at_home = made.picture.is_at_home(member);
         one.node = number_of(node);
         one.is_self = node == options.cluster.node;
         one.is_leader = node == core.leader();
@@ -559,5 +569,11 @@ bool replica::is_forgetful() const { return state_->is_forgetful(); }
 std::vector<node_id> replica::awaited_founders() const { return state_->awaited_founders(); }
 void replica::remove_member(node_id node) { state_->remove_member(node); }
 void replica::transfer_leadership(node_id node) { state_->transfer_leadership(node); }
+void replica::announce_stop() {
+    std::lock_guard const hold(state_->mutex_);
+    if (state_->steward_) state_->steward_->is_stopping = true;
+    state_->next_report_ = {};
+}
+bool replica::sheds_sessions() const { return state_->sheds_sessions_.load(std::memory_order_relaxed); }
 
 }  // namespace phantomdb::cluster

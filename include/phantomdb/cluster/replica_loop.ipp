@@ -175,10 +175,10 @@ void replica::state::apply(std::unique_lock<std::mutex>& hold, raft::ready const
         machine_->apply(batches);
         hold.lock();
     }
-    raft::node_set const before = member_->core().members().everyone();
+    raft::membership const before = member_->core().members();
     member_->applied(work);
     machine_->advanced(batches, {work.committed.back().term, work.committed.back().index}, false);
-    if (member_->core().members().everyone() != before) note_members(before);
+    if (member_->core().members() != before) note_members(before.everyone());
 }
 
 void replica::state::note_members(raft::node_set const& before) {

@@ -7,6 +7,7 @@
 #include <phantomdb/cluster/incarnation.hpp>
 #include <phantomdb/cluster/node_file.hpp>
 #include <phantomdb/cluster/replica.hpp>
+#include <phantomdb/cluster/steward.hpp>
 #include <phantomdb/env/posix.hpp>
 
 #include <atomic>
@@ -144,7 +145,14 @@ private:
     void look_after_things(std::unique_lock<std::mutex>& hold);
     void compact(std::unique_lock<std::mutex>& hold);
     void make_image_if_needed();
+    void look_after_members(std::unique_lock<std::mutex>& hold);
     void change_members_if_due();
+    bool is_changing_members() const;
+    void hear_report(node_id from, std::string_view bytes);
+    void require_fit_to_lead(node_id node) const;
+    static steward::moment steward_time() {
+        return std::chrono::duration_cast<steward::moment>(clock::now().time_since_epoch());
+    }
     bool has_connected_predecessor(node_id node) const;
     void require_leadership() const;
     std::vector<node_id> members_called(node_id number) const;
@@ -165,6 +173,7 @@ private:
     std::condition_variable wake_, stand_in_wake_;
     std::optional<entry_log<env::posix>> log_;
     std::optional<member_type> member_;
+    std::optional<steward> steward_;  // there when `member_` is
     state_machine* machine_ = nullptr;
     std::deque<raft::message> inbox_;
     std::deque<raft::ready> jobs_;  // what takes time: to be stored, installed, applied, in this order
@@ -172,11 +181,14 @@ private:
     std::optional<clock::time_point> busy_until_;
     raft::log_index applied_ = 0;  // as of the start
     raft::log_index stored_ = 0;   // the store needs no entries up to here
-    clock::time_point next_tick_{}, next_look_{};
+    clock::time_point next_tick_{}, next_look_{}, next_report_{};
     std::optional<clock::time_point> fresh_at_;  // everything that was acknowledged anywhere before is applied
     std::atomic<raft::term_number> term_{0};
     std::atomic<node_id> followed_{raft::nobody};  // as the machine was told
-    raft::log_index compacted_for_ = 0, promotion_ = 0;
+    raft::log_index compacted_for_ = 0;
+    raft::entry_id last_change_;                 // of the membership, that this node has proposed
+    std::optional<raft::log_index> goals_read_;  // what was applied then
+    std::atomic<bool> sheds_sessions_{false};
     node_id image_from_ = raft::nobody;
     std::string failed_;         // why this node does not take part any more
     bool is_forgetful_ = false;  // see replica::is_forgetful

@@ -1,4 +1,4 @@
-// What a replica does now and then: entries and images that are needed or not any more, and its members. Part of replica.ipp.
+// What a replica does now and then: entries and images that are needed or not any more. Part of replica.ipp.
 #pragma once
 
 #include <phantomdb/cluster/replica_state.hpp>
@@ -22,7 +22,7 @@ void replica::state::look_after_things(std::unique_lock<std::mutex>& hold) {
     }
     compact(hold);
     make_image_if_needed();
-    change_members_if_due();
+    look_after_members(hold);
 }
 
 void replica::state::compact(std::unique_lock<std::mutex>& hold) {
@@ -83,123 +83,6 @@ void replica::state::make_image_if_needed() {
         }
         wake_.notify_all();
     });
-}
-
-/// Whether a process is connected that goes by the same number, as an earlier incarnation.
-bool replica::state::has_connected_predecessor(node_id node) const {
-    auto const all = network->statistics().peers;
-    return std::any_of(all.begin(), all.end(), [&](peer_statistics const& peer) {
-        return peer.node != node && number_of(peer.node) == number_of(node) && peer.urgent.connected;
-    });
-}
-
-/// Who has asked for it becomes a learner, and a learner that has caught up votes from then on, in the place of its earlier
-/// incarnations. One at a time.
-void replica::state::change_members_if_due() {
-    auto& core = member_->core();
-    if (core.role() != raft::role::leader || core.members().is_joint() || member_->applied() < promotion_) return;
-    std::erase_if(joiners_, [&](node_id node) { return core.members().contains(node); });
-    if (!joiners_.empty()) {
-        core.propose_membership(raft::member_change{raft::change_kind::add_learner, *joiners_.begin()});
-        promotion_ = core.log().last_index();
-        return;
-    }
-    for (raft::peer const& p : core.peers()) {
-        if (!core.members().learners.contains(p.node) || p.state.state != raft::progress_state::replicate) continue;
-        if (p.state.match + 16 < core.log().last_index()) continue;
-        raft::membership_change change{raft::transition::automatic, {{raft::change_kind::add_voter, p.node}}, {}};
-        for (node_id const other : core.members().everyone()) {
-            if (other != p.node && number_of(other) == number_of(p.node))
-                change.steps.push_back({raft::change_kind::remove, other});
-        }
-        core.propose_membership(change);
-        promotion_ = core.log().last_index();  // not again before it is applied, or refused
-        return;
-    }
-}
-
-/// The error of who asks another node than the leader.
-void replica::state::require_leadership() const {
-    if (member_->core().role() == raft::role::leader) return;
-    throw error(errc::object_not_in_prerequisite_state, "this node does not lead its cluster").with_hint(who_leads());
-}
-
-/// All incarnations of a node that are in the cluster.
-std::vector<node_id> replica::state::members_called(node_id number) const {
-    std::vector<node_id> found;
-    for (node_id const node : member_->core().members().everyone()) {
-        if (number_of(node) == number) found.push_back(node);
-    }
-    if (!found.empty()) return found;
-    throw error(errc::undefined_object, "there is no node " + std::to_string(number) + " in this cluster")
-        .with_hint("select * from phantom.cluster shows who is in it.");
-}
-
-/// Whether those who vote without `leaving` have a majority that is heard of now.
-bool replica::state::can_spare(std::vector<node_id> const& leaving, transport_statistics const& connections) const {
-    auto const& core = member_->core();
-    // Who was killed a moment ago is missed by its connection first.
-    auto const is_connected = [&](node_id node) {
-        return std::ranges::any_of(connections.peers,
-                                   [&](auto const& peer) { return peer.node == node && peer.urgent.connected; });
-    };
-    std::size_t voters = 0, heard = 0;
-    for (node_id const node : core.members().voters.incoming.voters) {
-        if (std::ranges::count(leaving, node) > 0) continue;
-        ++voters;
-        heard += node == options.cluster.node || (core.hears(node) && is_connected(node)) ? 1 : 0;
-    }
-    return 2 * heard > voters;
-}
-
-void replica::state::remove_member(node_id number) {
-    auto connections = network->statistics();  // not under the lock: connections report what they notice under theirs
-    std::unique_lock hold(mutex_);
-    require_leadership();
-    std::vector<node_id> leaving = members_called(number);
-    // Who has just begun to lead has heard of nobody yet.
-    for (unsigned patience = options.election_ticks; !can_spare(leaving, connections); --patience) {
-        if (patience == 0) {
-            throw error(errc::object_not_in_prerequisite_state,
-                        "without node " + std::to_string(number) + " the cluster would have no majority")
-                .with_detail("Too few of the other nodes are heard of.")
-                .with_hint("Start them again, or remove first those that are gone for good.");
-        }
-        hold.unlock();
-        std::this_thread::sleep_for(options.tick);
-        connections = network->statistics();
-        hold.lock();
-        require_leadership();
-        leaving = members_called(number);
-    }
-    auto& core = member_->core();
-    raft::membership_change change{raft::transition::automatic, {}, {}};
-    for (node_id const node : leaving) change.steps.push_back({raft::change_kind::remove, node});
-    if (core.members().is_joint() || core.propose_membership(change) != raft::outcome::done) {
-        throw error(errc::object_not_in_prerequisite_state, "another change of the cluster's members is under way")
-            .with_hint("Try again once it is done.");
-    }
-    wake_.notify_all();
-}
-
-void replica::state::transfer_leadership(node_id number) {
-    std::unique_lock hold(mutex_);
-    // Who has just begun to lead has heard of nobody yet.
-    for (unsigned patience = options.election_ticks; patience > 0; --patience) {
-        require_leadership();
-        auto& core = member_->core();
-        for (node_id const node : members_called(number)) {
-            if (!core.members().voters.contains(node) || !core.hears(node)) continue;
-            core.transfer_leadership(node);
-            return wake_.notify_all();
-        }
-        hold.unlock();
-        std::this_thread::sleep_for(options.tick);
-        hold.lock();
-    }
-    throw error(errc::object_not_in_prerequisite_state, "node " + std::to_string(number) + " cannot lead now")
-        .with_detail("It has no vote yet, or was not heard of lately.")
-        .with_hint("select * from phantom.cluster shows who can.");
 }
 
 }  // namespace phantomdb::cluster

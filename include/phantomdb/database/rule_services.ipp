@@ -81,6 +81,9 @@ public:
                 throw error(errc::feature_not_supported, "functions about sagas need a SQL session to run in");
             case function_id::remove_node:
             case function_id::transfer_leadership:
+            case function_id::set_goal:
+            case function_id::drain_node:
+            case function_id::undrain_node:
                 throw error(errc::object_not_in_prerequisite_state, "this program is no node of a cluster");
             default: return common_answer(which);
         }

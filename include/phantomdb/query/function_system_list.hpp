@@ -128,6 +128,9 @@
     PHANTOMDB_SAGA_FUNCTIONS(X)                                                                \
     X(remove_node, "phantom.remove_node", (int8), void_, volatile_)                            \
     X(transfer_leadership, "phantom.transfer_leadership", (int8), void_, volatile_)            \
+    X(set_goal, "phantom.set_goal", (text, text), void_, nonstrict | volatile_)                \
+    X(drain_node, "phantom.drain_node", (int8), void_, volatile_)                              \
+    X(undrain_node, "phantom.undrain_node", (int8), void_, volatile_)                          \
     X(phantomdb_backup, "phantomdb_backup", (text), int8, volatile_)                           \
     X(phantomdb_backup_since, "phantomdb_backup", (text, text), int8, volatile_)               \
     X(pg_relation_size_fork, "pg_relation_size", (regclass, text), int8, volatile_)            \

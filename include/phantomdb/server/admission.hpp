@@ -25,6 +25,11 @@ schema::role_descriptor authenticate_role(server_context const& context, peer_ad
                                           std::string const& user,
                                           function_ref<bool(std::optional<sql::scram_verifier> const&)> knows_password);
 
+/// Whether the node drains, and this client has to go elsewhere. The Unix socket stays open, for the operator.
+bool is_shed(server_context const& context, peer_address const& peer);
+/// 57P03 where `is_shed`: libpq then tries its next host.
+void refuse_if_draining(server_context const& context, peer_address const& peer);
+
 /// 53300 where all sessions are taken, or the rest is kept for superusers.
 void require_session_room(server_context const& context, std::string const& user);
 

@@ -58,6 +58,16 @@ schema::role_descriptor authenticate_role(
     return std::move(*role);
 }
 
+bool is_shed(server_context const& context, peer_address const& peer) {
+    return !peer.on_socket_file && context.store.replica() != nullptr && context.store.replica()->sheds_sessions();
+}
+
+void refuse_if_draining(server_context const& context, peer_address const& peer) {
+    if (!is_shed(context, peer)) return;
+    throw error(errc::cannot_connect_now, "this node drains and takes no new sessions")
+        .with_hint("Connect to another node. There, phantom.undrain_node ends the draining.");
+}
+
 void require_session_room(server_context const& context, std::string const& user) {
     if (!context.sessions.has_room()) throw error(errc::too_many_connections, "sorry, too many clients already");
     auto const role = context.store.find_role(user);

@@ -73,6 +73,8 @@ public:
     /// Ends the connection with 57P01, once nothing runs, if it was made to a node that led its cluster and `leads` no more: its
     /// client looks for the new leader then.
     void end_where_deposed(bool leads);
+    /// Ends the connection with 57P01 if the node drains and the session is between transactions.
+    void end_if_shed();
     /// Ends the session if the client has been gone since the call before, so that nothing runs on for nobody. From one thread.
     void end_if_abandoned();
     /// How long the client has been at it without having authenticated; nothing once it has.
@@ -110,6 +112,7 @@ private:
     bool was_closed_ = false;  ///< at the last `end_if_abandoned`
     std::mutex session_mutex_;
     sql::session* session_ = nullptr;  ///< guarded by `session_mutex_`
+    std::atomic<bool> is_at_rest_{false}, is_shed_{false};
 };
 
 }  // namespace phantomdb::server

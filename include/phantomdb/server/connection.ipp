@@ -69,7 +69,15 @@ void connection::end_where_deposed(bool leads) {
     wire_->stop_reading();  // what runs ends by itself; its commit learns what became of it
 }
 
+void connection::end_if_shed() {
+    if (is_shed(context_, peer_) && is_at_rest_ && !is_shed_.exchange(true)) wire_->stop_reading();
+}
+
 error connection::reason_to_end() const {
+    if (is_shed_) {
+        return error(errc::admin_shutdown, "terminating connection because this node drains")
+            .with_hint("Connect to another node.");
+    }
     if (stopping_) return error(errc::admin_shutdown, "terminating connection due to administrator command");
     return error(errc::admin_shutdown, "terminating connection because this node leads the cluster no more")
         .with_hint("Connect again.");
@@ -165,6 +173,7 @@ std::optional<sql::session_options> connection::start() {
     asked_.application_name = message->parameter("application_name");
     asked_.client_address = peer_.text;
     require_tls();
+    refuse_if_draining(context_, peer_);
     if (forward(*message)) return std::nullopt;
     if (message->minor > 0 || !message->unknown_options.empty()) {
         channel_.replies().negotiate_protocol_version(message->unknown_options);
@@ -248,6 +257,7 @@ bool connection::forward(startup_message const& message) {
                        {{"client", peer_.text}, {"node", leader.node}, {"address", leader.clients}});
     relay::hooks with;
     with.stopping = [this] { return stopping_.load(); };
+    with.is_shed = [this] { return is_shed(context_, peer_); };
     with.still_leads = [replica, node = leader.node] { return replica->leader().node == node; };
     with.started = [&](backend_stream const& said) {
         started_ = true;
@@ -353,10 +363,13 @@ void connection::converse(sql::session_options options) {
     talk.greet(cancel_key);
     auto const must_end = [&](bool begins) {
         // Within a transaction the commit knows more.
-        if (replica != nullptr && begins && session.status() == sql::transaction_status::idle) end_if_deposed(*replica);
-        return stopping_ || deposed_;
+        if (replica != nullptr && begins && session.status() == sql::transaction_status::idle) {
+            end_if_deposed(*replica);
+            if (is_shed(context_, peer_)) is_shed_ = true;
+        }
+        return stopping_ || deposed_ || is_shed_;
     };
-    talk.run(must_end, [this] { return reason_to_end(); });
+    talk.run(must_end, [this] { return reason_to_end(); }, &is_at_rest_);
 }
 
 }  // namespace phantomdb::server

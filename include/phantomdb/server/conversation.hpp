@@ -18,6 +18,7 @@
 #include <phantomdb/server/wire_sink.hpp>
 #include <phantomdb/sql/session.hpp>
 
+#include <atomic>
 #include <chrono>
 #include <cstdint>
 #include <functional>
@@ -49,7 +50,9 @@ public:
     /// Until the client says goodbye or is gone, `must_end` (the client is told the reason), it has been silent for too long
     /// (57P05, 25P03), or the connection can't go on. Raises 08P01 where the stream of messages is broken and 08006 where the client is gone.
     /// `begins`: the message that is about to be handled is the first since ReadyForQuery.
-    void run(std::function<bool(bool begins)> const& must_end, std::function<error()> const& reason);
+    /// `is_at_rest` tells other threads whether it waits for the client outside of a transaction.
+    void run(std::function<bool(bool begins)> const& must_end, std::function<error()> const& reason,
+             std::atomic<bool>* is_at_rest = nullptr);
 
 private:
     void handle(frame const& message);

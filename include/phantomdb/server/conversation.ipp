@@ -33,10 +33,16 @@ std::string_view loggable(std::string_view statement) {
                                                       : sql::monitor::cut_text(statement, longest);
 }
 
-void conversation::run(std::function<bool(bool begins)> const& must_end, std::function<error()> const& reason) {
+void conversation::run(std::function<bool(bool begins)> const& must_end, std::function<error()> const& reason,
+                       std::atomic<bool>* is_at_rest) {
+    auto const rest = [&](bool rests) {
+        if (is_at_rest != nullptr) is_at_rest->store(rests, std::memory_order_relaxed);
+    };
     while (!over_) {
+        rest(is_idle_ && session_.status() == sql::transaction_status::idle);
         if (is_idle_ && was_idle_for_too_long()) break;
         auto const message = channel_.next();
+        rest(false);
         if (must_end(std::exchange(is_idle_, false))) report(reason());
         else if (!message) return;
         else handle(*message);

@@ -208,6 +208,10 @@ std::optional<error> relay::reason_to_end(std::chrono::steady_clock::time_point 
     if (with_.stopping()) return error(errc::admin_shutdown, "terminating connection due to administrator command");
     if (now < next_look_) return std::nullopt;
     next_look_ = now + std::chrono::milliseconds(100);
+    if (with_.is_shed && with_.is_shed() && said_.idle() && !server_.has_out()) {
+        return error(errc::admin_shutdown, "terminating connection because this node drains")
+            .with_hint("Connect to another node.");
+    }
     if (with_.still_leads()) {
         deposed_.reset();
         return std::nullopt;

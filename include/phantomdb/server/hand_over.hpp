@@ -7,22 +7,25 @@
 #include <algorithm>
 #include <chrono>
 #include <thread>
+#include <tuple>
 
 namespace phantomdb::server {
 
-/// The reachable voter that has most of the log; nobody where this node does not lead.
+/// The best of the reachable voters: one that does not drain, is at home, has most of the log. Nobody where this node does not lead.
 inline cluster::node_id best_successor(cluster::replica_status const& status) {
     if (status.leader != status.self) return raft::nobody;
+    auto const merit = [](auto const& one) { return std::tuple(!one.is_draining, one.is_at_home, one.replicated); };
     cluster::member_status const* best = nullptr;
     for (auto const& member : status.members) {
         if (member.is_self || !member.is_voter || !member.is_reachable) continue;
-        if (best == nullptr || member.replicated > best->replicated) best = &member;
+        if (best == nullptr || merit(member) > merit(*best)) best = &member;
     }
     return best ? best->node : raft::nobody;
 }
 
 /// Blocks until another node leads, for about two seconds at most. A failure is only logged: the others elect as after a crash.
 inline void hand_over(cluster::replica& replica, event_log& log) {
+    replica.announce_stop();
     auto const successor = best_successor(replica.status());
     if (successor == raft::nobody) return;
     std::string problem = "no other node took over";

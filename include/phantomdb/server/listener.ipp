@@ -220,6 +220,7 @@ struct listener::state {
                 auto const waiting = each->talk.handshake_time();
                 if (waiting && *waiting > options.login_timeout) each->talk.cut();
                 each->talk.end_where_deposed(leads);
+                each->talk.end_if_shed();
                 each->talk.end_if_abandoned();
             }
             sweep_connections();

@@ -35,6 +35,8 @@ public:
     explicit network(std::uint64_t seed) : random_(seed) {}
 
     network_conditions conditions;
+    /// Added to the delay from one node to another.
+    std::map<std::pair<node, node>, std::uint64_t> distances;
 
     /// Sends at time `now`. What is on its way when a link is cut still arrives.
     void send(std::uint64_t now, node from, node to, Packet packet) {
@@ -68,6 +70,7 @@ private:
     void schedule(std::uint64_t now, delivery one) {
         std::uint64_t at = now + conditions.delay_min + random_.below(conditions.delay_max - conditions.delay_min + 1);
         if (random_.below(1000) < conditions.late_per_mille) at += random_.below(conditions.late_max + 1);
+        if (auto const way = distances.find({one.from, one.to}); way != distances.end()) at += way->second;
         arrivals_.emplace(std::pair(at, number_++), std::move(one));
     }
 

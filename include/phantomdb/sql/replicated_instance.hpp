@@ -10,6 +10,7 @@
 #include <phantomdb/database/directory_engine.hpp>
 #include <phantomdb/database/sagas/board.hpp>
 #include <phantomdb/sql/leader_duties.hpp>
+#include <phantomdb/sql/system/cluster_goals.hpp>
 
 #include <atomic>
 #include <functional>
@@ -77,6 +78,7 @@ public:
         auto const view = shard_.view();
         return storage::write_image(shard_.environment(), file, view.base());
     }
+    cluster::placement_goals goals() override { return read_goals(shard_.view()); }
 
     void follow(cluster::node_id leader, raft::term_number term) override { calls_.own_calls().follow(leader, term); }
     void advanced(std::span<storage::logged_batch const> batches, raft::entry_id last, bool skips) override {

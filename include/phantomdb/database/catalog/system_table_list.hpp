@@ -112,4 +112,5 @@
     X(14071, "saga_definitions", "saga text, language text, owner name, starters jsonb, steps jsonb, options jsonb, workers int4", fill_saga_definitions)
 
 #define PHANTOMDB_CLUSTER_TABLES(X) \
-    X(14001, "cluster", "node int8, role text, address text, clients text, self bool, reachable bool, term int8, position int8, lag int8", fill_cluster)
+    X(14001, "cluster", "node int8, role text, address text, clients text, self bool, reachable bool, term int8, position int8, lag int8, region text, zone text, draining bool", fill_cluster) \
+    X(14002, "goals", "goal text, value text, stated bool, met bool, problem text, advice text", fill_goals)

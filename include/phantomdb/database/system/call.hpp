@@ -46,13 +46,21 @@ protected:
     }
 
     /// Those that refuse anybody else, for has_function_privilege.
-    static constexpr function_id superuser_functions[] = {
-        function_id::pg_reload_conf,        function_id::pg_stat_reset,
-        function_id::pg_stat_reset_table,   function_id::phantomdb_backup,
-        function_id::remove_node,           function_id::transfer_leadership,
-        function_id::phantomdb_check,       function_id::reset_statements,
-        function_id::reset_statements_role, function_id::reset_statements_database,
-        function_id::reset_statement,       function_id::phantomdb_backup_since};
+    static constexpr function_id superuser_functions[] = {function_id::pg_reload_conf,
+                                                          function_id::pg_stat_reset,
+                                                          function_id::pg_stat_reset_table,
+                                                          function_id::phantomdb_backup,
+                                                          function_id::remove_node,
+                                                          function_id::transfer_leadership,
+                                                          function_id::phantomdb_check,
+                                                          function_id::reset_statements,
+                                                          function_id::reset_statements_role,
+                                                          function_id::reset_statements_database,
+                                                          function_id::reset_statement,
+                                                          function_id::phantomdb_backup_since,
+                                                          function_id::set_goal,
+                                                          function_id::drain_node,
+                                                          function_id::undrain_node};
 
     /// For functions that PostgreSQL lets nobody call but superusers, and whom they let.
     void require_right_to_call(function_id which) const {

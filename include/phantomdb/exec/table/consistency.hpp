@@ -106,13 +106,10 @@ public:
 
     /// Every object that has keys must be known to the catalog.
     void check_objects() {
-        std::set<schema::object_id> known{schema::catalog_records_id,
-                                          schema::sequence_states_id,
-                                          schema::sagas_id,
-                                          schema::engine_records_id,
-                                          schema::transaction_outcomes_id,
-                                          schema::unfinished_indexes_id,
-                                          mvcc::held_records_id,
+        std::set<schema::object_id> known{schema::catalog_records_id,    schema::sequence_states_id,
+                                          schema::cluster_goals_id,      schema::sagas_id,
+                                          schema::engine_records_id,     schema::transaction_outcomes_id,
+                                          schema::unfinished_indexes_id, mvcc::held_records_id,
                                           mvcc::feed_records_id};
         for (auto const& [id, table] : catalog_.tables()) {
             known.insert(id);

@@ -59,6 +59,7 @@ logins::~logins() {
 
 std::string logins::open(credential proof, peer_address const& peer, sql::session_options options) {
     std::string const user = options.user = proof.role.name, database = options.database;
+    refuse_if_draining(context_, peer);
     require_session_room(context_, user);
     auto const login = std::make_shared<entry>(context_, std::move(proof), peer, std::move(options));
     ++context_.counters.connections;

@@ -52,6 +52,7 @@ void append_metric_labels(std::string& out, boost::json::object const& labels) {
 
 std::string why_not_ready(sql::instance& store, bool for_writes) {
     if (cluster::replica* const replica = store.replica()) {
+        if (replica->sheds_sessions()) return "draining";
         auto const leader = replica->leader();
         if (leader.node == raft::nobody) return "nobody leads";
         if (for_writes && !leader.is_self) return "node " + std::to_string(leader.node) + " leads";

@@ -16,6 +16,7 @@ constexpr std::string_view table_parameters[] = {
     "fillfactor",           "toast_tuple_target", "parallel_workers",           "user_catalog_table",
     "vacuum_index_cleanup", "vacuum_truncate",    "log_autovacuum_min_duration"};
 constexpr std::string_view index_parameters[] = {"fillfactor", "deduplicate_items"};
+constexpr std::string_view placement_parameters[] = {"survive", "home_region", "place", "shard_by"};
 
 }  // namespace
 
@@ -44,6 +45,11 @@ void check_storage_parameters(session_core& session, ast_list options, bool of_i
             continue;
         }
         if (!of_index && name == "keep_changes" && space.empty()) continue;  // sql/replication/define.hpp
+        if (std::ranges::count(placement_parameters, name) > 0) {
+            throw error(errc::feature_not_supported, "a table or its rows cannot be placed on their own")
+                .with_detail("Every node of a cluster has all rows, so goals hold for the whole cluster.")
+                .with_hint("Use phantom.set_goal, as in select phantom.set_goal('survive', 'zone').");
+        }
         if (!space.empty() && space != "toast") {
             throw error(errc::invalid_parameter_value,
                         "unrecognized parameter namespace \"" + std::string(space) + "\"");

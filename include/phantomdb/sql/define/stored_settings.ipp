@@ -19,6 +19,11 @@ bool may_store_setting(session_core const& session, std::string_view name) {
 void check_stored_setting(session_core& session, std::string const& name, std::optional<std::string> const& text) {
     if (name == "session_authorization")
         throw error(errc::feature_not_supported, "session_authorization cannot be set for a role or a database");
+    if (text && (name == "phantomdb.home_region" || name == "phantomdb.survive")) {
+        throw error(errc::feature_not_supported, "goals cannot be set for a role or a database")
+            .with_detail("Every node of a cluster has all databases, so goals hold for the whole cluster.")
+            .with_hint("Use phantom.set_goal, as in select phantom.set_goal('home_region', 'eu').");
+    }
     if (name == "role") return;  // membership is checked when a session starts
     session_settings trial;
     if (text) trial.set(name, *text);

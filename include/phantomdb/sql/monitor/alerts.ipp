@@ -19,6 +19,7 @@ public:
              "Bring a majority of the nodes back; phantom.cluster shows which are reached.", no_leader()},
             {"PhantomDBNodeBehind", "warning",
              "Look at that node's log, disk and network, or remove it with phantom.remove_node.", node_behind()},
+            {"PhantomDBGoalNotMet", "warning", "phantom.goals says what to do.", unmet_goal()},
             {"PhantomDBWritesRefused", "critical", "Make room on the disk, or see phantom.log for its error.",
              now_.refuses_writes ? "Writes are refused." : ""},
             {"PhantomDBBackgroundTaskFails", "critical", "See the event \"background task failed\" in phantom.log.",
@@ -56,6 +57,12 @@ private:
                 return fmt::format("Node {} lacks {} entries.", member.node, lag);
         }
         return {};
+    }
+
+    std::string unmet_goal() const {
+        if (now_.unmet_goals.empty() || !now_.group->takes_writes) return {};
+        cluster::goal_verdict const& goal = now_.unmet_goals.front();
+        return fmt::format("The goal {} = {} is not met. {}", goal.name, goal.value, goal.problem);
     }
 
     std::string failing_task() const {

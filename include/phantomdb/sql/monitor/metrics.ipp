@@ -244,6 +244,8 @@ void add_cluster_metrics(metric_families& out, readings const& now) {
     out.gauge("phantomdb_cluster_leader", "1 on the node that leads.", now.group->role == raft::role::leader);
     out.gauge("phantomdb_cluster_has_leader", "1 while this node knows of a leader.",
               now.group->leader != raft::nobody);
+    out.gauge("phantomdb_cluster_unmet_goals", "Stated goals that are not met, as this node sees it.",
+              now.unmet_goals.size());
     out.gauge("phantomdb_cluster_term", "The term of Raft.", now.group->term);
     out.counter("phantomdb_cluster_leader_changes_total", "Changes of the leader that this node has seen.",
                 now.troubles.leader_changes);

@@ -53,6 +53,7 @@ struct readings {
     trouble_counts troubles;
     std::map<schema::object_id, database_statistics> databases;
     std::optional<cluster::replica_status> group;
+    std::vector<cluster::goal_verdict> unmet_goals;  ///< of those that were stated
     std::optional<std::filesystem::space_info> disk;
     std::int64_t memory_bytes = 0, last_backup = 0;
     bool refuses_writes = false, is_audit_failing = false;

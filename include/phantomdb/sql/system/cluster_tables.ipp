@@ -1,10 +1,16 @@
+#include <phantomdb/cluster/goal_verdicts.hpp>
 #include <phantomdb/cluster/replica.hpp>
 #include <phantomdb/sql/session/core.hpp>
+#include <phantomdb/sql/system/cluster_goals.hpp>
 #include <phantomdb/sql/system/rows.hpp>
 
 namespace phantomdb::sql {
 
 namespace {
+
+std::optional<std::string> null_if_empty(std::string const& text) {
+    return text.empty() ? std::nullopt : std::optional(text);
+}
 
 /// How far a node is, as this one knows: of all as the leader, else of itself.
 void fill_cluster(system_rows& rows) {
@@ -22,7 +28,20 @@ void fill_cluster(system_rows& rows) {
                  member.is_leader  ? "leader"
                  : member.is_voter ? "follower"
                                    : "learner",
-                 member.address, member.clients, member.is_self, member.is_reachable, now.term, position, lag);
+                 member.address, member.clients, member.is_self, member.is_reachable, now.term, position, lag,
+                 null_if_empty(member.where.region), null_if_empty(member.where.zone), member.is_draining);
+    }
+}
+
+/// The newest goals, with the transaction's own changes, against the members as this node sees them.
+void fill_goals(system_rows& rows) {
+    session_core const& session = rows.session;
+    if (session.shared.replica == nullptr) return;
+    cluster::group_picture picture = session.shared.replica->status().picture;
+    if (session.transaction) picture.goals = read_goals(session.transaction->latest_view());
+    for (cluster::goal_verdict const& goal : cluster::judge_goals(picture)) {
+        rows.add(goal.name, null_if_empty(goal.value), goal.is_stated, goal.is_met(), null_if_empty(goal.problem),
+                 null_if_empty(goal.advice));
     }
 }
 

@@ -10,6 +10,7 @@
 #include <phantomdb/sql/sagas/service.hpp>
 #include <phantomdb/sql/session/core.hpp>
 #include <phantomdb/sql/session/transaction_outcome.hpp>
+#include <phantomdb/sql/system/cluster_goals.hpp>
 #include <phantomdb/sql/system/definition_text.hpp>
 #include <phantomdb/sql/system/password_hashes.hpp>
 #include <phantomdb/sql/system/standard_body.hpp>
@@ -142,6 +143,12 @@ public:
             case function_id::remove_node: return change_members([&](auto& group) { group.remove_member(node(0)); });
             case function_id::transfer_leadership:
                 return change_members([&](auto& group) { group.transfer_leadership(node(0)); });
+            case function_id::set_goal:
+                return change_members([&](auto&) {
+                    set_goal(session_, text_or_empty(0), arguments_[1].null ? std::nullopt : std::optional(text(1)));
+                });
+            case function_id::drain_node: return change_members([&](auto&) { drain_node(session_, node(0)); });
+            case function_id::undrain_node: return change_members([&](auto&) { undrain_node(session_, node(0)); });
             default: return common_answer(which);
         }
     }
