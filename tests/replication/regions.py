@@ -19,6 +19,15 @@ LEADERS_REGION = "select region from phantom.cluster where role = 'leader'"
 UNMET = "select goal from phantom.goals where not met"
 
 
+def crc32c(data: bytes) -> int:
+    crc = 0xFFFFFFFF
+    for byte in data:
+        crc ^= byte
+        for _ in range(8):
+            crc = crc >> 1 ^ 0x82F63B78 * (crc & 1)
+    return crc ^ 0xFFFFFFFF
+
+
 class Regions(Stage):
     def found(self, *places: str, founders: int = 3) -> None:
         """Nodes 1, 2, … at these places; those after the founders join."""
@@ -164,6 +173,19 @@ class Regions(Stage):
         self.nodes[lost].launch()
         self.await_rows("select count(*) from phantom.cluster where reachable and lag = 0", "5")
         self.assertEqual(self.on_leader(VOTERS), voters)
+
+    def test_members_that_have_never_met_find_each_other(self) -> None:
+        self.found("", "", "", founders=1)
+        self.await_rows(VOTERS, "1 2 3")
+        for own in (2, 3):
+            kill(self.nodes[own])
+        for own, other in ((2, 3), (3, 2)):  # as if both had asked node 1 before it knew either
+            file, command = self.nodes[own].folder / "data" / "phantomdb.node", self.nodes[other].command
+            address = command[command.index("--cluster-listen") + 1]
+            kept = "".join(line for line in file.read_text().splitlines(keepends=True)[:-1] if address not in line)
+            file.write_text(f"{kept}crc32c {crc32c(kept.encode())}\n")
+            self.nodes[own].launch()
+        self.eventually(self.nodes[2], "select bool_and(reachable) from phantom.cluster", ["t"])
 
     def test_goals_are_transactional_checked_and_durable(self) -> None:
         self.found("eu/a", founders=1)

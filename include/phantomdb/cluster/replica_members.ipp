@@ -23,7 +23,12 @@ void replica::state::look_after_members(std::unique_lock<std::mutex>& hold) {
     std::vector<node_message> reports;
     if (auto const now = clock::now(); now >= next_report_) {
         next_report_ = now + options.election_ticks * options.tick / 3;
-        std::string const bytes = codec::pack(steward_->report(core));
+        node_report report = steward_->report(core);
+        for (auto const& [node, peer] : self_.peers) {
+            if (core.role() == raft::role::leader && core.members().contains(node) && !peer.address.empty())
+                report.addresses[node] = peer.address;
+        }
+        std::string const bytes = codec::pack(report);
         for (node_id const node : core.members().everyone()) {
             if (node != core.id()) reports.push_back({core.id(), node, message_topic::status, bytes});
         }
@@ -55,7 +60,16 @@ void replica::state::hear_report(node_id from, std::string_view bytes) {
     try {
         auto report = codec::unpack<node_report>(bytes);
         std::lock_guard const hold(mutex_);
-        if (!steward_->hear(from, std::move(report), steward_time())) return;
+        bool meets_strangers = false;
+        for (auto const& [node, address] : report.addresses) {
+            if (node == options.cluster.node || !member_->core().members().contains(node)) continue;
+            if (std::string& known = self_.peers[node].address; known.empty()) {
+                network->set_peer(node, address);
+                known = address;
+                meets_strangers = true;
+            }
+        }
+        if (!steward_->hear(from, std::move(report), steward_time()) && !meets_strangers) return;
         for (auto const& [node, where] : steward_->places()) {
             if (node != options.cluster.node) self_.places[node] = where.text();
         }

@@ -37,10 +37,12 @@ struct node_report {
     std::map<raft::node_id, std::string> places;
     std::vector<raft::node_id> reached;
     bool is_stopping = false;
+    /// Added by the host of a leader: where the members are reached. Two that joined at the same time have not met.
+    std::map<raft::node_id, std::string> addresses{};
 
     template <class Archive>
     void serialize(Archive& archive, unsigned) {
-        archive & places & reached & is_stopping;
+        archive & places & reached & is_stopping & addresses;
     }
 };
 
