@@ -52,7 +52,29 @@ void replica::state::look_after_members(std::unique_lock<std::mutex>& hold) {
     if (goals) steward_->goals = std::move(*goals);
     steward_->observe(core, std::move(reached), steward_time());
     sheds_sessions_ = steward_->goals.draining.contains(core.id()) && core.role() != raft::role::leader;
+    go_on_with_hand_over();
     change_members_if_due();
+}
+
+/// Locks do not move with the leadership, so new writers are held back, and those at work get a moment to end.
+void replica::state::begin_hand_over(node_id successor) {
+    constexpr std::chrono::seconds writers_grace{1};
+    hand_over_ = {successor, member_->core().term(), clock::now() + writers_grace};
+    go_on_with_hand_over();
+}
+
+void replica::state::go_on_with_hand_over() {
+    if (!hand_over_) return;
+    auto& core = member_->core();
+    bool const is_given_up = hand_over_->has_begun && core.transferee() == raft::nobody;
+    if (core.role() != raft::role::leader || core.term() != hand_over_->term || is_given_up) {
+        machine_->hold_writers(false);
+        hand_over_.reset();
+    } else if (!hand_over_->has_begun && (machine_->hold_writers(true) || clock::now() >= hand_over_->latest)) {
+        hand_over_->has_begun = true;
+        core.transfer_leadership(hand_over_->successor);
+        wake_.notify_all();
+    }
 }
 
 /// From the transport's thread, without the lock.
@@ -89,14 +111,14 @@ bool replica::state::is_changing_members() const {
 /// A node that has asked to join becomes a learner. The steward decides all else. One change at a time.
 void replica::state::change_members_if_due() {
     auto& core = member_->core();
-    if (core.role() != raft::role::leader || is_changing_members() || steward_->is_stopping) return;
+    if (core.role() != raft::role::leader || is_changing_members() || steward_->is_stopping || hand_over_) return;
     std::erase_if(joiners_, [&](node_id node) { return core.members().contains(node); });
     if (!joiners_.empty()) {
         core.propose_membership(raft::member_change{raft::change_kind::add_learner, *joiners_.begin()});
         last_change_ = core.log().last();
     } else if (placement_step const step = steward_->decide(core, steward_time()); step.successor != raft::nobody) {
         tell(replica_event::kind::hands_over, step.successor, {});
-        core.transfer_leadership(step.successor);
+        begin_hand_over(step.successor);
     } else if (step) {
         core.propose_membership(step.change);
         last_change_ = core.log().last();
@@ -196,8 +218,7 @@ void replica::state::transfer_leadership(node_id number) {
         for (node_id const node : members_called(number)) {
             if (!core.members().voters.contains(node) || !core.hears(node)) continue;
             require_fit_to_lead(node);
-            core.transfer_leadership(node);
-            return wake_.notify_all();
+            return begin_hand_over(node);
         }
         hold.unlock();
         std::this_thread::sleep_for(options.tick);

@@ -147,6 +147,8 @@ private:
     void make_image_if_needed();
     void look_after_members(std::unique_lock<std::mutex>& hold);
     void change_members_if_due();
+    void begin_hand_over(node_id successor);
+    void go_on_with_hand_over();
     bool is_changing_members() const;
     void hear_report(node_id from, std::string_view bytes);
     void require_fit_to_lead(node_id node) const;
@@ -189,6 +191,13 @@ private:
     raft::entry_id last_change_;                 // of the membership, that this node has proposed
     std::optional<raft::log_index> goals_read_;  // what was applied then
     std::atomic<bool> sheds_sessions_{false};
+    struct planned_hand_over {
+        node_id successor = raft::nobody;
+        raft::term_number term = 0;
+        clock::time_point latest;  // when it begins although writers are still at work
+        bool has_begun = false;    // in the core
+    };
+    std::optional<planned_hand_over> hand_over_;
     node_id image_from_ = raft::nobody;
     std::string failed_;         // why this node does not take part any more
     bool is_forgetful_ = false;  // see replica::is_forgetful
