@@ -29,7 +29,7 @@ def crc32c(data: bytes) -> int:
 
 
 class Regions(Stage):
-    def found(self, *places: str, founders: int = 3) -> None:
+    def found(self, *places: str, founders: int = 3, election_ms: int = 500) -> None:
         """Nodes 1, 2, … at these places; those after the founders join."""
         addresses = {number: f"127.0.0.1:{servers.free_port()}" for number in range(1, len(places) + 1)}
         peers = ",".join(f"{number}={addresses[number]}" for number in range(1, founders + 1))
@@ -37,7 +37,7 @@ class Regions(Stage):
         for number, place in enumerate(places, 1):
             way_in = ["--peers", peers] if number <= founders else ["--join", addresses[1], "--cluster-listen", addresses[number]]
             options = ["--node-id", str(number), *way_in, "--http", "", "--metrics", "127.0.0.1:0", *(["--place", place] if place else [])]
-            self.nodes[number] = servers.Phantomd(PHANTOMD, self.folder / f"node{number}", *options)
+            self.nodes[number] = servers.Phantomd(PHANTOMD, self.folder / f"node{number}", *options, "--set", f"phantomdb.election_timeout={election_ms}")
         for node in self.nodes.values():
             node.wait_until_ready()
         self.on_leader("create table if not exists t (a int primary key)")
@@ -161,7 +161,7 @@ class Regions(Stage):
         self.assertRegex(self.ask_leader(f"select phantom.drain_node({second})").stderr, "55000.*no majority")
 
     def test_a_silent_voter_is_replaced(self) -> None:
-        self.found("eu/a", "eu/b", "eu/c", "eu/c", "eu/c", founders=5)
+        self.found("eu/a", "eu/b", "eu/c", "eu/c", "eu/c", founders=5, election_ms=300)
         self.on_leader("select phantom.set_goal('survive', 'zone')")
         self.await_rows("select string_agg(zone, '' order by zone) from phantom.cluster where role <> 'learner'", "abc")
         lost = int(self.on_leader(VOTERS)[0][-1])
@@ -175,7 +175,7 @@ class Regions(Stage):
         self.assertEqual(self.on_leader(VOTERS), voters)
 
     def test_members_that_have_never_met_find_each_other(self) -> None:
-        self.found("", "", "", founders=1)
+        self.found("", "", "", founders=1, election_ms=200)
         self.await_rows(VOTERS, "1 2 3")
         for own in (2, 3):
             kill(self.nodes[own])
@@ -188,7 +188,7 @@ class Regions(Stage):
         self.eventually(self.nodes[2], "select bool_and(reachable) from phantom.cluster", ["t"])
 
     def test_goals_are_transactional_checked_and_durable(self) -> None:
-        self.found("eu/a", founders=1)
+        self.found("eu/a", founders=1, election_ms=100)
         node, stated = self.nodes[1], "select goal, value, met from phantom.goals where stated"
         self.assertEqual(self.sql(node, f"begin; select from phantom.set_goal('home_region', 'eu'); {stated}; rollback; {stated}"), ["home_region|eu|t"])
         self.assertRegex(psql(node, "select phantom.set_goal('survive', 'zone')").stderr, "WARNING.*cannot be met now\nDETAIL.*3 zones; there are 1")
