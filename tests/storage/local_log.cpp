@@ -364,6 +364,19 @@ TEST_CASE("a full disk refuses, and space freed brings writing back") {
     }
 }
 
+TEST_CASE("a record that builds on a refused one is refused, although there is room again") {
+    sim::environment environment;
+    auto log = open_log(environment);
+    environment.machine().set_capacity(environment.machine().used());
+    lsn_type const lost[] = {log->append(std::string(50'000, 'a'))};
+    REQUIRE(code_of([&] { log->wait_durable(lost[0]); }) == errc::disk_full);
+    environment.machine().set_capacity(~std::uint64_t{0});
+    REQUIRE(code_of([&] { log->append("b", lost); }) == errc::disk_full);
+    lsn_type const kept[] = {log->append("c")};
+    log->wait_durable(log->append("d", kept));
+    REQUIRE(log->durable() == kept[0] + 1);
+}
+
 TEST_CASE("a log without its first records is refused, unless a checkpoint has them") {
     sim::environment environment;
     {

@@ -10,6 +10,7 @@
 #include <cstdint>
 #include <functional>
 #include <memory>
+#include <span>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -36,6 +37,10 @@ public:
     /// Waits while the log takes nothing for a moment. `append` itself is called under locks that others need, and must not.
     virtual void await_turn(epoch_type) {}
     virtual lsn_type append(std::string_view payload, epoch_type epoch) = 0;
+    /// For a record that must not be kept without these earlier ones. A log that can go on behind a refused record has to override this.
+    virtual lsn_type append_behind(std::span<lsn_type const>, std::string_view payload, epoch_type epoch) {
+        return append(payload, epoch);
+    }
     /// With the epoch of the `append` that gave the LSN: another epoch may give it to another record.
     virtual void wait_durable(lsn_type lsn, epoch_type epoch) = 0;
     virtual void wait_written(lsn_type lsn, epoch_type epoch) = 0;
@@ -69,6 +74,9 @@ public:
 
     void await_turn(epoch_type epoch) { held_->await_turn(epoch); }
     lsn_type append(std::string_view payload, epoch_type epoch = 0) { return held_->append(payload, epoch); }
+    lsn_type append_behind(std::span<lsn_type const> builds_on, std::string_view payload, epoch_type epoch) {
+        return held_->append_behind(builds_on, payload, epoch);
+    }
     void wait_durable(lsn_type lsn, epoch_type epoch = 0) { held_->wait_durable(lsn, epoch); }
     void wait_written(lsn_type lsn, epoch_type epoch = 0) { held_->wait_written(lsn, epoch); }
     bool is_refused(lsn_type lsn) const { return held_->is_refused(lsn); }
@@ -97,6 +105,9 @@ public:
     explicit local_kind(Arguments&&... arguments) : log_(std::forward<Arguments>(arguments)...) {}
 
     lsn_type append(std::string_view payload, epoch_type) override { return log_.append(payload); }
+    lsn_type append_behind(std::span<lsn_type const> builds_on, std::string_view payload, epoch_type) override {
+        return log_.append(payload, builds_on);
+    }
     void wait_durable(lsn_type lsn, epoch_type) override { log_.wait_durable(lsn); }
     void wait_written(lsn_type lsn, epoch_type) override { log_.wait_written(lsn); }
     bool is_refused(lsn_type lsn) const override { return log_.is_refused(lsn); }

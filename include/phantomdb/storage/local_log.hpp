@@ -28,6 +28,7 @@
 #include <map>
 #include <mutex>
 #include <new>
+#include <span>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -70,7 +71,9 @@ public:
         if (poison_ == nullptr && all_durable) writer_.write_marker(end_.offset, kept_);
     }
 
-    lsn_type append(std::string_view payload) {
+    /// `builds_on`: records without which this one must not be kept. If one of them was refused, this throws the same; if one is refused later,
+    /// so is this.
+    lsn_type append(std::string_view payload, std::span<lsn_type const> builds_on = {}) {
         if (payload.size() > most_payload) {
             throw error(errc::program_limit_exceeded, "transaction is too large")
                 .with_detail("Its changes have " + std::to_string(payload.size()) + " bytes; the limit is " +
@@ -81,6 +84,7 @@ public:
         std::uint64_t const size = detail::padded(detail::record_header_bytes + payload.size());
         std::lock_guard const hold(mutex_);
         refuse_if_poisoned();
+        for (lsn_type const earlier : builds_on) throw_if_refused(earlier);
         bool const rotate =
             rotate_next_ || (end_.offset > detail::segment_header_bytes && end_.offset + size > options_.segment_bytes);
         // What needs memory comes first, so that an append without memory has changed nothing.
@@ -217,9 +221,7 @@ private:
     void wait(lsn_type lsn, bool sync) {
         std::unique_lock hold(mutex_);
         for (;;) {
-            for (refused const& r : refused_) {
-                if (r.covers(lsn)) throw_again(r.reason);
-            }
+            throw_if_refused(lsn);
             if ((sync ? durable_ : written_) >= lsn) return;
             refuse_if_poisoned();
             if (busy_) {
@@ -230,6 +232,12 @@ private:
             write_pending(hold, sync);
             busy_ = false;
             progress_.notify_all();
+        }
+    }
+
+    void throw_if_refused(lsn_type lsn) const {
+        for (refused const& r : refused_) {
+            if (r.covers(lsn)) throw_again(r.reason);
         }
     }
 

@@ -72,8 +72,10 @@ public:
         thread_.join();
     }
 
-    storage::lsn_type append(std::string_view batch, epoch_type in) override {
-        return log_->append(std::string(time_mark(now()).bytes()).append(batch), in);
+    storage::lsn_type append(std::string_view batch, epoch_type in) override { return append_behind({}, batch, in); }
+    storage::lsn_type append_behind(std::span<storage::lsn_type const> builds_on, std::string_view batch,
+                                    epoch_type in) override {
+        return log_->append_behind(builds_on, std::string(time_mark(now()).bytes()).append(batch), in);
     }
     void truncate(storage::lsn_type below) override { log_->truncate(std::min(below, statistics().archive.lsn)); }
     storage::log_statistics statistics() const override {
