@@ -98,6 +98,7 @@
 #include <phantomdb/exec/table/row_errors.ipp>
 #include <phantomdb/exec/table/row_program.ipp>
 #include <phantomdb/exec/table/table_rules.ipp>
+#include <phantomdb/exec/table/tallies.ipp>
 #include <phantomdb/exec/typed/stored_reader.ipp>
 #include <phantomdb/query/function_resolution.ipp>
 #include <phantomdb/query/to_sql.ipp>

@@ -2,6 +2,7 @@
 #include <phantomdb/sql.hpp>
 
 #include <atomic>
+#include <chrono>
 #include <filesystem>
 #include <string>
 #include <thread>
@@ -291,6 +292,29 @@ TEST_CASE("typed and SQL writers count one row together") {
     for (int i = 0; i < each; ++i) sql.query("update totals set artists = artists + 1 where id = 1");
     typed.join();
     CHECK(db.find<totals>(1)->artists == 2 * each);
+}
+
+TEST_CASE("a typed transaction sees what it has reserved in SQL, and its own write of the row waits for others") {
+    pdb::open_options options;
+    options.lock_timeout = std::chrono::milliseconds(20);
+    temporary_folder const folder;
+    auto db = pdb::open<store>(folder / "store", options);
+    db.insert(total{1, 0});
+    pdb::connection other(db);
+    other.query("alter table totals alter artists set (reservable = on)");
+    other.query("begin");
+    other.query("update totals set artists = artists + 10");
+    CHECK(state_of([&] { db.transact([](auto& tx) { tx.update(total{1, 5}); }); }) == "55P03");
+    db.transact([](pdb::database<store>::transaction& tx) {
+        pdb::connection(tx).query("update totals set artists = artists + 1");
+        CHECK(tx.find<totals>(1)->artists == 1);
+    });
+    other.query("commit");
+    db.transact([](pdb::database<store>::transaction& tx) {
+        pdb::connection(tx).query("update totals set artists = artists + 1");
+        tx.update(total{1, tx.find<totals>(1)->artists * 2});
+    });
+    CHECK(db.find<totals>(1)->artists == 24);
 }
 
 TEST_CASE("deferred references are looked at when a typed transaction commits") {

@@ -148,6 +148,11 @@ public:
         section("Statistics", statistics_objects);
         constraints("Unique constraints", "= 'u'");
         constraints("Foreign keys", "= 'f'");
+        section("Reservable columns",
+                "SELECT format('ALTER TABLE %I.%I ALTER %I SET (reservable = on);', n.nspname, c.relname, a.attname) "
+                "FROM pg_attribute a JOIN pg_class c ON c.oid = a.attrelid JOIN pg_namespace n ON n.oid = "
+                "c.relnamespace WHERE a.attoptions::text LIKE '%reservable=on%' AND" +
+                    std::string(users_schema) + "ORDER BY c.oid, a.attnum");
         domain_constraints("Conditions of domains that older rows may break", false);
         section(
             "Comments on schemas",

@@ -4,7 +4,8 @@
 /// that says `a & field & other_field;` (private with `friend class boost::serialization::access`), or the free function of
 /// that name, and BOOST_CLASS_VERSION when it has changed. The archives are our own models of Boost's archive concept:
 /// Boost's need a library to link and trust the bytes they read, these are headers only, the same on every
-/// machine, and answer any damage with `data_corrupted`.
+/// machine, and answer any damage with `data_corrupted`. A value with a member `archive_version()` is saved in that version,
+/// which lets it do without the newest one where it has no use for it.
 ///
 ///     u8 format (1) · u32 CRC32C of what follows · object
 ///
@@ -130,7 +131,8 @@ public:
             append_varint(out_, value.index());
             std::visit([&](auto const& alternative) { visit(alternative); }, value);
         } else {
-            unsigned const version = boost::serialization::version<T>::value;
+            unsigned version = boost::serialization::version<T>::value;
+            if constexpr (requires { value.archive_version(); }) version = value.archive_version();
             append_varint(out_, version);
             boost::serialization::serialize_adl(*this, const_cast<T&>(value), version);
         }

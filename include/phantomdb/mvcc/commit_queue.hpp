@@ -13,6 +13,7 @@
 #pragma once
 
 #include <phantomdb/base/error.hpp>
+#include <phantomdb/mvcc/late_writes.hpp>
 #include <phantomdb/mvcc/read_set.hpp>
 #include <phantomdb/storage/write_batch.hpp>
 
@@ -34,6 +35,7 @@ namespace phantomdb::mvcc {
 struct queued_commit {
     storage::lsn_type lsn;
     std::shared_ptr<storage::write_batch const> batch;
+    added_keys added{};
 };
 
 /// What a held SERIALIZABLE transaction has read, and will write.
@@ -65,11 +67,11 @@ public:
     /// throws, and after `store_failed` what that says; then nothing has happened. O(changes committed since the snapshot).
     template <class Append>
     storage::lsn_type enter(std::shared_ptr<storage::write_batch const> const& batch, storage::lsn_type snapshot,
-                            read_set const* reads, Append&& append) {
+                            read_set const* reads, Append&& append, added_keys added = {}) {
         std::lock_guard const hold(mutex_);
         if (broken_ != nullptr) throw_broken();
         if (reads != nullptr) validate(*reads, snapshot, *batch);
-        commits_.push_back({0, batch});  // needs memory, so before the log has it
+        commits_.push_back({0, batch, std::move(added)});  // needs memory, so before the log has it
         try {
             return commits_.back().lsn = append();
         } catch (...) {
@@ -150,12 +152,14 @@ private:
     void validate(read_set const& reads, storage::lsn_type snapshot, storage::write_batch const& writes) {
         for (auto commit = commits_.rbegin(); commit != commits_.rend() && commit->lsn > snapshot; ++commit) {
             refuse_if_read(reads, *commit->batch,
-                           "A transaction that committed meanwhile has changed what this one has read.");
+                           "A transaction that committed meanwhile has changed what this one has read.",
+                           commit->added.get());
         }
         for (auto const& other : held_)
             refuse_if_read(other->reads, writes, "A prepared transaction has read what this one changes.");
     }
-    void refuse_if_read(read_set const& reads, storage::write_batch const& writes, char const* detail) {
+    void refuse_if_read(read_set const& reads, storage::write_batch const& writes, char const* detail,
+                        std::vector<std::string> const* added = nullptr) {
         auto const refuse_if = [&](bool was_read) {
             if (!was_read) return;
             serialization_failures_.fetch_add(1, std::memory_order_relaxed);
@@ -164,7 +168,10 @@ private:
                 .with_detail(detail)
                 .with_hint("The transaction might succeed if retried.");
         };
-        auto const check = [&](std::string_view key, auto&&...) { refuse_if(reads.contains(key)); };
+        auto const check = [&](std::string_view key, auto&&...) {
+            bool const is_added = added != nullptr && std::binary_search(added->begin(), added->end(), key);
+            refuse_if(is_added ? reads.minds_addition(key) : reads.contains(key));
+        };
         writes.for_each(check, check,
                         [&](std::string_view from, std::string_view to) { refuse_if(reads.overlaps(from, to)); });
     }

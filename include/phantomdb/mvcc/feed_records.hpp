@@ -4,6 +4,7 @@
 ///     11 · 0 · 's' · subscription · …       →  sql/replication/subscription_records.hpp
 ///     11 · table · 'c' · time · number      →  a change of a row: exec/table/change_feed.hpp
 ///     11 · table · 'v' · primary key        →  time · …: the version of a row, also of an erased one
+///     11 · table · 'a' · primary key        →  who has added what to its reservable columns: exec/table/tallies.hpp
 ///
 /// Numbers are big-endian. A time is microseconds since 1970 in 8 bytes. A transaction writes `unstamped` in its place.
 #pragma once
@@ -25,7 +26,7 @@ inline constexpr std::uint32_t feed_records_id = 11;
 using commit_time = std::uint64_t;
 inline constexpr commit_time unstamped = ~commit_time{0};
 
-enum class feed_part : char { clock = 't', subscriptions = 's', changes = 'c', versions = 'v' };
+enum class feed_part : char { clock = 't', subscriptions = 's', changes = 'c', versions = 'v', tallies = 'a' };
 inline constexpr std::size_t feed_prefix_bytes = 9;
 
 template <class Number>
@@ -71,7 +72,7 @@ public:
         auto const note = [&](std::string_view key, std::string_view value) {
             if (!is_feed_key(key) || key.size() < feed_prefix_bytes) return;
             auto const part = static_cast<feed_part>(key[feed_prefix_bytes - 1]);
-            if (part == feed_part::subscriptions) return;
+            if (part == feed_part::subscriptions || part == feed_part::tallies) return;
             std::string_view const place = part == feed_part::changes ? key.substr(feed_prefix_bytes) : value;
             if (place.starts_with(blank))
                 offsets_.push_back(static_cast<std::size_t>(place.data() - batch.bytes().data()));

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <cstdint>
+#include <memory>
 #include <set>
 #include <string>
 #include <string_view>
@@ -42,8 +43,18 @@ public:
         spans_[index].used = true;
     }
 
+    /// Takes the reads that no addition to a value can change (mvcc/late_writes.hpp). They are a part of this set, and of its copies.
+    read_set& beside_additions() {
+        if (beside_additions_ == nullptr) beside_additions_ = std::make_shared<read_set>();
+        return *beside_additions_;
+    }
+
     /// Whether `key` was read. O(log keys + spans).
     bool contains(std::string_view key) const {
+        return minds_addition(key) || (beside_additions_ != nullptr && beside_additions_->contains(key));
+    }
+    /// The same without `beside_additions`.
+    bool minds_addition(std::string_view key) const {
         if (widened_ ? key >= least_ && key <= greatest_ : keys_.find(key) != keys_.end()) return true;
         return std::any_of(spans_.begin(), spans_.end(),
                            [&](span const& s) { return s.used && key >= s.from && (s.to.empty() || key < s.to); });
@@ -51,6 +62,7 @@ public:
 
     /// Whether any key in [from, to) may have been read; empty `to`: to the end. O(log keys + spans).
     bool overlaps(std::string_view from, std::string_view to) const {
+        if (beside_additions_ != nullptr && beside_additions_->overlaps(from, to)) return true;
         if (widened_) {
             if ((to.empty() || least_ < to) && from <= greatest_) return true;
         } else if (auto const key = keys_.lower_bound(from); key != keys_.end() && (to.empty() || *key < to)) {
@@ -62,7 +74,8 @@ public:
     }
 
     template <class Archive>
-    void serialize(Archive& a, unsigned) {
+    void serialize(Archive& a, unsigned version) {
+        if (Archive::is_saving::value && beside_additions_ != nullptr) return united().serialize(a, version);
         a & keys_ & spans_ & widened_ & least_ & greatest_;
     }
 
@@ -77,6 +90,16 @@ private:
         }
     };
 
+    /// All reads as ordinary ones, which is the form that is stored.
+    read_set united() const {
+        read_set all = *this;
+        auto const other = std::move(all.beside_additions_);
+        for (std::string const& key : other->keys_) all.add_key(key);
+        all.spans_.insert(all.spans_.end(), other->spans_.begin(), other->spans_.end());
+        if (other->widened_) all.spans_.push_back({other->least_, other->greatest_ + '\0', true});
+        return all;
+    }
+
     void widen(std::string_view key) {
         if (key < least_) least_ = key;
         if (key > greatest_) greatest_ = key;
@@ -88,6 +111,7 @@ private:
     std::vector<span> spans_;
     bool widened_ = false;  // then every key in [least_, greatest_] counts as read
     std::string least_, greatest_;
+    std::shared_ptr<read_set> beside_additions_;
 };
 
 }  // namespace phantomdb::mvcc

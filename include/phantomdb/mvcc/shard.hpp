@@ -272,10 +272,14 @@ public:
             places = stamp_places(*batch);
             feed_.raise(newest_commit_time(store_.snapshot()));  // of an earlier process, or of another leader
         }
-        storage::lsn_type const lsn = queue_.enter(batch, request.snapshot, request.reads, [&] {
+        auto const log = [&] {
             if (request.is_stamped) places.write(*batch, feed_.next(wall_time()));
-            return append(*batch, request.epoch);
-        });
+            return request.late ? append_behind(request.late->builds_on, *batch, request.epoch)
+                                : append(*batch, request.epoch);
+        };
+        storage::lsn_type const lsn =
+            queue_.enter(batch, request.snapshot, request.reads, log, request.late ? request.late->keys : nullptr);
+        if (request.late) request.late->on_logged(lsn);
         wait_for_log(lsn, request);
         if (!log_applies()) applier_.apply_up_to(lsn, *log_);
         if (request.is_stamped) announce_feed();
@@ -344,6 +348,13 @@ private:
     storage::lsn_type append(storage::write_batch const& batch, std::uint64_t epoch) {
         if constexpr (has_any_log) return log_->append(batch.bytes(), epoch);
         return log_->append(batch.bytes());
+    }
+    storage::lsn_type append_behind([[maybe_unused]] std::span<storage::lsn_type const> builds_on,
+                                    storage::write_batch const& batch, [[maybe_unused]] std::uint64_t epoch) {
+        if constexpr (has_any_log) return log_->append_behind(builds_on, batch.bytes(), epoch);
+        else if constexpr (requires { log_->append(batch.bytes(), builds_on); })
+            return log_->append(batch.bytes(), builds_on);
+        else return log_->append(batch.bytes());
     }
 
     shard(std::string directory, shard_options options, Environment environment)

@@ -23,6 +23,7 @@
 #include <phantomdb/base/assert.hpp>
 #include <phantomdb/base/error.hpp>
 #include <phantomdb/mvcc/feed_records.hpp>
+#include <phantomdb/mvcc/late_writes.hpp>
 #include <phantomdb/mvcc/leader_link.hpp>
 #include <phantomdb/mvcc/lock_table.hpp>
 #include <phantomdb/mvcc/options.hpp>
@@ -48,6 +49,7 @@ struct commit_request {
     bool synchronous = true;
     std::uint64_t epoch = 0;  ///< in which it began
     bool is_stamped = false;  ///< the batch has keys of mvcc/feed_records.hpp
+    late_commit const* late = nullptr;
 };
 
 struct held_label;
@@ -118,6 +120,7 @@ public:
           snapshot_(std::move(other.snapshot_)),
           reads_(std::move(other.reads_)),
           writes_(std::move(other.writes_)),
+          late_(std::move(other.late_)),
           savepoints_(std::move(other.savepoints_)) {}
     transaction& operator=(transaction&& other) noexcept {
         if (this != &other) {
@@ -172,6 +175,11 @@ public:
     /// The same as `view`, but SERIALIZABLE does not count what is read there.
     view_type untracked_view() const { return {snapshot_, own_writes(writes_), nullptr}; }
 
+    /// The same as `view`, for reads whose outcome no addition to a value can change (mvcc/late_writes.hpp).
+    view_type view_beside_additions() const {
+        return {snapshot_, own_writes(writes_), reads_ != nullptr ? &reads_->beside_additions() : nullptr};
+    }
+
     /// The value under `key`; borrowed until the next `put`, `erase`, `refresh_snapshot` or end.
     found_value get(std::string_view key) const {
         if (reads_ != nullptr) reads_->add_key(key);
@@ -202,7 +210,10 @@ public:
 
     /// The next statement of a READ COMMITTED transaction sees what is committed now. Other levels keep their snapshot.
     void refresh_snapshot() {
-        if (options_.level == isolation::read_committed) snapshot_ = host_->newest();
+        if (options_.level != isolation::read_committed) return;
+        snapshot_ = host_->newest();
+        // In a later epoch its locks have not kept others from changing the values in any way.
+        if (late_ != nullptr && host_->epoch() == epoch_) late_->follow_snapshot(*this);
     }
 
     /// The transaction begins here, at this level, with a new snapshot. Only before it has read or written anything; its locks and
@@ -252,13 +263,19 @@ public:
     /// removed it since the snapshot, throws `statement_restart` under READ COMMITTED and serialization_failure above.
     bool lock_row(std::string_view key, lock_mode mode = lock_mode::update, lock_wait wait = lock_wait::block) {
         if (!lock(key, mode, wait)) return false;
-        if (writes_ != nullptr && (writes_->tree.get(key) || writes_->hides(key))) return true;
-        auto const newest = host_->newest();
-        if (newest.lsn() == snapshot_.lsn()) return true;
-        auto const now = newest.get(key);
-        if (now ? now->lsn <= snapshot_.lsn() : !snapshot_.get(key)) return true;
+        if (mode > lock_mode::share && is_late(key)) {
+            require_unchanged(key);
+            settle(key);
+        } else if (writes_ == nullptr || !(writes_->tree.get(key) || writes_->hides(key))) {
+            require_unchanged(key);
+        }
+        return true;
+    }
+
+    /// What `lock_row` throws for a row that has changed, or is gone.
+    [[noreturn]] void refuse_changed_row(bool is_there) const {
         if (options_.level == isolation::read_committed) throw statement_restart();
-        throw changed_since_snapshot(now.has_value());
+        throw changed_since_snapshot(is_there);
     }
 
     /// How many locks it has taken so far; `release_locks_since` such a mark gives back what came later.
@@ -289,8 +306,22 @@ public:
             throw changed_since_snapshot(true);
     }
 
+    // ---- values that are computed at the commit: mvcc/late_writes.hpp ----
+
+    /// Null until `set_late`.
+    late_writes<transaction>* late() const { return late_.get(); }
+    void set_late(std::unique_ptr<late_writes<transaction>> writes) { late_ = std::move(writes); }
+    bool has_late_writes() const { return late_ != nullptr && !late_->empty(); }
+    bool is_late(std::string_view key) const { return late_ != nullptr && late_->has(key); }
+    /// Makes ordinary writes of those whose keys begin with `prefix`. Waits, and throws, as `lock` does.
+    void settle(std::string_view prefix) {
+        if (late_ != nullptr) late_->settle(*this, prefix);
+    }
+
     // ---- savepoints ----
 
+    /// How many there are.
+    std::size_t savepoints() const { return savepoints_.size(); }
     /// Marks this point. O(1).
     savepoint_type savepoint() {
         savepoints_.emplace_back(writes_);
@@ -300,6 +331,7 @@ public:
     void rollback_to(savepoint_type savepoint) {
         PHANTOMDB_ASSERT(savepoint < savepoints_.size());
         savepoints_.resize(savepoint + 1);
+        if (late_ != nullptr) late_->rollback_to(savepoint);
         if (writes_ == nullptr) return;
         writes_->tree.restore(savepoints_.back() ? *savepoints_.back() : writes_->empty);
         writes_->erased = savepoints_.back().erased();
@@ -308,6 +340,7 @@ public:
     void release(savepoint_type savepoint) {
         PHANTOMDB_ASSERT(savepoint < savepoints_.size());
         savepoints_.resize(savepoint);
+        if (late_ != nullptr) late_->release(savepoint);
     }
 
     // ---- the end ----
@@ -329,10 +362,12 @@ public:
         }
         choose_leader();
         commit_request request{{}, snapshot_.lsn(), reads_.get(), options_.synchronous, epoch_};
-        request.batch = own_batch(&request.is_stamped);
         storage::lsn_type lsn = 0;
         try {
+            if (has_late_writes()) request.late = &late_->begin_commit(*this);
+            request.batch = own_batch(&request.is_stamped);
             lsn = link_ != nullptr ? link_->commit(std::move(request)) : host_->commit(std::move(request));
+            if (late_ != nullptr) late_->committed();
         } catch (...) {
             host_->rolled_back();
             finish();
@@ -348,6 +383,8 @@ public:
         PHANTOMDB_ASSERT(is_active());
         try {
             choose_leader();
+            settle({});  // what is only in memory would not outlive a restart
+            late_.reset();
             commit_request request{{}, snapshot_.lsn(), nullptr, true, epoch_};
             if (has_writes()) request.batch = own_batch(), request.reads = reads_.get();
             if (link_ != nullptr) link_->hold(std::move(request), label, most_held);
@@ -394,6 +431,13 @@ private:
             .with_hint("Run the transaction again.");
     }
 
+    void require_unchanged(std::string_view key) const {
+        auto const newest = host_->newest();
+        if (newest.lsn() == snapshot_.lsn()) return;
+        auto const now = newest.get(key);
+        if (now ? now->lsn > snapshot_.lsn() : snapshot_.get(key).has_value()) refuse_changed_row(now.has_value());
+    }
+
     /// Whether others have written `key` since the snapshot.
     bool is_newer_than_snapshot(std::string_view key) const {
         if (writes_ != nullptr && (writes_->tree.get(key) || writes_->hides(key))) return false;
@@ -431,6 +475,7 @@ private:
 
     void finish() {
         transaction_host<Store>& host = *std::exchange(host_, nullptr);
+        late_.reset();  // before the locks
         std::uint64_t memory = writes_ != nullptr ? writes_->tree.memory_bytes() : 0;
         if (owner_ != nullptr) {
             memory += owner_->locks() * lock_table::bytes_of_a_lock;
@@ -456,6 +501,7 @@ private:
     typename Store::snapshot_type snapshot_;
     std::unique_ptr<read_set> reads_;
     std::shared_ptr<write_set> writes_;
+    std::unique_ptr<late_writes<transaction>> late_;
     std::vector<own_writes> savepoints_;  // empty where nothing had been written
 };
 

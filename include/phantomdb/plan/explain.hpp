@@ -378,7 +378,7 @@ private:
                 break;
             case operator_kind::lock_rows: made.label = "LockRows"; break;
             case operator_kind::insert: made.label = "Insert"; break;
-            case operator_kind::update: made.label = "Update"; break;
+            case operator_kind::update: made.label = r.reserves ? "Reserve" : "Update"; break;
             case operator_kind::erase: made.label = "Delete"; break;
         }
         if (p.kind == operator_kind::insert && r.source != none) made.on = text_.source_name(r.source);

@@ -180,6 +180,7 @@ struct relation {
     bool lateral = false;    ///< join: the right side may use the left side's sources
     bool with_ties = false;  ///< limit: FETCH FIRST … WITH TIES
     bool inherited = false;  ///< update, erase: the statement names an ancestor of `table`
+    bool reserves = false;   ///< update: it only adds to reservable columns, and the statement does not read them
     node source = none;
     node target = none;  ///< source of the row changed or locked
     node table = none;   ///< ordinal into the statement's list of tables (`table_facts`)

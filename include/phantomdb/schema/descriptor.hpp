@@ -235,6 +235,10 @@ struct table_descriptor {
     bool populated = true;                       ///< false: a materialized view WITH NO DATA
     std::vector<object_id> parents{};            ///< in the order of INHERITS: schema/inheritance.hpp
     std::vector<object_id> children{};           ///< tables that have this one among their parents, by id
+    std::vector<std::int16_t> reservable{};      ///< ordinals, rising: schema/reservable.hpp
+
+    /// A table without reservable columns is stored as it was before there were any, so that older nodes read it.
+    unsigned archive_version() const { return reservable.empty() ? 4 : 5; }
 
     index_descriptor const* primary_key() const {
         return !indexes.empty() && indexes.front().primary ? &indexes.front() : nullptr;

@@ -3,6 +3,7 @@
 
 #include <phantomdb/database/configuration.hpp>
 #include <phantomdb/database/directory_engine.hpp>
+#include <phantomdb/exec/table/reservation_ledger.hpp>
 #include <phantomdb/exec/table/row_numbers.hpp>
 #include <phantomdb/exec/table/sequences.hpp>
 #include <phantomdb/exec/table/stored_catalog.hpp>
@@ -79,6 +80,7 @@ struct instance::shared_state {
     exec::stored_catalog& catalog;
     exec::row_numbers& numbers;
     exec::sequence_states& sequences;
+    exec::reservation_ledger reservations;
     statement_timer timer;
     usage_statistics usage;
     table_statistics statistics;

@@ -5,6 +5,7 @@
 #pragma once
 
 #include <phantomdb/exec/operators/row_claim.hpp>
+#include <phantomdb/exec/table/reservations.hpp>
 #include <phantomdb/exec/table/writer.hpp>
 #include <phantomdb/exec/vector/chunk_flow.hpp>
 
@@ -241,6 +242,7 @@ struct update_rows {
     std::vector<sql_type> types;  ///< of the child's columns
     claim_group group;
     bool merges = false;
+    std::shared_ptr<worst_case const> reservable{};  ///< null unless it only adds to reservable columns
 
     template <class Sink>
     flow_signal run(dynamic_context& context, Sink&& sink) {
@@ -248,7 +250,8 @@ struct update_rows {
         std::size_t width = rules.types.size();
         row_copy before, after;
         auto& done = context.shared.changed;
-        row_claim claim(context, group, !merges, mvcc::lock_mode::no_key_update);
+        bool const reserves = reservable && context.shared.reservations && may_reserve(context.shared.writer, *layout);
+        row_claim claim(context, group, !merges, reserves ? mvcc::lock_mode::share : mvcc::lock_mode::no_key_update);
         flow_signal const answer = child.run(context, [&](chunk& unit) {
             values.prepare(context, unit);
             if (claim.takes_batches()) rehearse(context.shared.writer, unit);
@@ -264,10 +267,17 @@ struct update_rows {
                     claim.require_as_read(key, "updated");
                     return passes_triggers(context, *layout, key, &before, after, out, offset);
                 };
-                if (!layout->table->triggers.empty() && !claim.take(key, passes)) continue;
-                rules.apply(context, *layout, out, offset);
+                if (!reserves && !layout->table->triggers.empty() && !claim.take(key, passes)) continue;
+                if (!reserves) rules.apply(context, *layout, out, offset);
                 after.take(out, offset, width);
                 auto const change = [&] {
+                    if (reserves) {
+                        if (reserve(*context.shared.reservations, context.shared.writer, context.call, *reservable, key,
+                                    before.reference(), after.reference()))
+                            return true;
+                        context.shared.transaction.lock_row(key, mvcc::lock_mode::no_key_update);
+                        rules.apply(context, *layout, out, offset);
+                    }
                     claim.require_as_read(key, "updated");
                     context.shared.writer.update(*layout, key, before.reference(), after.reference());
                     return true;

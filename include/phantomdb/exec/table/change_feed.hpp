@@ -1,6 +1,6 @@
 /// @file Defines how changes of rows are written to their table's feed. The keys: mvcc/feed_records.hpp. Reading: feed_reader.hpp.
 ///
-///     change    u8 `change_kind` · u8 is_merge · version · varint length · row before · row after
+///     change    u8 `change_kind` · u8 flags · version [· varint length · tallies] · varint length · row before · row after
 ///     version   time · origin (8 bytes) · number (4 bytes) [· of an erased row: a row with its primary key alone]
 ///
 /// The first entry of a feed is a `start`: the feed has every change behind it. The version with an empty key is that of the last TRUNCATE.
@@ -19,6 +19,8 @@
 namespace phantomdb::exec {
 
 enum class change_kind : char { start = 'S', insert = 'I', update = 'U', erase = 'D', truncate = 'T' };
+
+inline constexpr char change_is_merge = 1, change_has_tallies = 2;
 
 /// When and where a change was made first. Of two versions of a row the greater one is the newer.
 struct change_version {
@@ -43,6 +45,8 @@ struct change_version {
 struct change_source {
     change_version version;
     bool is_merge = false;  ///< the row settles a conflict
+    /// Of the row after the change, as they are stored (exec/table/tallies.hpp). Null: the change is added to those that are there.
+    std::string const* tallies = nullptr;
 };
 
 /// Records that the stored row `before` becomes `after`; an empty one is none. The caller has locked both keys.

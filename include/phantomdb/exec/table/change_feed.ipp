@@ -3,6 +3,7 @@
 
 #include <phantomdb/exec/table/change_feed.hpp>
 #include <phantomdb/exec/table/feed_reader.hpp>
+#include <phantomdb/exec/table/tallies.hpp>
 
 #include <chrono>
 #include <utility>
@@ -17,9 +18,11 @@ inline void erase_feed_part(sql_transaction& transaction, schema::object_id tabl
 }
 
 inline std::string feed_value(change_kind kind, change_source const& source, std::string_view before = {},
-                              std::string_view after = {}) {
-    std::string value{static_cast<char>(kind), static_cast<char>(source.is_merge)};
+                              std::string_view after = {}, std::string_view tallies = {}) {
+    int const flags = (source.is_merge ? change_is_merge : 0) | (tallies.empty() ? 0 : change_has_tallies);
+    std::string value{static_cast<char>(kind), static_cast<char>(flags)};
     source.version.append_to(value);
+    if (!tallies.empty()) codec::append_bytes(value, tallies);
     codec::append_bytes(value, before);
     return value += after;
 }
@@ -30,6 +33,29 @@ inline void put_change(sql_transaction& transaction, schema::object_id table, st
     mvcc::append_big_endian(key, mvcc::unstamped);
     mvcc::append_big_endian(key, number);
     transaction.put(key, value);
+}
+
+/// Returns the tallies that the row has after the change.
+inline std::string put_tallies(sql_transaction& transaction, schema::table_layout const& layout,
+                               std::string_view before, std::string_view after, std::string const* given) {
+    std::string const old_key = before.empty() ? "" : tally_key(layout, before);
+    std::string const key = after.empty() ? "" : tally_key(layout, after);
+    if (!old_key.empty() && old_key != key) transaction.erase(old_key);
+    if (key.empty()) return {};
+    std::string tallies = given            ? *given
+                          : old_key == key ? tallies_after(layout, transaction.latest(key).value_or(""), before, after)
+                                           : tallies_after(layout, {}, {}, after);
+    if (!tallies.empty()) transaction.put(key, tallies);
+    else if (old_key == key) transaction.erase(key);
+    return tallies;
+}
+
+/// Tallies can be left from a time when the table had reservable columns. Most tables never had any.
+inline void erase_tallies(sql_transaction& transaction, schema::object_id table) {
+    constexpr auto part = mvcc::feed_part::tallies;
+    storage::slice first;
+    if (transaction.latest_view().scan(mvcc::feed_prefix(table, part), mvcc::feed_end(table, part)).next(first))
+        erase_feed_part(transaction, table, part);
 }
 
 /// What the keys of versions are made of: columns and their types.
@@ -94,11 +120,13 @@ void record_change(sql_transaction& transaction, schema::table_layout const& lay
     schema::table_descriptor const& table = *layout.table;
     std::uint32_t const number = transaction.next_change_number();
     if (source.version.time == mvcc::unstamped) source.version.number = number;
+    std::string const tallies =
+        keeps_tallies(table) ? detail::put_tallies(transaction, layout, before, after, source.tallies) : "";
     if (table.feed.keep_seconds != 0) {
         auto const kind = before.empty()  ? change_kind::insert
                           : after.empty() ? change_kind::erase
                                           : change_kind::update;
-        detail::put_change(transaction, table.id, number, detail::feed_value(kind, source, before, after));
+        detail::put_change(transaction, table.id, number, detail::feed_value(kind, source, before, after, tallies));
     }
     if (!table.feed.keeps_versions || table.primary_constraint() == nullptr) return;
     std::vector<datum> values;
@@ -120,6 +148,7 @@ void record_truncation(sql_transaction& transaction, schema::table_descriptor co
                            detail::feed_value(change_kind::truncate, source));
     if (!table.feed.keeps_versions) return;
     detail::erase_feed_part(transaction, table.id, mvcc::feed_part::versions);
+    detail::erase_tallies(transaction, table.id);
     std::string value;
     source.version.append_to(value);
     transaction.put(mvcc::feed_prefix(table.id, mvcc::feed_part::versions), value);
@@ -164,8 +193,10 @@ void change_feed_records(sql_transaction& transaction, schema::table_descriptor 
     if (was.keep_seconds != 0 && is.keep_seconds == 0)
         detail::erase_feed_part(transaction, before->id, mvcc::feed_part::changes);
     if (was.keeps_versions &&
-        (!is.keeps_versions || detail::version_columns(*before) != detail::version_columns(*after)))
+        (!is.keeps_versions || detail::version_columns(*before) != detail::version_columns(*after))) {
         detail::erase_feed_part(transaction, before->id, mvcc::feed_part::versions);
+        detail::erase_tallies(transaction, before->id);
+    }
 }
 
 }  // namespace phantomdb::exec

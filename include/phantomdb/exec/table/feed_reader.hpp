@@ -46,6 +46,7 @@ struct feed_entry {
     change_kind kind = change_kind::insert;
     change_source source;            ///< with its time filled in
     std::string_view before, after;  ///< stored rows, empty for none; borrowed until the next entry
+    std::string_view tallies;        ///< of the row after the change: exec/table/tallies.hpp; borrowed too
 };
 
 /// How the version of an erased row holds its key: as a row of the primary key's columns alone, whatever becomes of the others.

@@ -103,11 +103,13 @@ bool feed_reader::next(feed_entry& entry) {
     entry.position = first.position;
 
     std::string_view rest = first.value.substr(std::min(first.value.size(), 2 + change_version::bytes));
-    if (rest.empty() || !codec::take_bytes(rest, entry.before))
+    entry.tallies = {};
+    if (rest.empty() || ((first.value[1] & change_has_tallies) != 0 && !codec::take_bytes(rest, entry.tallies)) ||
+        !codec::take_bytes(rest, entry.before))
         throw error(errc::data_corrupted, "a record of a change feed is damaged");
     entry.after = rest;
     entry.kind = static_cast<change_kind>(first.value[0]);
-    entry.source = {change_version::load(first.value.substr(2)), first.value[1] != 0};
+    entry.source = {change_version::load(first.value.substr(2)), (first.value[1] & change_is_merge) != 0};
     if (entry.source.version.time == mvcc::unstamped) entry.source.version.time = first.position.time;
     return true;
 }

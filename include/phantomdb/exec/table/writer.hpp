@@ -307,7 +307,9 @@ public:
 
 private:
     bool is_exclusive(schema::table_layout const& layout) const {
-        return with_.exclusive && with_.exclusive->contains(layout.table->id);
+        // It is `lock_row` that settles a reservation.
+        return with_.exclusive && with_.exclusive->contains(layout.table->id) &&
+               (layout.table->reservable.empty() || !with_.transaction.has_late_writes());
     }
 
     /// Before the row under `old_key` is written; an insert has none.

@@ -22,6 +22,7 @@
 
 namespace phantomdb::exec {
 
+class reservation_ledger;
 class table_writer;
 
 /// Rows and time of one operator, for EXPLAIN ANALYZE. One thread writes them. Others may call `progress` meanwhile, so the members that
@@ -68,6 +69,7 @@ struct statement_state {
     std::set<query::node>* claimed = nullptr;
     operator_clock timing = operator_clock::exact;  ///< for `counters`
     operator_observer* observer = nullptr;          ///< needs `counters`
+    reservation_ledger* reservations = nullptr;     ///< null: all updates lock their rows
 };
 
 /// What is handed down a run. A subquery gets a copy with scratch memory of its own, so that making its rows does not free

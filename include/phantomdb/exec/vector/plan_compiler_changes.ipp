@@ -80,6 +80,7 @@ compiled plan_compiler::changing(node number) {
             made.types = child.layout.types;
             made.group = group;
             made.merges = r.all;
+            if (r.reserves) made.reservable = reservation_rules(made.layout);
             made.child = std::move(child.run);
             return {erase_type(std::move(made), number), changed_layout()};
         }
@@ -96,9 +97,17 @@ compiled plan_compiler::changing(node number) {
             node const width = q_.sources[static_cast<std::size_t>(r.target)].columns.count;
             int position = child.layout.position(r.target, r.inherited ? width - 1 : width);
             require_compilable(position >= 0, "the rows to lock have no keys");
+            // Reservations hold `share` locks, and change the row all the same.
+            auto const is_reservable = [&](query::relation const& scan) {
+                return scan.kind == query::relation_kind::table && (scan.source == r.target || r.inherited) &&
+                       !tables_[static_cast<std::size_t>(scan.table)].layout->table->reservable.empty();
+            };
+            mvcc::lock_mode mode = modes[static_cast<std::size_t>(r.lock)];
+            if (mode == mvcc::lock_mode::share && std::any_of(q_.relations.begin(), q_.relations.end(), is_reservable))
+                mode = mvcc::lock_mode::no_key_update;
             lock_rows made{std::move(child.run),
                            static_cast<std::size_t>(position),
-                           modes[static_cast<std::size_t>(r.lock)],
+                           mode,
                            waits[static_cast<std::size_t>(r.wait)],
                            number,
                            !above.limited && !above.repeated,

@@ -8,6 +8,7 @@
 #include <phantomdb/sql/define/drop.hpp>
 #include <phantomdb/sql/define/enumeration.hpp>
 #include <phantomdb/sql/define/inheritance.hpp>
+#include <phantomdb/sql/define/reservable.hpp>
 #include <phantomdb/sql/define/rows.hpp>
 #include <phantomdb/sql/index/definition.hpp>
 #include <phantomdb/sql/parse/source_text.hpp>
@@ -70,12 +71,13 @@ private:
             check_compression(session_, command["def"].text("sval"), column(name).type.id);
         else if (what == "AT_SetRelOptions" || what == "AT_ResetRelOptions")
             set_options(command["def"].list("items"), what == "AT_ResetRelOptions");
-        else if (what == "AT_SetStatistics" || what == "AT_SetStorage" || what == "AT_SetOptions") {
+        else if (what == "AT_SetStatistics" || what == "AT_SetStorage") {
             if (!name.empty()) column(name);
-            note_no_effect(session_, what == "AT_SetStatistics" ? "SET STATISTICS"
-                                     : what == "AT_SetStorage"  ? "SET STORAGE"
-                                                                : "SET (…) of a column");
-        } else if (what == "AT_ResetOptions") column(name);
+            note_no_effect(session_, what == "AT_SetStatistics" ? "SET STATISTICS" : "SET STORAGE");
+        } else if (what == "AT_SetOptions") {
+            if (!set_reservable(session_, id_, name, command["def"].list("items"), false))
+                note_no_effect(session_, "SET (…) of a column");
+        } else if (what == "AT_ResetOptions") set_reservable(session_, id_, name, command["def"].list("items"), true);
         else if (what == "AT_ClusterOn") {
             require_index(name);
             note_no_effect(session_, "CLUSTER ON");
@@ -498,6 +500,7 @@ private:
             if (sequence->owner_table == id_ && sequence->owner_column == ordinal) owned.push_back(id);
         }
         std::erase_if(table.statistics, [&](auto const& object) { return uses(object.columns); });
+        std::erase(table.reservable, ordinal);
         column.dropped = true;
         column.not_null = false;
         column.generated = schema::generation::none;

@@ -7,8 +7,11 @@
 ///    Where it fails, that is recorded, and the newer version wins.
 /// 4. CHECK, NOT NULL and unique indexes hold; a change that breaks them is set aside. Foreign keys and triggers have done their work
 ///    where the change was made, and their effects come as changes of their own.
+/// 5. Amounts of reservable columns are added whether the change is the newer or not (joined_amounts.hpp). Their CHECK conditions have held
+///    where each amount was reserved, and are not looked at: to refuse a sale that has been made would only hide it.
 #pragma once
 
+#include <phantomdb/sql/replication/joined_amounts.hpp>
 #include <phantomdb/sql/replication/subscription_records.hpp>
 #include <phantomdb/sql/session/core.hpp>
 
@@ -68,6 +71,9 @@ private:
     bool attempt(sent_change const& change);
     void apply_to_rows(sent_change const& change);
     void put(sent_change const& change, row const* moved);
+    joined_amounts amounts_with(sent_change const& change, row const& sent, local_row const& local, bool wins) const;
+    void take_amounts(sent_change const& change, row const& sent, local_row const& local,
+                      joined_amounts const& amounts);
     std::optional<row> erase(row const& key, exec::change_version const& version);
     void truncate(exec::change_version const& version);
     void write(local_row const& local, row& next, exec::change_source const& source);
@@ -93,6 +99,7 @@ private:
     std::shared_ptr<schema::table_layout const> layout_;
     std::shared_ptr<schema::table_layout const> written_;  // without foreign keys and triggers
     std::shared_ptr<schema::table_layout const> probed_;   // without NOT NULL, to look up rows by their key alone
+    std::shared_ptr<schema::table_layout const> ruled_;    // without the conditions on amounts that add up
     std::vector<std::size_t> columns_;                     // by sent column: its ordinal here
     std::size_t primary_ = 0;                              // among the indexes
     std::uint64_t origin_ = 0, publisher_;
@@ -100,6 +107,7 @@ private:
     bool has_merged_ = false;            // in the running attempt
     exec::constraint_checks unchecked_;  // deferrable keys were checked where the change was made
     exec::change_source source_;
+    std::string tallies_;  // of the row that is being written
     std::optional<exec::table_writer> writer_;
     arena memory_;  // for one change
 };

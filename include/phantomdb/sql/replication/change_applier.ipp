@@ -55,8 +55,17 @@ change_applier::change_applier(session_core& session, schema::subscription_descr
         merges_ = true;
     }
 
-    layout_ = session.layouts.of(table_);
+    ruled_ = layout_ = session.layouts.of(table_);
     schema::table_descriptor bare = *table_;
+    auto const adds_up = [&](std::size_t place) {
+        auto const column = std::ranges::find(columns_, static_cast<std::size_t>(bare.reservable[place]));
+        return std::ranges::count(sent.reservable, static_cast<std::size_t>(column - columns_.begin())) > 0;
+    };
+    auto const bounds_amounts = [&](schema::check_descriptor const& check) {
+        return std::ranges::any_of(schema::reservable_places(*table_, check.code), adds_up);
+    };
+    if (std::erase_if(bare.checks, bounds_amounts) > 0)
+        ruled_ = std::make_shared<schema::table_layout const>(std::make_shared<schema::table_descriptor const>(bare));
     bare.foreign_keys.clear();
     bare.referenced_by.clear();
     bare.triggers.clear();
@@ -185,8 +194,12 @@ void change_applier::put(sent_change const& change, row const* moved) {
     row next = parsed(change.after, false);
     local_row const local = lock(next);
     bool const exists = !local.key.empty(), wins = is_newer(change.version, local);
-    bool const may_merge = merges_ && exists && !change.is_merge && local.version.origin != change.version.origin;
-    if (!wins && !may_merge) return;
+    bool const may_merge = merges_ && exists && !change.is_merge && local.version.origin != change.version.origin &&
+                           change.version.origin != origin_;
+    joined_amounts const amounts = amounts_with(change, next, local, wins);
+    tallies_ = amounts.stored();
+    if (!wins && !may_merge) return take_amounts(change, next, local, amounts);
+    amounts.put_into(next.values, next.nulls);
 
     // Columns that the publisher lacks keep their values.
     row const* const kept = exists ? &local.cells : moved;
@@ -202,21 +215,59 @@ void change_applier::put(sent_change const& change, row const* moved) {
     }
 
     if (may_merge) {
-        text_row const mine = sent_texts(local.cells), theirs = sent_texts(next);
-        if (mine != theirs && (!wins || mine != change.before)) {
+        // Amounts that add up are no conflict: the function sees the sum in both rows, and cannot change it.
+        row own = local.cells;
+        amounts.put_into(own.values, own.nulls);
+        text_row const mine = sent_texts(own), theirs = sent_texts(next);
+        text_row replaced = change.before;
+        for (std::size_t i = 0; i < replaced.size(); ++i) {
+            if (amounts.is_joined(columns_[i])) replaced[i] = mine[i];
+        }
+        if (mine != theirs && (!wins || mine != replaced)) {
             has_merged_ = true;
-            row result = merged(local.cells, next);
-            text_row const outcome = sent_texts(result);
-            if (!wins && outcome == mine) return;
-            if (!wins || outcome != theirs) return write(local, result, {{}, true});
+            row result = merged(own, next);
+            amounts.put_into(result.values, result.nulls);
+            if (sent_texts(result) != (wins ? theirs : mine)) return write(local, result, {{}, true});
         }
     }
     if (wins) write(local, next, {change.version, change.is_merge});
+    else take_amounts(change, next, local, amounts);
+}
+
+joined_amounts change_applier::amounts_with(sent_change const& change, row const& sent, local_row const& local,
+                                            bool wins) const {
+    std::vector<exec::tally> tallies;
+    std::optional<joined_amounts::side> mine;
+    if (!table_->reservable.empty() && !local.key.empty() && !supersedes_lost_version(change.version, local.version)) {
+        auto const stored = session_.transaction->latest(exec::tally_key(*layout_, local.cells.reference()));
+        tallies = exec::load_tallies(stored.value_or(""));
+        mine.emplace(joined_amounts::side{local.cells.reference(), tallies});
+    }
+    return {*table_, sent_, columns_, mine, {sent.reference(), change.tallies}, wins};
+}
+
+/// For a change that is not the newer. The row keeps its version.
+void change_applier::take_amounts(sent_change const& change, row const& sent, local_row const& local,
+                                  joined_amounts const& amounts) {
+    if (local.key.empty() || sent_.reservable.empty()) return;
+    row next = local.cells;
+    amounts.put_into(next.values, next.nulls);
+    bool has_news = amounts.has_news();
+    // A subscriber that only follows needs no reservable column for that: it takes the sums that its publisher has come to.
+    for (std::size_t i = 0; i < columns_.size() && !is_published_ && change.version == local.version; ++i) {
+        std::size_t const column = columns_[i];
+        if (std::ranges::count(sent_.reservable, i) == 0 || schema::is_reservable(*table_, column)) continue;
+        next.values[column] = sent.values[column];
+        next.nulls[column] = sent.nulls[column];
+        has_news |= sent_texts(next) != sent_texts(local.cells);
+    }
+    if (has_news) write(local, next, {local.version, true});
 }
 
 void change_applier::write(local_row const& local, row& next, exec::change_source const& source) {
-    session_.apply_rules(*layout_, next.values, next.nulls, memory_);
+    session_.apply_rules(*ruled_, next.values, next.nulls, memory_);
     source_ = source;
+    source_.tallies = &tallies_;
     if (local.key.empty()) writer_->insert(*written_, next.reference());
     else writer_->update(*written_, local.key, local.cells.reference(), next.reference());
 }

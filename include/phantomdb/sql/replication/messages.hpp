@@ -6,6 +6,7 @@
 
 #include <phantomdb/codec/archive.hpp>
 #include <phantomdb/exec/table/feed_reader.hpp>
+#include <phantomdb/exec/table/tallies.hpp>
 #include <phantomdb/value/format_settings.hpp>
 #include <phantomdb/value/text_io.hpp>
 
@@ -50,10 +51,13 @@ using text_row = std::vector<std::optional<std::string>>;
 struct sent_table {
     std::string schema, name;
     std::vector<std::string> columns;
+    std::vector<std::size_t> reservable{};  ///< places in `columns`
 
+    unsigned archive_version() const { return reservable.empty() ? 0 : 1; }
     template <class Archive>
-    void serialize(Archive& a, unsigned) {
+    void serialize(Archive& a, unsigned version) {
         a & schema & name & columns;
+        if (version >= 1) a & reservable;
     }
 };
 
@@ -62,11 +66,14 @@ struct sent_change {
     exec::change_kind kind = exec::change_kind::insert;
     exec::change_version version;  ///< with its origin; time 0: the row is older than its table's versions
     bool is_merge = false;
-    text_row before, after;  ///< empty: none
+    text_row before, after;              ///< empty: none
+    std::vector<exec::tally> tallies{};  ///< of `after`
 
+    unsigned archive_version() const { return tallies.empty() ? 0 : 1; }
     template <class Archive>
-    void serialize(Archive& a, unsigned) {
+    void serialize(Archive& a, unsigned form) {
         a & table & kind & version & is_merge & before & after;
+        if (form >= 1) a & tallies;
     }
 };
 
@@ -103,3 +110,6 @@ inline text_row texts_of(schema::table_descriptor const& table, schema::row_refe
 }
 
 }  // namespace phantomdb::sql::replication
+
+BOOST_CLASS_VERSION(phantomdb::sql::replication::sent_table, 1)
+BOOST_CLASS_VERSION(phantomdb::sql::replication::sent_change, 1)

@@ -7,6 +7,7 @@
 #pragma once
 
 #include <phantomdb/database/feed_rules.hpp>
+#include <phantomdb/schema/reservable.hpp>
 #include <phantomdb/sql/replication/functions.hpp>
 #include <phantomdb/sql/replication/messages.hpp>
 #include <phantomdb/storage/hybrid/routes.hpp>
@@ -135,7 +136,9 @@ private:
             auto const version = view_.get(exec::version_key(*layout, {values_.data(), nulls_.data()}));
             exec::change_source const source{
                 version ? exec::change_version::load(*version) : exec::change_version{0, 0, 0}, false};
-            send(at, exec::change_kind::insert, source, {}, entry.value);
+            auto const tallies = exec::keeps_tallies(*layout->table) ? view_.get(exec::tally_key(*layout, entry.value))
+                                                                     : mvcc::found_value();
+            send(at, exec::change_kind::insert, source, {}, entry.value, *tallies);
         };
         constexpr auto versions = mvcc::feed_part::versions;
         if (each(mvcc::feed_prefix(id, versions), mvcc::feed_end(id, versions), send_erased) &&
@@ -169,8 +172,10 @@ private:
                 reply_.is_within_transaction = continues;
                 break;
             }
-            if (entry.source.version.origin == request_.origin) bytes_ += exec::change_version::bytes;
-            else add(entry.table, entry.kind, entry.source, entry.before, entry.after);
+            // The subscriber's own version of a row may have got amounts of others on its way.
+            if (entry.source.version.origin == request_.origin && entry.tallies.empty())
+                bytes_ += exec::change_version::bytes;
+            else add(entry.table, entry.kind, entry.source, entry.before, entry.after, entry.tallies);
         }
         if (!last) return;
         for (table_progress& progress : reply_.progress) progress.position = std::max(progress.position, *last);
@@ -178,19 +183,22 @@ private:
 
     /// Leaves out what the publication does not publish.
     void add(std::size_t at, exec::change_kind kind, exec::change_source const& source, std::string_view before,
-             std::string_view after) {
-        if (tables_[at].kinds.find(static_cast<char>(kind)) != std::string::npos) send(at, kind, source, before, after);
+             std::string_view after, std::string_view tallies = {}) {
+        if (tables_[at].kinds.find(static_cast<char>(kind)) != std::string::npos)
+            send(at, kind, source, before, after, tallies);
         else bytes_ += exec::change_version::bytes;
     }
 
     void send(std::size_t at, exec::change_kind kind, exec::change_source const& source, std::string_view before,
-              std::string_view after) {
+              std::string_view after, std::string_view tallies) {
         published_table& one = tables_[at];
         if (!one.place) {
             one.place = static_cast<std::uint32_t>(reply_.tables.size());
             reply_.tables.push_back({one.table->schema_name, one.table->name, {}});
-            for (auto const& column : one.table->columns) {
-                if (!column.dropped) reply_.tables.back().columns.push_back(column.name);
+            sent_table& sent = reply_.tables.back();
+            for (std::size_t i = 0; i < one.table->columns.size(); ++i) {
+                if (schema::is_reservable(*one.table, i)) sent.reservable.push_back(sent.columns.size());
+                if (!one.table->columns[i].dropped) sent.columns.push_back(one.table->columns[i].name);
             }
         }
         auto const layout = session_.layouts.of(one.table);
@@ -201,7 +209,14 @@ private:
         };
         reply_.changes.push_back({*one.place, kind, source.version, source.is_merge, texts(before), texts(after)});
         if (source.version.origin == 0) reply_.changes.back().version.origin = reply_.origin;
-        bytes_ += exec::change_version::bytes + before.size() + after.size();
+        for (exec::tally& tally : exec::load_tallies(tallies)) {
+            auto const column = std::ranges::find(one.table->reservable, static_cast<std::int16_t>(tally.column));
+            if (column == one.table->reservable.end()) continue;
+            auto const place = static_cast<std::size_t>(column - one.table->reservable.begin());
+            tally.column = static_cast<std::uint32_t>(reply_.tables[*one.place].reservable[place]);
+            reply_.changes.back().tallies.push_back(std::move(tally));
+        }
+        bytes_ += exec::change_version::bytes + before.size() + after.size() + tallies.size();
     }
 
     session_core& session_;

@@ -1,6 +1,7 @@
 /// @file Defines `compile` and `fit_plan`: how a statement gets its plan, and how long it keeps it.
 #include <phantomdb/plan/optimizer.hpp>
 #include <phantomdb/schema/materialized.hpp>
+#include <phantomdb/sql/bind/amount_uses.hpp>
 #include <phantomdb/sql/define/temporary.hpp>
 #include <phantomdb/sql/documents/shapes.hpp>
 #include <phantomdb/sql/index/planning.hpp>
@@ -118,6 +119,13 @@ void list_written_tables(compiled_query& query) {
     }
 }
 
+void mark_reservations(compiled_query& query) {
+    if (!amount_uses::has_any(query.bound.tables)) return;
+    amount_uses const uses(query.bound.query.view(), query.bound.tables);
+    query.ignores_amounts = uses.reads_none();
+    for (query::relation& relation : query.bound.query.relations) relation.reserves = uses.reserves(relation);
+}
+
 /// Whether a plan for the first rows might give them much sooner.
 bool starts_slowly(compiled_query const& query) {
     constexpr std::int64_t noticeable_ns = 1'000'000;
@@ -140,6 +148,7 @@ void add_plan(session_core& session, compiled_query& query, parameter_values par
         else query.facts.back().values = &estimators.emplace_back(planning, *binding.layout);
         query.tables.push_back(std::move(binding));
     }
+    mark_reservations(query);
     query::query_builder as_written = query.bound.query;
     query.runs_backwards = runs_backwards(as_written.view(), as_written.root);
     constexpr double cursor_share = 0.001;  // who declares a cursor waits for its first rows

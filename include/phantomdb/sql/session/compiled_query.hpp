@@ -33,6 +33,7 @@ struct compiled_query {
     std::uint64_t statistics_version = 0;  ///< as `table_statistics` counts
     bool runs_backwards = false;           ///< a cursor that was not told may go back
     bool is_cursor = false;                ///< planned for its first rows
+    bool ignores_amounts = false;          ///< its tables have reservable columns, and it reads none of them
     mutable std::shared_ptr<compiled_query const> portal_plan;
     mutable std::uint64_t uses = 0;
     mutable bool is_running = false;

@@ -2,12 +2,14 @@
 #include <phantomdb/database/catalog/role_rights.hpp>
 #include <phantomdb/schema/temporary_schema.hpp>
 #include <phantomdb/sql/define/expression_code.hpp>
+#include <phantomdb/sql/define/reservable.hpp>
 #include <phantomdb/sql/define/stored_settings.hpp>
 #include <phantomdb/sql/define/temporary.hpp>
 #include <phantomdb/sql/session/core.hpp>
 
 #include <phantomdb/env/posix.hpp>
 #include <phantomdb/exec/table/table_locks.hpp>
+#include <phantomdb/storage/hybrid/routes.hpp>
 
 #include <algorithm>
 #include <random>
@@ -240,6 +242,7 @@ void session_core::finish_edit() {
         auto const table = kind == schema::record_kind::table ? edit_->now().table(id) : nullptr;
         if (!table) continue;
         if (auto coded = with_codes(*this, *table)) edit_->put(*std::move(coded));
+        ddl::check_reservable(*edit_->now().table(id));
     }
     auto changes = edit_->take_changes();
     if (!changes.empty()) {
@@ -253,9 +256,12 @@ void session_core::finish_edit() {
 }
 
 void session_core::lock_for_definition(schema::object_id table) {
-    if (!exclusive.insert(table).second) return;
+    // Definitions work on the rows as they are written, so the own reservations have to be in them.
+    auto const settle = [&] { transaction->settle(storage::object_prefix(table)); };
+    if (!exclusive.insert(table).second) return settle();
     try {
         transaction->lock(exec::table_lock_key(table));
+        settle();
         if (edit_) transaction->lock(exec::object_lock_key(table));
     } catch (...) {
         exclusive.erase(table);

@@ -91,6 +91,10 @@ private:
         } else if (label == "Insert" || label == "Update" || label == "Delete") {
             type = "ModifyTable";
             made["Operation"] = label;
+        } else if (label == "Reserve") {
+            type = "ModifyTable";
+            made["Operation"] = "Update";
+            made["Reserves"] = true;
         } else if (label == "Project" || label == "Filter") {
             type = "Result";
         }

@@ -111,11 +111,15 @@ std::uint64_t run_once(session_core& session, compiled_query const& query, std::
     state.counters = counters;
     state.usage = &session.usage;
     state.claimed = claimed;
+    state.reservations = &session.shared.reservations;
     auto sink = [&](exec::chunk& unit) {
         session.cancel.check();
         return unit.count == 0 || rows.take(unit) ? exec::flow_signal::more : exec::flow_signal::stop;
     };
-    session.routines.caller_view = &state.view;
+    std::optional<exec::sql_view> for_routines;  // which may read any column
+    if (query.ignores_amounts && !fixed)
+        for_routines = std::exchange(state.view, session.transaction->view_beside_additions());
+    session.routines.caller_view = for_routines ? &*for_routines : &state.view;
     triggers.begin_query(query);
     exec::call_context const call = session.call(memory);
     std::uint64_t const changed =

@@ -342,8 +342,10 @@ void session_core::fail() {
     if (block == block_state::block) {
         block = block_state::failed;
         // Nothing but a rollback can follow, at least to that savepoint.
-        if (transaction && transaction->is_active())
-            transaction->release_locks_since(savepoints.empty() ? 0 : savepoints.back().locks);
+        if (!transaction || !transaction->is_active()) return;
+        if (savepoints.empty()) transaction->set_late(nullptr);  // reservations end before their locks
+        else if (transaction->late()) transaction->rollback_to(savepoints.back().mark);
+        transaction->release_locks_since(savepoints.empty() ? 0 : savepoints.back().locks);
     } else if (block == block_state::implicit) rollback();
 }
 

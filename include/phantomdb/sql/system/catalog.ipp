@@ -8,6 +8,7 @@
 #include <phantomdb/query/function.hpp>
 #include <phantomdb/schema/access_methods.hpp>
 #include <phantomdb/schema/inheritance.hpp>
+#include <phantomdb/schema/reservable.hpp>
 #include <phantomdb/schema/target_index.hpp>
 #include <phantomdb/sql/routine/system_rows.hpp>
 #include <phantomdb/sql/system/composite_types.hpp>
@@ -114,9 +115,16 @@ bool has_own_default(schema::column_descriptor const& column) {
     return !column.default_expression.empty() && !column.default_of_domain;
 }
 
+std::optional<std::string> options_of_column(schema::table_descriptor const& table, std::size_t column) {
+    if (!schema::is_reservable(table, column)) return std::nullopt;
+    array_builder options(type_id::text);
+    options.add(datum{std::string_view("reservable=on")});
+    return options.take();
+}
+
 void fill_attribute(system_rows& rows) {
     auto add = [&](schema::object_id relation, std::size_t ordinal, schema::column_descriptor const& column,
-                   bool has_default, std::ptrdiff_t parents = 0) {
+                   bool has_default, std::ptrdiff_t parents = 0, std::optional<std::string> const& options = {}) {
         type_facts const& type = facts(column.type.id);
         type_id const plain = is_array(column.type.id) ? element_of(column.type.id) : column.type.id;
         bool adds_header = plain == type_id::varchar || plain == type_id::bpchar || plain == type_id::numeric;
@@ -133,7 +141,7 @@ void fill_attribute(system_rows& rows) {
                  column.generated == schema::generation::always_stored ? "s" : "", column.dropped, column.is_local,
                  parents, type.category == 'S' || !column.collation.is_default() ? column.collation.id : 0,
                  column.grants.empty() ? std::nullopt : std::optional(privileges_array(column.grants, rows.catalog)),
-                 nullptr, nullptr, nullptr);
+                 options, nullptr, nullptr);
     };
     rows.each_table([&](schema::table_descriptor const& table) {
         for (std::size_t i = 0; i < table.columns.size(); ++i) {
@@ -141,7 +149,7 @@ void fill_attribute(system_rows& rows) {
             bool identity = column.generated == schema::generation::always_as_identity ||
                             column.generated == schema::generation::by_default_as_identity;
             add(table.id, i, column, has_own_default(column) && !identity,
-                schema::parents_with_column(rows.catalog, table, column.name));
+                schema::parents_with_column(rows.catalog, table, column.name), options_of_column(table, i));
         }
         for (auto const& index : table.indexes) {
             auto const columns = index_attributes(table, index);

@@ -1,0 +1,1 @@
+#include <phantomdb/exec/table/reservations.ipp>
