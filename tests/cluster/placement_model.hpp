@@ -176,6 +176,9 @@ private:
         bool const met_goal = survives(now_.goals.domain()), spared_a_node = survives(domain::node);
         now_ = cluster::after_step(now_, next);
         require(2 * std::popcount(voters() & heard()) > std::popcount(voters()), "a step costs the quorum");
+        members const storing = voters() & those([](member const& m) { return m.is_caught_up; });
+        require(next.change.steps.empty() || 2 * std::popcount(storing) > std::popcount(voters()),
+                "after a step commits wait for nodes that lag");
         require(!met_goal || survives(now_.goals.domain()), "a step breaks the goal");
         require(!spared_a_node || survives(domain::node), "after a step no node can be lost");
         return true;

@@ -192,6 +192,8 @@ class Regions(Stage):
         node, stated = self.nodes[1], "select goal, value, met from phantom.goals where stated"
         self.assertEqual(self.sql(node, f"begin; select from phantom.set_goal('home_region', 'eu'); {stated}; rollback; {stated}"), ["home_region|eu|t"])
         self.assertRegex(psql(node, "select phantom.set_goal('survive', 'zone')").stderr, "WARNING.*cannot be met now\nDETAIL.*3 zones; there are 1")
+        self.assertEqual(self.sql(node, "select from phantom.set_goal('replace_after', '400ms'); "
+                                        "select value from phantom.goals where goal = 'replace_after'"), ["1s"])
         self.sql(node, "select phantom.set_goal('replace_after', '120s'); create role clerk login")
         for text, state in (("select phantom.set_goal('survive', 'rack')", "22023"), ("select phantom.set_goal('home_region', 'eu/a')", "22023"),
                             ("select phantom.set_goal('replace_after', '-1')", "22023"), ("select phantom.set_goal('colour', 'red')", "42704"),

@@ -96,6 +96,21 @@ class Reservations(Stage):
         self.says(a, "rollback; begin; select 1 from items where id = 1 for share", ["1"])
         self.says(b, add(-1), WAITS)
 
+    def test_a_guard_inside_a_function_holds(self):
+        a, b = self.clients(2, f"""{ITEMS} create function left_over() returns int stable language sql as $$ {STOCK} $$;
+            create function one() returns int immutable language sql as $$ select 1 $$""")
+        self.says(a, f"begin; {add('one()')}")
+        self.says(b, add("one()"))
+        self.says(b, f"{add(-1)} and left_over() > 0", WAITS)
+
+    def test_own_reservations_follow_the_commits_of_others_also_after_a_rollback(self):
+        a, b = self.clients(2)
+        self.says(a, f"begin; {add(-1)}; savepoint s; {STOCK}", ["9"])
+        for seen in ("10", "11"):
+            self.says(b, add(1))
+            self.says(a, f"{STOCK}; {STOCK}", [seen, seen])
+        self.says(a, f"rollback to s; {STOCK}", ["11"])
+
     def test_a_change_that_was_waited_for_is_seen(self):
         a, b, c = self.clients(3)
         b("set lock_timeout = 0")

@@ -4,7 +4,7 @@
 /// The first rule that applies gives the step:
 ///
 /// 1. A node that has begun anew and has caught up takes the place of its earlier incarnations.
-/// 2. The voters become `best_voters`, in one joint change, if that is safe: most of them are heard, and they survive what the present
+/// 2. The voters become `best_voters`, in one joint change, if that is safe: most of them have caught up, and they survive what the present
 ///    voters survive.
 /// 3. A leader never takes its own vote, since the group would wait for an election. It hands over to a voter that stays; if none
 ///    stays, it first gives the vote to all but one of the new voters.
@@ -99,7 +99,9 @@ inline bool is_safe_change(group_picture const& picture, raft::node_set const& w
            keeps(failure_domain::node) && keeps(picture.goals.domain());
 }
 
+/// Nothing while most of `wanted` lag: a node whose disk stalls is still heard, and no commit would get through, nor the way back.
 inline placement_step change_to(group_picture const& picture, raft::node_set const& wanted) {
+    if (!is_majority(picture, wanted, [](auto const& member) { return member.is_caught_up; })) return {};
     placement_step step;
     for (member_picture const& member : picture.members) {
         if (member.is_voter == wanted.contains(member.node)) continue;

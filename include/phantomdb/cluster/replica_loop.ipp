@@ -45,6 +45,7 @@ void replica::state::stand_in() {
         while (!stopping_ && failed_.empty()) {
             stand_in_wake_.wait_for(hold, 2 * options.tick);
             if (stopping_ || !failed_.empty() || !busy_until_) continue;
+            go_on_with_hand_over();
             if (clock::now() >= next_tick_) turn(hold);
         }
     } catch (std::exception const& e) {

@@ -49,7 +49,10 @@ void replica::state::look_after_members(std::unique_lock<std::mutex>& hold) {
     hold.lock();
     busy_until_ = was_busy_until;
 
-    if (goals) steward_->goals = std::move(*goals);
+    if (goals && *goals != steward_->goals) {
+        steward_->goals = std::move(*goals);
+        steward_->listen_anew();  // in an idle group, the commit of the goal is what shows who stores nothing
+    }
     steward_->observe(core, std::move(reached), steward_time());
     sheds_sessions_ = steward_->goals.draining.contains(core.id()) && core.role() != raft::role::leader;
     go_on_with_hand_over();
@@ -59,6 +62,7 @@ void replica::state::look_after_members(std::unique_lock<std::mutex>& hold) {
 /// Locks do not move with the leadership, so new writers are held back, and those at work get a moment to end.
 void replica::state::begin_hand_over(node_id successor) {
     constexpr std::chrono::seconds writers_grace{1};
+    if (successor == member_->core().id()) return;
     hand_over_ = {successor, member_->core().term(), clock::now() + writers_grace};
     go_on_with_hand_over();
 }
@@ -70,6 +74,7 @@ void replica::state::go_on_with_hand_over() {
     if (core.role() != raft::role::leader || core.term() != hand_over_->term || is_given_up) {
         machine_->hold_writers(false);
         hand_over_.reset();
+        steward_->listen_anew();  // after a failed attempt, writers get their turn before the next one
     } else if (!hand_over_->has_begun && (machine_->hold_writers(true) || clock::now() >= hand_over_->latest)) {
         hand_over_->has_begun = true;
         core.transfer_leadership(hand_over_->successor);

@@ -86,6 +86,9 @@ public:
         return changed;
     }
 
+    /// Takes no step for an election timeout. After that, only those count as caught up that have the log as it ends now.
+    void listen_anew() { log_ends_.clear(); }
+
     /// `reached`: the nodes to which this one has a connection.
     template <class Core>
     void observe(Core const& core, raft::node_set reached, moment now) {

@@ -28,7 +28,7 @@ struct reserved_amount {
 /// One for each of `table_descriptor::reservable`.
 using reserved_amounts = std::vector<reserved_amount>;
 
-/// The keys of the rows of one transaction that others have reserved, too. Any thread, with the mutex, which is taken last.
+/// The keys of the rows of one transaction that it may see over an older amount than the newest. Any thread, with the mutex, which is taken last.
 struct contended_rows {
     std::mutex mutex;
     std::set<std::string, std::less<>> keys;
@@ -36,6 +36,10 @@ struct contended_rows {
     void add(std::string_view key) {
         std::lock_guard const hold(mutex);
         if (!keys.contains(key)) keys.emplace(key);
+    }
+    void remove(std::string const& key) {
+        std::lock_guard const hold(mutex);
+        keys.erase(key);
     }
 };
 

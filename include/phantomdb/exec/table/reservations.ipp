@@ -9,6 +9,7 @@
 #include <algorithm>
 #include <map>
 #include <mutex>
+#include <set>
 #include <utility>
 #include <vector>
 
@@ -108,6 +109,10 @@ public:
     bool empty() const override { return unsettled_ == 0; }
 
     void follow_snapshot(sql_transaction& transaction) override {
+        if (has_rolled_back_) {  // that has brought back rows as they were written for older snapshots
+            for (std::string const& key : followed_) contended_.add(key);
+            has_rolled_back_ = false;
+        }
         std::vector<std::string> keys;
         {
             std::lock_guard const hold(contended_.mutex);
@@ -117,12 +122,18 @@ public:
         permit_to_write const permit(transaction);
         sql_view const view = transaction.untracked_view();
         for (std::string const& key : keys) {
-            if (!has(key)) continue;
+            followed_.insert(key);
+            if (!has(key)) {
+                contended_.remove(key);
+                continue;
+            }
             own_row const& own = rows_.find(key)->second;
             auto const stored = view.base().get(key);
             if (!stored) continue;  // another node has led meanwhile, and this transaction cannot commit
             std::string const row = with_amounts(*own.layout, stored->value, own.amounts);
             if (view.get(key) != row) transaction.put(key, row);
+            std::lock_guard const hold(own.shared->mutex);
+            if (own.shared->logged.empty() && own.shared->committed->row == stored->value) contended_.remove(key);
         }
     }
 
@@ -145,6 +156,7 @@ public:
     }
 
     void rollback_to(std::size_t savepoint) noexcept override {
+        has_rolled_back_ = true;
         for (; !steps_.empty() && steps_.back().savepoints > savepoint; steps_.pop_back()) {
             step& last = steps_.back();
             own_row& own = last.row->second;
@@ -256,11 +268,10 @@ private:
         shared.committed = std::move(content);
     }
 
-    /// A row that nobody else adds to looks the same in every later snapshot, so `follow_snapshot` can pass over it.
+    /// Until another transaction commits to it, a row looks the same in every later snapshot, so `follow_snapshot` can pass over it.
     void note_contention(schema::table_layout const& layout, std::string_view key, reserved_row& shared,
                          schema::row_reference seen) {
-        if (shared.claims.size() == 1) shared.claims.begin()->second.contended->add(key);
-        if (!shared.claims.empty() || encoded_row(layout, seen) != shared.committed->row) contended_.add(key);
+        if (!shared.logged.empty() || encoded_row(layout, seen) != shared.committed->row) contended_.add(key);
     }
 
     void write_final(sql_transaction& transaction, std::string const& key, own_row& own) {
@@ -268,6 +279,9 @@ private:
         schema::table_layout const& layout = *own.layout;
         own.turn = std::unique_lock(shared.commit_order);
         std::lock_guard const hold(shared.mutex);
+        for (auto const& [other, claim] : shared.claims) {
+            if (other != id_) claim.contended->add(key);
+        }
         if (!shared.logged.empty()) commit_.builds_on.push_back(shared.logged.back().lsn);
         reserved_row::content const& before = shared.logged.empty() ? *shared.committed : shared.logged.back().after;
         reserved_row::content after{with_amounts(layout, before.row, own.amounts), {}};
@@ -293,6 +307,8 @@ private:
 
     std::uint64_t const id_;
     contended_rows contended_;
+    std::set<std::string> followed_;  // the keys that have ever been in `contended_`
+    bool has_rolled_back_ = false;
     row_map rows_;
     std::vector<step> steps_;
     std::size_t unsettled_ = 0;

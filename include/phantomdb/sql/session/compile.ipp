@@ -119,11 +119,17 @@ void list_written_tables(compiled_query& query) {
     }
 }
 
-void mark_reservations(compiled_query& query) {
+void mark_reservations(schema::catalog const& catalog, compiled_query& query) {
     if (!amount_uses::has_any(query.bound.tables)) return;
     amount_uses const uses(query.bound.query.view(), query.bound.tables);
     query.ignores_amounts = uses.reads_none();
-    for (query::relation& relation : query.bound.query.relations) relation.reserves = uses.reserves(relation);
+    // A routine may read the amounts as well.
+    bool const may_read_elsewhere = std::ranges::any_of(query.bound.calls, [&](bound_call const& call) {
+        auto const routine = catalog.get<schema::routine_descriptor>(call.routine);
+        return !routine || routine->changes != 'i';
+    });
+    for (query::relation& relation : query.bound.query.relations)
+        relation.reserves = !may_read_elsewhere && uses.reserves(relation);
 }
 
 /// Whether a plan for the first rows might give them much sooner.
@@ -148,7 +154,7 @@ void add_plan(session_core& session, compiled_query& query, parameter_values par
         else query.facts.back().values = &estimators.emplace_back(planning, *binding.layout);
         query.tables.push_back(std::move(binding));
     }
-    mark_reservations(query);
+    mark_reservations(session.catalog(), query);
     query::query_builder as_written = query.bound.query;
     query.runs_backwards = runs_backwards(as_written.view(), as_written.root);
     constexpr double cursor_share = 0.001;  // who declares a cursor waits for its first rows

@@ -113,7 +113,9 @@ std::int64_t read_replace_after_ms(std::string_view value) {
     duration.kind = setting_kind::integer;
     duration.unit = "s";  // of a bare number: milliseconds would be a trap
     duration.maximum = INT32_MAX;
-    return 1000 * std::stoll(canonical_setting(duration, value, "0"));
+    std::int64_t const seconds = std::stoll(canonical_setting(duration, value, "0"));
+    bool const is_rounded_to_never = seconds == 0 && value.find_first_of("123456789") != std::string_view::npos;
+    return 1000 * (is_rounded_to_never ? 1 : seconds);
 }
 
 }  // namespace
