@@ -27,6 +27,7 @@ public:
         : around_(seed, made, database_clients::accounts * database_clients::opening_balance) {
         sim::random_source& random = around_.random;
         around_.writes_anywhere = seed % 2 == 0;
+        only_hands_over_ = seed % 32 == 31;
         size_ = random.chance(1, 2) ? 3 : 5;
         faults_ = static_cast<unsigned>(random.below(1u << kinds) | random.below(1u << kinds));
         pause_between_ = 1 + random.below(5);
@@ -54,7 +55,7 @@ public:
     std::optional<std::string> run() {
         std::optional<std::string> wrong;
         try {
-            break_things();
+            only_hands_over_ ? hand_to_and_fro() : break_things();
             recover();
             restart_all();
             clients_->judge();
@@ -109,6 +110,18 @@ private:
         while (around_.now < end) {
             step();
             misbehave();
+        }
+    }
+
+    /// Transactions outlive their epoch on a node that leads again. Amid other faults, too little is committed in between for that to
+    /// do harm.
+    void hand_to_and_fro() {
+        around_.is_chaos = false;
+        around_.network.conditions = {1, 2, 0, 0, 0, 0};
+        while (around_.now < 4000) {
+            step();
+            if (around_.now % 60 != 0) continue;
+            for (auto const& n : nodes_) n->transfer_leadership(1 + around_.now / 60 % 2);
         }
     }
 
@@ -256,6 +269,7 @@ private:
     std::size_t size_ = 3;
     unsigned faults_ = 0;
     std::uint64_t pause_between_ = 1;
+    bool only_hands_over_ = false;
     std::vector<std::unique_ptr<database_node>> nodes_;
     std::optional<database_clients> clients_;
 };
