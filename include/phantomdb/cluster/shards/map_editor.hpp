@@ -1,0 +1,170 @@
+/// @file Defines `map_editor`, the only way to change a `shard_map`. Whatever it accepts loses no row; which changes are wise is
+/// decided elsewhere.
+///
+/// A copy is added in two commits: `add_filler`, and `promote` once that node has reported the fill as done. Splits and merges copy nothing.
+#pragma once
+
+#include <phantomdb/base/error.hpp>
+#include <phantomdb/cluster/shards/shard_map.hpp>
+#include <phantomdb/mvcc/options.hpp>
+
+#include <cstdint>
+#include <optional>
+#include <set>
+#include <string>
+#include <string_view>
+#include <utility>
+
+namespace phantomdb::cluster {
+
+/// Writes to a `mvcc::transaction`, which has the map locked from here to its end. A change that is refused throws 55000, or 42704 for
+/// an unknown shard, and writes nothing. Shards are named by their numbers.
+template <class Transaction>
+class map_editor {
+public:
+    explicit map_editor(Transaction& transaction, mvcc::lock_wait wait = mvcc::lock_wait::block)
+        : transaction_(transaction) {
+        transaction_.lock(map_key(map_record::last_number), mvcc::lock_mode::update, wait);
+        records_ = shard_map::read(transaction_.latest_view()).records();
+    }
+
+    /// With the changes so far. Valid until the next change, after which it costs as much as a new map.
+    shard_map const& map() {
+        if (!map_) map_.emplace(records_);
+        return *map_;
+    }
+
+    /// Makes the first shard. It is everywhere, so its fillers have nothing to copy.
+    void found(std::set<raft::node_id> const& nodes) {
+        if (!map().empty()) throw refusal("the cluster has shards already");
+        shard_record first;
+        first.number = next_number();
+        first.is_everywhere = true;
+        for (raft::node_id const node : nodes) first.fillers[node] = next_number();
+        write(first_home(), first);
+    }
+    /// From now on only holders and fillers keep the first shard.
+    void confine(std::uint64_t number) {
+        placed_shard shard = known(number);
+        if (shard.holders.empty()) throw refusal(name_of(shard) + " has no complete copy yet");
+        shard.is_everywhere = false;
+        write(shard.from, shard);
+    }
+
+    void add_filler(std::uint64_t number, raft::node_id node) {
+        placed_shard shard = known(number);
+        if (shard.holders.contains(node) || shard.fillers.contains(node))
+            throw refusal("the node has a copy of " + name_of(shard) + " already");
+        shard.fillers[node] = next_number();
+        write(shard.from, shard);
+    }
+    /// Only on the word of `node` that it has done `fill`: see `shard_report::fills_done`.
+    void promote(std::uint64_t number, raft::node_id node, std::uint64_t fill) {
+        placed_shard shard = known(number);
+        auto const filler = shard.fillers.find(node);
+        if (filler == shard.fillers.end() || filler->second != fill) throw refusal("that copy was given up");
+        shard.fillers.erase(filler);
+        shard.holders.insert(node);
+        write(shard.from, shard);
+    }
+    /// Of a holder or a filler. The last holder goes only if it `is_gone` for good, and then the shard's rows are lost.
+    void remove_copy(std::uint64_t number, raft::node_id node, bool is_gone = false) {
+        placed_shard shard = known(number);
+        if (shard.holders.erase(node) > 0 && shard.holders.empty() && !shard.is_everywhere && !is_gone)
+            throw refusal("this is the last copy of " + name_of(shard));
+        shard.fillers.erase(node);
+        write(shard.from, shard);
+    }
+    void set_region(std::uint64_t number, std::string region) {
+        placed_shard shard = known(number);
+        shard.region = std::move(region);
+        write(shard.from, shard);
+    }
+
+    /// Returns the number of the shard that begins at `home`: a new one, unless one has begun there before.
+    std::uint64_t split(std::string_view home) {
+        placed_shard const* const whole = home.size() >= schema::id_bytes ? map().shard_of_home(home) : nullptr;
+        if (whole == nullptr) throw refusal("these rows are in no shard");
+        if (whole->from == home) return whole->number;
+        require_settled(*whole);
+        shard_record upper = *whole;
+        upper.number = next_number();
+        write(home, upper);
+        return upper.number;
+    }
+    /// The shard takes over the homes of the next one, which has the same holders.
+    void merge_with_next(std::uint64_t number) {
+        placed_shard const lower = known(number);
+        if (lower.to.empty()) throw refusal(name_of(lower) + " is the last one");
+        placed_shard const& upper = *map().shard_of_home(lower.to);
+        require_settled(lower);
+        require_settled(upper);
+        if (lower.holders != upper.holders || lower.region != upper.region)
+            throw refusal(name_of(lower) + " and " + name_of(upper) + " are not on the same nodes");
+        std::string const key = map_key(map_record::shard, lower.to);
+        transaction_.erase(key);
+        records_.erase(key);
+        map_.reset();
+    }
+
+    /// Has an object that has rows follow `root`. Returns false, and does nothing, unless both lie wholly in one shard.
+    bool put_beside(std::uint32_t object, std::uint32_t root) {
+        auto const only_shard = [&](std::uint32_t of) {
+            auto const spans = map().spans_in(storage::object_prefix(of), storage::object_end(of));
+            return spans.size() == 1 ? spans.front().shard : nullptr;
+        };
+        root = map().root_of(root);
+        if (only_shard(object) == nullptr || only_shard(object) != only_shard(root)) return false;
+        put(map_key(map_record::beside, storage::object_prefix(object)), storage::object_prefix(root));
+        return true;
+    }
+
+private:
+    static error refusal(std::string text) { return error(errc::object_not_in_prerequisite_state, std::move(text)); }
+    static std::string name_of(shard_record const& shard) { return "shard " + std::to_string(shard.number); }
+    static void require_settled(shard_record const& shard) {
+        if (!shard.is_everywhere && shard.fillers.empty()) return;
+        throw refusal(name_of(shard) + " is being copied").with_hint("Try again once phantom.shards shows it settled.");
+    }
+
+    placed_shard const& known(std::uint64_t number) {
+        if (placed_shard const* const shard = map().find(number)) return *shard;
+        throw error(errc::undefined_object, "there is no shard " + std::to_string(number))
+            .with_hint("select * from phantom.shards lists them.");
+    }
+    std::uint64_t next_number() {
+        std::string const key = map_key(map_record::last_number);
+        auto const last = records_.find(key);
+        std::uint64_t const number = last != records_.end() ? codec::unpack<std::uint64_t>(last->second) + 1 : 1;
+        transaction_.put(key, records_[key] = codec::pack(number));
+        return number;
+    }
+    void write(std::string_view from, shard_record const& shard) {
+        put(map_key(map_record::shard, from), codec::pack(shard));
+    }
+    void put(std::string key, std::string value) {
+        transaction_.put(key, value);
+        records_[std::move(key)] = std::move(value);
+        map_.reset();
+    }
+
+    Transaction& transaction_;
+    shard_map::records_type records_;
+    std::optional<shard_map> map_;
+};
+
+/// Has an object follow `root` (0: be on every node) whose id this transaction has made, and of which no other has committed a row. Takes
+/// no lock.
+template <class Transaction>
+void place_new_object(Transaction& transaction, std::uint32_t object, std::uint32_t root) {
+    transaction.put(map_key(map_record::beside, storage::object_prefix(object)), storage::object_prefix(root));
+}
+
+/// For the transaction that drops an object and erases its rows.
+template <class Transaction>
+void forget_place(Transaction& transaction, std::uint32_t object) {
+    std::string const key = map_key(map_record::beside, storage::object_prefix(object));
+    if (transaction.latest(key)) transaction.erase(key);
+}
+
+}  // namespace phantomdb::cluster
