@@ -100,9 +100,22 @@ public:
         throw violation(said + difference(snapshot, index));
     }
 
+    /// The same for a store that has all keys for which `must_have` holds, and may have those for which `may_have` does.
+    template <class Snapshot, class Must, class May>
+    void compare_part(Snapshot const& snapshot, std::string const& whose, Must must_have, May may_have) const {
+        std::string const wrong = difference(snapshot, snapshot.lsn(), must_have, may_have);
+        if (wrong.empty()) return;
+        throw violation(whose + " holds something else than its shards up to " + std::to_string(snapshot.lsn()) +
+                        wrong);
+    }
+
 private:
+    using key_filter = std::function<bool(std::string_view)>;
+    static bool any_key(std::string_view) { return true; }
+
     template <class Snapshot>
-    std::string difference(Snapshot const& snapshot, raft::log_index index) const {
+    std::string difference(Snapshot const& snapshot, raft::log_index index, key_filter const& must_have = any_key,
+                           key_filter const& may_have = any_key) const {
         agreed_content then(total_);
         for (auto const& [at, e] : entries_) {
             if (at <= index) then.settle(e, raft::nobody);
@@ -119,14 +132,16 @@ private:
         auto cursor = snapshot.cursor();
         for (cursor.seek({}); cursor.valid(); cursor.next()) {
             auto const at = then.content_.find(cursor.key());
-            if (at == then.content_.end()) {
+            if (at == then.content_.end() || !may_have(cursor.key())) {
                 show(cursor.key(), " should not be there");
             } else {
                 if (at->second != cursor.value()) show(cursor.key(), " has another value");
                 then.content_.erase(at);
             }
         }
-        for (auto const& [key, value] : then.content_) show(key, " is missing");
+        for (auto const& [key, value] : then.content_) {
+            if (must_have(key)) show(key, " is missing");
+        }
         return said;
     }
 

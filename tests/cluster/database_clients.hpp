@@ -7,7 +7,7 @@
 ///     accounts    transfers, and sums in snapshots that are held for a while   nothing is lost, at any time
 ///     scratch     puts, erasures, truncations, a change of the table's engine  the content is what was agreed on
 ///
-/// In every other run they write on any node, through its calls to the leader.
+/// In every other run they write on any node, through its calls to the leader. In every third the rows are in shards, which keep moving.
 /// Every commit writes a row of its own, by which is judged what the client was told of it.
 #pragma once
 
@@ -112,7 +112,9 @@ private:
                 case 3: append_to_lists(self, random); break;
                 case 4: write_register(self, random); break;
                 case 5: transfer(random); break;
-                case 6: add_up(random); break;
+                case 6:
+                    around_.only_moves_shards&& random.chance(1, 2) ? keep_own_row(self, random) : add_up(random);
+                    break;
                 default: scribble(random); break;
             }
         }
@@ -412,9 +414,47 @@ private:
             if (rows != 0 && (rows != accounts || sum != accounts * opening_balance))
                 throw violation("node " + std::to_string(node.id()) + " shows accounts with " + std::to_string(sum));
             around_.agreed.compare(view.base(), "a snapshot of node " + std::to_string(node.id()));
+            if (around_.has_shards) read_in_other_ways(view, random);
         } catch (connection_lost const&) {
-        } catch (error const&) {  // its disk fails
+        } catch (error const& e) {  // its disk fails, or holders do
+            if (around_.only_moves_shards || e.code == errc::data_corrupted)
+                throw violation("a reader is told: " + e.message);
         }
+    }
+    /// Backwards and by keys, a range has what it has forwards.
+    template <class View>
+    static void read_in_other_ways(View const& view, sim::random_source& random) {
+        std::uint64_t const first = random.below(200), end = first + random.below(100);
+        std::string const from = key_of(table::scratch, first), to = key_of(table::scratch, end);
+        std::vector<std::pair<std::string, std::string>> forwards, backwards, by_keys;
+        auto scan = view.scan(from, to);
+        for (storage::entry_run run; (run = scan.next_run()).size() > 0;) {
+            for (storage::slice const row : run) forwards.emplace_back(row.key, row.value);
+        }
+        auto back = view.scan_backward(from, to);
+        for (storage::slice row; back.next(row);) backwards.emplace(backwards.begin(), row.key, row.value);
+        std::vector<std::string> keys;
+        for (std::uint64_t row = first; row < end; ++row) keys.push_back(key_of(table::scratch, row));
+        std::vector<std::optional<storage::stored_value>> found(keys.size());
+        view.get_many(std::vector<std::string_view>(keys.begin(), keys.end()), found);
+        for (std::size_t i = 0; i < keys.size(); ++i) {
+            if (found[i]) by_keys.emplace_back(keys[i], found[i]->value);
+        }
+        if (forwards != backwards || forwards != by_keys) throw violation("a snapshot depends on how it is read");
+    }
+    /// Changes a row that nobody else does, in an old snapshot. A move of its shard must not look like a change.
+    void keep_own_row(std::uint64_t self, sim::random_source& random) {
+        std::string const key = key_of(table::registers, 100 + self);
+        run(some_node(random, true), mvcc::isolation::repeatable_read, random, [&](transaction& t) {
+            around_.rest(random.below(600));
+            try {
+                t.lock_row(key, mvcc::lock_mode::update, mvcc::lock_wait::nowait);
+            } catch (error const& e) {
+                if (e.code == errc::serialization_failure) throw violation("a move fails a transaction: " + e.message);
+                throw;
+            }
+            t.put(key, std::to_string(random()));
+        });
     }
 
     void scribble(sim::random_source& random) {
@@ -422,6 +462,10 @@ private:
         run(some_node(random, true), level, random, [&](transaction& t) {
             if (random.chance(1, 8)) {
                 t.erase_span(key_of(table::scratch, 0).substr(0, 4), end_of(table::scratch));
+                if (around_.has_shards && random.chance(1, 3)) {  // as good as new
+                    auto const root = random.chance(1, 4) ? 0 : static_cast<std::uint32_t>(table::told);
+                    cluster::place_new_object(t, static_cast<std::uint32_t>(table::scratch), root);
+                }
                 if (random.chance(1, 2)) {
                     around_.reach(sight::engine_changed);
                     t.put(engine_key(table::scratch), codec::engine_record_value(some_engine(random)));
@@ -430,6 +474,7 @@ private:
             for (std::uint64_t n = 1 + random.below(20); n > 0; --n) {
                 std::string const key = key_of(table::scratch, random.below(200));
                 lock(t, key);
+                if (around_.has_shards && random.chance(1, 8)) t.latest(key);  // for the cache
                 if (random.chance(1, 4)) t.erase(key);
                 else
                     t.put(key,

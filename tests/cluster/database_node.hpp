@@ -4,9 +4,14 @@
 #include <phantomdb/testing/simulation/node.hpp>
 
 #include "cluster/node_calls.hpp"
+#include "cluster/shard_shuffler.hpp"
 #include "cluster/surroundings.hpp"
 
+#include <chrono>
+#include <map>
+#include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <utility>
 
@@ -18,7 +23,13 @@ public:
         : simulated_node(around, options, std::move(first_members), seed), around_(around) {}
 
     void compare() {
-        if (is_up()) around_.agreed.compare(shard().view().base(), "node " + std::to_string(id()));
+        if (!is_up()) return;
+        std::string const name = "node " + std::to_string(id());
+        if (shard().newest().routed() == nullptr) return around_.agreed.compare(shard().newest(), name);
+        auto const map = calls_->shards().map();
+        around_.agreed.compare_part(
+            shard().store().snapshot(), name, [&](auto key) { return map->span_of(key).is_complete_on(id()); },
+            [&](auto key) { return map->span_of(key).is_applied_on(id()); });
     }
 
     /// Whether it still keeps something for a transaction.
@@ -26,11 +37,25 @@ public:
         return is_up() && (calls_->remote_transactions() > 0 || shard().locks().locked_keys() > 0);
     }
 
+    /// Whether it has nothing left to copy, and keeps no past but the present.
+    bool has_settled_shards() {
+        if (!is_up()) return true;
+        auto const is_filling = [&](auto const& one) { return one.fillers.contains(id()) && !one.holders.empty(); };
+        return calls_->shards().stretches_of_past() <= 1 &&
+               std::ranges::none_of(calls_->shards().map()->shards(), is_filling);
+    }
+
 private:
+    using store_type = shard_type::store_type;
+
     void restored() override { compare(); }
     void opened() override { calls_.emplace(around_, id(), shard()); }
-    void steps() override { calls_->step(); }
+    void steps() override {
+        if (around_.has_shards && around_.now % 20 == 0) look_after_shards();
+        calls_->step();
+    }
     void closes() override {
+        draft_.reset();
         if (calls_) calls_->stop();
     }
     void follow(raft::node_id leader, raft::term_number term) override { calls_->follow(leader, term); }
@@ -39,7 +64,53 @@ private:
     }
     void hear_call(raft::node_id from, std::string const& bytes) override { calls_->hear(from, bytes); }
 
+    // ---- shards ----
+
+    /// The limits of real nodes, shrunk as the election timeout is, and as the rows are.
+    std::unique_ptr<mvcc::store_filter<store_type>> make_filter() override {
+        using ms = std::chrono::milliseconds;
+        cluster::shard_limits const limits{ms(600), ms(20), ms(60), ms(20), ms(600), ms(40), ms(2000),
+                                           ms(200), 5000,   100,    3000,   2000,    20'000, 64};
+        return std::make_unique<cluster::local_shards<store_type>>([this] { return id(); }, limits);
+    }
+    raft::log_index log_floor() override {
+        return around_.made == blunder::forgets_entries_of_holders ? ~raft::log_index{0} : calls_->shards().log_floor();
+    }
+    std::optional<store_type::snapshot_type> image_content(raft::log_index& index) override {
+        if (!draft_) draft_ = calls_->shards().draft_image(index);
+        auto const verdict = around_.made == blunder::gives_out_images_early ? cluster::image_release::granted
+                                                                             : calls_->shards().judge(*draft_);
+        if (verdict == cluster::image_release::awaited) return std::nullopt;
+        auto const draft = *std::exchange(draft_, std::nullopt);
+        if (verdict == cluster::image_release::refused) return std::nullopt;
+        if (draft.content.routed() != nullptr) around_.reach(sight::image_of_common_keys);
+        index = draft.index;
+        return draft.content;
+    }
+
+    void look_after_shards() {
+        std::set<raft::node_id> members;
+        std::map<raft::node_id, unsigned> distances;
+        for (raft::node_id const node : member().core().members().everyone()) members.insert(node), distances[node] = 0;
+        calls_->shards().set_members(distances);
+        if (member().epoch() == 0 || std::exchange(is_editing_, true)) return;
+        calls_->run([this, members] {
+            try {
+                auto change = shard().begin();
+                cluster::map_editor editor(change, mvcc::lock_wait::nowait);
+                settle_shards(around_, editor, calls_->shards());
+                if (around_.shuffles_shards && !change.has_writes()) shuffle_shards(around_, editor, members);
+                change.commit();
+            } catch (error const& e) {
+                if (e.code == errc::data_corrupted) throw violation("the map cannot be changed: " + e.message);
+            }
+            is_editing_ = false;
+        });
+    }
+
     surroundings& around_;
+    bool is_editing_ = false;
+    std::optional<cluster::shard_node<shard_type>::image_draft> draft_;
     std::optional<node_calls<shard_type>> calls_;
 };
 

@@ -28,8 +28,11 @@ public:
         sim::random_source& random = around_.random;
         around_.writes_anywhere = seed % 2 == 0;
         only_hands_over_ = seed % 32 == 31;
+        around_.only_moves_shards = seed % 24 == 18;
+        around_.has_shards = around_.shuffles_shards = seed % 3 == 0 && !only_hands_over_;
         size_ = random.chance(1, 2) ? 3 : 5;
         faults_ = static_cast<unsigned>(random.below(1u << kinds) | random.below(1u << kinds));
+        if (around_.only_moves_shards) faults_ = 0;
         pause_between_ = 1 + random.below(5);
         bool const changes_members = (faults_ >> members & 1) != 0;
         raft::core_options options;  // as `cluster::replica` sets them, with smaller limits
@@ -55,7 +58,7 @@ public:
     std::optional<std::string> run() {
         std::optional<std::string> wrong;
         try {
-            only_hands_over_ ? hand_to_and_fro() : break_things();
+            only_hands_over_ ? hand_to_and_fro() : around_.only_moves_shards ? move_shards() : break_things();
             recover();
             restart_all();
             clients_->judge();
@@ -123,6 +126,12 @@ private:
             if (around_.now % 60 != 0) continue;
             for (auto const& n : nodes_) n->transfer_leadership(1 + around_.now / 60 % 2);
         }
+    }
+
+    void move_shards() {
+        around_.is_chaos = false;
+        around_.network.conditions = {1, 3, 0, 0, 0, 0};
+        while (around_.now < 4000) step();
     }
 
     database_node& any_node() { return *nodes_[around_.random.below(size_)]; }
@@ -193,6 +202,8 @@ private:
             static constexpr raft::change_kind steps_of[]{raft::change_kind::add_voter, raft::change_kind::add_voter,
                                                           raft::change_kind::remove, raft::change_kind::add_learner};
             change.steps.push_back({steps_of[random.below(4)], 1 + random.below(size_)});
+            // It may have the only copy of a shard.
+            if (around_.has_shards && change.steps.back().kind == raft::change_kind::remove) return;
         }
         for (auto const& n : nodes_) n->change_members(change);
     }
@@ -200,7 +211,7 @@ private:
     // ---- the second phase ----
 
     void recover() {
-        around_.is_chaos = false;
+        around_.is_chaos = around_.shuffles_shards = false;
         around_.network.heal();
         around_.network.conditions = {1, 4, 0, 0, 0, 0};
         for (auto const& n : nodes_) n->calm_down();
@@ -211,6 +222,8 @@ private:
         go_on_until([&] { return clients_->have_stopped(); }, "clients wait for ever");
         go_on_until([&] { return std::ranges::none_of(nodes_, [](auto const& n) { return n->has_transactions(); }); },
                     "locks outlive their transactions");
+        go_on_until([&] { return std::ranges::all_of(nodes_, [](auto const& n) { return n->has_settled_shards(); }); },
+                    "shards don't come to rest");
         go_on_until([&] { return agree(); }, "members don't come to hold the same after the faults have ended");
         for (auto const& n : nodes_) n->compare();
     }

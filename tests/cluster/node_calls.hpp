@@ -4,6 +4,7 @@
 #pragma once
 
 #include <phantomdb/cluster/participant.hpp>
+#include <phantomdb/cluster/shards/shard_node.hpp>
 #include <phantomdb/cluster/transaction_link.hpp>
 
 #include "cluster/surroundings.hpp"
@@ -25,18 +26,27 @@ public:
         : around_(around),
           self_(self),
           coordinator_(*this, self, ++around.processes, limits()),
-          participant_(*this, shard, *this, limits()) {
+          participant_(*this, shard, *this, limits()),
+          shards_(*this, shard, around.processes, {}, {}) {
         shard.reach_leader_by([this] { return std::make_unique<cluster::transaction_link>(coordinator_); });
+    }
+
+    cluster::shard_node<Shard>& shards() { return shards_; }
+    void run(std::function<void()> task) override {
+        tasks_.push_back(std::make_unique<client>(std::move(task)));
+        tasks_.back()->wakes_at = around_.now + around_.random.below(around_.random.chance(1, 30) ? 200 : 2);
     }
 
     void follow(raft::node_id leader, raft::term_number term) { coordinator_.follow(leader, term); }
     void advanced(std::span<storage::logged_batch const> batches, raft::entry_id last, bool skips) {
         if (around_.made == blunder::overlooks_commit_marks) batches = {};
         coordinator_.advanced(batches, last, skips);
+        shards_.advanced(last.index);
     }
     void hear(raft::node_id from, std::string const& bytes) {
         auto message = codec::unpack<cluster::call_message>(bytes);
         using enum cluster::call_kind;
+        if (message.kind == about_shards) return hear_about_shards(from, message.body);
         if (message.kind == missing) around_.reach(sight::call_sent_again);
         if (message.kind == lost) around_.reach(sight::ticket_lost);
         if (message.kind == part) around_.reach(sight::call_in_parts);
@@ -49,10 +59,12 @@ public:
     void step() {
         if (around_.now % 10 == 0) {
             coordinator_.tick();
+            shards_.tick();
             if (around_.made != blunder::keeps_locks_of_silent_nodes) participant_.tick();
         }
-        for (auto const& task : tasks_) {
-            if (task->wakes_at <= around_.now || (task->until && task->until())) around_.resume(*task);
+        for (std::size_t i = 0; i < tasks_.size(); ++i) {
+            client& task = *tasks_[i];
+            if (task.wakes_at <= around_.now || (task.until && task.until())) around_.resume(task);
         }
         std::erase_if(tasks_, [](auto const& task) { return task->run.is_done(); });
     }
@@ -61,6 +73,7 @@ public:
     void stop() {
         coordinator_.stop();
         participant_.stop();
+        shards_.stop();
         for (auto const& task : tasks_) {
             while (!task->run.is_done()) around_.resume(*task);
         }
@@ -93,9 +106,23 @@ private:
         around_.wait(done, around_.now + static_cast<std::uint64_t>(limit.count()));
         hold.lock();
     }
-    void run(std::function<void()> task) override {
-        tasks_.push_back(std::make_unique<client>(std::move(task)));
-        tasks_.back()->wakes_at = around_.now + around_.random.below(around_.random.chance(1, 30) ? 200 : 2);
+
+    void hear_about_shards(raft::node_id from, std::string const& body) {
+        using enum cluster::shard_message_kind;
+        auto m = codec::unpack<cluster::shard_message>(body);
+        if (m.kind == answer) around_.reach(m.offset == 0 ? sight::rows_from_another_node : sight::answer_in_parts);
+        if (m.kind == lacking) around_.reach(sight::past_lacking);
+        if (m.kind == request) {
+            auto wanted = codec::unpack<cluster::shard_request>(m.body);
+            if (around_.made == blunder::answers_with_newest_rows) wanted.lsn = ~storage::lsn_type{0};
+            if (around_.made == blunder::answers_before_applying) wanted.unchanged_since = 0;
+            m.body = codec::pack(wanted);
+        } else if (m.kind == report && around_.made == blunder::forgets_snapshots_of_others) {
+            auto said = codec::unpack<cluster::shard_report>(m.body);
+            said.snapshots.clear();
+            m.body = codec::pack(said);
+        }
+        shards_.receive(from, codec::pack(m));
     }
 
     std::string answer(std::string_view, std::uint64_t) override { throw violation("nobody asks questions here"); }
@@ -105,6 +132,7 @@ private:
     raft::node_id self_;
     cluster::coordinator coordinator_;
     cluster::participant<Shard> participant_;
+    cluster::shard_node<Shard> shards_;
     std::vector<std::unique_ptr<client>> tasks_;
 };
 

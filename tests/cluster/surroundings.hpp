@@ -72,7 +72,9 @@ struct surroundings final : testing::node_surroundings {
     std::vector<std::unique_ptr<client>> clients;
     client* running = nullptr;
     bool writes_anywhere = false;  ///< clients write on nodes that do not lead
-    std::uint64_t processes = 0;   ///< that have started
+    bool has_shards = false, shuffles_shards = false;
+    bool only_moves_shards = false;  ///< there is no other fault, so clients must notice nothing
+    std::uint64_t processes = 0;     ///< that have started
     raft::node_id goes_on =
         raft::nobody;  ///< a node that stood still until now, and serves whoever has waited for it first
 };

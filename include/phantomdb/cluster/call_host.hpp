@@ -4,6 +4,7 @@
 #include <phantomdb/cluster/coordinator.hpp>
 #include <phantomdb/cluster/participant.hpp>
 #include <phantomdb/cluster/replica.hpp>
+#include <phantomdb/cluster/shards/shard_node.hpp>
 #include <phantomdb/mvcc/local_shard.hpp>
 
 #include <atomic>
@@ -21,8 +22,9 @@ namespace phantomdb::cluster {
 /// Thread-safe. Its definitions are in `phantomdb::sql`.
 class call_host final : private call_surroundings {
 public:
-    /// All three outlive it; the replica's log is open. It answers no calls until `serve`.
-    call_host(replica& node, mvcc::local_shard& shard, leader_services& services);
+    /// The first three outlive it; the replica's log is open. It answers no calls of transactions until `serve`.
+    call_host(replica& node, mvcc::local_shard& shard, leader_services& services,
+              shard_services<storage::database_store> questions);
     ~call_host() override;
 
     /// The services can be used from now on.
@@ -32,6 +34,8 @@ public:
 
     /// To be told who leads and what is applied.
     coordinator& own_calls() { return coordinator_; }
+    shard_node<mvcc::local_shard>& shards() { return shards_; }
+    shard_node<mvcc::local_shard> const& shards() const { return shards_; }
     std::unique_ptr<mvcc::leader_link> link();
     bool has_remote_transactions() const { return participant_.transactions() > 0; }
     /// What `state_machine::hear_call` gets. Bytes that are no call are dropped.
@@ -51,6 +55,7 @@ private:
     replica& node_;
     coordinator coordinator_;
     participant<mvcc::local_shard> participant_;
+    shard_node<mvcc::local_shard> shards_;
     std::atomic<bool> serves_{false};
 
     std::mutex mutex_;  // taken after those of both sides

@@ -24,10 +24,13 @@ std::uint64_t new_process_number() {
 
 }  // namespace
 
-call_host::call_host(replica& node, mvcc::local_shard& shard, leader_services& services)
+call_host::call_host(replica& node, mvcc::local_shard& shard, leader_services& services,
+                     shard_services<storage::database_store> questions)
     : node_(node),
       coordinator_(*this, node.id(), new_process_number()),
       participant_(*this, shard, services),
+      shards_(*this, shard, new_process_number(), std::move(questions),
+              [&node](std::string const& text) { node.tell_trouble(text); }),
       ticker_([this] { keep_time(); }) {}
 
 call_host::~call_host() { stop(); }
@@ -35,6 +38,7 @@ call_host::~call_host() { stop(); }
 void call_host::stop() {
     coordinator_.stop();
     participant_.stop();
+    shards_.stop();
     std::unique_lock hold(mutex_);
     is_stopping_ = true;
     has_task_.notify_all();
@@ -58,7 +62,8 @@ void call_host::hear(node_id from, std::string_view bytes) noexcept {
 }
 
 void call_host::deliver(node_id from, call_message message) {
-    if (is_from_leader(message.kind)) coordinator_.receive(from, std::move(message));
+    if (message.kind == call_kind::about_shards) shards_.receive(from, message.body);
+    else if (is_from_leader(message.kind)) coordinator_.receive(from, std::move(message));
     else if (serves_.load(std::memory_order_acquire)) participant_.receive(from, std::move(message));
 }
 
@@ -91,6 +96,7 @@ void call_host::keep_time() {
         try {
             coordinator_.tick();
             participant_.tick();
+            shards_.tick();
         } catch (std::exception const&) {  // out of memory or threads: the next tick tries again
         }
         hold.lock();

@@ -58,6 +58,8 @@ enum class call_kind : std::uint8_t {
     lost,       ///< the ticket is no longer known: nothing is carried out for it any more
     elsewhere,  ///< this node does not take writes in that epoch
     roll_heard,
+    // Between any two nodes.
+    about_shards,  ///< only the body counts: cluster/shards/messages.hpp
 };
 
 constexpr bool is_from_leader(call_kind kind) { return kind >= call_kind::done && kind <= call_kind::roll_heard; }

@@ -36,6 +36,7 @@
 #include <chrono>
 #include <cstdint>
 #include <functional>
+#include <map>
 #include <memory>
 #include <optional>
 #include <span>
@@ -53,8 +54,8 @@ public:
     virtual void begin_epoch() = 0;
     /// Replaces everything by the image in `file`, durably, as of `lsn`.
     virtual void install(std::string const& file, storage::lsn_type lsn) = 0;
-    /// Writes what is there now to `file`; its LSN is that of what was applied last.
-    virtual storage::image_facts write_image(std::string const& file) = 0;
+    /// Writes what is there now to `file`, and returns the index that it stands for: `applied` or more. May wait for other nodes.
+    virtual raft::log_index write_image(std::string const& file, raft::log_index applied) = 0;
     /// As of what is applied.
     virtual placement_goals goals() = 0;
 
@@ -67,6 +68,14 @@ public:
     /// Before a planned change of leader, and with false afterwards: new writers wait. Returns whether the others have ended.
     virtual bool hold_writers(bool) { return true; }
     virtual void hear_call(node_id /*from*/, std::string_view) {}
+
+    // For shards (cluster/shards/shard_node.hpp), under the same rule.
+
+    virtual bool has_shards() const { return false; }
+    /// No entry behind this may be forgotten.
+    virtual raft::log_index log_floor() const { return ~raft::log_index{0}; }
+    /// Now and then: the members, each with 0 for this node's zone, 1 for its region, 2 for another.
+    virtual void note_distances(std::map<node_id, unsigned>) {}
 };
 
 /// Something for the log of the server.
@@ -168,6 +177,8 @@ public:
     node_id id() const;
     /// To `state_machine::hear_call` of another node. It may get lost.
     void send_call(node_id to, std::string bytes);
+    /// For the log of the server.
+    void tell_trouble(std::string text) const;
     /// False where the node that leads is known to be of a version that takes no calls.
     bool leader_takes_calls() const;
     /// The number of a connected node that speaks an older protocol; nobody where there is none.

@@ -228,6 +228,8 @@ void replica::state::tell(replica_event::kind what, node_id node, std::string te
 std::string replica::state::judge_greeting(hello const& said) {
     if (said.joins && has_connected_predecessor(said.from))
         return "another process is connected as node " + std::to_string(number_of(said.from));
+    if (said.newest_protocol < first_protocol_with_calls && machine_->has_shards())
+        return "this cluster has shards, which that version of PhantomDB does not know";
     std::lock_guard const hold(mutex_);
     if (said.known_data != 0 && said.known_data != self_.data) {
         notice_loss();
@@ -556,6 +558,9 @@ error replica::not_the_leader() const { return state_->not_the_leader(); }
 node_id replica::id() const { return state_->options.cluster.node; }
 void replica::send_call(node_id to, std::string bytes) {
     state_->network->send(node_message{id(), to, message_topic::call, std::move(bytes)});
+}
+void replica::tell_trouble(std::string text) const {
+    state_->tell(replica_event::kind::trouble, id(), std::move(text));
 }
 node_id replica::outdated_node() const {
     for (peer_statistics const& peer : state_->network->statistics().peers) {

@@ -29,9 +29,14 @@ void replica::state::look_after_members(std::unique_lock<std::mutex>& hold) {
                 report.addresses[node] = peer.address;
         }
         std::string const bytes = codec::pack(report);
+        std::map<node_id, unsigned> distances;
         for (node_id const node : core.members().everyone()) {
             if (node != core.id()) reports.push_back({core.id(), node, message_topic::status, bytes});
+            auto const known = steward_->places().find(node);
+            place const there = known != steward_->places().end() ? known->second : place{};
+            distances[node] = there == options.cluster.where ? 0 : there.region == options.cluster.where.region ? 1 : 2;
         }
+        machine_->note_distances(std::move(distances));
     }
     bool const may_have_changed = std::exchange(goals_read_, applied) != applied;
     auto const was_busy_until = std::exchange(busy_until_, busy_until_.value_or(clock::now() + patience(0)));

@@ -28,6 +28,7 @@ void replica::state::look_after_things(std::unique_lock<std::mutex>& hold) {
 void replica::state::compact(std::unique_lock<std::mutex>& hold) {
     raft::log_index const end = std::min(stored_, member_->applied());
     if (end < log_->first_index() || end == compacted_for_) return;  // nothing new is in a checkpoint
+    if (machine_->log_floor() < end) return;
     compacted_for_ = end;
     std::uint64_t kept = 0;
     raft::log_index keep_from = end + 1;
@@ -68,7 +69,7 @@ void replica::state::make_image_if_needed() {
         // What is visible now has everything up to here; where it has no more, it also stands for what lies between and is no batch.
         raft::log_index lsn = applied();
         try {
-            lsn = std::max<raft::log_index>(lsn, machine_->write_image(file).lsn);
+            lsn = machine_->write_image(file, lsn);
         } catch (std::exception const& e) {
             why = e.what();
         }

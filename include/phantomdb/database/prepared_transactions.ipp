@@ -55,7 +55,7 @@ void heed_prepared_transactions(data_directory::engine& parts) {
             auto const has_key = [&](auto span) {
                 return span.first <= key && (span.second.empty() || key < span.second);
             };
-            if (std::ranges::none_of(rewritten, has_key)) parts.numbers.skip(reader, *catalog, key);
+            if (std::ranges::none_of(rewritten, has_key)) parts.numbers.skip(*catalog, key);
         };
         detail::held_writes(view, label.name).for_each(skip_number, skip_number, note_span);
     }
@@ -80,7 +80,7 @@ void finish_prepared_transaction(data_directory::engine& parts, std::string_view
     if (effects.defines) parts.catalog->commit_records(outcome, [&] { return parts.begin({}); }, commit);
     else commit();
     parts.saga_board->wake();
-    if (effects.rewrites) parts.numbers.catch_up(parts.begin({.read_only = true}), *parts.catalog->current());
+    if (effects.rewrites) parts.numbers.catch_up();
 }
 
 }  // namespace phantomdb

@@ -14,6 +14,7 @@
 #include <phantomdb/mvcc/change_counts.hpp>
 #include <phantomdb/mvcc/commit_queue.hpp>
 #include <phantomdb/mvcc/shard_options.hpp>
+#include <phantomdb/mvcc/store_filter.hpp>
 #include <phantomdb/storage/any_log.hpp>
 #include <phantomdb/storage/hybrid/routes.hpp>
 #include <phantomdb/storage/image.hpp>
@@ -41,9 +42,14 @@ public:
         store.publish(1);
     };
 
-    /// `changes` counts the batches of other processes. Those of this one are counted by whoever commits them.
-    applier(Store& store, commit_queue& queue, change_counts& changes, foreign_listener around_foreign)
-        : store_(store), queue_(queue), changes_(changes), around_foreign_(std::move(around_foreign)) {}
+    /// `changes` counts the batches of other processes. Those of this one are counted by whoever commits them. `filter` may be null.
+    applier(Store& store, commit_queue& queue, change_counts& changes, foreign_listener around_foreign,
+            store_filter<Store>* filter = nullptr)
+        : store_(store),
+          filter_(filter),
+          queue_(queue),
+          changes_(changes),
+          around_foreign_(std::move(around_foreign)) {}
 
     /// Applies every commit up to `lsn`, which the log holds, and what is durable behind it. Throws what the store has thrown, now or
     /// earlier.
@@ -98,7 +104,8 @@ public:
                 batch.clear();
             });
             store_.add(batch, lsn);
-            store_.publish(lsn);
+            if (filter_ != nullptr) filter_->publish_image(lsn);
+            else store_.publish(lsn);
             queue_.begin_behind(lsn);
         };
         try {
@@ -146,7 +153,10 @@ private:
 
     /// Makes a group visible in one step where the store can.
     void apply(std::vector<queued_commit> const& group) {
-        if constexpr (in_groups) {
+        if (filter_ != nullptr) {
+            for (queued_commit const& commit : group) filter_->add(commit.batch, commit.lsn);
+            filter_->publish(group.back().lsn);
+        } else if constexpr (in_groups) {
             for (queued_commit const& commit : group) store_.add(*commit.batch, commit.lsn);
             store_.publish(group.back().lsn);
         } else {
@@ -155,6 +165,7 @@ private:
     }
 
     Store& store_;
+    store_filter<Store>* const filter_;
     commit_queue& queue_;
     change_counts& changes_;
     foreign_listener const around_foreign_;

@@ -98,7 +98,8 @@ public:
     view_scan(typename Store::snapshot_type base, own_writes own, std::string_view from, std::string_view to,
               read_set* reads)
         : base_snapshot_(std::move(base)), own_writes_(std::move(own)), from_(from), to_(to), reads_(reads) {
-        base_ = base_snapshot_.cursor();
+        if constexpr (requires { base_snapshot_.cursor(from, to); }) base_ = base_snapshot_.cursor(from, to);
+        else base_ = base_snapshot_.cursor();
         place(base_);
         if (own_writes_) {
             own_ = own_writes_->cursor();

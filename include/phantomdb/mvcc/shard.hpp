@@ -71,10 +71,11 @@ public:
     static constexpr bool applies_in_groups = applier<Store>::in_groups;
 
     /// Opens the database in `directory`, and creates it where there is none: newest checkpoint, then the log above it.
-    /// Throws lock_file_exists (another process has it open), data_corrupted, io_error, disk_full.
-    static std::unique_ptr<shard> open(std::string directory, shard_options options = {},
-                                       Environment environment = {}) {
-        return std::unique_ptr<shard>(new shard(std::move(directory), std::move(options), std::move(environment)));
+    /// Throws lock_file_exists (another process has it open), data_corrupted, io_error, disk_full. A `filter` is for a node of a cluster.
+    static std::unique_ptr<shard> open(std::string directory, shard_options options = {}, Environment environment = {},
+                                       std::unique_ptr<store_filter<Store>> filter = nullptr) {
+        return std::unique_ptr<shard>(
+            new shard(std::move(directory), std::move(options), std::move(environment), std::move(filter)));
     }
 
     shard(shard const&) = delete;
@@ -102,7 +103,7 @@ public:
     }
 
     /// What is committed now, to read without a transaction.
-    read_view<Store> view() const { return {store_.snapshot(), {}, nullptr}; }
+    read_view<Store> view() const { return {newest(), {}, nullptr}; }
 
     /// Makes the store durable as it is and drops the log below. Commits go on meanwhile. One at a time; a second caller waits.
     /// Where the store is in memory, only the log is made durable.
@@ -221,12 +222,15 @@ public:
     Environment& environment() { return environment_; }
     std::string const& directory() const { return directory_; }
     Store const& store() const { return store_; }
+    store_filter<Store>* filter() const { return filter_.get(); }
     held_transactions& held() { return held_; }
     feed_clock& feed() { return feed_; }
 
     // ---- transaction_host ----
 
-    typename Store::snapshot_type newest() const override { return store_.snapshot(); }
+    typename Store::snapshot_type newest() const override {
+        return filter_ == nullptr ? store_.snapshot() : filter_->snapshot();
+    }
     lock_table& locks() override { return locks_; }
     void rolled_back() override { rollbacks_.fetch_add(1, std::memory_order_relaxed); }
     void freed_much() override { freed_much_.store(true, std::memory_order_relaxed); }
@@ -253,7 +257,7 @@ public:
     change_counts& changes() { return changes_; }
 
     typename Store::snapshot_type begin_serializable(std::uint64_t id) override {
-        return queue_.begin_serializable(id, [this] { return store_.snapshot(); });
+        return queue_.begin_serializable(id, [this] { return newest(); });
     }
     void end_serializable(std::uint64_t id) override { queue_.end_serializable(id); }
 
@@ -339,6 +343,20 @@ public:
         changes_.count_all_as_changed();
     }
 
+    // ---- for a filter that puts rows into the store which are in no log ----
+
+    /// Nothing is applied while the caller keeps this.
+    [[nodiscard]] std::unique_lock<std::mutex> pause_applying() { return applier_.pause(); }
+    /// A checkpoint that has those rows in all engines.
+    void checkpoint_unlogged()
+        requires(in_files && has_engines)
+    {
+        checkpoint();
+        auto const paused = checkpoints_.pause();
+        if (!store_.has_engines()) return;
+        for (codec::engine const each : {codec::engine::lsm, codec::engine::hash}) store_.make_durable(each);
+    }
+
 private:
     static constexpr bool has_any_log = std::same_as<Log, storage::any_log>;
     bool log_applies() const {
@@ -357,14 +375,16 @@ private:
         else return log_->append(batch.bytes());
     }
 
-    shard(std::string directory, shard_options options, Environment environment)
+    shard(std::string directory, shard_options options, Environment environment,
+          std::unique_ptr<store_filter<Store>> filter)
         : environment_(std::move(environment)),
           directory_(std::move(directory)),
           options_(std::move(options)),
           lock_(lock_directory(environment_, directory_, options_.open_log != nullptr)),
           store_(open_store()),
+          filter_(std::move(filter)),
           locks_(options_.describe_key),
-          applier_(store_, queue_, changes_, options_.around_foreign),
+          applier_(store_, queue_, changes_, options_.around_foreign, filter_.get()),
           checkpoints_(store_, options_.checkpoint_log_bytes),
           moves_(*this, store_, applier_, checkpoints_, options_.advice),
           background_(duties(), options_.on_background_event, options_.checkpoint_timeout) {
@@ -413,8 +433,11 @@ private:
     void replay() {
         storage::lsn_type added = 0;
         auto const apply_record = [&](storage::lsn_type lsn, std::string_view bytes) {
-            auto const batch = storage::write_batch::from_bytes(std::string(bytes));
-            if constexpr (applies_in_groups) {
+            auto batch = storage::write_batch::from_bytes(std::string(bytes));
+            if (filter_ != nullptr) {
+                filter_->add(std::make_shared<storage::write_batch const>(std::move(batch)), lsn);
+                added = lsn;
+            } else if constexpr (applies_in_groups) {
                 store_.add(batch, lsn);
                 added = lsn;
             } else {
@@ -431,6 +454,7 @@ private:
                     : std::make_unique<local>(environment_, place, options_.log, store_.applied(), apply_record);
             if (options_.wrap_log && !options_.open_log) log = options_.wrap_log(std::move(log));
             log_ = std::make_unique<Log>(std::move(log));
+            if (filter_ != nullptr) filter_->open(store_);  // the log has said which node this is
             if constexpr (requires { store_.whole_from(); }) {
                 // The rest comes from the group; but nobody is to see a store whose engines are of two moments.
                 if (log_->applies() && store_.applied() < store_.whole_from())
@@ -439,9 +463,9 @@ private:
         } else {
             log_ = std::make_unique<Log>(environment_, place, options_.log, store_.applied(), apply_record);
         }
-        if constexpr (applies_in_groups) {
-            if (added != 0) store_.publish(added);
-        }
+        if (added == 0) return;
+        if (filter_ != nullptr) filter_->publish(added);
+        else if constexpr (applies_in_groups) store_.publish(added);
     }
 
     // ---- maintenance ----
@@ -547,6 +571,7 @@ private:
     shard_options options_;
     typename Environment::lock_type lock_;
     Store store_;
+    std::unique_ptr<store_filter<Store>> const filter_;
     std::unique_ptr<Log> log_;
     lock_table locks_;
     std::atomic<std::uint64_t> next_transaction_{1};

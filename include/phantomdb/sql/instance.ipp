@@ -159,14 +159,17 @@ std::unique_ptr<mvcc::local_shard>& instance::shared_state::open_shard(std::stri
         return engine.shard;
     }
     auto how = shard_options_of(tuning_of(configuration), options.on_background_event, *this);
+    std::unique_ptr<cluster::local_shards<storage::database_store>> filter;
     if (replica) {
+        filter = std::make_unique<cluster::local_shards<storage::database_store>>([this] { return replica->id(); });
         how.before_opening = [this] { replica->before_opening(); };
         how.open_log = [this](storage::lsn_type applied) { return replica->open_log(applied); };
         how.around_foreign = [this](auto const& changes, auto const& apply) {
             replicated->around_foreign(changes, apply);
         };
     }
-    engine.use(mvcc::local_shard::open(directory, log_archive::as_chosen(directory, std::move(how))));
+    engine.use(
+        mvcc::local_shard::open(directory, log_archive::as_chosen(directory, std::move(how)), {}, std::move(filter)));
     return engine.shard;
 }
 

@@ -1,4 +1,6 @@
+#include <phantomdb/cluster/node_file.hpp>
 #include <phantomdb/cluster/resting_log.hpp>
+#include <phantomdb/cluster/shards/local_shards.hpp>
 #include <phantomdb/database/archive/archive.hpp>
 #include <phantomdb/database/archive/replay.hpp>
 #include <phantomdb/database/backup_steps.hpp>
@@ -44,7 +46,9 @@ std::unique_ptr<mvcc::local_shard> open_at_rest(env::posix& environment, std::st
                     "the node in \"" + directory + "\" was stopped while it put an image into its store")
             .with_hint("Start phantomd on it once.");
     };
-    auto shard = mvcc::local_shard::open(directory, std::move(how));
+    auto const self = [&] { return cluster::load_node_file(environment, directory).value().node; };
+    auto shard = mvcc::local_shard::open(directory, std::move(how), {},
+                                         std::make_unique<cluster::local_shards<storage::database_store>>(self));
     cluster::read_committed(environment, directory, applied,
                             [&](storage::logged_batch const& batch) { shard->apply_log({&batch, 1}); });
     return shard;
@@ -271,7 +275,9 @@ std::uint64_t check_directory(std::filesystem::path const& directory, check_repo
         shard->store().verify(to.of_files("files"));
         files_checked = true;
         exec::stored_catalog const catalog([&] { return shard->begin(); });
-        check_content(*shard, catalog, to);
+        if (shard->newest().routed() == nullptr) check_content(*shard, catalog, to);
+        else if (report.on_remark)
+            report.on_remark(path, "some rows are on other nodes, so tables and indexes were not compared");
     } catch (error const& e) {
         if (e.code != errc::data_corrupted) throw;
         to.tell(path, "the database cannot be opened, so that tables and indexes were not compared: " + e.message);

@@ -13,10 +13,13 @@
 #include <phantomdb/sql/system/cluster_goals.hpp>
 
 #include <atomic>
+#include <chrono>
 #include <functional>
+#include <map>
 #include <span>
 #include <string>
 #include <string_view>
+#include <thread>
 #include <utility>
 
 namespace phantomdb::sql {
@@ -29,13 +32,14 @@ public:
           shard_(*shared.shard),
           replica_(*shared.replica),
           duties_(shared),
-          calls_(replica_, shard_, duties_) {
+          calls_(replica_, shard_, duties_, [this](auto const&... asked) { return answer_question(asked...); }) {
         shard_.reach_leader_by([this] { return calls_.link(); });
     }
     replicated_instance(replicated_instance const&) = delete;
     replicated_instance& operator=(replicated_instance const&) = delete;
     ~replicated_instance() override { stop(); }  // also where opening fails half-way
 
+    cluster::shard_node<mvcc::local_shard>& shards() { return calls_.shards(); }
     /// From now on transactions of other nodes are served.
     void take_calls() { calls_.serve(); }
     /// Nothing uses the shard from here once this returns.
@@ -65,7 +69,7 @@ public:
     void begin_epoch() override {
         shard_.begin_epoch();
         if (!ready_.load(std::memory_order_acquire)) return;
-        kept_->numbers.catch_up(shard_.begin(), *kept_->catalog->current());
+        kept_->numbers.catch_up();
         kept_->sequences->forget_all();
         heed_prepared_transactions(*kept_);
         kept_->saga_board->wake();
@@ -75,9 +79,15 @@ public:
         if (ready_.load(std::memory_order_acquire)) shared_.notifications.end_listeners();
         shard_.checkpoint();
     }
-    storage::image_facts write_image(std::string const& file) override {
-        auto const view = shard_.view();
-        return storage::write_image(shard_.environment(), file, view.base());
+    raft::log_index write_image(std::string const& file, raft::log_index applied) override {
+        using enum cluster::image_release;
+        auto const draft = shards().draft_image(applied);
+        cluster::image_release verdict;
+        while ((verdict = shards().judge(draft)) == awaited) std::this_thread::sleep_for(std::chrono::milliseconds(20));
+        if (verdict == refused)
+            throw error(errc::object_not_in_prerequisite_state, "a node that has shards is behind, or does not answer");
+        storage::write_image(shard_.environment(), file, draft.content);
+        return draft.index;
     }
     cluster::placement_goals goals() override { return read_goals(shard_.view()); }
 
@@ -87,6 +97,7 @@ public:
     }
     void advanced(std::span<storage::logged_batch const> batches, raft::entry_id last, bool skips) override {
         calls_.own_calls().advanced(batches, last, skips);
+        shards().advanced(last.index);
     }
     bool hold_writers(bool holds) override {
         shard_.set_handing_over(holds);
@@ -94,7 +105,20 @@ public:
     }
     void hear_call(cluster::node_id from, std::string_view bytes) override { calls_.hear(from, bytes); }
 
+    bool has_shards() const override { return !calls_.shards().map()->empty(); }
+    raft::log_index log_floor() const override { return calls_.shards().log_floor(); }
+    void note_distances(std::map<cluster::node_id, unsigned> members) override {
+        shards().set_members(std::move(members));
+    }
+
 private:
+    /// See `cluster::shard_services`.
+    std::string answer_question(std::string_view, exec::sql_view const&, cluster::shard_map const&,
+                                mvcc::interrupt const&) {
+        if (!ready_.load(std::memory_order_acquire)) throw error(errc::admin_shutdown, "another node is starting");
+        throw error(errc::feature_not_supported, "another node does not know this kind of question");
+    }
+
     instance::shared_state& shared_;
     mvcc::local_shard& shard_;
     cluster::replica& replica_;

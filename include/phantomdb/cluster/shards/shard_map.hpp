@@ -136,7 +136,8 @@ public:
     /// Those that have keys of [from, to); an empty `to` is the end.
     std::span<map_span const> spans_in(std::string_view from, std::string_view to) const {
         if (!to.empty() && to <= from) return {};
-        auto const end = to.empty() ? spans_.end() : std::ranges::lower_bound(spans_, to, std::less<>(), &map_span::from);
+        auto const end =
+            to.empty() ? spans_.end() : std::ranges::lower_bound(spans_, to, std::less<>(), &map_span::from);
         return {&span_of(from), std::to_address(end)};
     }
 

@@ -20,49 +20,60 @@ class row_numbers {
 public:
     using counter = std::atomic<std::uint64_t>;
 
-    /// The counter of a table. Keep it: `fetch_add` gives the next number.
+    /// The counter of a table. Keep it for the transaction: `fetch_add` gives the next number.
     std::shared_ptr<counter> of(sql_transaction const& transaction, schema::object_id table) {
-        std::lock_guard hold(mutex_);
-        auto& found = counters_[table];
-        if (!found) found = std::make_shared<counter>(after_last(transaction, table));
-        return found;
+        std::unique_lock hold(mutex_);
+        table_counter& known = counters_[table];
+        if (std::uint64_t const generation = generation_; known.read_in != generation) {
+            hold.unlock();  // the rows may be on another node
+            raise(*known.next, after_last(transaction, table));
+            hold.lock();
+            known.read_in = std::max(known.read_in, generation);
+        }
+        return known.next;
     }
 
-    /// Puts every counter behind the last row there is: others may have added some.
-    void catch_up(sql_transaction const& transaction, schema::catalog const& catalog) {
+    /// Others may have added rows: each counter is put behind the last row before its next use.
+    void catch_up() {
         std::lock_guard hold(mutex_);
-        for (auto& [table, known] : counters_) {
-            if (is_numbered(catalog, table)) raise(*known, after_last(transaction, table));
-        }
+        ++generation_;
     }
     /// Where `key` is that of a numbered row, its number is not given out any more.
-    void skip(sql_transaction const& transaction, schema::catalog const& catalog, std::string_view key) {
+    void skip(schema::catalog const& catalog, std::string_view key) {
         schema::object_id const table = storage::object_of(key);
-        if (is_numbered(catalog, table)) raise(*of(transaction, table), after(key));
+        if (is_numbered(catalog, table)) raise(*as_it_is(table), after(key));
     }
 
     /// For a transaction of another node: the first of `count` numbers in a row, `least` or more.
     std::uint64_t take(sql_transaction const& transaction, schema::catalog const& catalog, schema::object_id table,
                        std::uint64_t count, std::uint64_t least) {
-        std::lock_guard hold(mutex_);
-        auto& found = counters_[table];
         // A table whose primary key the other node is just dropping has keys here that are no numbers.
-        if (!found) found = std::make_shared<counter>(is_numbered(catalog, table) ? after_last(transaction, table) : 1);
-        raise(*found, least);
-        return found->fetch_add(count);
+        auto const next = is_numbered(catalog, table) ? of(transaction, table) : as_it_is(table);
+        raise(*next, least);
+        return next->fetch_add(count);
     }
 
-    /// The number behind that of the last row which the transaction has written, or others have committed.
+    /// The number behind that of the last row which the transaction has written, or others have committed. Rows that it has deleted
+    /// count: it may roll back.
     static std::uint64_t after_last(sql_transaction const& transaction, schema::object_id table) {
-        std::string from, to;
-        schema::append_id(from, table);
-        schema::append_id(to, table + 1);
-        auto scan = transaction.latest_view().scan_backward(from, to);
-        storage::slice last[1];
-        return scan.next_chunk(last) == 0 ? 1 : after(last[0].key);
+        sql_view const newest = transaction.latest_view();
+        std::uint64_t const seen = after_last(newest, table);
+        if (!transaction.has_writes()) return seen;
+        // Where it is dropping the primary key, the committed keys are no numbers, and could use up the counter.
+        std::uint64_t const committed = after_last(sql_view(newest.base(), {}, nullptr), table);
+        return committed < std::uint64_t{1} << 56 ? std::max(seen, committed) : seen;
     }
 
 private:
+    struct table_counter {
+        std::shared_ptr<counter> next = std::make_shared<counter>(1);
+        std::uint64_t read_in = 0;  // the generation in which `next` was put behind the last row
+    };
+
+    std::shared_ptr<counter> as_it_is(schema::object_id table) {
+        std::lock_guard hold(mutex_);
+        return counters_[table].next;
+    }
     static bool is_numbered(schema::catalog const& catalog, schema::object_id id) {
         auto const table = catalog.table(id);
         return table && std::ranges::none_of(table->indexes, &schema::index_descriptor::primary);
@@ -70,6 +81,11 @@ private:
     static void raise(counter& number, std::uint64_t least) {
         for (std::uint64_t now = number.load(); now < least && !number.compare_exchange_weak(now, least);) {
         }
+    }
+    static std::uint64_t after_last(sql_view const& view, schema::object_id table) {
+        auto scan = view.scan_backward(storage::object_prefix(table), storage::object_end(table));
+        storage::slice last;
+        return scan.next(last) ? after(last.key) : 1;
     }
     static std::uint64_t after(std::string_view key) {
         if (key.size() != schema::id_bytes + 8) return 1;
@@ -79,7 +95,8 @@ private:
     }
 
     std::mutex mutex_;
-    std::map<schema::object_id, std::shared_ptr<counter>> counters_;
+    std::map<schema::object_id, table_counter> counters_;
+    std::uint64_t generation_ = 1;
 };
 
 }  // namespace phantomdb::exec

@@ -3,11 +3,14 @@
 /// The key space is cut into intervals, each in one engine: an object that is elsewhere, or what lies between two of those.
 /// A cursor walks interval by interval, and sees of an engine only what the interval gives it: rows that a move is
 /// still copying into another engine are there already, but not in its interval.
+///
+/// A snapshot that was made by `through` leaves all reads to a `routed_rows`.
 #pragma once
 
 #include <phantomdb/storage/entry_run.hpp>
 #include <phantomdb/storage/hybrid/routes.hpp>
 #include <phantomdb/storage/ordered_store.hpp>
+#include <phantomdb/storage/routed_rows.hpp>
 
 #include <algorithm>
 #include <cstdint>
@@ -27,6 +30,7 @@ struct elsewhere {
     std::shared_ptr<routes const> known;
     std::optional<typename Lsm::snapshot_type> lsm;
     std::optional<typename Hash::snapshot_type> hash;
+    std::shared_ptr<routed_rows const> routed{};
 };
 
 /// Model of `ordered_cursor`.
@@ -38,6 +42,8 @@ public:
     hybrid_cursor() = default;
     hybrid_cursor(typename Main::cursor_type main, elsewhere_type const* others)
         : main_(std::move(main)), others_(others) {}
+    hybrid_cursor(elsewhere_type const& others, std::string_view from, std::string_view to)
+        : others_(&others), routed_(others.routed->cursor(from, to)), active_(engine::hybrid) {}
 
     bool valid() const {
         return !behind_ && with_active([](auto const& cursor) { return cursor.valid(); });
@@ -54,6 +60,7 @@ public:
 
     void seek(std::string_view key) {
         if (others_ == nullptr) return main_.seek(key);
+        if (routed_) return routed_->seek(key);
         enter(interval_of(key));
         count_span();
         with_active([&](auto& cursor) { cursor.seek(key); });
@@ -61,6 +68,7 @@ public:
     }
     void seek_before(std::string_view key) {
         if (others_ == nullptr) return main_.seek_before(key);
+        if (routed_) return routed_->seek_before(key);
         if (key.empty()) {
             enter(0xffff'ffffu);
             count_span();
@@ -75,11 +83,13 @@ public:
     }
     void next() {
         if (others_ == nullptr) return main_.next();
+        if (routed_) return routed_->next();
         with_active([](auto& cursor) { cursor.next(); });
         settle_forward();
     }
     void prev() {
         if (others_ == nullptr) return main_.prev();
+        if (routed_) return routed_->prev();
         with_active([](auto& cursor) { cursor.prev(); });
         settle_backward();
     }
@@ -88,12 +98,14 @@ public:
     entry_run next_run(std::string_view to, unsigned most = 65536) {
         if (others_ == nullptr) [[likely]]
             return main_.next_run(to, most);
+        if (routed_) return routed_->next_run(to, most);
         listed_.resize(std::min<std::size_t>(most, most_listed));
         return std::span<slice const>(listed_.data(), next_chunk(listed_, to));
     }
 
     std::size_t next_chunk(std::span<slice> out, std::string_view to) {
         if (others_ == nullptr) return main_.next_chunk(out, to);
+        if (routed_) return routed_->next_chunk(out, to);
         for (;;) {
             if (behind_ && !step_up()) return 0;
             if (!to.empty() && !lower_.empty() && lower_ >= to) return 0;
@@ -107,6 +119,7 @@ public:
     }
     std::size_t prev_chunk(std::span<slice> out, std::string_view from) {
         if (others_ == nullptr) return main_.prev_chunk(out, from);
+        if (routed_) return routed_->prev_chunk(out, from);
         for (;;) {
             if (behind_ && !step_down()) return 0;
             if (!upper_.empty() && upper_ <= from) return 0;
@@ -128,9 +141,10 @@ private:
     }
     template <class F>
     auto with_active(F&& f) const {
+        if (active_ == engine::btree) return f(main_);
         if (active_ == engine::lsm) return f(*lsm_);
         if (active_ == engine::hash) return f(*hash_);
-        return f(main_);
+        return f(*routed_);
     }
 
     /// An object in whose interval `key` lies. A shorter key, which is only a bound, lies before the first object it can begin.
@@ -214,7 +228,8 @@ private:
     elsewhere_type const* others_ = nullptr;
     std::optional<typename Lsm::cursor_type> lsm_;
     std::optional<typename Hash::cursor_type> hash_;
-    engine active_ = engine::btree;
+    routed_cursor_ptr routed_;
+    engine active_ = engine::btree;  // `hybrid` where it is routed
     route const* here_ = nullptr;
     std::string lower_, upper_;  // of the interval; empty: to the end
     bool behind_ = false;        // the engine's cursor has left the interval
@@ -234,10 +249,26 @@ public:
         : main_(std::move(main)), others_(std::move(others)) {}
 
     lsn_type lsn() const { return main_.lsn(); }
-    cursor_type cursor() const { return cursor_type(main_.cursor(), others_.get()); }
+    /// A caller that names the keys it wants spares a routed snapshot the others. The cursor may show more.
+    cursor_type cursor(std::string_view from = {}, std::string_view to = {}) const {
+        if (routed() != nullptr) [[unlikely]]
+            return cursor_type(*others_, from, to);
+        return cursor_type(main_.cursor(), others_.get());
+    }
+
+    /// The same moment, read by `rows`.
+    hybrid_snapshot through(std::shared_ptr<routed_rows const> rows) const {
+        auto others = std::make_shared<elsewhere_type>();
+        others->known = others_ != nullptr ? others_->known : std::make_shared<routes const>();
+        others->routed = std::move(rows);
+        return {main_, std::move(others)};
+    }
+    /// Null unless it was made by `through`.
+    routed_rows const* routed() const { return others_ != nullptr ? others_->routed.get() : nullptr; }
 
     std::optional<stored_value> get(std::string_view key) const {
         if (others_ == nullptr) return main_.get(key);
+        if (others_->routed) return others_->routed->get(key);
         route const* const r = others_->known->find(object_of(key));
         if (r == nullptr) return main_.get(key);
         r->load->rows_read.fetch_add(1, std::memory_order_relaxed);
@@ -248,6 +279,7 @@ public:
 
     void get_many(std::span<std::string_view const> keys, std::span<std::optional<stored_value>> out) const {
         if (keys.empty()) return;
+        if (routed() != nullptr) return routed()->get_many(keys, out);
         std::uint32_t const object = object_of(keys.front());
         bool const one_object =
             std::all_of(keys.begin(), keys.end(), [&](std::string_view key) { return object_of(key) == object; });
@@ -264,6 +296,7 @@ public:
 
     std::uint64_t count(std::string_view from, std::string_view to) const {
         if (others_ == nullptr) return main_.count(from, to);
+        if (others_->routed) return others_->routed->count(from, to);
         std::uint64_t total = 0;
         routes const& known = *others_->known;
         std::string at(from);
@@ -286,7 +319,7 @@ public:
     /// Entries of an object that do not show and that its engine keeps among the others until it merges them away, about. Nothing where
     /// it is in an engine that keeps none so.
     std::optional<std::uint64_t> buried(std::uint32_t object) const {
-        if (others_ == nullptr || others_->known->where(object) != engine::lsm) return std::nullopt;
+        if (others_ == nullptr || !others_->lsm || others_->known->where(object) != engine::lsm) return std::nullopt;
         auto const counted = others_->lsm->count_kept(object_prefix(object), object_end(object));
         return counted.kept - counted.showing;
     }

@@ -194,6 +194,14 @@ protected:
     virtual void advanced(std::span<storage::logged_batch const>, raft::entry_id /*last*/, bool /*skips*/) {}
     virtual void hear_call(raft::node_id /*from*/, std::string const&) {}
 
+    // For shards.
+    virtual std::unique_ptr<mvcc::store_filter<Store>> make_filter() { return nullptr; }
+    virtual raft::log_index log_floor() { return ~raft::log_index{0}; }
+    /// What an image holds, which stands for `index` or more, and raises that. Nothing: ask again.
+    virtual std::optional<typename Store::snapshot_type> image_content(raft::log_index& /*index*/) {
+        return shard_->newest();
+    }
+
 private:
     enum class stage { storing, applying, telling, beginning };
     struct job {
@@ -306,7 +314,7 @@ private:
             log_link_ = std::make_shared<simulated_node*>(this);
             return std::make_unique<group_log>(log_link_);
         };
-        shard_ = shard_type::open(directory, std::move(options), world_);
+        shard_ = shard_type::open(directory, std::move(options), world_, make_filter());
         raft::log_index applied = shard_->store().applied();
         raft::log_index const begin = log_->first_index() - 1;
         if (images_().is_due(begin, applied) && !makes(blunder::forgets_a_pending_image)) {
@@ -620,6 +628,7 @@ private:
         raft::log_index end = std::min(stored_, member_->applied());
         if (makes(blunder::compacts_too_far)) end = member_->applied();
         if (end < log_->first_index() || end == compacted_for_) return;
+        if (log_floor() < end) return;
         compacted_for_ = end;
         raft::log_index const keeps = around_.random.below(30);
         if (end < log_->first_index() + keeps) return;
@@ -644,10 +653,13 @@ private:
         making_ = {member_->applied(), around_.now + around_.random.below(40)};
     }
     void make_image() {
-        raft::log_index index = std::exchange(making_, std::nullopt)->applied;
+        raft::log_index index = making_->applied;
+        auto const content = image_content(index);
+        if (!content) return;
+        making_.reset();
         std::string const file = images_().path("outgoing");
         try {
-            index = std::max<raft::log_index>(index, storage::write_image(world_, file, shard_->view().base()).lsn);
+            index = std::max<raft::log_index>(index, storage::write_image(world_, file, *content).lsn);
         } catch (error const& e) {
             if (e.code != errc::disk_full) throw;
             return;

@@ -73,7 +73,7 @@ private:
     void epoch_begins() override {
         if (!directory_) return;
         auto& parts = directory_->parts();
-        parts.numbers.catch_up(shard().begin(), *parts.catalog->current());
+        parts.numbers.catch_up();
         parts.sequences->forget_all();
     }
     /// One by one, so that invariants see every state.

@@ -1,0 +1,149 @@
+/// @file Defines what nodes tell each other about shards. It travels as the body of a `call_kind::about_shards`.
+///
+/// 1. A `request` changes nothing, so its sender repeats it until there is an answer, and turns to another holder when one is silent.
+///    A holder answers a repetition with `working`, or not at all while it has not applied enough.
+/// 2. A long answer comes in parts, each for a request that says where to go on.
+/// 3. Every node sends all others a `report` a few times a second.
+#pragma once
+
+#include <phantomdb/cluster/calls.hpp>
+#include <phantomdb/codec/archive.hpp>
+#include <phantomdb/raft/ids.hpp>
+#include <phantomdb/storage/write_batch.hpp>
+
+#include <chrono>
+#include <cstddef>
+#include <cstdint>
+#include <map>
+#include <set>
+#include <string>
+#include <vector>
+
+namespace phantomdb::cluster {
+
+/// Numbers are for ever; new ones come at the end.
+enum class shard_message_kind : std::uint8_t {
+    report,   ///< `shard_report`
+    request,  ///< `shard_request`
+    more,     ///< of the answer, from `offset` on
+    cancel,
+    // From a holder.
+    working,
+    answer,
+    failed,   ///< `call_error`
+    lacking,  ///< it does not have these shards as of that position
+};
+
+struct shard_message {
+    shard_message_kind kind = shard_message_kind::report;
+    std::uint64_t process = 0, number = 0;  ///< of who asks, and counted by it
+    /// Of an answer in parts. A request that is carried out twice may be answered with other bytes; `edition` tells them apart.
+    std::uint64_t edition = 0, offset = 0, total = 0;
+    std::string body{};
+
+    template <class Archive>
+    void serialize(Archive& a, unsigned) {
+        a & kind & process & number & edition & offset & total & body;
+    }
+};
+
+inline void send_about_shards(call_surroundings& around, raft::node_id to, shard_message const& message) {
+    call_message outer{call_kind::about_shards};
+    outer.body = codec::pack(message);
+    around.send(to, outer);
+}
+
+/// After each kind: its answer.
+enum class request_kind : std::uint8_t {
+    keys,      ///< `found_keys`
+    page,      ///< `row_page`, of [from, to)
+    count,     ///< about how many keys [from, to) has
+    question,  ///< as the layers above mean it
+};
+
+struct shard_request {
+    request_kind kind = request_kind::keys;
+    storage::lsn_type lsn = 0;  ///< of the reader's snapshot
+    /// What is asked for was not written between this position and `lsn`, so a holder that has applied so much need not wait.
+    storage::lsn_type unchanged_since = 0;
+    std::vector<std::string> keys{};  ///< rising
+    std::string from{}, to{};
+    bool is_backward = false;
+    std::uint64_t most_bytes = 0;         ///< a page ends with the row that reaches it
+    std::vector<std::uint64_t> shards{};  ///< that a question is about
+    std::string question{};
+
+    template <class Archive>
+    void serialize(Archive& a, unsigned) {
+        a & kind & lsn & unchanged_since & keys & from & to & is_backward & most_bytes & shards & question;
+    }
+};
+
+struct found_key {
+    bool is_there = false;
+    std::string value;
+    storage::lsn_type lsn = 0;     ///< where it was written
+    std::string gap_from, gap_to;  ///< for a key that is not there: a range around it that has no key at all
+
+    template <class Archive>
+    void serialize(Archive& a, unsigned) {
+        a & is_there & value & lsn & gap_from & gap_to;
+    }
+};
+
+struct found_keys {
+    storage::lsn_type read_at = 0;
+    std::vector<found_key> keys;
+
+    template <class Archive>
+    void serialize(Archive& a, unsigned) {
+        a & read_at & keys;
+    }
+};
+
+struct row_page {
+    std::string rows;      ///< in the order of reading, each: varint length · key · varint length · value · varint LSN
+    bool is_last = false;  ///< the range has no more
+
+    template <class Archive>
+    void serialize(Archive& a, unsigned) {
+        a & rows & is_last;
+    }
+};
+
+struct shard_report {
+    raft::log_index applied = 0;
+    storage::lsn_type newest = 0;                         ///< no snapshot that the node opens from now on is older
+    std::vector<storage::lsn_type> snapshots;             ///< that are open, rising
+    std::set<std::uint64_t> fills_done;                   ///< whole and durable, and not promoted yet
+    std::map<std::uint64_t, std::uint64_t> bytes_filled;  ///< by fill
+
+    template <class Archive>
+    void serialize(Archive& a, unsigned) {
+        a & applied & newest & snapshots & fills_done & bytes_filled;
+    }
+};
+
+struct heard_report {
+    std::chrono::milliseconds age{};
+    shard_report said;
+};
+
+struct shard_limits {
+    using milliseconds = std::chrono::milliseconds;
+
+    milliseconds patience{5000};  ///< for an answer, or for a sign that one is being worked on
+    milliseconds repeat_after{90}, next_holder_after{290};
+    milliseconds report_interval{190};
+    /// The snapshots of a node that is silent for so long are not kept any more, nor is a past for one that is twice as far behind.
+    milliseconds silence{5000};
+    milliseconds least_past{300};        ///< for the snapshots of a node whose first report is on its way
+    milliseconds older_snapshots{10000};  ///< how long a finished fill waits for them
+    milliseconds image_wait{2000};        ///< for the nodes on the map of an image
+    std::size_t part_bytes = std::size_t{1} << 20;
+    std::size_t first_page_bytes = std::size_t{8} << 10, page_bytes = std::size_t{512} << 10;
+    std::size_t stretch_bytes = std::size_t{64} << 10;  ///< see `past`
+    std::size_t cache_bytes = std::size_t{8} << 20, write_slots = std::size_t{1} << 17;
+};
+
+}  // namespace phantomdb::cluster

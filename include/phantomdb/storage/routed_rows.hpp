@@ -1,0 +1,68 @@
+/// @file Defines `routed_rows`: what a snapshot reads through when its store has only some of the keys. cluster/shards/ has the model.
+///
+/// It is an interface of virtual functions, so programs that never meet one compile none of it.
+#pragma once
+
+#include <phantomdb/storage/entry_run.hpp>
+#include <phantomdb/storage/ordered_store.hpp>
+
+#include <cstddef>
+#include <cstdint>
+#include <memory>
+#include <optional>
+#include <span>
+#include <string_view>
+#include <utility>
+
+namespace phantomdb::storage {
+
+/// As `ordered_cursor`. Any call may have to ask another node, and throw.
+class routed_cursor {
+public:
+    virtual ~routed_cursor() = default;
+
+    virtual std::unique_ptr<routed_cursor> copy() const = 0;
+    virtual bool valid() const = 0;
+    virtual std::string_view key() const = 0;
+    virtual std::string_view value() const = 0;
+    virtual lsn_type lsn() const = 0;
+    virtual void seek(std::string_view key) = 0;
+    virtual void seek_before(std::string_view key) = 0;
+    virtual void next() = 0;
+    virtual void prev() = 0;
+    virtual entry_run next_run(std::string_view to, unsigned most) = 0;
+    virtual std::size_t next_chunk(std::span<slice> out, std::string_view to) = 0;
+    virtual std::size_t prev_chunk(std::span<slice> out, std::string_view from) = 0;
+};
+
+/// Owns a `routed_cursor` or none, and copies it.
+class routed_cursor_ptr {
+public:
+    routed_cursor_ptr() = default;
+    explicit routed_cursor_ptr(std::unique_ptr<routed_cursor> cursor) : cursor_(std::move(cursor)) {}
+    routed_cursor_ptr(routed_cursor_ptr const& other) : cursor_(other ? other->copy() : nullptr) {}
+    routed_cursor_ptr(routed_cursor_ptr&&) noexcept = default;
+    routed_cursor_ptr& operator=(routed_cursor_ptr const& other) { return *this = routed_cursor_ptr(other); }
+    routed_cursor_ptr& operator=(routed_cursor_ptr&&) noexcept = default;
+
+    explicit operator bool() const { return cursor_ != nullptr; }
+    routed_cursor& operator*() const { return *cursor_; }
+    routed_cursor* operator->() const { return cursor_.get(); }
+
+private:
+    std::unique_ptr<routed_cursor> cursor_;
+};
+
+/// As `store_snapshot`; from any thread.
+class routed_rows {
+public:
+    virtual ~routed_rows() = default;
+
+    virtual std::optional<stored_value> get(std::string_view key) const = 0;
+    virtual void get_many(std::span<std::string_view const> keys, std::span<std::optional<stored_value>> out) const = 0;
+    virtual std::uint64_t count(std::string_view from, std::string_view to) const = 0;
+    /// Sees [from, to) alone, so it asks for nothing beyond.
+    virtual std::unique_ptr<routed_cursor> cursor(std::string_view from, std::string_view to) const = 0;
+};
+
+}  // namespace phantomdb::storage
