@@ -446,6 +446,7 @@ private:
     void keep_own_row(std::uint64_t self, sim::random_source& random) {
         std::string const key = key_of(table::registers, 100 + self);
         run(some_node(random, true), mvcc::isolation::repeatable_read, random, [&](transaction& t) {
+            if (t.view().base().routed() == nullptr) return;  // older than the first shard
             around_.rest(random.below(600));
             try {
                 t.lock_row(key, mvcc::lock_mode::update, mvcc::lock_wait::nowait);

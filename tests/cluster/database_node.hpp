@@ -61,6 +61,7 @@ private:
     void follow(raft::node_id leader, raft::term_number term) override { calls_->follow(leader, term); }
     void advanced(std::span<storage::logged_batch const> batches, raft::entry_id last, bool skips) override {
         calls_->advanced(batches, last, skips);
+        around_.most_applied[id()] = std::max(around_.most_applied[id()], last.index);
     }
     void hear_call(raft::node_id from, std::string const& bytes) override { calls_->hear(from, bytes); }
 
@@ -83,6 +84,11 @@ private:
         if (verdict == cluster::image_release::awaited) return std::nullopt;
         auto const draft = *std::exchange(draft_, std::nullopt);
         if (verdict == cluster::image_release::refused) return std::nullopt;
+        // Such a node comes to harm only once the image's taker leads, which is too rare to wait for.
+        for (raft::node_id const node : draft.listed) {
+            if (around_.most_applied[node] < draft.index)
+                throw violation("node " + std::to_string(node) + " is on the map of an image that it is behind of");
+        }
         if (draft.content.routed() != nullptr) around_.reach(sight::image_of_common_keys);
         index = draft.index;
         return draft.content;

@@ -40,7 +40,9 @@ void shuffle_shards(surroundings& around, Editor& editor, std::set<raft::node_id
     auto const one_of = [&](auto const& all) {
         return *std::next(all.begin(), static_cast<std::ptrdiff_t>(random.below(all.size())));
     };
-    auto const some_table = [&] { return static_cast<std::uint32_t>(table::accounts) + static_cast<std::uint32_t>(random.below(5)); };
+    auto const some_table = [&] {
+        return static_cast<std::uint32_t>(table::accounts) + static_cast<std::uint32_t>(random.below(5));
+    };
     switch (random.below(10)) {
         case 0:
         case 1: return editor.add_filler(shard.number, one_of(members));

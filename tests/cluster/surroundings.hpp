@@ -7,8 +7,10 @@
 #include "cluster/agreed_content.hpp"
 #include "raft/rare.hpp"
 
+#include <algorithm>
 #include <cstdint>
 #include <functional>
+#include <map>
 #include <memory>
 #include <utility>
 #include <vector>
@@ -45,7 +47,10 @@ struct surroundings final : testing::node_surroundings {
             while (each->at == node) resume(*each);
         }
     }
-    void settle(raft::entry const& entry, raft::node_id by) override { agreed.settle(entry, by); }
+    void settle(raft::entry const& entry, raft::node_id by) override {
+        agreed.settle(entry, by);
+        most_applied[by] = std::max(most_applied[by], entry.index);
+    }
     void reach(sight what) override { seen.met(what); }
 
     void resume(client& one) {
@@ -68,6 +73,7 @@ struct surroundings final : testing::node_surroundings {
     }
 
     agreed_content agreed;
+    std::map<raft::node_id, raft::log_index> most_applied;
     sight_counts seen;
     std::vector<std::unique_ptr<client>> clients;
     client* running = nullptr;

@@ -275,7 +275,9 @@ std::uint64_t check_directory(std::filesystem::path const& directory, check_repo
         shard->store().verify(to.of_files("files"));
         files_checked = true;
         exec::stored_catalog const catalog([&] { return shard->begin(); });
-        if (shard->newest().routed() == nullptr) check_content(*shard, catalog, to);
+        auto const snapshot = shard->newest();
+        cluster::placed_rows const* const rows = cluster::placed_rows_of(snapshot);
+        if (rows == nullptr || rows->has_all_here()) check_content(*shard, catalog, to);
         else if (report.on_remark)
             report.on_remark(path, "some rows are on other nodes, so tables and indexes were not compared");
     } catch (error const& e) {

@@ -64,7 +64,8 @@ public:
         store_->add(*stored, lsn);
 
         stretch_bytes_ += stored->bytes().size() + commit_bytes;
-        if (survey.changes_map || survey.erases_spans || survey.changes_engines || stretch_bytes_ > limits_.stretch_bytes)
+        if (survey.changes_map || survey.erases_spans || survey.changes_engines ||
+            stretch_bytes_ > limits_.stretch_bytes)
             publish_locked(lsn, true);
         else unpublished_.push_back({lsn, std::move(stored)});
     }
@@ -94,7 +95,7 @@ public:
         }
         std::lock_guard const hold(mutex_);
         snapshot_type local = store_->snapshot();
-        if (has_all_) return local;
+        if (map_->empty()) return local;
         auto rows = open_snapshots_.empty() ? nullptr : open_snapshots_.back().lock();
         if (rows == nullptr || rows->lsn() != local.lsn()) {
             rows = std::make_shared<routed_snapshot<snapshot_type> const>(local, map_, access_, caller_);
@@ -128,7 +129,8 @@ public:
 
     /// Fills in `newest` and `snapshots`.
     void describe(shard_report& report) {
-        std::vector<std::shared_ptr<placed_rows const>> open;  // the last owner may be this one, and must not be under the mutex
+        std::vector<std::shared_ptr<placed_rows const>>
+            open;  // the last owner may be this one, and must not be under the mutex
         std::lock_guard const hold(mutex_);
         report.newest = store_->applied();
         std::erase_if(open_snapshots_, [&](auto const& one) { return open.emplace_back(one.lock()) == nullptr; });
@@ -245,7 +247,7 @@ private:
         unpublished_.clear();
         has_shards_.store(true);  // first, so that who sees the commit waits for its map
         store_->publish(lsn);
-        if (begins_stretch) begin_stretch(false);
+        if (begins_stretch || past_.empty()) begin_stretch(false);
     }
 
     // ---- with the mutex ----
@@ -257,13 +259,12 @@ private:
         begin_stretch(true);
     }
     void begin_stretch(bool has_skipped) {
-        if (std::exchange(map_, next_map_) != map_) {
-            auto const is_here = [&](placed_shard const& shard) { return shard.is_complete_on(self_); };
-            has_all_ = std::ranges::all_of(map_->shards(), is_here);
-        }
+        map_ = next_map_;
         has_shards_.store(!map_->empty());
         stretch_bytes_ = 0;
-        if (!map_->empty()) past_.begin_stretch(store_->snapshot(), map_, has_skipped);
+        // After a crash the engines are of two moments, until the log has been applied again.
+        if (!map_->empty() && store_->applied() >= store_->whole_from())
+            past_.begin_stretch(store_->snapshot(), map_, has_skipped);
     }
 
     std::function<raft::node_id()> const find_self_;
@@ -281,7 +282,6 @@ private:
     std::atomic<bool> has_shards_{false};
     mutable std::mutex mutex_;
     std::shared_ptr<shard_map const> map_;  // as of the store's snapshot
-    bool has_all_ = true;
     past<snapshot_type> past_;
     std::shared_ptr<shard_caller> caller_;
     mutable std::vector<std::weak_ptr<placed_rows const>> open_snapshots_;  // by rising positions

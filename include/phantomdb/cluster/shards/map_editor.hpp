@@ -109,12 +109,12 @@ public:
 
     /// Has an object that has rows follow `root`. Returns false, and does nothing, unless both lie wholly in one shard.
     bool put_beside(std::uint32_t object, std::uint32_t root) {
-        auto const only_shard = [&](std::uint32_t of) {
-            auto const spans = map().spans_in(storage::object_prefix(of), storage::object_end(of));
-            return spans.size() == 1 ? spans.front().shard : nullptr;
-        };
         root = map().root_of(root);
-        if (only_shard(object) == nullptr || only_shard(object) != only_shard(root)) return false;
+        auto const spans = map().spans_in(storage::object_prefix(object), storage::object_end(object));
+        // By homes: the root's own rows may follow yet another object.
+        placed_shard const* const shard = map().shard_of_home(storage::object_prefix(root));
+        if (shard == nullptr || spans.size() != 1 || spans.front().shard != shard) return false;
+        if (!shard->to.empty() && shard->to < storage::object_end(root)) return false;
         put(map_key(map_record::beside, storage::object_prefix(object)), storage::object_prefix(root));
         return true;
     }

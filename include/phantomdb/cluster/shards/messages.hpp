@@ -137,7 +137,7 @@ struct shard_limits {
     milliseconds report_interval{190};
     /// The snapshots of a node that is silent for so long are not kept any more, nor is a past for one that is twice as far behind.
     milliseconds silence{5000};
-    milliseconds least_past{300};        ///< for the snapshots of a node whose first report is on its way
+    milliseconds least_past{300};         ///< for the snapshots of a node whose first report is on its way
     milliseconds older_snapshots{10000};  ///< how long a finished fill waits for them
     milliseconds image_wait{2000};        ///< for the nodes on the map of an image
     std::size_t part_bytes = std::size_t{1} << 20;

@@ -28,7 +28,7 @@ struct past_moment {
 
 /// What readers may still ask for.
 struct past_needs {
-    std::vector<storage::lsn_type> snapshots;              ///< rising
+    std::vector<storage::lsn_type> snapshots;            ///< rising
     storage::lsn_type all_from = ~storage::lsn_type{0};  ///< the position of the node that is furthest behind
     /// Stretches that have ended before are kept for `snapshots` alone; those that have ended since `keep_since` in any case.
     std::chrono::milliseconds give_up_before{}, keep_since{};
@@ -79,7 +79,7 @@ private:
     static constexpr storage::lsn_type open_end = ~storage::lsn_type{0};
 
     struct stretch : past_moment<Snapshot> {
-        storage::lsn_type end = open_end;                      // the first position that it does not answer for
+        storage::lsn_type end = open_end;                     // the first position that it does not answer for
         std::optional<std::chrono::milliseconds> ended_at{};  // when `forget` first saw that
     };
 

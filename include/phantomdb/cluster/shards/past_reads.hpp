@@ -53,8 +53,12 @@ found_key read_key(past_moment<Snapshot> const& moment, std::span<later_change c
     map_span const& span = moment.map->span_of(key);
     found.gap_from = std::max(span.from, storage::object_prefix(storage::object_of(key)));
     found.gap_to = nearer_end(span.to, storage::object_end(storage::object_of(key)));
-    auto const stop_above = [&](std::string_view lower) { found.gap_from = std::max(found.gap_from, std::string(lower) + '\0'); };
-    auto const stop_below = [&](std::string_view upper) { found.gap_to = std::string(nearer_end(found.gap_to, upper)); };
+    auto const stop_above = [&](std::string_view lower) {
+        found.gap_from = std::max(found.gap_from, std::string(lower) + '\0');
+    };
+    auto const stop_below = [&](std::string_view upper) {
+        found.gap_to = std::string(nearer_end(found.gap_to, upper));
+    };
     if (change != changes.begin()) stop_above(change[-1].key);
     if (change != changes.end()) stop_below(change->key);
     auto cursor = moment.base.cursor();

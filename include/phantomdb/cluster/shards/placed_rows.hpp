@@ -49,6 +49,9 @@ public:
     shard_map const& map() const { return *map_; }
     raft::node_id self() const { return access_->self; }
     shard_limits const& limits() const { return access_->limits; }
+    bool has_all_here() const {
+        return std::ranges::all_of(map_->shards(), [&](auto const& shard) { return shard.is_complete_on(self()); });
+    }
     /// This node first if it is one, then those that answer and are near.
     std::vector<raft::node_id> holders_by_preference(placed_shard const& shard) const {
         return caller().by_preference(shard);
@@ -101,8 +104,8 @@ protected:
             map_span const& span = map_->span_of(keys[rest.front()]);
             shard_request request{request_kind::keys, lsn_};
             std::size_t count = 0;
-            for (std::size_t bytes = 0; count < rest.size() && span.contains(keys[rest[count]]) && bytes < limits().part_bytes;
-                 ++count) {
+            for (std::size_t bytes = 0;
+                 count < rest.size() && span.contains(keys[rest[count]]) && bytes < limits().part_bytes; ++count) {
                 std::string const& key = request.keys.emplace_back(keys[rest[count]]);
                 request.unchanged_since = std::max(request.unchanged_since, std::min(cache.last_write(key), lsn_));
                 bytes += key.size() + 1;
@@ -165,7 +168,7 @@ private:
     std::shared_ptr<shard_caller> const caller_;
 };
 
-/// Null where the snapshot's node has all rows. Lives as long as the snapshot.
+/// Null where there are no shards. Lives as long as the snapshot.
 template <class Snapshot>
 placed_rows const* placed_rows_of(Snapshot const& snapshot) {
     return static_cast<placed_rows const*>(snapshot.routed());

@@ -27,8 +27,8 @@ inline storage::stored_value pinned_value(std::string bytes, storage::lsn_type l
     struct buffer : storage::pinned_bytes {
         std::string bytes;
     };
-    auto* const made = new buffer{{{0}, [](storage::pinned_bytes* last) { delete static_cast<buffer*>(last); }},
-                                  std::move(bytes)};
+    auto* const made =
+        new buffer{{{0}, [](storage::pinned_bytes* last) { delete static_cast<buffer*>(last); }}, std::move(bytes)};
     return {made->bytes, lsn, storage::byte_pin(*made)};
 }
 
@@ -86,7 +86,9 @@ private:
         storage::lsn_type read_at = 0;
     };
 
-    std::atomic<storage::lsn_type>& slot_of(std::string_view key) { return writes_[codec::hash64(key) % writes_.size()]; }
+    std::atomic<storage::lsn_type>& slot_of(std::string_view key) {
+        return writes_[codec::hash64(key) % writes_.size()];
+    }
 
     std::size_t const most_bytes_;
     std::vector<std::atomic<storage::lsn_type>> writes_;

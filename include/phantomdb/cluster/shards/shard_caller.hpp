@@ -130,7 +130,8 @@ private:
             .with_hint("Try again. phantom.shards shows which nodes have it.");
     }
     static error too_old(std::uint64_t shard) {
-        return error(errc::serialization_failure, "shard " + std::to_string(shard) + " is no longer kept as of this snapshot")
+        return error(errc::serialization_failure,
+                     "shard " + std::to_string(shard) + " is no longer kept as of this snapshot")
             .with_detail("Its nodes have started again, or have not heard from this one for a while.")
             .with_hint("Run the transaction again.");
     }
@@ -183,7 +184,8 @@ private:
         std::unique_lock hold(mutex_);
         while (!one.is_over) {
             if (cancel != nullptr) cancel->check();
-            around_.wait(hold, one.changed, [&] { return one.is_over; }, cancel != nullptr ? interrupt_poll : longest_wait);
+            around_.wait(
+                hold, one.changed, [&] { return one.is_over; }, cancel != nullptr ? interrupt_poll : longest_wait);
         }
         if (one.failure) throw *one.failure;
         return std::move(one.answer);

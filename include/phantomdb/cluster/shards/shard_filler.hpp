@@ -75,7 +75,8 @@ private:
             }
         } catch (std::exception const& e) {
             fill.paused_until = around_.now() + local_.limits().patience / 5;
-            if (keep(id, fill) && on_trouble_) on_trouble_("shard " + std::to_string(shard) + " cannot be copied now: " + e.what());
+            if (keep(id, fill) && on_trouble_)
+                on_trouble_("shard " + std::to_string(shard) + " cannot be copied now: " + e.what());
         }
         {
             auto const paused = shard_.pause_applying();
@@ -91,7 +92,8 @@ private:
         auto const snapshot = local_.snapshot();
         placed_rows const* const rows = placed_rows_of(snapshot);
         placed_shard const* const shard = rows != nullptr ? rows->map().find(number) : nullptr;
-        if (shard == nullptr || !shard->fillers.contains(rows->self()) || shard->fillers.at(rows->self()) != id) return false;
+        if (shard == nullptr || !shard->fillers.contains(rows->self()) || shard->fillers.at(rows->self()) != id)
+            return false;
         auto const spans = rows->map().spans_in(fill.next, {});
         auto const span = std::ranges::find(spans, shard, &map_span::shard);
         if (span != spans.end()) {

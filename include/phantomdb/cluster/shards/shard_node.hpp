@@ -129,7 +129,8 @@ private:
     struct last_report {
         milliseconds at{};
         shard_report said;
-        raft::log_index most_applied = 0;  // a node that starts again applies less for a while, but still has the entries
+        raft::log_index most_applied =
+            0;  // a node that starts again applies less for a while, but still has the entries
     };
 
     void hear(raft::node_id from, shard_report said) {
@@ -163,7 +164,8 @@ private:
         std::unique_lock hold(mutex_);
         heard_[local_.self()] = {now, own};
         past_needs const needs = needs_of_readers(now);
-        storage::lsn_type const oldest = std::min(needs.all_from, needs.snapshots.empty() ? own.newest : needs.snapshots[0]);
+        storage::lsn_type const oldest =
+            std::min(needs.all_from, needs.snapshots.empty() ? own.newest : needs.snapshots[0]);
         for (auto const& [number, fill] : fills) {
             own.bytes_filled[number] = fill.bytes;
             if (fill.done_at && (oldest >= fill.done_lsn || now - *fill.done_at > limits_.older_snapshots))
@@ -176,7 +178,8 @@ private:
             if (node == local_.self()) continue;
             send_about_shards(around_, node, m);
             auto const known = heard_.find(node);
-            if (known != heard_.end() && now - known->second.at > 5 * limits_.report_interval) caller_->set_suspect(node, true);
+            if (known != heard_.end() && now - known->second.at > 5 * limits_.report_interval)
+                caller_->set_suspect(node, true);
         }
         hold.unlock();
         local_.forget_past(needs, now);

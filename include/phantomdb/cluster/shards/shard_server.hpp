@@ -107,7 +107,8 @@ private:
     }
     void continue_with(typename job_map::iterator at, shard_message const& m) {
         job const& one = *at->second;
-        if (one.edition != 0) send_part(at, m.kind == shard_message_kind::more && m.edition == one.edition ? m.offset : 0);
+        if (one.edition != 0)
+            send_part(at, m.kind == shard_message_kind::more && m.edition == one.edition ? m.offset : 0);
         else if (one.has_started) reply(at->first, shard_message_kind::working);
     }
     /// An answer of one part is computed again if it gets lost. A longer one stays until nobody asks any more.
@@ -159,7 +160,8 @@ private:
         switch (request.kind) {
             case request_kind::keys: {
                 auto const read_at = moment->later.empty() ? moment->base.lsn() : moment->later.back().lsn;
-                return codec::pack(found_keys{std::max(read_at, request.unchanged_since), read_keys(*moment, request.keys)});
+                return codec::pack(
+                    found_keys{std::max(read_at, request.unchanged_since), read_keys(*moment, request.keys)});
             }
             case request_kind::page: return codec::pack(read_page(*moment, request));
             case request_kind::count: return codec::pack(std::uint64_t{moment->base.count(request.from, request.to)});
