@@ -341,8 +341,8 @@ TEST_CASE("every function about the system answers a rule as it does in a sessio
             continue;  // of sessions
         std::string_view const name = pdb::signature_of(id).name;
         if (name.starts_with("phantom.debug")) continue;  // the debugger belongs to a session
-        if (id >= pdb::function_id::set_goal && id <= pdb::function_id::undrain_node) continue;  // of clusters
-        if (name.find("saga") != name.npos || name == "phantom.skip_undo") continue;             // refused without SQL
+        if (id >= pdb::function_id::set_goal && id <= pdb::function_id::reset_lost_shard) continue;  // of clusters
+        if (name.find("saga") != name.npos || name == "phantom.skip_undo") continue;  // refused without SQL
         if (name != "crypt" && name != "gen_salt") calls.push_back(sample_call(id));  // their library comes with SQL
     }
     CHECK(refused_alike(calls) ==

@@ -1,4 +1,5 @@
 /// @file simulate: groups of nodes with their disks, network and clients under every fault at once, seed after seed.
+#include "../../tests/cluster/balance_simulation.hpp"
 #include "../../tests/cluster/database_simulation.hpp"
 #include "../../tests/cluster/disk_storage.hpp"
 
@@ -24,6 +25,8 @@ struct arguments {
     std::uint64_t seeds = 20'000;
     std::string storage = "database";
     bool quiet = false, tell = false;
+    bool balance = false;
+    std::size_t nodes = 300, shards = 20'000;
 };
 
 // What an assertion in the core leaves to be said, by a signal handler.
@@ -132,6 +135,26 @@ int simulate(std::string const& program, arguments const& a) {
     return failed == 0 ? 0 : 1;
 }
 
+/// The same for the balancing of shards.
+int simulate_balance(arguments const& a) {
+    auto const tell = [](test::balance_outcome const& outcome) {
+        std::printf("  %-40s %5zu rounds %6zu fills %6zu shards   %4.1f %% from the mean\n", outcome.event.c_str(),
+                    outcome.rounds, outcome.fills, outcome.shards, 100 * outcome.deviation);
+        std::fflush(stdout);
+    };
+    int status = 0;
+    for (std::uint64_t seed = a.start; seed - a.start < a.seeds; ++seed) {
+        std::printf("seed %llu\n", static_cast<unsigned long long>(seed));
+        try {
+            test::balance_simulation(seed, a.nodes, a.shards).run(tell);
+        } catch (std::exception const& violation) {
+            std::printf("  violation: %s\n", violation.what());
+            status = 1;
+        }
+    }
+    return status;
+}
+
 }  // namespace
 
 int main(int count, char* values[]) {
@@ -148,6 +171,16 @@ int main(int count, char* values[]) {
            "simulated disks; memory: the same without disks, fastest")
         ->capture_default_str()
         ->check(CLI::IsMember({"database", "disk", "memory"}));
+    auto* const balance =
+        app.add_flag("--balance", a.balance, "shards are balanced over nodes that come and go; 4 seeds");
+    app.add_option("--nodes", a.nodes, "at the start")
+        ->capture_default_str()
+        ->check(CLI::Range(12, 10'000))
+        ->needs(balance);
+    app.add_option("--shards", a.shards, "about; 30 or more a node can be even")
+        ->capture_default_str()
+        ->check(CLI::PositiveNumber)
+        ->needs(balance);
     app.add_flag("--tell", a.tell, "what happens to databases, on stdout: for one seed");
     app.add_flag("--quiet", a.quiet, "no progress on stderr");
     try {
@@ -155,5 +188,6 @@ int main(int count, char* values[]) {
     } catch (CLI::ParseError const& e) {
         return app.exit(e) == 0 ? 0 : 2;
     }
-    return simulate(values[0], a);
+    if (a.balance && app.count("--seeds") == 0) a.seeds = 4;
+    return a.balance ? simulate_balance(a) : simulate(values[0], a);
 }

@@ -4,6 +4,8 @@
 
 #include <phantomdb/raft/ids.hpp>
 
+#include <boost/serialization/version.hpp>
+
 #include <algorithm>
 #include <array>
 #include <chrono>
@@ -58,6 +60,9 @@ struct placement_goals {
     std::optional<failure_domain> survive;
     std::optional<std::int64_t> replace_after_ms;
     std::set<raft::node_id> draining;  ///< with their incarnations: a number that is used again does not drain
+    /// Of each shard. Nothing: there are no shards, and never have been. 0: as many as there are nodes.
+    std::optional<std::uint32_t> copies{};
+    std::optional<std::uint64_t> shard_bytes{};
 
     /// Whether places matter for who votes.
     bool is_stated() const { return survive || !home_region.empty(); }
@@ -67,9 +72,15 @@ struct placement_goals {
         return std::chrono::milliseconds(replace_after_ms.value_or(600'000));
     }
 
+    /// A larger shard is split.
+    std::uint64_t shard_size() const { return shard_bytes.value_or(std::uint64_t{4} << 30); }
+
+    /// Without goals for shards the record stays readable for nodes that know none.
+    unsigned archive_version() const { return copies || shard_bytes ? 1 : 0; }
     template <class Archive>
-    void serialize(Archive& archive, unsigned) {
+    void serialize(Archive& archive, unsigned version) {
         archive & home_region & survive & replace_after_ms & draining;
+        if (version >= 1) archive & copies & shard_bytes;
     }
     friend bool operator==(placement_goals const&, placement_goals const&) = default;
 };
@@ -112,3 +123,5 @@ struct goal_verdict {
 };
 
 }  // namespace phantomdb::cluster
+
+BOOST_CLASS_VERSION(phantomdb::cluster::placement_goals, 1)

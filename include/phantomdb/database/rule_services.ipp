@@ -84,6 +84,13 @@ public:
             case function_id::set_goal:
             case function_id::drain_node:
             case function_id::undrain_node:
+            case function_id::remove_lost_node:
+            case function_id::split_at_start:
+            case function_id::split_at_key:
+            case function_id::move_shard:
+            case function_id::unpin_shard:
+            case function_id::reset_lost_shard:
+            case function_id::shard_of_key:
                 throw error(errc::object_not_in_prerequisite_state, "this program is no node of a cluster");
             default: return common_answer(which);
         }

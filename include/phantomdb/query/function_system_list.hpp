@@ -131,6 +131,13 @@
     X(set_goal, "phantom.set_goal", (text, text), void_, nonstrict | volatile_)                \
     X(drain_node, "phantom.drain_node", (int8), void_, volatile_)                              \
     X(undrain_node, "phantom.undrain_node", (int8), void_, volatile_)                          \
+    X(remove_lost_node, "phantom.remove_node", (int8, boolean), void_, volatile_)              \
+    X(split_at_start, "phantom.split", (regclass), int8, volatile_)                            \
+    X(split_at_key, "phantom.split", (regclass, any), int8, variadic | volatile_)              \
+    X(shard_of_key, "phantom.shard_of", (regclass, any), int8, variadic | volatile_)           \
+    X(move_shard, "phantom.move_shard", (int8, int8, int8), void_, volatile_)                  \
+    X(unpin_shard, "phantom.unpin_shard", (int8), void_, volatile_)                            \
+    X(reset_lost_shard, "phantom.reset_lost_shard", (int8), void_, volatile_)                  \
     X(phantomdb_backup, "phantomdb_backup", (text), int8, volatile_)                           \
     X(phantomdb_backup_since, "phantomdb_backup", (text, text), int8, volatile_)               \
     X(pg_relation_size_fork, "pg_relation_size", (regclass, text), int8, volatile_)            \

@@ -236,9 +236,14 @@ struct table_descriptor {
     std::vector<object_id> parents{};            ///< in the order of INHERITS: schema/inheritance.hpp
     std::vector<object_id> children{};           ///< tables that have this one among their parents, by id
     std::vector<std::int16_t> reservable{};      ///< ordinals, rising: schema/reservable.hpp
+    std::vector<std::int16_t>
+        shard_by{};  ///< ordinals of the first columns of its key; rows that agree in them share a shard
+    table_place place = table_place::anywhere;
 
-    /// A table without reservable columns is stored as it was before there were any, so that older nodes read it.
-    unsigned archive_version() const { return reservable.empty() ? 4 : 5; }
+    /// A table is stored in the oldest form that holds what it uses, so that older nodes read it.
+    unsigned archive_version() const {
+        return !shard_by.empty() || place != table_place::anywhere ? 6 : reservable.empty() ? 4 : 5;
+    }
 
     index_descriptor const* primary_key() const {
         return !indexes.empty() && indexes.front().primary ? &indexes.front() : nullptr;

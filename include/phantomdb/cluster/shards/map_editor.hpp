@@ -9,6 +9,8 @@
 #include <phantomdb/mvcc/options.hpp>
 
 #include <cstdint>
+#include <iterator>
+#include <map>
 #include <optional>
 #include <set>
 #include <string>
@@ -25,7 +27,8 @@ public:
     explicit map_editor(Transaction& transaction, mvcc::lock_wait wait = mvcc::lock_wait::block)
         : transaction_(transaction) {
         transaction_.lock(map_key(map_record::last_number), mvcc::lock_mode::update, wait);
-        records_ = shard_map::read(transaction_.latest_view()).records();
+        records_ = map_.emplace(shard_map::read(transaction_.latest_view())).records();
+        for (placed_shard const& shard : map_->shards()) first_homes_[shard.number] = shard.from;
     }
 
     /// With the changes so far. Valid until the next change, after which it costs as much as a new map.
@@ -56,6 +59,15 @@ public:
         if (shard.holders.contains(node) || shard.fillers.contains(node))
             throw refusal("the node has a copy of " + name_of(shard) + " already");
         shard.fillers[node] = next_number();
+        shard.leaving = raft::nobody;
+        write(shard.from, shard);
+    }
+    /// `add_filler`, with a note of which holder the new copy is to replace.
+    void begin_move(std::uint64_t number, raft::node_id from, raft::node_id to) {
+        if (!known(number).holders.contains(from)) throw refusal("the node has no copy of " + name_of(known(number)));
+        add_filler(number, to);
+        placed_shard shard = known(number);
+        shard.leaving = from;
         write(shard.from, shard);
     }
     /// Only on the word of `node` that it has done `fill`: see `shard_report::fills_done`.
@@ -73,6 +85,24 @@ public:
         if (shard.holders.erase(node) > 0 && shard.holders.empty() && !shard.is_everywhere && !is_gone)
             throw refusal("this is the last copy of " + name_of(shard));
         shard.fillers.erase(node);
+        if (node != shard.leaving) shard.leaving = raft::nobody;
+        write(shard.from, shard);
+    }
+    /// Makes a shard whose copies are all lost an empty one on `node`.
+    void reset_lost(std::uint64_t number, raft::node_id node) {
+        placed_shard shard = known(number);
+        if (shard.is_everywhere || !shard.holders.empty()) throw refusal(name_of(shard) + " is not lost");
+        for (map_span const& span : map().spans()) {  // so that no node keeps rows of it in its cache
+            if (span.shard != nullptr && span.shard->number == number) transaction_.erase_span(span.from, span.to);
+        }
+        shard.fillers.clear();
+        shard.holders = {node};
+        write(shard.from, shard);
+    }
+    void set_marks(std::uint64_t number, bool is_cut_by_hand, bool is_placed_by_hand) {
+        placed_shard shard = known(number);
+        shard.is_cut_by_hand = is_cut_by_hand;
+        shard.is_placed_by_hand = is_placed_by_hand;
         write(shard.from, shard);
     }
     void set_region(std::uint64_t number, std::string region) {
@@ -83,12 +113,12 @@ public:
 
     /// Returns the number of the shard that begins at `home`: a new one, unless one has begun there before.
     std::uint64_t split(std::string_view home) {
-        placed_shard const* const whole = home.size() >= schema::id_bytes ? map().shard_of_home(home) : nullptr;
-        if (whole == nullptr) throw refusal("these rows are in no shard");
-        if (whole->from == home) return whole->number;
-        require_settled(*whole);
-        shard_record upper = *whole;
+        placed_shard const whole = shard_of_home(home);
+        if (whole.from == home) return whole.number;
+        require_settled(whole);
+        shard_record upper = whole;
         upper.number = next_number();
+        upper.is_cut_by_hand = false;
         write(home, upper);
         return upper.number;
     }
@@ -96,7 +126,7 @@ public:
     void merge_with_next(std::uint64_t number) {
         placed_shard const lower = known(number);
         if (lower.to.empty()) throw refusal(name_of(lower) + " is the last one");
-        placed_shard const& upper = *map().shard_of_home(lower.to);
+        placed_shard const upper = shard_of_home(lower.to);
         require_settled(lower);
         require_settled(upper);
         if (lower.holders != upper.holders || lower.region != upper.region)
@@ -104,6 +134,7 @@ public:
         std::string const key = map_key(map_record::shard, lower.to);
         transaction_.erase(key);
         records_.erase(key);
+        first_homes_.erase(upper.number);
         map_.reset();
     }
 
@@ -115,8 +146,31 @@ public:
         };
         root = map().root_of(root);
         if (only_shard(object) == nullptr || only_shard(object) != only_shard(root)) return false;
-        put(map_key(map_record::beside, storage::object_prefix(object)), storage::object_prefix(root));
+        put(place_key(object), storage::object_prefix(root));
         return true;
+    }
+    /// Has every node keep an object that has rows. Only while every node still has the first shard.
+    void put_everywhere(std::uint32_t object) {
+        if (!shard_of_home(first_home()).is_everywhere) throw refusal("not all nodes have these rows any more");
+        put(place_key(object), storage::object_prefix(0));
+    }
+
+    // With the changes so far, as `map()` would show them. O(log shards).
+
+    placed_shard known(std::uint64_t number) const {
+        if (auto const found = first_homes_.find(number); found != first_homes_.end())
+            return shard_of_home(found->second);
+        throw error(errc::undefined_object, "there is no shard " + std::to_string(number))
+            .with_hint("select * from phantom.shards lists them.");
+    }
+    placed_shard shard_of_home(std::string_view home) const {
+        if (first_homes_.empty() || home.size() < schema::id_bytes || home < first_home())
+            throw refusal("these rows are in no shard");
+        std::size_t const head = map_key(map_record::shard).size();
+        auto const next = records_.upper_bound(map_key(map_record::shard, home));  // shards are the last records
+        auto const& [key, value] = *std::prev(next);
+        return {codec::unpack<shard_record>(value), key.substr(head),
+                next != records_.end() ? next->first.substr(head) : ""};
     }
 
 private:
@@ -127,11 +181,6 @@ private:
         throw refusal(name_of(shard) + " is being copied").with_hint("Try again once phantom.shards shows it settled.");
     }
 
-    placed_shard const& known(std::uint64_t number) {
-        if (placed_shard const* const shard = map().find(number)) return *shard;
-        throw error(errc::undefined_object, "there is no shard " + std::to_string(number))
-            .with_hint("select * from phantom.shards lists them.");
-    }
     std::uint64_t next_number() {
         std::string const key = map_key(map_record::last_number);
         auto const last = records_.find(key);
@@ -141,6 +190,7 @@ private:
     }
     void write(std::string_view from, shard_record const& shard) {
         put(map_key(map_record::shard, from), codec::pack(shard));
+        first_homes_[shard.number] = from;
     }
     void put(std::string key, std::string value) {
         transaction_.put(key, value);
@@ -150,6 +200,7 @@ private:
 
     Transaction& transaction_;
     shard_map::records_type records_;
+    std::map<std::uint64_t, std::string> first_homes_;  // by shard
     std::optional<shard_map> map_;
 };
 
@@ -157,13 +208,13 @@ private:
 /// no lock.
 template <class Transaction>
 void place_new_object(Transaction& transaction, std::uint32_t object, std::uint32_t root) {
-    transaction.put(map_key(map_record::beside, storage::object_prefix(object)), storage::object_prefix(root));
+    transaction.put(place_key(object), storage::object_prefix(root));
 }
 
 /// For the transaction that drops an object and erases its rows.
 template <class Transaction>
 void forget_place(Transaction& transaction, std::uint32_t object) {
-    std::string const key = map_key(map_record::beside, storage::object_prefix(object));
+    std::string const key = place_key(object);
     if (transaction.latest(key)) transaction.erase(key);
 }
 

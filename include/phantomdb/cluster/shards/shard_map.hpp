@@ -37,6 +37,11 @@ inline std::string map_key(map_record kind, std::string_view rest = {}) {
     return storage::object_prefix(schema::shard_map_id) + static_cast<char>(kind) + std::string(rest);
 }
 
+/// Of the record that names an object's root.
+inline std::string place_key(std::uint32_t object) {
+    return map_key(map_record::beside, storage::object_prefix(object));
+}
+
 struct shard_record {
     std::uint64_t number = 0;
     /// Have all of its rows. Empty, unless `is_everywhere`: all copies are lost.
@@ -46,13 +51,17 @@ struct shard_record {
     /// The first shard, until enough nodes are holders: every node has it, and so have images.
     bool is_everywhere = false;
     std::string region;  ///< where its copies belong; empty: anywhere
+    /// Whose copy was moved last. While it is a holder, it goes once the filler has become one.
+    raft::node_id leaving = raft::nobody;
+    bool is_cut_by_hand = false;     ///< never merged into the shard before it
+    bool is_placed_by_hand = false;  ///< not moved to even out bytes, and not merged
 
     bool is_complete_on(raft::node_id node) const { return is_everywhere || holders.contains(node); }
     bool is_applied_on(raft::node_id node) const { return is_complete_on(node) || fillers.contains(node); }
 
     template <class Archive>
     void serialize(Archive& archive, unsigned) {
-        archive & number & holders & fillers & is_everywhere & region;
+        archive & number & holders & fillers & is_everywhere & region & leaving & is_cut_by_hand & is_placed_by_hand;
     }
 };
 

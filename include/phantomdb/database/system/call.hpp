@@ -60,7 +60,13 @@ protected:
                                                           function_id::phantomdb_backup_since,
                                                           function_id::set_goal,
                                                           function_id::drain_node,
-                                                          function_id::undrain_node};
+                                                          function_id::undrain_node,
+                                                          function_id::remove_lost_node,
+                                                          function_id::split_at_start,
+                                                          function_id::split_at_key,
+                                                          function_id::move_shard,
+                                                          function_id::unpin_shard,
+                                                          function_id::reset_lost_shard};
 
     /// For functions that PostgreSQL lets nobody call but superusers, and whom they let.
     void require_right_to_call(function_id which) const {

@@ -3,6 +3,9 @@
 
 #include <phantomdb/exec/functions/kernel.hpp>
 #include <phantomdb/exec/system_services.hpp>
+#include <phantomdb/value/text_io.hpp>
+
+#include <vector>
 
 namespace phantomdb::exec::functions {
 
@@ -12,7 +15,14 @@ inline nullable_datum ask(function_id which, call_context& context, call_argumen
         throw error(errc::feature_not_supported,
                     "function " + std::string(signature_of(which).name) + " needs a SQL session to run in");
     }
-    return context.services->ask(which, context, {arguments.values, arguments.size()});
+    if (which != function_id::split_at_key && which != function_id::shard_of_key)
+        return context.services->ask(which, context, {arguments.values, arguments.size()});
+    // The session is not told the types of arguments, and reads these as the columns of a key.
+    std::vector<nullable_datum> texts{arguments[0]};
+    for (std::size_t i = 1; i < arguments.size(); ++i)
+        texts.emplace_back(
+            datum{context.memory.copy(to_text(arguments.type(i), arguments[i].value, context.settings))});
+    return context.services->ask(which, context, texts);
 }
 }  // namespace detail
 

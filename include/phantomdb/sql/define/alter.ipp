@@ -17,6 +17,7 @@
 #include <phantomdb/sql/replication/define.hpp>
 #include <phantomdb/sql/routine/define.hpp>
 #include <phantomdb/sql/session/maintenance_work.hpp>
+#include <phantomdb/sql/shards/table_places.hpp>
 #include <phantomdb/value/castable.hpp>
 
 #include <algorithm>
@@ -109,6 +110,9 @@ private:
     void set_options(ast_list options, bool resets) {
         if (!resets) check_storage_parameters(session_, options, false);
         alter_feed(session_, id_, options, resets);
+        schema::table_descriptor table = *now();
+        if (set_place_options(table, options, resets ? option_clause::reset : option_clause::set))
+            session_.edit().put(std::move(table));
     }
 
     void require_index(std::string const& name) {

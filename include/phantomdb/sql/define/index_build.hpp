@@ -8,6 +8,7 @@
 ///    large index, or opening the database.
 #pragma once
 
+#include <phantomdb/cluster/shards/shard_map.hpp>
 #include <phantomdb/codec/engine.hpp>
 #include <phantomdb/exec/table/unfinished_indexes.hpp>
 #include <phantomdb/sql/session/core.hpp>
@@ -31,6 +32,7 @@ inline void erase_unfinished(exec::sql_transaction transaction, std::vector<sche
             continue;
         transaction.erase_span(storage::object_prefix(index), storage::object_end(index));
         transaction.erase(codec::engine_record_key(index));
+        if (transaction.latest(cluster::place_key(index))) transaction.erase(cluster::place_key(index));
         transaction.erase(record);
     }
     transaction.commit();
@@ -55,6 +57,9 @@ public:
         session.transaction->erase(exec::unfinished_index_key(object));
         begin_part();
         part_->put(exec::unfinished_index_key(object), {});
+        // Nodes keep or drop the entries as they are committed, so the map has to say now where they belong.
+        if (auto const root = session.transaction->latest(cluster::place_key(object)))
+            part_->put(cluster::place_key(object), *root);
         if (method != schema::engine::btree)
             part_->put(codec::engine_record_key(object), codec::engine_record_value(method));
     }

@@ -16,7 +16,7 @@ constexpr std::string_view table_parameters[] = {
     "fillfactor",           "toast_tuple_target", "parallel_workers",           "user_catalog_table",
     "vacuum_index_cleanup", "vacuum_truncate",    "log_autovacuum_min_duration"};
 constexpr std::string_view index_parameters[] = {"fillfactor", "deduplicate_items"};
-constexpr std::string_view placement_parameters[] = {"survive", "home_region", "place", "shard_by"};
+constexpr std::string_view placement_parameters[] = {"survive", "home_region"};
 
 }  // namespace
 
@@ -45,9 +45,10 @@ void check_storage_parameters(session_core& session, ast_list options, bool of_i
             continue;
         }
         if (!of_index && name == "keep_changes" && space.empty()) continue;  // sql/replication/define.hpp
+        if (!of_index && (name == "shard_by" || name == "place") && space.empty())
+            continue;  // sql/shards/table_places.hpp
         if (std::ranges::count(placement_parameters, name) > 0) {
-            throw error(errc::feature_not_supported, "a table or its rows cannot be placed on their own")
-                .with_detail("Every node of a cluster has all rows, so goals hold for the whole cluster.")
+            throw error(errc::feature_not_supported, "goals hold for the whole cluster, not for one table")
                 .with_hint("Use phantom.set_goal, as in select phantom.set_goal('survive', 'zone').");
         }
         if (!space.empty() && space != "toast") {

@@ -11,6 +11,7 @@
 #include <phantomdb/sql/parse/types.hpp>
 #include <phantomdb/sql/replication/define.hpp>
 #include <phantomdb/sql/routine/triggers.hpp>
+#include <phantomdb/sql/shards/table_places.hpp>
 
 #include <algorithm>
 
@@ -80,6 +81,7 @@ std::string create_table(session_core& session, ast node, std::string_view text)
         else constraints.push_back(element);
     }
     for (ast constraint : constraints) builder.add_constraint(constraint);
+    set_place_options(builder.table, node.list("options"), option_clause::with);
     builder.finish();
     return "CREATE TABLE";
 }
@@ -155,6 +157,7 @@ std::string create_table_as(session_core& session, prepared_statement const& pre
     }
     set_commit_action(session, table, into.text("onCommit"));
     begin_feed(session, table, into.list("options"));
+    set_place_options(table, into.list("options"), option_clause::with);
     session.made_here(table.id);
     schema::object_id id = table.id;
     session.edit().put(std::move(table));

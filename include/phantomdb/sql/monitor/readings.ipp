@@ -1,11 +1,12 @@
 /// @file Defines what sql/monitor/readings.hpp declares.
 #pragma once
 
-#include <phantomdb/cluster/goal_verdicts.hpp>
+#include <phantomdb/cluster/shards/shard_verdicts.hpp>
 #include <phantomdb/env/memory_gauge.hpp>
 #include <phantomdb/sql/instance_state.hpp>
 #include <phantomdb/sql/monitor/json_lines.hpp>
 #include <phantomdb/sql/monitor/records.hpp>
+#include <phantomdb/sql/replicated_instance.hpp>
 
 #include <fstream>
 
@@ -46,7 +47,7 @@ readings::readings(instance::shared_state& shared)
     auto const catalog = shared.catalog.current();
     for (auto const& [id, database] : catalog->databases()) databases[id] = shared.usage.database(id);
     if (shared.replica) group = shared.replica->status();
-    if (group) unmet_goals = cluster::judge_goals(group->picture);
+    if (group) unmet_goals = cluster::judge_goals(group->picture, *shared.replicated->shards().map());
     std::erase_if(unmet_goals, [](auto const& goal) { return !goal.is_stated || goal.is_met(); });
     kept.change_troubles([&](trouble_counts& counts) {
         counts.all_deadlocks.see(shard.deadlocks, at);

@@ -6,6 +6,7 @@
 #include <phantomdb/sql/define/stored_settings.hpp>
 #include <phantomdb/sql/define/temporary.hpp>
 #include <phantomdb/sql/session/core.hpp>
+#include <phantomdb/sql/shards/table_places.hpp>
 
 #include <phantomdb/env/posix.hpp>
 #include <phantomdb/exec/table/table_locks.hpp>
@@ -243,11 +244,13 @@ void session_core::finish_edit() {
         if (!table) continue;
         if (auto coded = with_codes(*this, *table)) edit_->put(*std::move(coded));
         ddl::check_reservable(*edit_->now().table(id));
+        ddl::check_place_options(*edit_->now().table(id));
     }
     auto changes = edit_->take_changes();
     if (!changes.empty()) {
         exec::definition_locks(*transaction, committed_catalog(), edit_->now()).take(changes, shared.catalog);
         shared.catalog.write(*transaction, *current_catalog, edit_->now(), changes);
+        ddl::update_places(*this, *current_catalog, edit_->now(), changes);
         if (!defined) defined.base = current_catalog;
         defined.objects.merge(changes);
         current_catalog = std::move(*edit_).finish(shared.catalog.new_version());

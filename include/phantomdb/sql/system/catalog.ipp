@@ -11,6 +11,7 @@
 #include <phantomdb/schema/reservable.hpp>
 #include <phantomdb/schema/target_index.hpp>
 #include <phantomdb/sql/routine/system_rows.hpp>
+#include <phantomdb/sql/shards/table_places.hpp>
 #include <phantomdb/sql/system/composite_types.hpp>
 #include <phantomdb/sql/system/dependencies.hpp>
 #include <phantomdb/sql/system/indexes.hpp>
@@ -36,9 +37,12 @@ std::string attribute_numbers(type_id type, std::vector<std::int16_t> columns) {
 
 std::optional<std::string> options_of_relation(schema::catalog const& catalog, schema::object_id id) {
     array_builder options(type_id::text);
-    if (auto const table = catalog.table(id); table && table->feed.keep_seconds != 0) {
-        std::string const option = "keep_changes=" + std::to_string(table->feed.keep_seconds) + "s";
-        options.add(datum{std::string_view(option)});
+    if (auto const table = catalog.table(id)) {
+        std::vector<std::string> said = ddl::place_options(*table);
+        if (table->feed.keep_seconds != 0)
+            said.push_back("keep_changes=" + std::to_string(table->feed.keep_seconds) + "s");
+        if (said.empty()) return std::nullopt;
+        for (std::string_view const option : said) options.add(datum{option});
         return options.take();
     }
     auto const view = catalog.view(id);

@@ -1,12 +1,13 @@
 /// @file Defines what sql/system/cluster_goals.hpp declares.
 #pragma once
 
-#include <phantomdb/cluster/goal_verdicts.hpp>
 #include <phantomdb/cluster/replica.hpp>
+#include <phantomdb/cluster/shards/shard_verdicts.hpp>
 #include <phantomdb/sql/session/core.hpp>
 #include <phantomdb/sql/system/cluster_goals.hpp>
 
 #include <algorithm>
+#include <charconv>
 #include <chrono>
 #include <thread>
 
@@ -76,7 +77,8 @@ public:
 
     /// Of the goal `only`, or of all that are stated.
     void warn_of_unmet_goals(std::string_view only = {}) const {
-        for (cluster::goal_verdict const& goal : cluster::judge_goals(cluster::outlook(picture()))) {
+        for (cluster::goal_verdict const& goal :
+             cluster::judge_goals(cluster::outlook(picture()), cluster::shard_map())) {
             if (!goal.is_stated || goal.is_met() || (!only.empty() && goal.name != only)) continue;
             session_.note(severity::warning, errc::warning,
                           "the goal " + goal.name + " = " + goal.value + " cannot be met now", goal.problem,
@@ -118,6 +120,24 @@ std::int64_t read_replace_after_ms(std::string_view value) {
     return 1000 * (is_rounded_to_never ? 1 : seconds);
 }
 
+std::uint32_t read_copies(std::string_view value) {
+    if (value == "all") return 0;
+    std::uint32_t copies = 0;
+    auto const [end, problem] = std::from_chars(value.data(), value.data() + value.size(), copies);
+    if (problem == std::errc() && end == value.data() + value.size() && copies > 0) return copies;
+    throw wrong_goal_value("copies", value, "Give a number from 1 up, or all.");
+}
+
+std::uint64_t read_shard_bytes(std::string_view value) {
+    setting_definition size;
+    size.name = "shard_size";
+    size.kind = setting_kind::integer;
+    size.unit = "kB";
+    size.minimum = 64;
+    size.maximum = INT32_MAX;
+    return std::stoull(canonical_setting(size, value, "64")) << 10;
+}
+
 }  // namespace
 
 void set_goal(session_core& session, std::string_view name, std::optional<std::string_view> value) {
@@ -128,9 +148,13 @@ void set_goal(session_core& session, std::string_view name, std::optional<std::s
         change.goals.survive = value ? std::optional(read_failure_domain(*value)) : std::nullopt;
     } else if (name == "replace_after") {
         change.goals.replace_after_ms = value ? std::optional(read_replace_after_ms(*value)) : std::nullopt;
+    } else if (name == "copies") {
+        if (value || change.goals.copies) change.goals.copies = value ? read_copies(*value) : 0;  // shards stay on
+    } else if (name == "shard_size") {
+        change.goals.shard_bytes = value ? std::optional(read_shard_bytes(*value)) : std::nullopt;
     } else {
         throw error(errc::undefined_object, "there is no goal \"" + std::string(name) + '"')
-            .with_hint("The goals are home_region, survive and replace_after.");
+            .with_hint("The goals are home_region, survive, replace_after, copies and shard_size.");
     }
     change.require_upgraded_members();
     change.write();

@@ -1,7 +1,6 @@
-#include <phantomdb/cluster/goal_verdicts.hpp>
 #include <phantomdb/cluster/replica.hpp>
 #include <phantomdb/sql/session/core.hpp>
-#include <phantomdb/sql/system/cluster_goals.hpp>
+#include <phantomdb/sql/shards/shard_survey.hpp>
 #include <phantomdb/sql/system/rows.hpp>
 
 namespace phantomdb::sql {
@@ -35,14 +34,19 @@ void fill_cluster(system_rows& rows) {
 
 /// The newest goals, with the transaction's own changes, against the members as this node sees them.
 void fill_goals(system_rows& rows) {
-    session_core const& session = rows.session;
-    if (session.shared.replica == nullptr) return;
-    cluster::group_picture picture = session.shared.replica->status().picture;
-    if (session.transaction) picture.goals = read_goals(session.transaction->latest_view());
-    for (cluster::goal_verdict const& goal : cluster::judge_goals(picture)) {
+    if (rows.session.shared.replica == nullptr) return;
+    for (cluster::goal_verdict const& goal : shard_survey(rows).verdicts()) {
         rows.add(goal.name, null_if_empty(goal.value), goal.is_stated, goal.is_met(), null_if_empty(goal.problem),
                  null_if_empty(goal.advice));
     }
+}
+
+void fill_shards(system_rows& rows) {
+    if (rows.session.shared.replica != nullptr) shard_survey(rows).add_shards();
+}
+
+void fill_shard_spans(system_rows& rows) {
+    if (rows.session.shared.replica != nullptr) shard_survey(rows).add_spans();
 }
 
 }  // namespace

@@ -10,6 +10,7 @@
 #include <phantomdb/sql/sagas/service.hpp>
 #include <phantomdb/sql/session/core.hpp>
 #include <phantomdb/sql/session/transaction_outcome.hpp>
+#include <phantomdb/sql/shards/commands.hpp>
 #include <phantomdb/sql/system/cluster_goals.hpp>
 #include <phantomdb/sql/system/definition_text.hpp>
 #include <phantomdb/sql/system/password_hashes.hpp>
@@ -140,7 +141,12 @@ public:
             case function_id::debug_run_to_row:
             case function_id::debug_finish:
             case function_id::debug_abort: return made(debug::answer(session_, which, arguments_));
-            case function_id::remove_node: return change_members([&](auto& group) { group.remove_member(node(0)); });
+            case function_id::remove_node:
+            case function_id::remove_lost_node:
+                return change_members([&](auto& group) {
+                    require_removable(session_, node(0), arguments_.size() > 1 && integer(1) != 0);
+                    group.remove_member(node(0));
+                });
             case function_id::transfer_leadership:
                 return change_members([&](auto& group) { group.transfer_leadership(node(0)); });
             case function_id::set_goal:
@@ -149,6 +155,21 @@ public:
                 });
             case function_id::drain_node: return change_members([&](auto&) { drain_node(session_, node(0)); });
             case function_id::undrain_node: return change_members([&](auto&) { undrain_node(session_, node(0)); });
+            case function_id::split_at_start:
+            case function_id::split_at_key:
+                require_cluster("split shards");
+                return number(static_cast<std::int64_t>(split_shard(session_, key())));
+            case function_id::shard_of_key: {
+                require_cluster();
+                auto const found = shard_of_key(session_, key());
+                return found ? number(static_cast<std::int64_t>(*found)) : nullable_datum{};
+            }
+            case function_id::move_shard:
+                return require_cluster("move shards"), move_shard(session_, shard(0), node(1), node(2)), made("");
+            case function_id::unpin_shard:
+                return require_cluster("move shards"), unpin_shard(session_, shard(0)), made("");
+            case function_id::reset_lost_shard:
+                return require_cluster("reset shards"), reset_lost_shard(session_, shard(0)), made("");
             default: return common_answer(which);
         }
     }
@@ -224,13 +245,20 @@ private:
         if (integer(i) > 0) return static_cast<raft::node_id>(integer(i));
         throw error(errc::invalid_parameter_value, std::to_string(integer(i)) + " is not the number of a node");
     }
+    std::uint64_t shard(std::size_t i) const {
+        return static_cast<std::uint64_t>(std::max<std::int64_t>(integer(i), 0));
+    }
+    written_key key() const { return {oid(0), arguments_.subspan(1), context_}; }
+    /// `change`: what only a superuser may do.
+    void require_cluster(std::string_view change = {}) const {
+        if (!change.empty()) session_.require_superuser(change);
+        if (session_.shared.replica) return;
+        throw error(errc::object_not_in_prerequisite_state, "this server is no node of a cluster")
+            .with_hint("Start phantomd with --node-id and --peers.");
+    }
     template <class Change>
     nullable_datum change_members(Change const& change) {
-        session_.require_superuser("change the members of the cluster");
-        if (!session_.shared.replica) {
-            throw error(errc::object_not_in_prerequisite_state, "this server is no node of a cluster")
-                .with_hint("Start phantomd with --node-id and --peers.");
-        }
+        require_cluster("change the members of the cluster");
         change(*session_.shared.replica);
         return made("");
     }

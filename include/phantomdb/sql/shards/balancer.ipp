@@ -1,0 +1,97 @@
+/// @file Defines what sql/shards/balancer.hpp declares.
+#pragma once
+
+#include <phantomdb/cluster/shards/shard_steward.hpp>
+#include <phantomdb/sql/replicated_instance.hpp>
+#include <phantomdb/sql/shards/balancer.hpp>
+#include <phantomdb/sql/shards/families.hpp>
+
+#include <chrono>
+#include <memory>
+#include <optional>
+#include <tuple>
+
+namespace phantomdb::sql {
+
+namespace {
+
+/// What a leader remembers from round to round of one term.
+class balancing_term {
+public:
+    explicit balancing_term(instance::shared_state& shared)
+        : shared_(shared),
+          steward_(std::chrono::milliseconds(shared.configuration.number("phantomdb.election_timeout"))) {}
+
+    /// Returns true while the map changes.
+    bool round() {
+        auto& shards = shared_.replicated->shards();
+        auto const map = shards.map();
+        cluster::group_picture const group = shared_.replica->status().picture;  // after the map: see `picture_nodes`
+        if (group.leader != shared_.replica->id()) return false;
+        if (group.goals.copies) follow_catalog(map, group);
+        auto const now =
+            std::chrono::duration_cast<std::chrono::milliseconds>(std::chrono::steady_clock::now().time_since_epoch());
+        auto const plan = steward_.plan(shared_.shard->view(), *map,
+                                        cluster::picture_nodes(*map, group, shards.reports(), shards.laggards()),
+                                        group.goals, wishes_, now);
+        if (!plan) return false;
+        auto transaction = shared_.shard->begin();
+        if (cluster::carry_out(transaction, *map, *plan)) transaction.commit();
+        return true;
+    }
+
+private:
+    void follow_catalog(std::shared_ptr<cluster::shard_map const> const& map, cluster::group_picture const& group) {
+        std::set<std::string> regions;
+        for (cluster::member_picture const& member : group.members) {
+            if (member.has_place()) regions.insert(member.where->region);
+        }
+        auto const catalog = shared_.catalog.settled();
+        auto sources = std::tuple(catalog->version(), map, regions);
+        if (sources == wishes_from_) return;
+        wishes_ = wishes_of(*catalog, *map, regions);
+        wishes_from_ = std::move(sources);
+    }
+
+    instance::shared_state& shared_;
+    cluster::shard_steward steward_;
+    cluster::table_wishes wishes_;
+    std::tuple<std::uint64_t, std::shared_ptr<cluster::shard_map const>, std::set<std::string>> wishes_from_;
+};
+
+}  // namespace
+
+balancer::~balancer() {
+    {
+        std::lock_guard const hold(mutex_);
+        is_stopping_ = true;
+    }
+    wake_.notify_all();
+    thread_.join();
+}
+
+void balancer::run() {
+    constexpr std::chrono::milliseconds busy_pause{20}, idle_pause{200};
+    std::optional<balancing_term> term;
+    std::uint64_t epoch = 0;
+    std::string last_trouble;
+    for (auto pause = idle_pause;;) {
+        if (std::unique_lock hold(mutex_); wake_.wait_for(hold, pause, [&] { return is_stopping_; })) return;
+        pause = idle_pause;
+        if (std::uint64_t const now = shared_.shard->epoch(); std::exchange(epoch, now) != now) term.reset();
+        if (!shared_.replica->takes_writes() || shared_.shard->is_handing_over()) continue;
+        try {
+            if (!term) term.emplace(shared_);
+            if (term->round()) pause = busy_pause;
+            last_trouble.clear();
+        } catch (std::exception const& failure) {  // the next round begins with a new picture
+            auto const* const refusal = dynamic_cast<error const*>(&failure);
+            bool const is_usual =
+                (refusal && refusal->code == errc::lock_not_available) || !shared_.replica->takes_writes();
+            if (!is_usual && std::exchange(last_trouble, failure.what()) != failure.what())
+                shared_.replica->tell_trouble("cannot balance shards: " + last_trouble);
+        }
+    }
+}
+
+}  // namespace phantomdb::sql

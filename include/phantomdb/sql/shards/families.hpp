@@ -1,0 +1,90 @@
+/// @file Defines what the catalog asks of the map of shards: which tables lie together, and where they may be cut. Private to the library.
+///
+/// A *family* is the tables that have one root in the map. Their keys begin with the same columns, and cuts fall only behind those.
+#pragma once
+
+#include <phantomdb/cluster/shards/table_wishes.hpp>
+#include <phantomdb/schema/catalog.hpp>
+#include <phantomdb/schema/engine_records.hpp>
+#include <phantomdb/schema/table_layout.hpp>
+
+#include <map>
+#include <set>
+#include <string>
+#include <vector>
+
+namespace phantomdb::sql {
+
+/// The table whose whole primary key the table's own begins with, by a foreign key and in the same bytes; 0 where there is none.
+inline schema::object_id parent_of(schema::catalog const& catalog, schema::table_descriptor const& table) {
+    if (table.primary_key() == nullptr || table.place == schema::table_place::everywhere) return 0;
+    auto const own = schema::key_parts(table, *table.primary_key());
+    for (schema::foreign_key_descriptor const& key : table.foreign_keys) {
+        auto const parent = catalog.table(key.referenced_table);
+        if (!parent || parent->id == table.id || !parent->primary_key() ||
+            parent->place == schema::table_place::everywhere)
+            continue;
+        auto const theirs = schema::key_parts(*parent, *parent->primary_key());
+        auto const refers = [&](schema::key_part const& to, schema::key_part const& from) {
+            auto const is_text = [](type_id type) { return type == type_id::text || type == type_id::varchar; };
+            if (from.order != to.order || (from.type != to.type && !(is_text(from.type) && is_text(to.type))))
+                return false;
+            for (std::size_t i = 0; i < key.columns.size(); ++i) {
+                if (key.columns[i] == from.column && key.referenced_columns[i] == to.column) return true;
+            }
+            return false;
+        };
+        if (theirs.size() <= own.size() && std::equal(theirs.begin(), theirs.end(), own.begin(), refers))
+            return parent->id;
+    }
+    return 0;
+}
+
+/// By root: the first columns of the family's keys. Rows that agree in them are never parted.
+inline std::map<schema::object_id, std::vector<schema::key_part>> home_columns(schema::catalog const& catalog,
+                                                                               cluster::shard_map const& map) {
+    std::map<schema::object_id, std::vector<schema::key_part>> homes;
+    for (auto const& [id, table] : catalog.tables()) {
+        if (table->primary_key() == nullptr) continue;
+        auto parts = schema::key_parts(*table, *table->primary_key());
+        if (!table->shard_by.empty()) parts.resize(std::min(parts.size(), table->shard_by.size()));
+        auto const [known, is_first] = homes.try_emplace(map.root_of(id), parts);
+        if (!is_first && parts.size() < known->second.size()) known->second = std::move(parts);
+    }
+    return homes;
+}
+
+/// `regions`: those that have a node.
+inline cluster::table_wishes wishes_of(schema::catalog const& catalog, cluster::shard_map const& map,
+                                       std::set<std::string> const& regions) {
+    cluster::table_wishes wishes;
+    std::set<schema::object_id> regional;  // roots
+    for (auto const& [id, table] : catalog.tables()) {
+        if (id < schema::first_user_id) continue;
+        if (schema::object_id const parent = parent_of(catalog, *table)) wishes.parents[id] = parent;
+        if (table->place == schema::table_place::by_region && table->primary_key()) regional.insert(map.root_of(id));
+        if (table->place != schema::table_place::everywhere) continue;
+        for (auto const& [object, engine] : schema::engines_of(*table)) wishes.everywhere.insert(object);
+    }
+    for (schema::object_id const root : regional) {
+        for (std::string const& region : regions) {
+            std::string from = storage::object_prefix(root);
+            codec::append_key(from, type_id::text, datum{std::string_view(region)}, {.never_null = true});
+            wishes.regions.push_back({from, codec::prefix_end(from), region});
+        }
+    }
+    wishes.cut = [homes = home_columns(catalog, map)](std::string_view home) {
+        auto const family = homes.find(storage::object_of(home));
+        if (family == homes.end()) return std::string(home);
+        std::string_view rest = home.substr(schema::id_bytes);
+        try {
+            for (schema::key_part const& part : family->second) codec::skip_key(rest, part.type, part.order);
+        } catch (error const&) {  // the key of a member that has changed its columns since it joined
+            return std::string(home);
+        }
+        return std::string(home.substr(0, home.size() - rest.size()));
+    };
+    return wishes;
+}
+
+}  // namespace phantomdb::sql
