@@ -26,7 +26,8 @@ balance_picture picture_at(std::uint32_t copies, std::vector<std::string> const&
     return picture;
 }
 
-shard_picture& add_shard(balance_picture& picture, std::set<raft::node_id> holders, std::uint64_t bytes = 60 * megabyte) {
+shard_picture& add_shard(balance_picture& picture, std::set<raft::node_id> holders,
+                         std::uint64_t bytes = 60 * megabyte) {
     shard_picture& shard = picture.shards.emplace_back();
     shard.number = picture.shards.size();
     shard.holders = std::move(holders);

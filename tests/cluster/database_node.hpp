@@ -1,6 +1,7 @@
 /// @file Defines `database_node`: a simulated node with all engines in files, whose content is held against what was agreed on.
 #pragma once
 
+#include <phantomdb/cluster/shards/shard_steward.hpp>
 #include <phantomdb/testing/simulation/node.hpp>
 
 #include "cluster/node_calls.hpp"
@@ -103,9 +104,11 @@ private:
         calls_->run([this, members] {
             try {
                 auto change = shard().begin();
+                if (around_.goals.copies) ask_steward(change);
                 cluster::map_editor editor(change, mvcc::lock_wait::nowait);
-                settle_shards(around_, editor, calls_->shards());
-                if (around_.shuffles_shards && !change.has_writes()) shuffle_shards(around_, editor, members);
+                if (!around_.goals.copies) settle_shards(around_, editor, calls_->shards());
+                bool const shuffles = around_.shuffles_shards && (!around_.goals.copies || around_.random.chance(1, 4));
+                if (shuffles && !change.has_writes()) shuffle_shards(around_, editor, members);
                 change.commit();
             } catch (error const& e) {
                 if (e.code == errc::data_corrupted) throw violation("the map cannot be changed: " + e.message);
@@ -114,7 +117,28 @@ private:
         });
     }
 
+    void ask_steward(shard_type::transaction_type& change) {
+        if (!is_up() || change.epoch() == 0) return;
+        if (std::exchange(steward_epoch_, change.epoch()) != change.epoch())
+            steward_.emplace(std::chrono::milliseconds(100));
+        auto const map = calls_->shards().map();
+        auto const& core = member().core();
+        cluster::group_picture group{id(), {}, around_.goals};
+        for (raft::node_id const node : core.members().everyone()) {
+            cluster::member_picture& seen = group.members.emplace_back(cluster::member_picture{node, cluster::place{}});
+            seen.is_heard = node == id() || core.hears(node);
+            seen.is_caught_up = seen.is_heard && core.role() == raft::role::leader &&
+                                core.peers().find(node)->match + 3 >= core.log().committed();
+        }
+        auto nodes = picture_nodes(*map, group, calls_->shards().reports(), calls_->shards().laggards());
+        auto const plan = steward_->plan(shard().view(), *map, std::move(nodes), around_.goals, {},
+                                         std::chrono::milliseconds(around_.now));
+        if (plan && carry_out(change, *map, *plan)) around_.reach(sight::steward_acts);
+    }
+
     surroundings& around_;
+    std::optional<cluster::shard_steward> steward_;
+    std::uint64_t steward_epoch_ = 0;
     bool is_editing_ = false;
     std::optional<cluster::shard_node<shard_type>::image_draft> draft_;
     std::optional<node_calls<shard_type>> calls_;

@@ -1,6 +1,7 @@
 /// @file Defines what the databases of a simulated group have around them: time, a network, clients, and what is known of them all.
 #pragma once
 
+#include <phantomdb/cluster/goals.hpp>
 #include <phantomdb/sim/fiber.hpp>
 #include <phantomdb/testing/simulation/node_surroundings.hpp>
 
@@ -79,6 +80,7 @@ struct surroundings final : testing::node_surroundings {
     client* running = nullptr;
     bool writes_anywhere = false;  ///< clients write on nodes that do not lead
     bool has_shards = false, shuffles_shards = false;
+    cluster::placement_goals goals;  ///< with `copies`, the real steward looks after the shards
     bool only_moves_shards = false;  ///< there is no other fault, so clients must notice nothing
     std::uint64_t processes = 0;     ///< that have started
     raft::node_id goes_on =

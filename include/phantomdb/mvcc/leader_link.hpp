@@ -31,11 +31,13 @@ struct lock_request {
     }
 };
 
-/// Collects requests for locks, to send many in one call.
+/// Collects requests for locks, and reads of rows on other nodes, to send many in one call.
 class lock_collector {
 public:
     /// True: the request counts as granted, and the collector answers for that.
     virtual bool collect(std::string_view key, lock_mode mode, lock_wait wait) = 0;
+    /// For the newest value of a key that another node has. True: the key counts as free and unchanged, and the collector answers for that.
+    virtual bool defer_read(std::string_view key) = 0;
 
 protected:
     ~lock_collector() = default;
@@ -98,7 +100,6 @@ public:
     virtual void watch(loss_listener& listener, std::uint64_t owner) = 0;
 
     time_limit patience{};
-    lock_collector* collector = nullptr;  ///< sees each request of `transaction::lock` first
     std::unique_ptr<link_attachment> attachment;
 };
 

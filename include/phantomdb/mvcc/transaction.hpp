@@ -31,6 +31,7 @@
 #include <phantomdb/mvcc/read_view.hpp>
 #include <phantomdb/storage/cow_tree.hpp>
 #include <phantomdb/storage/ordered_store.hpp>
+#include <phantomdb/storage/routed_rows.hpp>
 
 #include <memory>
 #include <optional>
@@ -202,11 +203,25 @@ public:
             if (writes_->hides(key)) return std::nullopt;
         }
         auto const newest = host_->newest();
+        if (defers_read(newest, key)) return std::nullopt;
         auto const found = newest.get(key);
         return found ? std::optional<std::string>(found->value) : std::nullopt;
     }
     /// Whether the newest committed state has `key`, whatever this transaction has written.
-    bool is_committed(std::string_view key) const { return host_->newest().get(key).has_value(); }
+    bool is_committed(std::string_view key) const {
+        auto const newest = host_->newest();
+        return !defers_read(newest, key) && newest.get(key).has_value();
+    }
+    /// Whether this transaction has put or erased `key`.
+    bool has_written(std::string_view key) const {
+        return writes_ != nullptr && (writes_->tree.get(key) || writes_->hides(key));
+    }
+    /// Whether some rows of its snapshot are on other nodes alone.
+    bool reads_elsewhere() const { return routed(snapshot_) != nullptr && !routed(snapshot_)->has_all_here(); }
+
+    /// Sees each `lock`, `latest` and `is_committed` first, until it is replaced by null.
+    void set_collector(lock_collector* collector) { collector_ = collector; }
+    bool has_collector() const { return collector_ != nullptr; }
 
     /// The next statement of a READ COMMITTED transaction sees what is committed now. Other levels keep their snapshot.
     void refresh_snapshot() {
@@ -249,10 +264,10 @@ public:
     /// Locks any byte string; nothing need be stored under it. True when held; false only with `lock_wait::skip`.
     /// Throws deadlock_detected, lock_not_available, query_canceled.
     bool lock(std::string_view key, lock_mode mode = lock_mode::update, lock_wait wait = lock_wait::block) {
-        if (choose_leader() != nullptr) [[unlikely]] {
-            if (link_->collector != nullptr && link_->collector->collect(key, mode, wait)) return true;
+        if (collector_ != nullptr && collector_->collect(key, mode, wait)) [[unlikely]]
+            return true;
+        if (choose_leader() != nullptr) [[unlikely]]
             return link_->lock(key, mode, wait, options_.lock_timeout, options_.cancel);
-        }
         require_own_epoch();
         if (owner_ == nullptr) owner_ = std::make_unique<lock_owner>(id_);
         return host_->locks().acquire(*owner_, key, mode, wait, std::chrono::milliseconds(options_.lock_timeout.count),
@@ -266,7 +281,7 @@ public:
         if (mode > lock_mode::share && is_late(key)) {
             require_unchanged(key);
             settle(key);
-        } else if (writes_ == nullptr || !(writes_->tree.get(key) || writes_->hides(key))) {
+        } else if (!has_written(key)) {
             require_unchanged(key);
         }
         return true;
@@ -431,16 +446,27 @@ private:
             .with_hint("Run the transaction again.");
     }
 
+    static storage::routed_rows const* routed(typename Store::snapshot_type const& snapshot) {
+        if constexpr (requires { snapshot.routed(); }) return snapshot.routed();
+        else return nullptr;
+    }
+    bool defers_read(typename Store::snapshot_type const& newest, std::string_view key) const {
+        return collector_ != nullptr && routed(newest) != nullptr && !routed(newest)->is_at_hand(key) &&
+               collector_->defer_read(key);
+    }
+
     void require_unchanged(std::string_view key) const {
         auto const newest = host_->newest();
         if (newest.lsn() == snapshot_.lsn()) return;
+        if (routed(newest) != nullptr && routed(newest)->is_unwritten_since(key, snapshot_.lsn())) return;
+        if (defers_read(newest, key)) return;
         auto const now = newest.get(key);
         if (now ? now->lsn > snapshot_.lsn() : snapshot_.get(key).has_value()) refuse_changed_row(now.has_value());
     }
 
     /// Whether others have written `key` since the snapshot.
     bool is_newer_than_snapshot(std::string_view key) const {
-        if (writes_ != nullptr && (writes_->tree.get(key) || writes_->hides(key))) return false;
+        if (has_written(key)) return false;
         auto const newest = host_->newest();
         auto const now = newest.get(key);
         return now && now->lsn > snapshot_.lsn();
@@ -496,6 +522,7 @@ private:
     std::uint64_t epoch_;
     std::uint32_t changes_ = 0;
     bool is_admitted_ = false;
+    lock_collector* collector_ = nullptr;
     std::unique_ptr<lock_owner> owner_;  // made for the first lock
     std::unique_ptr<leader_link> link_;  // in its place, of a remote one
     typename Store::snapshot_type snapshot_;

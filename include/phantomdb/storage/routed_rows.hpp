@@ -63,6 +63,14 @@ public:
     virtual std::uint64_t count(std::string_view from, std::string_view to) const = 0;
     /// Sees [from, to) alone, so it asks for nothing beyond.
     virtual std::unique_ptr<routed_cursor> cursor(std::string_view from, std::string_view to) const = 0;
+
+    // These ask no other node.
+
+    virtual bool has_all_here() const = 0;
+    /// Whether `get` would need no call.
+    virtual bool is_at_hand(std::string_view key) const = 0;
+    /// True only if no commit behind `lsn` has written `key`; false says nothing.
+    virtual bool is_unwritten_since(std::string_view key, lsn_type lsn) const = 0;
 };
 
 }  // namespace phantomdb::storage

@@ -49,7 +49,15 @@ public:
     shard_map const& map() const { return *map_; }
     raft::node_id self() const { return access_->self; }
     shard_limits const& limits() const { return access_->limits; }
-    bool has_all_here() const {
+
+    bool is_at_hand(std::string_view key) const override {
+        std::optional<storage::stored_value> value;
+        return is_here(key) || access_->cache.find(key, lsn_, value);
+    }
+    bool is_unwritten_since(std::string_view key, storage::lsn_type lsn) const override {
+        return !is_here(key) && access_->cache.last_write(key) <= lsn;
+    }
+    bool has_all_here() const override {
         return std::ranges::all_of(map_->shards(), [&](auto const& shard) { return shard.is_complete_on(self()); });
     }
     /// This node first if it is one, then those that answer and are near.
@@ -88,6 +96,8 @@ public:
     }
 
 protected:
+    bool is_here(std::string_view key) const { return map_->span_of(key).is_complete_on(self()); }
+
     /// Puts the values of `keys[i]` into `out[i]`, for each `i` of `wanted`. All shards are asked at once.
     void fetch_keys(std::span<std::string_view const> keys, std::vector<std::size_t> wanted,
                     std::span<std::optional<storage::stored_value>> out) const {

@@ -57,8 +57,6 @@ public:
     }
 
 private:
-    bool is_here(std::string_view key) const { return map().span_of(key).is_complete_on(self()); }
-
     /// The keys of [from, to), with a position among them: of one object in the store, or a page from a holder.
     struct part {
         std::string from, to;

@@ -1,9 +1,10 @@
-/// @file Defines two ways for a remote transaction to take the locks of many rows in one call to the leader, not in a call each.
+/// @file Defines two ways for a transaction to take the locks of many rows in one call to the leader, and to look their keys up in one
+/// call to each shard, not in a call for each row.
 ///
-/// - `rehearse_changes`, where the rows are known beforehand: they are written once for nothing, to learn which locks that asks for.
+/// - `rehearse_changes`, where the rows are known beforehand: they are written once for nothing, to learn which locks and keys that asks for.
 ///   So nothing here has to know which keys a table's indexes and foreign keys lock.
-/// - `deferred_key_locks`, for COPY, whose rows come one by one and whose defaults cannot be computed twice: keys that are free on this
-///   node are locked afterwards, and must still be free then.
+/// - `deferred_key_locks`, for COPY, whose rows come one by one and whose defaults cannot be computed twice: keys that this node does not
+///   know to be taken are locked afterwards, and must still be free then.
 #pragma once
 
 #include <phantomdb/exec/table/writer.hpp>
@@ -11,6 +12,8 @@
 
 #include <algorithm>
 #include <cstddef>
+#include <optional>
+#include <set>
 #include <span>
 #include <string>
 #include <string_view>
@@ -19,24 +22,33 @@
 
 namespace phantomdb::exec {
 
-/// Sees the requests of a link for as long as it lives.
+/// Sees the requests of a transaction for as long as it lives.
 class lock_batch : protected mvcc::lock_collector {
 public:
     lock_batch(lock_batch const&) = delete;
     lock_batch& operator=(lock_batch const&) = delete;
 
 protected:
-    explicit lock_batch(mvcc::leader_link& link) : link_(link) { link_.collector = this; }
-    ~lock_batch() { link_.collector = nullptr; }
+    explicit lock_batch(sql_transaction& transaction) : transaction_(transaction), link_(transaction.choose_leader()) {
+        transaction_.set_collector(this);
+    }
+    ~lock_batch() { transaction_.set_collector(nullptr); }
 
-    mvcc::leader_link& link_;
+    /// The newest committed values. The node remembers those of other nodes for a while.
+    std::vector<std::optional<storage::stored_value>> look_up(std::span<std::string_view const> keys) const {
+        std::vector<std::optional<storage::stored_value>> found(keys.size());
+        transaction_.latest_view().base().get_many(keys, found);
+        return found;
+    }
+
+    sql_transaction& transaction_;
+    mvcc::leader_link* const link_;  // null on the leader
     std::vector<mvcc::lock_request> wanted_;
 };
 
 class rehearsal final : lock_batch {
 public:
-    explicit rehearsal(sql_transaction& transaction)
-        : lock_batch(*transaction.link()), transaction_(transaction), before_(transaction.savepoint()) {}
+    explicit rehearsal(sql_transaction& transaction) : lock_batch(transaction), before_(transaction.savepoint()) {}
     ~rehearsal() {
         transaction_.rollback_to(before_);
         transaction_.release(before_);
@@ -44,23 +56,31 @@ public:
 
     /// A single lock costs one call either way.
     void take_locks() {
-        if (wanted_.size() > 1) link_.lock_free_ones(wanted_);
+        if (wanted_.size() > 1) link_->lock_free_ones(wanted_);
+    }
+    /// Returns false if there were none.
+    bool read_keys() const {
+        return !unread_.empty() && !look_up(std::vector<std::string_view>(unread_.begin(), unread_.end())).empty();
     }
 
 private:
     bool collect(std::string_view key, mvcc::lock_mode mode, mvcc::lock_wait) override {
         bool const is_repeated = !wanted_.empty() && wanted_.back().key == key && wanted_.back().mode >= mode;
-        if (!is_repeated && !link_.holds(key, mode)) wanted_.push_back({std::string(key), mode});
+        if (link_ != nullptr && !is_repeated && !link_->holds(key, mode)) wanted_.push_back({std::string(key), mode});
+        return true;
+    }
+    bool defer_read(std::string_view key) override {
+        unread_.emplace(key);
         return true;
     }
 
-    sql_transaction& transaction_;
+    std::set<std::string> unread_;
     sql_transaction::savepoint_type before_;
 };
 
 /// Whether the locks of a transaction's next changes are worth a rehearsal.
 inline bool takes_locks_in_batches(sql_transaction const& transaction) {
-    return transaction.is_remote() && transaction.link()->collector == nullptr;
+    return (transaction.is_remote() || transaction.reads_elsewhere()) && !transaction.has_collector();
 }
 
 /// Calls `change(writer, i)` for each of `count` rows with a writer whose work is undone, and takes the locks that it has asked for, as far
@@ -71,20 +91,24 @@ void rehearse_changes(table_writer const& real, schema::table_layout const& layo
     writer_surroundings const& with = real.surroundings();
     bool const is_exclusive = with.exclusive != nullptr && with.exclusive->contains(layout.table->id);
     if (!layout.table->triggers.empty() || (is_exclusive && layout.table->foreign_keys.empty())) return;
-    constraint_checks checks;
-    checks.roll_back_to(with.checks.said());  // which keys are deferred, and so lock nothing yet
-    table_writer writer(
-        {with.transaction, with.catalog, with.layouts, with.numbers, checks, with.settings, with.exclusive, {}});
-    rehearsal run(with.transaction);
-    for (std::size_t i = 0; i < count; ++i) {
-        try {
-            change(writer, i);
-        } catch (mvcc::statement_restart const&) {  // the real run locks the other rows all the same
-        } catch (error const&) {                    // the real run says it, in its turn
-            break;
+    if (count == 1 && !with.transaction.is_remote()) return;
+    // Rows that were taken for absent hide locks, such as those of parents: the second pass has them.
+    for (int pass = 1;; ++pass) {
+        constraint_checks checks;
+        checks.roll_back_to(with.checks.said());  // which keys are deferred, and so lock nothing yet
+        table_writer writer(
+            {with.transaction, with.catalog, with.layouts, with.numbers, checks, with.settings, with.exclusive, {}});
+        rehearsal run(with.transaction);
+        for (std::size_t i = 0; i < count; ++i) {
+            try {
+                change(writer, i);
+            } catch (mvcc::statement_restart const&) {  // the real run locks the other rows all the same
+            } catch (error const&) {                    // the real run says it, in its turn
+                break;
+            }
         }
+        if (!run.read_keys() || !with.transaction.is_remote() || pass == 2) return run.take_locks();
     }
-    run.take_locks();
 }
 
 /// While it lives, inserts into one table do not wait for the locks of their unique keys. The table has no triggers.
@@ -92,7 +116,7 @@ class deferred_key_locks final : lock_batch {
 public:
     /// Only where the transaction `takes_locks_in_batches`.
     deferred_key_locks(sql_transaction& transaction, schema::table_layout const& layout)
-        : lock_batch(*transaction.link()), transaction_(transaction), layout_(layout) {}
+        : lock_batch(transaction), layout_(layout) {}
 
     /// Between two rows.
     void settle_if_many() {
@@ -104,14 +128,16 @@ public:
         auto const batch = std::exchange(wanted_, {});
         is_settling_ = true;
         for (std::span<mvcc::lock_request const> rest = batch; !rest.empty();) {
-            link_.lock_free_ones(rest);
-            while (!rest.empty() && link_.holds(rest.front().key, rest.front().mode)) rest = rest.subspan(1);
+            if (link_ != nullptr) link_->lock_free_ones(rest);
+            while (!rest.empty() && transaction_.holds(rest.front().key, rest.front().mode)) rest = rest.subspan(1);
             if (!rest.empty()) transaction_.lock(rest.front().key);
         }
         is_settling_ = false;
-        auto const newest = transaction_.latest_view();
-        for (mvcc::lock_request const& one : batch) {
-            if (newest.base().get(one.key)) refuse_duplicate(*index_of(one.key));
+        std::vector<std::string_view> keys;
+        for (mvcc::lock_request const& one : batch) keys.push_back(one.key);
+        auto const found = look_up(keys);
+        for (std::size_t i = 0; i < keys.size(); ++i) {
+            if (found[i]) refuse_duplicate(*index_of(keys[i]));
         }
     }
 
@@ -120,10 +146,13 @@ private:
 
     bool collect(std::string_view key, mvcc::lock_mode mode, mvcc::lock_wait wait) override {
         if (is_settling_ || mode != mvcc::lock_mode::update || wait != mvcc::lock_wait::block) return false;
-        if (index_of(key) == nullptr || transaction_.is_committed(key)) return false;
+        if (index_of(key) == nullptr || transaction_.has_written(key)) return false;
         wanted_.push_back({std::string(key), mode});
-        return true;
+        if (!transaction_.is_committed(key)) return true;
+        wanted_.pop_back();
+        return false;
     }
+    bool defer_read(std::string_view key) override { return !wanted_.empty() && wanted_.back().key == key; }
 
     /// Null unless `key` is that of a row, or of an entry that is locked under its own key.
     schema::index_descriptor const* index_of(std::string_view key) const {
@@ -139,12 +168,11 @@ private:
 
     [[noreturn]] void refuse_duplicate(schema::index_descriptor const& index) const {
         throw error(errc::unique_violation, "duplicate key value violates unique constraint \"" + index.name + "\"")
-            .with_detail("Another transaction has added the key of one of the last rows meanwhile.")
+            .with_detail("The key of one of the last " + std::to_string(many) + " rows already exists.")
             .on_table(layout_.table->schema_name, layout_.table->name)
             .on_constraint(index.name);
     }
 
-    sql_transaction& transaction_;
     schema::table_layout const& layout_;
     bool is_settling_ = false;
 };

@@ -178,7 +178,7 @@ std::shared_ptr<compiled_query const> compile_for_group(session_core& session, p
     if (!session.shared.replica) return compile(session, prepared);
     if (!session.serves && session.settings.active().reads_locally) return compile(session, prepared);
     // One row of a COPY, which has asked the group when it began.
-    if (session.transaction->is_remote() && session.transaction->link()->collector) return compile(session, prepared);
+    if (session.transaction->is_remote() && session.transaction->has_collector()) return compile(session, prepared);
     std::shared_ptr<compiled_query const> query;
     try {
         query = compile(session, prepared);

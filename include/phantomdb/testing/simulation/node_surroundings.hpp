@@ -112,6 +112,7 @@ inline constexpr std::string_view blunder_texts[]{"none",
     X(member_removed, "a node is removed") \
     X(leader_removed, "a leader is removed") \
     X(engine_changed, "a table moves to another engine as it is written anew") \
+    X(steward_acts, "the steward changes the map") \
     X(shard_split, "a shard is split") \
     X(shards_merged, "two shards are merged") \
     X(shard_moved, "a shard has been copied to a node") \
