@@ -13,6 +13,7 @@ TEST_CASE("what is acknowledged outlasts faults by chance") {
         PHANTOMDB_SKIP("this machine gives no network namespaces");
     options.seed = 4;
     options.faults = 3;
+    options.has_shards = options.between == test::network::namespaced;
     std::string faults;
     options.on_fault = [&](std::string const& what) { faults += what + "\n"; };
     test::broken_by_chance one(options);

@@ -27,6 +27,7 @@ struct chance_options {
     network between = network::relayed;
     std::uint64_t seed = 1;
     int faults = 8;
+    bool has_shards = false;  ///< with two copies each; one is split or begins to move before each fault
     std::function<void(std::string const&)> on_fault = [](std::string const&) {};
 };
 
@@ -41,7 +42,7 @@ public:
     explicit broken_by_chance(chance_options options)
         : options_(std::move(options)),
           random_(options_.seed),
-          cluster_(options_.nodes, settings_of(options_.seed), options_.between) {
+          cluster_(options_.nodes, settings_of(options_), options_.between) {
         next_number_ = options_.nodes + 1;
     }
 
@@ -50,9 +51,11 @@ public:
             report_.problems.push_back("the tables cannot be made");
             return report_;
         }
+        if (options_.has_shards) cluster_.on_leader("select phantom.set_goal('copies', '2')");
         recording<register_recorder> registers(clients_for<register_recorder>(1, std::size_t{3}));
         recording<list_recorder> lists(clients_for<list_recorder>(11, std::size_t{4}, std::string("serializable")));
         for (int i = 0; i < options_.faults && report_.problems.empty(); ++i) {
+            if (options_.has_shards) rearrange_shards();
             std::string const what = break_something();
             if (!registers.goes_on(60) || !lists.goes_on(20))
                 report_.problems.push_back("nothing goes on after: " + what);
@@ -71,8 +74,9 @@ private:
     using milliseconds = std::chrono::milliseconds;
 
     /// Half of the clusters read by lease.
-    static std::vector<std::string> settings_of(std::uint64_t seed) {
-        return {"--set", std::string("phantomdb.read_lease=") + (seed % 2 == 0 ? "on" : "off")};
+    static std::vector<std::string> settings_of(chance_options const& options) {
+        return {"--set", std::string("phantomdb.read_lease=") + (options.seed % 2 == 0 ? "on" : "off"), "--set",
+                std::string("phantomdb.on_follower=") + (options.has_shards ? "serve" : "redirect")};
     }
 
     int below(int bound) { return static_cast<int>(random_() % static_cast<std::uint64_t>(bound)); }
@@ -102,6 +106,33 @@ private:
             made.emplace_back(client, std::move(servers), more...);
         }
         return made;
+    }
+
+    /// First waits until no shard depends on one node, which the next fault may wipe.
+    void rearrange_shards() {
+        std::string const is_safe =
+            "select bool_and(met) and exists (select from phantom.shards) from phantom.goals where goal = 'copies'";
+        for (int patience = 0; cluster_.on_leader(is_safe).value() != "t"; ++patience) {
+            if (patience == 1500) return report_.problems.push_back("shards do not get their copies");
+            std::this_thread::sleep_for(milliseconds(20));
+        }
+        std::string const row = below(2) == 0 ? "'registers', 'r" + std::to_string(below(3)) + "'"
+                                              : "'lists', 'l" + std::to_string(below(4)) + "'";
+        std::string const node = std::to_string(some_node());
+        // Each may be refused: the shard is on its way, or the node has it.
+        cluster_.on_leader("select phantom.split(" + row + ")");
+        if (below(4) == 0) {
+            say("drain node " + node);
+            cluster_.on_leader("select phantom.drain_node(" + node + ")");
+            last(500, 2000);
+            cluster_.on_leader("select phantom.undrain_node(" + node + ")");
+        } else if (cluster_
+                       .on_leader("select phantom.move_shard(shard, nodes[1], " + node +
+                                  ") from phantom.shards where shard = phantom.shard_of(" + row + ")")
+                       .ok()) {
+            say("move a shard to node " + node);
+            last(0, 700);
+        }
     }
 
     std::string break_something() {

@@ -47,6 +47,21 @@ TEST_CASE("what was committed is there after opening again") {
     CHECK(rows("select count(*) from pg_indexes where tablename = 't'") == "2");
 }
 
+TEST_CASE("rows without a key are not overwritten after a deletion that was rolled back") {
+    std::string const removal = GENERATE("delete from heap", "truncate heap");
+    temporary_folder folder;
+    {
+        sql::instance store = sql::instance::open(folder.path() / "data");
+        sql::session session(store, {});
+        REQUIRE(stage::run(session, "create table heap (a int); insert into heap values (1), (2), (3)").ok());
+    }
+    sql::instance store = sql::instance::open(folder.path() / "data");
+    sql::session session(store, {});
+    REQUIRE(stage::run(session, "begin; " + removal + "; insert into heap values (9); rollback").ok());
+    REQUIRE(stage::run(session, "insert into heap values (4)").ok());
+    CHECK(stage::flat(stage::run(session, "select a from heap order by a")) == "1|2|3|4");
+}
+
 TEST_CASE("one process has a directory at a time") {
     temporary_folder folder;
     sql::instance first = sql::instance::open(folder.path() / "data");

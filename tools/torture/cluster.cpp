@@ -7,7 +7,7 @@
 
 #include "../../tests/cluster/by_chance.hpp"
 
-int break_clusters(int runs, int nodes, int faults, std::uint64_t seed, bool relayed, bool quiet) {
+int break_clusters(int runs, int nodes, int faults, std::uint64_t seed, bool relayed, bool has_shards, bool quiet) {
     using clock = std::chrono::steady_clock;
     auto const begun = clock::now();
     std::size_t failures = 0, operations = 0, transactions = 0, undecided = 0;
@@ -22,6 +22,7 @@ int break_clusters(int runs, int nodes, int faults, std::uint64_t seed, bool rel
         options.between = between;
         options.seed = seed;
         options.faults = faults;
+        options.has_shards = has_shards;
         options.on_fault = [&](std::string const& what) {
             if (quiet) return;
             std::fprintf(stderr, "%6.0f s  seed %llu: %s\n",
@@ -38,9 +39,9 @@ int break_clusters(int runs, int nodes, int faults, std::uint64_t seed, bool rel
         transactions += report.transactions;
         undecided += !report.judged;
         for (auto const& problem : report.problems) {
-            std::printf("seed %llu: %s\n  again: torture --cluster 1 --nodes %d --faults %d --seed %llu%s\n",
+            std::printf("seed %llu: %s\n  again: torture --cluster 1 --nodes %d --faults %d --seed %llu%s%s\n",
                         static_cast<unsigned long long>(seed), problem.c_str(), nodes, faults,
-                        static_cast<unsigned long long>(seed), apart ? "" : " --relays");
+                        static_cast<unsigned long long>(seed), apart ? "" : " --relays", has_shards ? " --shards" : "");
             std::fflush(stdout);
         }
         failures += !report.problems.empty();

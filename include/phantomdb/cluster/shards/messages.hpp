@@ -1,9 +1,10 @@
 /// @file Defines what nodes tell each other about shards. It travels as the body of a `call_kind::about_shards`.
 ///
-/// 1. A `request` changes nothing, so its sender repeats it until there is an answer, and turns to another holder when one is silent.
-///    A holder answers a repetition with `working`, or not at all while it has not applied enough.
-/// 2. A long answer comes in parts, each for a request that says where to go on.
-/// 3. Every node sends all others a `report` a few times a second.
+/// 1. A `request` changes nothing, so it may be carried out twice, and by several holders. Its sender turns to the next when one is silent.
+/// 2. Who waits sends a `probe` now and then. The holder says `working`; nothing while it has not applied enough; or `missing`, and only
+///    then the request is repeated. That word travels behind an answer that is still on its way, so a slow link does not fill up with copies.
+/// 3. A long answer comes in parts, each asked for by `more`.
+/// 4. Every node sends all others a `report` a few times a second.
 #pragma once
 
 #include <phantomdb/cluster/calls.hpp>
@@ -26,9 +27,11 @@ enum class shard_message_kind : std::uint8_t {
     report,   ///< `shard_report`
     request,  ///< `shard_request`
     more,     ///< of the answer, from `offset` on
+    probe,
     cancel,
     // From a holder.
     working,
+    missing,
     answer,
     failed,   ///< `call_error`
     lacking,  ///< it does not have these shards as of that position
@@ -40,10 +43,11 @@ struct shard_message {
     /// Of an answer in parts. A request that is carried out twice may be answered with other bytes; `edition` tells them apart.
     std::uint64_t edition = 0, offset = 0, total = 0;
     std::string body{};
+    std::uint64_t attempt = 0;  ///< that a `probe` asks about; `missing` repeats it
 
     template <class Archive>
     void serialize(Archive& a, unsigned) {
-        a & kind & process & number & edition & offset & total & body;
+        a & kind & process & number & edition & offset & total & body & attempt;
     }
 };
 
@@ -133,7 +137,7 @@ struct shard_limits {
     using milliseconds = std::chrono::milliseconds;
 
     milliseconds patience{5000};  ///< for an answer, or for a sign that one is being worked on
-    milliseconds repeat_after{90}, next_holder_after{290};
+    milliseconds probe_after{90}, next_holder_after{290};
     milliseconds report_interval{190};
     /// The snapshots of a node that is silent for so long are not kept any more, nor is a past for one that is twice as far behind.
     milliseconds silence{5000};

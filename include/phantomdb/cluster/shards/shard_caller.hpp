@@ -73,6 +73,8 @@ public:
         bool const is_current = asked == one.nodes.begin();
         if (m.kind == shard_message_kind::working && is_current) {
             one.heard_at = one.progress_at = around_.now();
+        } else if (m.kind == shard_message_kind::missing) {
+            if (is_current && m.attempt == one.attempt) send(one);
         } else if (m.kind == shard_message_kind::answer) {
             take_part(one, asked, std::move(m));
         } else if (m.kind == shard_message_kind::failed || m.kind == shard_message_kind::lacking) {
@@ -92,12 +94,16 @@ public:
             if (one->is_over) continue;
             if (now - one->progress_at > one->patience) {
                 fail(*one, unreachable(one->shard));
-            } else if (now - one->heard_at > limits_.next_holder_after && one->nodes.size() > 1) {
+            } else if (now - one->heard_at > one->silence && one->nodes.size() > 1) {
+                one->silence += one->silence / 2;  // all links may be slow
                 suspects_.insert(one->nodes.front());
                 std::ranges::rotate(one->nodes, one->nodes.begin() + 1);
                 begin_with_first(*one);
-            } else if (now - one->sent_at >= limits_.repeat_after) {
-                send(*one);
+            } else if (now - one->sent_at >= limits_.probe_after) {
+                one->sent_at = now;
+                shard_message probe{shard_message_kind::probe, process_, number};
+                probe.attempt = one->attempt;
+                send_about_shards(around_, one->nodes.front(), probe);
             }
         }
     }
@@ -118,8 +124,8 @@ private:
         std::uint64_t number = 0, shard = 0;
         std::vector<raft::node_id> nodes;  // that may still answer; the first is being asked
         std::string request, answer;
-        std::uint64_t edition = 0;
-        milliseconds patience{}, sent_at{}, heard_at{}, progress_at{};
+        std::uint64_t edition = 0, attempt = 0;
+        milliseconds patience{}, silence{}, sent_at{}, heard_at{}, progress_at{};
         std::optional<error> failure;
         bool is_over = false;
         std::condition_variable changed;
@@ -153,6 +159,7 @@ private:
     }
     void send(open_call& one) {
         one.sent_at = around_.now();
+        ++one.attempt;
         shard_message m{shard_message_kind::more, process_, one.number, one.edition, one.answer.size()};
         if (one.answer.empty()) m.kind = shard_message_kind::request, m.body = one.request;
         send_about_shards(around_, one.nodes.front(), m);
@@ -241,6 +248,7 @@ inline pending_call shard_caller::call(std::vector<raft::node_id> nodes, std::ui
     one.shard = shard;
     one.nodes = std::move(nodes);
     one.request = codec::pack(request);
+    one.silence = limits_.next_holder_after;
     one.patience = patience.value_or(limits_.patience);
     std::lock_guard const hold(mutex_);
     if (is_stopped_) throw unreachable(shard);

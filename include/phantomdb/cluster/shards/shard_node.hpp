@@ -72,7 +72,7 @@ public:
         std::erase_if(heard_, [&](auto const& one) { return !members.contains(one.first); });
         members_ = std::move(members);
     }
-    /// More often than `shard_limits::repeat_after`, or about as often. One call at a time.
+    /// More often than `shard_limits::probe_after`, or about as often. One call at a time.
     void tick() {
         caller_->tick();
         server_.tick();

@@ -40,6 +40,10 @@ public:
         auto const known = jobs_.find(id);
         if (m.kind == shard_message_kind::cancel) {
             if (known != jobs_.end()) give_up(known);
+        } else if (m.kind == shard_message_kind::probe && (known == jobs_.end() || known->second->edition != 0)) {
+            shard_message missing = m;
+            missing.kind = shard_message_kind::missing;
+            send_about_shards(around_, from, missing);
         } else if (known != jobs_.end()) {
             known->second->asked_at = around_.now();
             continue_with(known, m);
@@ -146,7 +150,7 @@ private:
             jobs_.erase(at);
             if (failure) reply(id, shard_message_kind::failed, codec::pack(*failure));
             else reply(id, shard_message_kind::lacking);
-        } catch (std::exception const&) {  // no memory for a reply: the request is repeated
+        } catch (std::exception const&) {  // no memory for a reply: the request is missing, and so repeated
             std::lock_guard const hold(mutex_);
             jobs_.erase(id);
         }

@@ -1,0 +1,99 @@
+"""Rows that are on other nodes: every way to read and write them, through moves and kills. docs/design/shards.md."""
+
+import subprocess
+
+from stage import PHANTOMD, Client, Stage, crash, kill, main, psql, servers
+
+SETTLED = "select bool_and(state = 'settled') from phantom.shards"
+
+
+class RemoteRows(Stage):
+    def found(self, copies):
+        """Returns the leader, and the others."""
+        self.nodes = servers.cluster(PHANTOMD, self.folder, "--http", "", "--set", "phantomdb.on_follower=serve")
+        self.sql(self.nodes[0], f"select phantom.set_goal('copies', '{copies}')")
+        self.eventually(self.nodes[0], f"select max(cardinality(nodes)) from phantom.shards; {SETTLED}", [str(copies), "t"])
+        [number] = self.sql(self.nodes[0], "select node from phantom.cluster where role = 'leader'")
+        leader = self.nodes[int(number) - 1]
+        return [leader, *(node for node in self.nodes if node is not leader)]
+
+    def begin_move(self, shard, to):
+        number = self.nodes.index(to) + 1
+        self.eventually(to, SETTLED, ["t"])
+        self.sql(to, f"select phantom.move_shard(shard, nodes[1], {number}) from phantom.shards where shard = {shard} and nodes[1] <> {number}")
+        return f"select nodes = array[{number}::int8] from phantom.shards where shard = {shard}"
+
+    def move(self, shard, to):
+        self.eventually(to, self.begin_move(shard, to), ["t"])
+
+    def test_writes_find_keys_and_parents_on_other_nodes(self):
+        leader, follower, holder = self.found(1)
+        self.move(1, holder)
+        for number, node in enumerate((leader, follower)):
+            self.sql(node, f"""create schema s{number}; set search_path = s{number};
+                create table parents (id uuid primary key, name text unique);
+                create table children (id int primary key, parent uuid references parents on delete cascade);
+                insert into parents select md5(i::text)::uuid, i from generate_series(1, 1500) i""")
+            with Client(node) as client:
+                client(f"set search_path = s{number}")
+                self.assertEqual(client("insert into parents select md5(i::text)::uuid, -i from generate_series(2500, 1500, -1) i"), ["23505"])
+                self.assertEqual(client("insert into parents select md5(i::text)::uuid, i - 1000 from generate_series(2600, 2500, -1) i"), ["23505"])
+                self.assertEqual(client("insert into children select i, md5(i::text)::uuid from generate_series(1, 1501) i"), ["23503"])
+                self.assertEqual(client("insert into children select i, md5(i::text)::uuid from generate_series(1, 1500) i"), [])
+                self.assertEqual(client("""with added as (insert into parents select md5(i::text)::uuid, i from generate_series(1400, 1600) i
+                    on conflict do nothing returning 1) select count(*) from added"""), ["100"])
+            rows = self.sql(node, "select md5(i::text) || E'\\t' || i from generate_series(1600, 1700) i")
+            copy = f"set search_path = s{number}; begin; {{}}; copy parents from stdin;\n" + "\n".join(rows) + "\n\\.\ncommit;"
+            self.refused(node, copy.format(""), "23505")
+            self.sql(node, copy.format("delete from parents where name in ('1600', '7')"))
+            self.assertEqual(self.sql(node, f"select count(*) from s{number}.parents; select count(*) from s{number}.children"), ["1699", "1499"])
+        self.assertEqual(self.sql(follower, "table phantomdb_check()"), [])
+
+    def test_all_engines_and_large_values_move_under_an_open_transaction_and_outlive_kills(self):
+        leader, first, second = self.found(1)
+        self.move(1, first)
+        engines = ("btree", "lsm", "hash")
+        for engine in engines:
+            self.sql(leader, f"""create table {engine}_rows (id int primary key, v text) using {engine};
+                insert into {engine}_rows select i, repeat(md5(i::text), 10) from generate_series(1, 2000) i""")
+        self.sql(leader, "create table large (v text); insert into large select string_agg(md5(i::text), '') from generate_series(1, 160000) i")
+        question = "".join(f"select md5(string_agg(v, '' order by id)) from {engine}_rows; select max(id) from {engine}_rows;" for engine in engines)
+        question += "select md5(string_agg(v, '')) from (select v from large offset 0) whole where random() < 2"
+        before = self.sql(first, question)
+        with Client(leader) as old:
+            self.assertEqual(old(f"begin isolation level repeatable read; {question}"), before)
+            self.sql(second, "delete from lsm_rows where id > 1000; update hash_rows set v = ''; insert into large values ('')")
+            after = self.sql(first, question)
+            self.assertNotEqual(after, before)
+            arrived = self.begin_move(1, second)
+            crash(second)
+            self.assertEqual(old(f"{question}; update btree_rows set v = v where id = 1; commit"), before)
+        self.eventually(leader, arrived, ["t"])
+        crash(second)
+        for node in (second, leader, first):
+            self.eventually(node, question, after)
+
+    def test_another_holder_answers_and_without_one_the_error_says_so(self):
+        nodes = self.found(2)
+        self.sql(nodes[0], "create table t (a int primary key); insert into t values (1), (2)")
+        [holders] = self.sql(nodes[0], "select array_to_string(nodes, ' ') from phantom.shards")
+        first, second = (self.nodes[int(number) - 1] for number in holders.split())
+        [reader] = (node for node in self.nodes if node not in (first, second))
+        local = "set phantomdb.read_consistency = local;"
+        self.assertEqual(self.sql(reader, "table t"), ["1", "2"])
+        kill(first)
+        self.assertEqual(self.sql(reader, f"{local} table t"), ["1", "2"])
+        kill(second)
+        self.assertIn("57P03: no node that has shard 1 answers", psql(reader, f"{local} table t").stderr)
+        self.assertEqual(self.sql(reader, f"{local} select relname from pg_class where relname = 't'"), ["t"])
+
+        kill(reader)
+        shell = [PHANTOMD, "--data", reader.folder / "data"]
+        refused = subprocess.run([*shell, "--backup", self.folder / "backup"], capture_output=True, text=True, check=False)
+        self.assertIn("some rows of this database are on other nodes", refused.stderr)
+        self.assertFalse((self.folder / "backup").exists())
+        self.assertEqual(subprocess.run([*shell, "--check"], capture_output=True, check=False).returncode, 0)
+
+
+if __name__ == "__main__":
+    main()
