@@ -3,9 +3,10 @@
 # replication.nodes           reads on followers at a known time; joining by several addresses and by a name.
 # replication.any_node        writes on nodes that do not lead: numbers, waits, definitions, sessions that outlive leaders.
 # replication.regions         goals, lost regions, draining and replacement of voters.
+# replication.shards          shards turned on under load, split, moved, drained, wiped and lost; options of tables.
 # replication.reservations    reservable columns: competing clients, kills, a full disk, another leader.
 # replication.amounts         reservable columns add up between databases.
-foreach(part IN ITEMS feeds subscriptions nodes any_node regions reservations amounts)
+foreach(part IN ITEMS feeds subscriptions nodes any_node regions shards reservations amounts)
     add_test(NAME replication.${part} COMMAND Python3::Interpreter "${CMAKE_CURRENT_SOURCE_DIR}/${part}.py" "${PROJECT_BINARY_DIR}")
     set_tests_properties(replication.${part} PROPERTIES TIMEOUT 600 SKIP_RETURN_CODE 77)
 endforeach()

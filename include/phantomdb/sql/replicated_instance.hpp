@@ -10,12 +10,14 @@
 #include <phantomdb/database/directory_engine.hpp>
 #include <phantomdb/database/sagas/board.hpp>
 #include <phantomdb/sql/leader_duties.hpp>
+#include <phantomdb/sql/shards/balancer.hpp>
 #include <phantomdb/sql/system/cluster_goals.hpp>
 
 #include <atomic>
 #include <chrono>
 #include <functional>
 #include <map>
+#include <optional>
 #include <span>
 #include <string>
 #include <string_view>
@@ -40,12 +42,16 @@ public:
     ~replicated_instance() override { stop(); }  // also where opening fails half-way
 
     cluster::shard_node<mvcc::local_shard>& shards() { return calls_.shards(); }
-    /// From now on transactions of other nodes are served.
-    void take_calls() { calls_.serve(); }
+    /// From now on transactions of other nodes are served, and shards are balanced.
+    void take_calls() {
+        calls_.serve();
+        balancer_.emplace(shared_);
+    }
     /// Nothing uses the shard from here once this returns.
     void stop() {
         replica_.stop();
         calls_.stop();
+        balancer_.reset();
     }
 
     /// From now on the catalog and the counters of `parts` follow; they catch up first.
@@ -124,6 +130,7 @@ private:
     cluster::replica& replica_;
     leader_duties duties_;
     cluster::call_host calls_;
+    std::optional<balancer> balancer_;
     data_directory::engine* kept_ = nullptr;
     std::atomic<bool> ready_{false};
     bool leads_ = false;  // as of the last `follow`

@@ -80,6 +80,7 @@ private:
         std::vector<shard*> movable;
 
         raft::node_id id() const { return node; }
+        std::pair<std::int64_t, raft::node_id> fullness() const { return {load, node}; }
         bool is_ready() const { return state == node_state::ready; }
         bool is_target() const { return is_ready() && !is_draining; }
     };
@@ -140,7 +141,7 @@ private:
                std::ranges::all_of(one.holders, &host::is_target);
     }
     void sort_targets() {
-        for (auto& [where, list] : targets_) std::ranges::stable_sort(list, {}, &host::load);
+        for (auto& [where, list] : targets_) std::ranges::sort(list, {}, &host::fullness);
     }
 
     // ---- 1 ----
@@ -221,7 +222,8 @@ private:
             if (!one.is_taken && staying_copies(one) < wanted_ && std::ranges::any_of(one.holders, &host::is_ready))
                 lacking.push_back(&one);
         }
-        std::ranges::stable_sort(lacking, {}, [](shard const* one) { return one->holders.size(); });
+        std::ranges::sort(lacking, {},
+                          [](shard const* one) { return std::pair(one->holders.size(), one->seen.number); });
         for (shard* const one : lacking) {
             while (staying_copies(*one) < wanted_) {
                 host* const to = best_target(*one, nullptr).to;
@@ -326,7 +328,7 @@ private:
         }
         std::int64_t const tolerance = total / static_cast<std::int64_t>(sources.size()) / 16;
         sort_targets();
-        std::ranges::stable_sort(sources, std::greater<>(), &host::load);
+        std::ranges::sort(sources, std::greater<>(), &host::fullness);
         for (host* const source : sources) {
             if (!source->is_giving) relieve(*source, tolerance);
         }
@@ -344,7 +346,7 @@ private:
                 if (candidates.size() == before + 3) break;
             }
         }
-        std::ranges::stable_sort(candidates, {}, &host::load);
+        std::ranges::sort(candidates, {}, &host::fullness);
         for (host* const to : candidates) {
             shard* best = nullptr;
             for (shard* const one : source.movable) {
