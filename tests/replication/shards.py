@@ -104,7 +104,7 @@ class Shards(Stage):
         self.sql(node, f"select phantomdb_backup('{self.folder}/backup')")
         (self.folder / "single").mkdir()
         subprocess.run([PHANTOMD, "--restore", self.folder / "backup", "--data", self.folder / "single" / "data"], check=True, capture_output=True)
-        self.assertEqual(self.sql(self.start("single"), f"{SUMS}; select count(*) from entries; table phantomdb_check()"), [*WHOLE, str(2 * ACCOUNTS)])
+        self.assertEqual(self.sql(self.start("single"), f"{SUMS}; select count(*) from entries; select * from phantomdb_check()"), [*WHOLE, str(2 * ACCOUNTS)])
 
     def test_tables_say_where_their_rows_lie_and_a_last_copy_is_lost(self) -> None:
         node = self.found("eu/a", "eu/b", "us/a")
@@ -136,6 +136,9 @@ class Shards(Stage):
         self.assertIn("ERROR", psql(node, "select count(*) from events where device = 1").stderr)
         self.sql(node, "select phantom.reset_lost_shard(shard) from phantom.shards where state = 'lost'")
         self.assertEqual(self.sql(self.nodes[2], "insert into events values (1, 1); select count(*) from events where device = 1"), ["1"])
+
+        self.sql(node, "select phantom.split('events', 9), phantom.unpin_shard(shard) from phantom.shards where pinned; drop table events, notes, users")
+        self.eventually(node, "select count(*) from phantom.shards", ["1"])
 
     def test_a_single_server_keeps_the_options_and_has_no_shards(self) -> None:
         server = self.start("single")

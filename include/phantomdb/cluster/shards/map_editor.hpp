@@ -118,7 +118,8 @@ public:
         require_settled(whole);
         shard_record upper = whole;
         upper.number = next_number();
-        upper.is_cut_by_hand = false;
+        upper.is_cut_by_hand = upper.is_placed_by_hand =
+            false;  // or all that a table grows by would stay on these nodes
         write(home, upper);
         return upper.number;
     }

@@ -22,6 +22,7 @@ struct table_wishes {
     std::map<std::uint32_t, std::uint32_t> parents;  ///< by table: the one that it should lie beside
     std::set<std::uint32_t> everywhere;              ///< tables and indexes
     std::vector<region_span> regions;                ///< rising and apart
+    std::set<std::uint64_t> idle_cuts;               ///< shards that were split off by hand, at a table that is dropped
     cut_rule cut;                                    ///< empty: at any key
 };
 
@@ -30,8 +31,11 @@ struct wish_steps {
     std::map<std::uint32_t, std::uint32_t> parents;
     std::vector<std::string> cuts;
     std::map<std::uint64_t, std::string> regions;  ///< by shard
+    std::set<std::uint64_t> idle_cuts;
 
-    bool empty() const { return everywhere.empty() && parents.empty() && cuts.empty() && regions.empty(); }
+    bool empty() const {
+        return everywhere.empty() && parents.empty() && cuts.empty() && regions.empty() && idle_cuts.empty();
+    }
 };
 
 namespace detail {
@@ -76,6 +80,7 @@ inline wish_steps unmet_wishes(shard_map const& map, table_wishes const& wishes)
         if (root != map.root_of(child) && shard != nullptr && shard == detail::only_shard_of(map, root))
             steps.parents[child] = parent;
     }
+    steps.idle_cuts = wishes.idle_cuts;
     if (steps.parents.empty()) detail::find_region_steps(map, wishes.regions, steps);
     return steps;
 }
@@ -87,6 +92,8 @@ void grant_wishes(Editor& editor, wish_steps const& steps) {
     for (auto const& [child, parent] : steps.parents) editor.put_beside(child, parent);
     for (std::string const& home : steps.cuts) editor.split(home);
     for (auto const& [shard, region] : steps.regions) editor.set_region(shard, region);
+    for (std::uint64_t const shard : steps.idle_cuts)
+        editor.set_marks(shard, false, editor.known(shard).is_placed_by_hand);
 }
 
 }  // namespace phantomdb::cluster

@@ -54,17 +54,23 @@ inline std::map<schema::object_id, std::vector<schema::key_part>> home_columns(s
     return homes;
 }
 
-/// `regions`: those that have a node.
+/// `catalog` is at least as new as `map`. `regions`: those that have a node.
 inline cluster::table_wishes wishes_of(schema::catalog const& catalog, cluster::shard_map const& map,
                                        std::set<std::string> const& regions) {
     cluster::table_wishes wishes;
-    std::set<schema::object_id> regional;  // roots
+    std::set<schema::object_id> roots, regional;
     for (auto const& [id, table] : catalog.tables()) {
         if (id < schema::first_user_id) continue;
         if (schema::object_id const parent = parent_of(catalog, *table)) wishes.parents[id] = parent;
         if (table->place == schema::table_place::by_region && table->primary_key()) regional.insert(map.root_of(id));
-        if (table->place != schema::table_place::everywhere) continue;
-        for (auto const& [object, engine] : schema::engines_of(*table)) wishes.everywhere.insert(object);
+        for (auto const& [object, engine] : schema::engines_of(*table)) {
+            roots.insert(map.root_of(object));
+            if (table->place == schema::table_place::everywhere) wishes.everywhere.insert(object);
+        }
+    }
+    for (cluster::placed_shard const& shard : map.shards()) {
+        if (shard.is_cut_by_hand && !roots.contains(storage::object_of(shard.from)))
+            wishes.idle_cuts.insert(shard.number);
     }
     for (schema::object_id const root : regional) {
         for (std::string const& region : regions) {

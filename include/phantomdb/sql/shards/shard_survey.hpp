@@ -113,7 +113,10 @@ private:
     /// As in `public.orders (17, 'b')`. Nothing for the start and the end of all homes.
     std::optional<std::string> home_text(std::string const& home) const {
         if (home.empty() || home == cluster::first_home()) return std::nullopt;
-        auto const found = objects_.find(storage::object_of(home));
+        schema::object_id const root = storage::object_of(home);
+        auto found = objects_.find(root);
+        if (found == objects_.end())  // children keep their place when their parent is dropped
+            found = std::ranges::find(objects_, root, [&](auto const& entry) { return map_.root_of(entry.first); });
         if (found == objects_.end()) return "(dropped)";
         stored_object const& object = found->second;
         if (!may_read(object)) return "(hidden)";
@@ -124,8 +127,9 @@ private:
         return home.size() > schema::id_bytes ? text + ' ' + key_text(object, home) : text;
     }
 
-    /// Bytes that do not give their value back are shown as they are.
+    /// Bytes that do not give their value back are shown in hex.
     static std::string key_text(stored_object const& object, std::string key) {
+        constexpr std::size_t most_shown = 16;
         bool const is_after = key.ends_with(std::string_view("\0\2", 2)) &&
                               object.table->place == schema::table_place::by_region &&
                               key.find('\0', schema::id_bytes) == key.size() - 2;
@@ -143,7 +147,9 @@ private:
             }
         } catch (error const&) {  // cut before the key's columns were changed
         }
-        if (!rest.empty()) text += (text.empty() ? "" : ", ") + to_text({type_id::bytea}, datum{rest});
+        if (!rest.empty())
+            text += (text.empty() ? "" : ", ") + to_text({type_id::bytea}, datum{rest.substr(0, most_shown)});
+        if (rest.size() > most_shown) text += "…";
         return (is_after ? "after (" : "(") + text + ')';
     }
 
