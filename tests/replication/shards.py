@@ -109,6 +109,8 @@ class Shards(Stage):
     def test_tables_say_where_their_rows_lie_and_a_last_copy_is_lost(self) -> None:
         node = self.found("eu/a", "eu/b", "us/a")
         self.sql(node, f"""{TABLES} insert into countries values ('fr', 'France');
+            create table a (k int primary key); create table b (k int primary key references a); create table c (k int primary key references b);
+            alter table a add foreign key (k) references c;  -- a ring
             insert into users values ('eu', 1), ('us', 2), ('mars', 3);
             insert into events select i / 500, i, repeat('x', 200) from generate_series(0, 1499) i;
             select phantom.set_goal('copies', '1'), phantom.set_goal('shard_size', '64kB')""")
@@ -116,6 +118,7 @@ class Shards(Stage):
         self.eventually(node, f"{spans.format('events')}; {SETTLED}; {UNMET}", ["|500", "(1)|500", "(2)|500", "t", "shard_size"])
         self.eventually(node, "select region, starts_at, nodes <@ array[3::int8] from phantom.shards where region is not null",
                         ["eu|public.users ('eu')|f", "us|public.users ('us')|t"])
+        self.assertEqual(self.sql(node, "select count(distinct coalesce(beside, relation)) from phantom.shard_spans where relation::text in ('a', 'b', 'c')"), ["1"])
         self.refused(node, "select phantom.move_shard(phantom.shard_of('users', 'us'), 3, 1)", "55000")
         self.sql(node, """create role guest login; create index on countries (name);
             begin; create table notes (region text, id int, n int, primary key (region, id, n), foreign key (region, id) references users);

@@ -142,11 +142,7 @@ public:
     /// Has an object that has rows follow `root`. Returns false, and does nothing, unless both lie wholly in one shard.
     bool put_beside(std::uint32_t object, std::uint32_t root) {
         root = map().root_of(root);
-        auto const spans = map().spans_in(storage::object_prefix(object), storage::object_end(object));
-        // By homes: the root's own rows may follow yet another object.
-        placed_shard const* const shard = map().shard_of_home(storage::object_prefix(root));
-        if (shard == nullptr || spans.size() != 1 || spans.front().shard != shard) return false;
-        if (!shard->to.empty() && shard->to < storage::object_end(root)) return false;
+        if (!map().are_in_one_shard(object, root)) return false;
         put(place_key(object), storage::object_prefix(root));
         return true;
     }

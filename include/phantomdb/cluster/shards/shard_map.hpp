@@ -150,6 +150,14 @@ public:
         return {&span_of(from), std::to_address(end)};
     }
 
+    /// Whether one shard has all keys of `object` and all homes of `root`. By homes: the root's own rows may follow yet another object.
+    bool are_in_one_shard(std::uint32_t object, std::uint32_t root) const {
+        auto const own = spans_in(storage::object_prefix(object), storage::object_end(object));
+        placed_shard const* const shard = shard_of_home(storage::object_prefix(root));
+        if (shard == nullptr || own.size() != 1 || own.front().shard != shard) return false;
+        return shard->to.empty() || shard->to >= storage::object_end(root);
+    }
+
     /// The holders and fillers of all shards.
     std::set<raft::node_id> listed_nodes() const {
         std::set<raft::node_id> nodes;

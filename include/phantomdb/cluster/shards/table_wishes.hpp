@@ -19,7 +19,7 @@ struct region_span {
 
 /// Empty where there is no catalog.
 struct table_wishes {
-    std::map<std::uint32_t, std::uint32_t> parents;  ///< by table: the one that it should lie beside
+    std::map<std::uint32_t, std::uint32_t> parents;  ///< by table: the one that it should lie beside; without cycles
     std::set<std::uint32_t> everywhere;              ///< tables and indexes
     std::vector<region_span> regions;                ///< rising and apart
     std::set<std::uint64_t> idle_cuts;               ///< shards that were split off by hand, at a table that is dropped
@@ -39,11 +39,6 @@ struct wish_steps {
 };
 
 namespace detail {
-
-inline placed_shard const* only_shard_of(shard_map const& map, std::uint32_t object) {
-    auto const spans = map.spans_in(storage::object_prefix(object), storage::object_end(object));
-    return spans.size() == 1 ? spans.front().shard : nullptr;
-}
 
 inline void find_region_steps(shard_map const& map, std::vector<region_span> const& regions, wish_steps& steps) {
     for (region_span const& span : regions) {
@@ -76,9 +71,7 @@ inline wish_steps unmet_wishes(shard_map const& map, table_wishes const& wishes)
     }
     for (auto const& [child, parent] : wishes.parents) {
         std::uint32_t const root = map.root_of(parent);
-        placed_shard const* const shard = detail::only_shard_of(map, child);
-        if (root != map.root_of(child) && shard != nullptr && shard == detail::only_shard_of(map, root))
-            steps.parents[child] = parent;
+        if (root != map.root_of(child) && map.are_in_one_shard(child, root)) steps.parents[child] = parent;
     }
     steps.idle_cuts = wishes.idle_cuts;
     if (steps.parents.empty()) detail::find_region_steps(map, wishes.regions, steps);

@@ -61,7 +61,11 @@ inline cluster::table_wishes wishes_of(schema::catalog const& catalog, cluster::
     std::set<schema::object_id> roots, regional;
     for (auto const& [id, table] : catalog.tables()) {
         if (id < schema::first_user_id) continue;
-        if (schema::object_id const parent = parent_of(catalog, *table)) wishes.parents[id] = parent;
+        schema::object_id const parent = parent_of(catalog, *table);
+        schema::object_id eldest = parent;
+        while (wishes.parents.contains(eldest)) eldest = wishes.parents.at(eldest);
+        if (parent != 0 && eldest != id)
+            wishes.parents[id] = parent;  // tables in a ring would follow each other for ever
         if (table->place == schema::table_place::by_region && table->primary_key()) regional.insert(map.root_of(id));
         for (auto const& [object, engine] : schema::engines_of(*table)) {
             roots.insert(map.root_of(object));
