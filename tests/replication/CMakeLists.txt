@@ -6,7 +6,8 @@
 # replication.shards          shards turned on under load, split, moved, drained, wiped and lost; options of tables.
 # replication.reservations    reservable columns: competing clients, kills, a full disk, another leader.
 # replication.amounts         reservable columns add up between databases.
-foreach(part IN ITEMS feeds subscriptions nodes any_node regions shards reservations amounts)
+# replication.remote_rows     reading and writing rows of other nodes, through moves and kills.
+foreach(part IN ITEMS feeds subscriptions nodes any_node regions shards remote_rows reservations amounts)
     add_test(NAME replication.${part} COMMAND Python3::Interpreter "${CMAKE_CURRENT_SOURCE_DIR}/${part}.py" "${PROJECT_BINARY_DIR}")
     set_tests_properties(replication.${part} PROPERTIES TIMEOUT 600 SKIP_RETURN_CODE 77)
 endforeach()

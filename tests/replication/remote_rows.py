@@ -47,22 +47,24 @@ class RemoteRows(Stage):
             self.refused(node, copy.format(""), "23505")
             self.sql(node, copy.format("delete from parents where name in ('1600', '7')"))
             self.assertEqual(self.sql(node, f"select count(*) from s{number}.parents; select count(*) from s{number}.children"), ["1699", "1499"])
-        self.assertEqual(self.sql(follower, "table phantomdb_check()"), [])
+        self.assertEqual(self.sql(follower, "select * from phantomdb_check()"), [])
 
     def test_all_engines_and_large_values_move_under_an_open_transaction_and_outlive_kills(self):
         leader, first, second = self.found(1)
         self.move(1, first)
-        engines = ("btree", "lsm", "hash")
+        engines = ("btree", "lsm")
         for engine in engines:
             self.sql(leader, f"""create table {engine}_rows (id int primary key, v text) using {engine};
                 insert into {engine}_rows select i, repeat(md5(i::text), 10) from generate_series(1, 2000) i""")
+        self.sql(leader, "create index on lsm_rows using hash (v)")
         self.sql(leader, "create table large (v text); insert into large select string_agg(md5(i::text), '') from generate_series(1, 160000) i")
         question = "".join(f"select md5(string_agg(v, '' order by id)) from {engine}_rows; select max(id) from {engine}_rows;" for engine in engines)
+        question += "select id from lsm_rows where v = repeat(md5('500'), 10);"
         question += "select md5(string_agg(v, '')) from (select v from large offset 0) whole where random() < 2"
         before = self.sql(first, question)
         with Client(leader) as old:
             self.assertEqual(old(f"begin isolation level repeatable read; {question}"), before)
-            self.sql(second, "delete from lsm_rows where id > 1000; update hash_rows set v = ''; insert into large values ('')")
+            self.sql(second, "delete from lsm_rows where id > 1000; update lsm_rows set v = '' where id < 100; insert into large values ('')")
             after = self.sql(first, question)
             self.assertNotEqual(after, before)
             arrived = self.begin_move(1, second)
@@ -88,11 +90,11 @@ class RemoteRows(Stage):
         self.assertEqual(self.sql(reader, f"{local} select relname from pg_class where relname = 't'"), ["t"])
 
         kill(reader)
-        shell = [PHANTOMD, "--data", reader.folder / "data"]
-        refused = subprocess.run([*shell, "--backup", self.folder / "backup"], capture_output=True, text=True, check=False)
+        refused = subprocess.run([PHANTOMD, "--data", reader.folder / "data", "--backup", self.folder / "backup"], capture_output=True, text=True, check=False)
         self.assertIn("some rows of this database are on other nodes", refused.stderr)
         self.assertFalse((self.folder / "backup").exists())
-        self.assertEqual(subprocess.run([*shell, "--check"], capture_output=True, check=False).returncode, 0)
+        checked = subprocess.run([PHANTOMD, "--check", reader.folder / "data"], capture_output=True, text=True, check=False)
+        self.assertEqual(checked.returncode, 0, checked.stdout + checked.stderr)
 
 
 if __name__ == "__main__":
