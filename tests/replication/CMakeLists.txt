@@ -2,10 +2,11 @@
 # replication.subscriptions   one way, both ways and in a ring; conflicts, rejected rows, kills.
 # replication.nodes           reads on followers at a known time; joining by several addresses and by a name.
 # replication.any_node        writes on nodes that do not lead: numbers, waits, definitions, sessions that outlive leaders.
+# replication.spread          queries over shards answer as a single server, and outlive holders.
 # replication.regions         goals, lost regions, draining and replacement of voters.
 # replication.reservations    reservable columns: competing clients, kills, a full disk, another leader.
 # replication.amounts         reservable columns add up between databases.
-foreach(part IN ITEMS feeds subscriptions nodes any_node regions reservations amounts)
+foreach(part IN ITEMS feeds subscriptions nodes any_node spread regions reservations amounts)
     add_test(NAME replication.${part} COMMAND Python3::Interpreter "${CMAKE_CURRENT_SOURCE_DIR}/${part}.py" "${PROJECT_BINARY_DIR}")
     set_tests_properties(replication.${part} PROPERTIES TIMEOUT 600 SKIP_RETURN_CODE 77)
 endforeach()

@@ -166,6 +166,7 @@ inline std::vector<setting_definition> const& setting_definitions() {
         {"phantomdb.row_order", choice, user, "key", empty, "key,insertion", false, 0, 0, "Client Connection Defaults / Statement Behavior", "Sets whether tables that get a primary key keep their rows in its order, or in that of insertion."},
         {"phantomdb.skip_rewrites", text, user, "", empty, empty, false, 0, 0, "Query Tuning / Planner Method Configuration", "Lists the rewrites that the planner leaves out, separated by commas; all: every one."},
         {"phantomdb.slow_plan", integer, superuser, "100", "ms", empty, false, -1, INT32_MAX, "Statistics / Monitoring", "Sets the execution time from which a statement and its plan are kept in phantom.slow_statements."},
+        {"phantomdb.spread_queries", boolean, user, "on", empty, empty, false, 0, 0, "Query Tuning / Planner Method Configuration", "Lets parts of queries run on the nodes that hold their shards."},
         {"phantomdb.track_statements", boolean, superuser, "on", empty, empty, false, 0, 0, "Statistics / Monitoring", "Collects statistics, plans and spans of statements."},
         {"plan_cache_mode", choice, user, "auto", empty, "auto,force_generic_plan,force_custom_plan", false, 0, 0, "Query Tuning / Other Planner Options", "Controls the planner's selection of custom or generic plan."},
         {"port", integer, postmaster, "5432", empty, empty, false, 0, 65535, "Connections and Authentication / Connection Settings", "Shows the TCP port the server listens on."},

@@ -149,6 +149,7 @@ public:
         bool synchronous_commit = true;
         bool standard_strings = true;
         bool reads_locally = false;    ///< phantomdb.read_consistency
+        bool spreads_queries = true;   ///< phantomdb.spread_queries
         bool writes_anywhere = false;  ///< phantomdb.on_follower = serve
         std::int64_t cluster_timeout_ms = 5000, max_staleness_ms = 0;
         bool default_read_only = false, default_deferrable = false;

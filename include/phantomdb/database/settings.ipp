@@ -614,6 +614,8 @@ void session_settings::apply(std::string const& key, held const& what) {
         active_.synchronous_commit = now != "off";
     } else if (key == "phantomdb.read_consistency") {
         active_.reads_locally = now == "local";
+    } else if (key == "phantomdb.spread_queries") {
+        active_.spreads_queries = now == "on";
     } else if (key == "phantomdb.on_follower") {
         active_.writes_anywhere = now == "serve";
     } else if (key == "phantomdb.max_staleness") {

@@ -15,10 +15,16 @@ enum class interrupt_reason : std::uint8_t { none, user_request, statement_timeo
 /// rows; waits for row locks look at it by themselves.
 class interrupt {
 public:
-    void raise(interrupt_reason why) { reason_.store(why, std::memory_order_relaxed); }
+    void raise(interrupt_reason why) {
+        reason_.store(why, std::memory_order_relaxed);
+        flag_.store(why != interrupt_reason::none, std::memory_order_relaxed);
+    }
     void clear() { raise(interrupt_reason::none); }
     bool is_timeout() const { return reason_.load(std::memory_order_relaxed) == interrupt_reason::statement_timeout; }
     bool is_raised() const { return reason_.load(std::memory_order_relaxed) != interrupt_reason::none; }
+
+    /// `is_raised`, for code below this layer: base/cancellation.hpp.
+    std::atomic<bool> const& flag() const { return flag_; }
 
     /// Throws query_canceled or admin_shutdown when raised.
     void check() const {
@@ -39,6 +45,7 @@ public:
 
 private:
     std::atomic<interrupt_reason> reason_{interrupt_reason::none};
+    std::atomic<bool> flag_{false};
 };
 
 }  // namespace phantomdb::mvcc

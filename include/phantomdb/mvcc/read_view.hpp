@@ -307,6 +307,18 @@ public:
         return {base_, own_, from, to, reads_};
     }
 
+    /// Whether own writes make any key of [from, to) differ from the snapshot; `to` is not empty. O(log n + erased spans).
+    bool has_own_writes(std::string_view from, std::string_view to) const {
+        if (!own_) return false;
+        auto const overlaps = [&](auto const& span) { return span.from < to && (span.to.empty() || from < span.to); };
+        if (own_.erased() != nullptr && std::ranges::any_of(own_.erased()->spans(), overlaps)) return true;
+        auto cursor = own_->cursor();
+        cursor.seek(from);
+        return cursor.valid() && cursor.key() < to;
+    }
+    /// Whether SERIALIZABLE notes what is read here.
+    bool is_tracked() const { return reads_ != nullptr; }
+
     /// About how many keys [from, to) has; own writes are left out. For the planner.
     std::uint64_t estimate(std::string_view from, std::string_view to) const { return base_.count(from, to); }
 

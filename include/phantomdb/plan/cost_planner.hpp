@@ -116,7 +116,8 @@ private:
     }
 
     constexpr node priced_scan(node table, priced_access const& path) {
-        double startup = costs::seek, cost = path.cost, rows = path.choice.rows;
+        double const call = tables[rel(table).table].distance;
+        double startup = costs::seek + call, cost = path.cost + call, rows = path.choice.rows;
         // From the last conjunct back: each one sees the rows that those before it have left.
         for (std::size_t i = path.choice.residual.size(); i-- > 0;) {
             node const c = path.choice.residual[i];
@@ -157,6 +158,7 @@ private:
             if (index.columns.size() > widest) widest = index.columns.size();
         }
         if (widest == 0) return prices;
+        double const call = tables[rel(target.relation).table].distance;
         double filtering = 0;
         for (node c : target.filters) filtering += cost_per_row(c);
         auto const price = [&](leaf_set known, leaf_set owner) {
@@ -174,7 +176,7 @@ private:
             }
             if (path.choice.any_of != none) bound_by |= graph.leaves_of(path.choice.any_of) & ~only(number);
             if (bound_by != 0)
-                prices.push_back({bound_by, path.cost + path.choice.visited * filtering, path.choice.visited});
+                prices.push_back({bound_by, path.cost + call + path.choice.visited * filtering, path.choice.visited});
         };
         if (target.kind != join_kind::inner) return price(target.required, only(number)), prices;
         int const count = std::popcount(target.neighbours);

@@ -10,6 +10,7 @@
 #include <phantomdb/database/directory_engine.hpp>
 #include <phantomdb/database/sagas/board.hpp>
 #include <phantomdb/sql/leader_duties.hpp>
+#include <phantomdb/sql/spread/holder.hpp>
 #include <phantomdb/sql/system/cluster_goals.hpp>
 
 #include <atomic>
@@ -113,10 +114,10 @@ public:
 
 private:
     /// See `cluster::shard_services`.
-    std::string answer_question(std::string_view, exec::sql_view const&, cluster::shard_map const&,
-                                mvcc::interrupt const&) {
+    std::string answer_question(std::string_view question, exec::sql_view const& view, cluster::shard_map const&,
+                                mvcc::interrupt const& cancel) {
         if (!ready_.load(std::memory_order_acquire)) throw error(errc::admin_shutdown, "another node is starting");
-        throw error(errc::feature_not_supported, "another node does not know this kind of question");
+        return answer_fragment(shard_, question, view, cancel);
     }
 
     instance::shared_state& shared_;

@@ -20,6 +20,10 @@
 #include <unordered_set>
 #include <vector>
 
+namespace phantomdb::cluster {
+class placed_rows;
+}  // namespace phantomdb::cluster
+
 namespace phantomdb::exec {
 
 class reservation_ledger;
@@ -35,6 +39,8 @@ struct operator_counters {
     std::uint64_t unfiltered = 0;  ///< rows that its filter looked at
     std::int64_t nanoseconds = 0;
     std::int64_t startup_nanoseconds = 0;  ///< of these, before the first row
+    /// Of the root of a fragment (exec/spread/gather.hpp): shards whose rows were computed on this node and on others, and what those sent.
+    std::uint64_t shards_here = 0, shards_there = 0, answers = 0, rows_received = 0;
     std::uint8_t phase = idle;
 
     /// A plain store on every processor; no instruction that locks.
@@ -70,6 +76,9 @@ struct statement_state {
     operator_clock timing = operator_clock::exact;  ///< for `counters`
     operator_observer* observer = nullptr;          ///< needs `counters`
     reservation_ledger* reservations = nullptr;     ///< null: all updates lock their rows
+    cluster::placed_rows const* holders = nullptr;  ///< of `view`; null: all operators run on this node
+    mvcc::interrupt const* cancel = nullptr;        ///< ends waits for `holders`
+    bool wants_first_rows = false;                  ///< it may never be read to its end
 };
 
 /// What is handed down a run. A subquery gets a copy with scratch memory of its own, so that making its rows does not free

@@ -1,22 +1,51 @@
 /// @file Defines the members of `executable`.
 #pragma once
 
+#include <phantomdb/exec/spread/fragment_choice.hpp>
 #include <phantomdb/exec/vector/executable.hpp>
 #include <phantomdb/exec/vector/plan_compiler.hpp>
 
 namespace phantomdb::exec {
 
 struct executable::content {
-    content(query::query_view query, plan::plan_view plan, std::vector<table_binding> bindings)
-        : tables(std::move(bindings)),
+    /// The same plan, with these parts run where their rows are.
+    struct spread_plan {
+        spread_plan(content const& plain, std::vector<plan::fragment> parts)
+            : fragments(std::move(parts)), compiler(plain.query, plain.plan, plain.tables) {
+            compiler.spread(fragments);
+            root = compiler.compile(plain.plan.root);
+        }
+
+        std::vector<plan::fragment> fragments;
+        plan_compiler compiler;
+        compiled root;
+    };
+
+    content(query::query_view of_query, plan::plan_view of_plan, std::vector<table_binding> bindings)
+        : query(of_query),
+          plan(of_plan),
+          tables(std::move(bindings)),
           compiler(query, plan, tables),
           root(compiler.compile(plan.root)),
           constants(compiler.constant_parts()) {}
 
+    /// Each snapshot has its own map, so each run asks again.
+    compiled& spread_root(statement_state& statement) {
+        auto fragments = fragments_to_run(query, plan, tables, *statement.holders);
+        if (fragments.empty()) return root;
+        if (!spread || spread->fragments != fragments)
+            spread = std::make_unique<spread_plan>(*this, std::move(fragments));
+        statement.outer.assign(std::max(statement.outer.size(), spread->compiler.outer_slots()), {});
+        return spread->root;
+    }
+
+    query::query_view query;
+    plan::plan_view plan;
     std::vector<table_binding> tables;
     plan_compiler compiler;
     compiled root;
     std::vector<constant_part> constants;
+    std::unique_ptr<spread_plan> spread;
     arena memory;
     std::uint64_t executions = 0;
 };
@@ -36,7 +65,8 @@ std::uint64_t executable::run(statement_state& statement, call_context const& ca
     content_->memory.reset();
     dynamic_context context{statement, call.with_memory(content_->memory)};
     for (constant_part& part : content_->constants) part.compute(context);
-    content_->root.run.run(context, sink);
+    bool const spreads = statement.holders != nullptr && statement.observer == nullptr;
+    (spreads ? content_->spread_root(statement) : content_->root).run.run(context, sink);
     return statement.changed_rows;
 }
 

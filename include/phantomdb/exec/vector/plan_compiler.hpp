@@ -9,6 +9,7 @@
 #include <phantomdb/exec/vector/output_layout.hpp>
 #include <phantomdb/exec/vector/stored_chunks.hpp>
 #include <phantomdb/plan/expression_facts.hpp>
+#include <phantomdb/plan/fragments.hpp>
 
 #include <map>
 #include <set>
@@ -100,6 +101,8 @@ private:
     std::vector<nullable_datum> prefix_;
 };
 
+struct fragment_operators;
+
 /// Walks a plan once and builds what runs it.
 class plan_compiler {
 public:
@@ -113,6 +116,10 @@ public:
     std::size_t outer_slots() const { return slots_.size(); }
     /// From now on `compile` writes down there what it makes.
     void note_layouts(operator_layouts& into) { noted_ = &into; }
+    /// From now on `compile` has these run where their rows are. They rise by their roots, and are borrowed.
+    void spread(array_view<plan::fragment> fragments);
+    /// What runs on a piece, and gives `columns` (source, column); null: those that the operators being compiled read.
+    fragment_operators operators_of(plan::fragment const& fragment, std::vector<std::pair<node, node>> const* columns);
 
 private:
     friend struct expression_builder;
@@ -152,6 +159,7 @@ private:
     compiled of_its_kind(node number);
     compiled scan(node number);
     compiled simple(node number);
+    compiled input_of(node number);  ///< of an operator that may be the root of a fragment
     compiled aggregated(node number);
     compiled changing(node number);
     compiled windowed(node number);
@@ -173,6 +181,15 @@ private:
     compiled over_domain(node number, compiled left, compiled right);
     /// Takes the columns out of `layout` that no operator above reads; gives the positions that the others had.
     std::vector<std::size_t> keep_read_columns(output_layout& layout) const;
+
+    // fragments (plan_compiler_fragments.ipp)
+    plan::fragment const* fragment_at(node number) const;  ///< null inside a fragment
+    std::vector<node> scans_of(plan::fragment const& fragment) const;
+    compiled gathered(plan::fragment const& fragment);
+    compiled merged(node number, compiled parts);
+    compiled partly_aggregated(node number);
+    bool is_cut(node scan) const;
+    compiled scan_of_piece(node number, dynamic_bounds bounds);
 
     /// While it lives, the columns that it was told of count as read above.
     class reading {
@@ -200,6 +217,8 @@ private:
     std::map<node, std::shared_ptr<any_operator>> common_tables_;
     std::vector<known> constants_, nulls_;  // by expression
     operator_layouts* noted_ = nullptr;
+    array_view<plan::fragment> fragments_;
+    fragment_operators* inside_ = nullptr;  // the fragment that is being compiled
 
     // What the operator being compiled has to know of those above it.
     struct surroundings {

@@ -131,7 +131,9 @@ compiled plan_compiler::scan(node number) {
                 plan::uses(q_, c).within({}) && !plan::is_volatile(q_, c) && !plan::has_subquery(q_, c);
             if (bounded && is_guard) bounds.guards.push_back(row_of(std::span<node const>(&c, 1), {}));
         }
-        if (p.any_of == none) {
+        if (inside_ != nullptr && is_cut(number)) {
+            made = scan_of_piece(number, std::move(bounds));
+        } else if (p.any_of == none) {
             std::unique_ptr<operation> one(new operation{reader_of(p), std::move(bounds), chunks_of(layout, r.source)});
             made.scan = &one->rows;
             made.run = any_operator(std::move(one), number);
@@ -145,7 +147,13 @@ compiled plan_compiler::scan(node number) {
     return filtered(std::move(made), p.filter, number);
 }
 
+compiled plan_compiler::input_of(node number) {
+    plan::fragment const* const fragment = fragment_at(number);
+    return fragment != nullptr ? gathered(*fragment) : compile(plan_.nodes[static_cast<std::size_t>(number)].left);
+}
+
 compiled plan_compiler::aggregated(node number) {
+    if (plan::fragment const* const fragment = fragment_at(number)) return merged(number, gathered(*fragment));
     plan::plan_node const& p = plan_.nodes[static_cast<std::size_t>(number)];
     auto const& r = q_.relations[static_cast<std::size_t>(p.relation)];
     compiled child = compile(p.left);
@@ -178,7 +186,7 @@ compiled plan_compiler::simple(node number) {
                     columns_of_source(r.source)};
         }
         case operator_kind::sort: {
-            compiled child = compile(p.left);
+            compiled child = input_of(number);
             using operation = sort<any_operator, chunk_flow::order_reader, chunk_flow::row_stores,
                                    chunk_flow::row_bound, chunk_flow::emitters>;
             chunk_flow::row_bound bound{{optional(p.bound), false}, {optional(p.bound_offset), true}};
@@ -208,7 +216,7 @@ compiled plan_compiler::simple(node number) {
                     child.layout};
         }
         case operator_kind::distinct: {
-            compiled child = compile(p.left);
+            compiled child = input_of(number);
             chunk_flow::key_reader reader;
             if (p.left_keys.count != 0) {
                 reader = keys(plan_.list(p.left_keys), child.layout);
@@ -302,6 +310,8 @@ compiled plan_compiler::of_its_kind(node number) {
     using plan::operator_kind;
     require_compilable(number != none, "a part is missing");
     plan::plan_node const& p = plan_.nodes[static_cast<std::size_t>(number)];
+    if (auto const* const fragment = fragment_at(number); fragment && fragment->form == plan::fragment::kind::rows)
+        return gathered(*fragment);
     reading const own(*this, p);
     switch (p.kind) {
         case operator_kind::table_scan: return scan(number);

@@ -1,4 +1,5 @@
 /// @file Defines `compile` and `fit_plan`: how a statement gets its plan, and how long it keeps it.
+#include <phantomdb/cluster/shards/placed_rows.hpp>
 #include <phantomdb/plan/optimizer.hpp>
 #include <phantomdb/schema/materialized.hpp>
 #include <phantomdb/sql/bind/amount_uses.hpp>
@@ -139,6 +140,16 @@ bool starts_slowly(compiled_query const& query) {
     return !query.is_cursor && root.rows > 1 && root.startup > noticeable_ns;
 }
 
+/// For `table_facts::distance`. It keeps plans from looking up many rows one by one on another node.
+double distance_of(schema::object_id table, exec::sql_view const& view) {
+    constexpr double call_ns = 100'000;
+    cluster::placed_rows const* const holders = cluster::placed_rows_of(view.base());
+    if (holders == nullptr) return 0;
+    auto const spans = holders->map().spans_in(storage::object_prefix(table), storage::object_end(table));
+    auto const is_remote = [&](cluster::map_span const& span) { return !span.is_complete_on(holders->self()); };
+    return call_ns * static_cast<double>(std::ranges::count_if(spans, is_remote)) / static_cast<double>(spans.size());
+}
+
 /// Gives a bound statement its plan and its operators. `parameters` is empty if their values are not known.
 void add_plan(session_core& session, compiled_query& query, parameter_values parameters) {
     exec::sql_view const view = session.transaction ? session.transaction->view() : session.shared.shard->view();
@@ -152,6 +163,7 @@ void add_plan(session_core& session, compiled_query& query, parameter_values par
             query.index_expressions.push_back(std::move(computed));
         if (table->id < schema::first_user_id) binding.produce = producer_of(session, *table);
         else query.facts.back().values = &estimators.emplace_back(planning, *binding.layout);
+        if (!binding.produce) query.facts.back().distance = distance_of(table->id, view);
         query.tables.push_back(std::move(binding));
     }
     mark_reservations(session.catalog(), query);

@@ -66,6 +66,10 @@ std::shared_ptr<compiled_query const> plan_for_portal(session_core& session,
                                                       std::shared_ptr<compiled_query const> query,
                                                       parameter_values parameters);
 
+/// For `statement_state::holders`. Null where this node has all rows of `view`, where SERIALIZABLE has to know what is read, and
+/// where the session says so.
+cluster::placed_rows const* holders_of(session_core const& session, exec::sql_view const& view);
+
 /// What the planner is told of a table, without its values and the expressions of its indexes.
 plan::table_facts planner_facts(schema::table_layout const& layout, exec::sql_view const& view);
 

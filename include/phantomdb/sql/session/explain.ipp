@@ -1,3 +1,4 @@
+#include <phantomdb/exec/spread/fragment_choice.hpp>
 #include <phantomdb/plan/explain.hpp>
 #include <phantomdb/sql/debug/profile_lines.hpp>
 #include <phantomdb/sql/debug/profiler.hpp>
@@ -157,6 +158,32 @@ void hide_plan_strings(plan::explained_node& node) {
     for (auto& child : node.children) hide_plan_strings(child);
 }
 
+/// Says at the root of each fragment what its holders do, and what came of it. `counters` is empty without ANALYZE.
+void add_fragment_lines(plan::explained_node& node, std::vector<plan::fragment> const& fragments,
+                        std::span<exec::operator_counters const> counters) {
+    for (auto& child : node.children) add_fragment_lines(child, fragments, counters);
+    auto const fragment = std::ranges::find(fragments, node.plan_node, &plan::fragment::root);
+    if (fragment == fragments.end()) return;
+    constexpr char const* forms[] = {"all of it", "once for each shard, then again here",
+                                     "partial groups, merged here"};
+    node.details.emplace_back("At Holders", forms[static_cast<int>(fragment->form)]);
+    if (counters.empty()) return;
+    exec::operator_counters const& counted = counters[static_cast<std::size_t>(node.plan_node)];
+    node.details.emplace_back("Shards", "here=" + std::to_string(counted.shards_here) +
+                                            " there=" + std::to_string(counted.shards_there) +
+                                            " answers=" + std::to_string(counted.answers) +
+                                            " received rows=" + std::to_string(counted.rows_received));
+}
+
+void add_fragment_lines(plan::explained_node& root, session_core const& session, compiled_query const& query,
+                        std::span<exec::operator_counters const> counters) {
+    exec::sql_view const view = session.transaction->view();
+    if (auto const* const holders = holders_of(session, view))
+        add_fragment_lines(root,
+                           exec::fragments_to_run(query.bound.query.view(), query.plan.view(), query.tables, *holders),
+                           counters);
+}
+
 }  // namespace
 
 plan::explained_node explained_plan(session_core const& session, compiled_query const& query) {
@@ -278,6 +305,7 @@ std::string run_explain(session_core& session, prepared_statement const& prepare
         touched.hits -= before.hits;
         touched.reads -= before.reads;
         actuals = actuals_of(counters);
+        if (!profile) add_fragment_lines(root, session, *query, counters);
         if (profile) {
             if (profiler->compiled && profiler->compiled != query) {  // it has started over with another plan
                 query = profiler->compiled;
@@ -290,6 +318,8 @@ std::string run_explain(session_core& session, prepared_statement const& prepare
         if (session.settings.active().tracks_statements)
             session.shared.monitored->large_scans.offer({session.watch.statement_id(), session.role, session.database},
                                                         *query, counters, parameters);
+    } else {
+        add_fragment_lines(root, session, *query, {});
     }
     auto shown = [](double ms) {
         char text[40];

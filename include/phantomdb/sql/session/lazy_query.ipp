@@ -117,6 +117,9 @@ struct lazy_query::state final : result_sink {
         exec::table_writer writer(session.writing());
         exec::statement_state running{*session.transaction, view, writer, cells, {}, {}, {}};
         running.usage = &session.usage;
+        running.holders = holders;
+        running.cancel = &session.cancel;
+        running.wants_first_rows = true;
         exec::call_context const call{memory,        formats,          facts,          session.random,
                                       session.clock, transaction_time, statement_time, &session.cancelled,
                                       &session};
@@ -151,6 +154,7 @@ struct lazy_query::state final : result_sink {
     std::shared_ptr<schema::catalog const> const catalog =
         session.current_catalog;  // keeps what the query was bound to
     exec::sql_view const view = session.transaction->view();
+    cluster::placed_rows const* const holders = holders_of(session, view);
     arena memory;
     // Copies, because rows inside the paused plan may point into them.
     format_settings const formats = session.settings.active().formats;

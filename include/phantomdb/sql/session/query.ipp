@@ -1,3 +1,4 @@
+#include <phantomdb/cluster/shards/placed_rows.hpp>
 #include <phantomdb/database/catalog/index_text.hpp>
 #include <phantomdb/exec/vector/executable.hpp>
 #include <phantomdb/sql/define/descriptions.hpp>
@@ -22,6 +23,11 @@ std::uint64_t compiled_query::run(exec::statement_state& state, exec::call_conte
         ~running() { flag = false; }
     } const until_the_end{is_running = true};
     return executable->run(state, call, sink);
+}
+
+cluster::placed_rows const* holders_of(session_core const& session, exec::sql_view const& view) {
+    cluster::placed_rows const* const holders = cluster::placed_rows_of(view.base());
+    return holders != nullptr && session.settings.active().spreads_queries && !view.is_tracked() ? holders : nullptr;
 }
 
 void row_forwarder::begin() {
@@ -119,6 +125,8 @@ std::uint64_t run_once(session_core& session, compiled_query const& query, std::
     std::optional<exec::sql_view> for_routines;  // which may read any column
     if (query.ignores_amounts && !fixed)
         for_routines = std::exchange(state.view, session.transaction->view_beside_additions());
+    state.holders = holders_of(session, state.view);
+    state.cancel = &session.cancel;
     session.routines.caller_view = for_routines ? &*for_routines : &state.view;
     triggers.begin_query(query);
     exec::call_context const call = session.call(memory);

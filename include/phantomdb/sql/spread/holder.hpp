@@ -1,0 +1,18 @@
+/// @file Defines `answer_fragment`: a holder's side of a query that runs where its rows are. Private to the library.
+#pragma once
+
+#include <phantomdb/exec/table/sql_transaction.hpp>
+#include <phantomdb/mvcc/interrupt.hpp>
+#include <phantomdb/mvcc/local_shard.hpp>
+
+#include <string>
+#include <string_view>
+
+namespace phantomdb::sql {
+
+/// Answers as exec/spread/messages.hpp says, from `view`, of which it reads the piece and tables that are everywhere. The asker has
+/// checked all rights. Any thread; throws only if cancelled.
+std::string answer_fragment(mvcc::local_shard& shard, std::string_view question, exec::sql_view const& view,
+                            mvcc::interrupt const& cancel);
+
+}  // namespace phantomdb::sql

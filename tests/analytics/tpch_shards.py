@@ -1,0 +1,68 @@
+"""TPC-H at scale 0.01 gives a single server's rows on each of three nodes, whose large tables are cut in three. Too long for the tests.
+
+tpch_shards.py BUILD_FOLDER      the folder with phantomd; needs PyPI
+"""
+
+from __future__ import annotations
+
+import pathlib
+import sys
+import tempfile
+import time
+
+sys.path[:0] = [str(pathlib.Path(__file__).resolve().parents[2] / folder) for folder in ("benchmarks", "tests/drivers")]
+
+import servers  # noqa: E402
+from analytics import packages  # noqa: E402
+
+SCALE = 0.01
+CUTS = {"orders": (20_000, 40_000), "part": (700, 1400), "customer": (500, 1000)}
+PLACES = """
+alter table lineitem add foreign key (l_orderkey) references orders; alter table partsupp add foreign key (ps_partkey) references part;
+alter table nation set (place = everywhere); alter table region set (place = everywhere); alter table supplier set (place = everywhere);
+analyze
+"""
+
+
+def count_failures(build: pathlib.Path, folder: pathlib.Path) -> int:
+    packages.make_importable(build, packages.PSYCOPG)
+    import psycopg
+    from analytics import tpch
+    from analytics.servers import Server
+
+    def connect(server: servers.Phantomd) -> Server:
+        address = f"host=127.0.0.1 port={server.port} user=postgres dbname=postgres sslmode=disable"
+        return Server("phantomd", psycopg.connect(address, autocommit=True, prepare_threshold=None), server.process.pid)
+
+    single = connect(servers.Phantomd(build / "phantomd", folder / "single"))
+    options = "--set", "phantomdb.on_follower=serve", "--set", "phantomdb.election_timeout=5000", "--http", ""
+    nodes = [connect(node) for node in servers.cluster(build / "phantomd", folder, *options)]
+    first = nodes[0]
+    for server in single, first:
+        tpch.load(build, folder, SCALE, server)
+        server.ask(PLACES)
+    first.ask("select phantom.set_goal('copies', '1')")
+    for table, cuts in CUTS.items():
+        for key in cuts:
+            first.ask(f"select phantom.split('{table}', {key})")
+    for node, key in enumerate((0, *CUTS["orders"]), 1):
+        shard = f"from phantom.shards where shard = phantom.shard_of('orders', {key})"
+        while not first.ask(f"select 1 {shard} and nodes = '{{{node}}}'"):
+            first.ask(f"select phantom.move_shard(shard, nodes[1], {node}) {shard} and cardinality(nodes || filling) = 1 and nodes[1] <> {node}")
+            time.sleep(0.1)
+
+    queries, failures = tpch.queries(build), 0
+    queries["q17"] = queries["q17"].replace("Brand#23", "Brand#13")  # at this scale no part has the query's brand and container
+    for name, text in queries.items():
+        wanted = single.ask(text)
+        plan = [line.strip() for (line,) in first.ask(f"explain analyze {text}")]
+        parts = [line.removeprefix("Shards: ") for line in plan if line.startswith("Shards: ")]
+        is_right = all(node.ask(text) == wanted for node in nodes) and any("there=0" not in part for part in parts)
+        failures += not is_right
+        print(f"{name} {'ok' if is_right else 'FAILED'}: {len(wanted)} rows; {'; '.join(parts)}; {plan[-1]}", flush=True)
+    return failures
+
+
+if __name__ == "__main__":
+    with tempfile.TemporaryDirectory() as scratch, servers.ending_all():
+        sys.exit(1 if count_failures(pathlib.Path(sys.argv[1]).resolve(), pathlib.Path(scratch)) else 0)
