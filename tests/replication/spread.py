@@ -1,5 +1,6 @@
 """Queries run where their rows are, and answer as a single server does: docs/planner.md."""
 
+import io
 import re
 import signal
 import time
@@ -110,7 +111,9 @@ class Spread(Stage):
         self.sql(self.nodes[0], TABLES + CONTENTS)
 
     def client(self, node):
-        return self.enterContext(Client(node))
+        client = self.enterContext(Client(node))
+        client.process.stdout = io.BufferedReader(client.process.stdout)  # answers have megabytes
+        return client
 
     def cut(self, copies):
         """Orders and their lines in three shards, of which each node has `copies`."""
