@@ -18,6 +18,7 @@
 #include <chrono>
 #include <functional>
 #include <map>
+#include <mutex>
 #include <optional>
 #include <span>
 #include <string>
@@ -59,13 +60,20 @@ public:
     void keep(data_directory::engine& parts) {
         kept_ = &parts;
         parts.catalog->share_with_other_nodes();
-        ready_.store(true, std::memory_order_release);
+        {
+            std::lock_guard const hold(unfollowed_);
+            ready_.store(true, std::memory_order_release);
+        }
         parts.catalog->follow([this] { return shard_.begin(); }, [] {});
         heed_prepared_transactions(parts);
     }
     /// For `shard_options::around_foreign`.
     void around_foreign(std::function<bool(std::string_view)> const& changes, std::function<void()> const& apply) {
-        if (!ready_.load(std::memory_order_acquire) || !changes(exec::stored_catalog::change_key())) return apply();
+        if (!ready_.load(std::memory_order_acquire)) {
+            std::lock_guard const hold(unfollowed_);
+            if (!ready_.load(std::memory_order_acquire)) return apply();
+        }
+        if (!changes(exec::stored_catalog::change_key())) return apply();
         kept_->catalog->follow([this] { return shard_.begin(); }, apply);
     }
 
@@ -134,6 +142,8 @@ private:
     std::optional<balancer> balancer_;
     data_directory::engine* kept_ = nullptr;
     std::atomic<bool> ready_{false};
+    std::mutex
+        unfollowed_;  // held while commits are applied that the catalog does not follow: `keep` must read it after them
     bool leads_ = false;  // as of the last `follow`
 };
 
