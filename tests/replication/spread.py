@@ -8,7 +8,7 @@ import time
 from stage import PHANTOMD, Client, Stage, kill, main, psql, servers
 
 ROWS = 3000
-TABLES = f"""
+TABLES = """
 create type mood as enum ('sad', 'fine', 'glad');
 create table areas (id int primary key, name text) with (place = everywhere);
 create table orders (id int primary key, area int, buyer int, placed timestamptz, total numeric, weight float8, note text,
