@@ -11,12 +11,14 @@
 #include <phantomdb/database/sagas/board.hpp>
 #include <phantomdb/sql/leader_duties.hpp>
 #include <phantomdb/sql/shards/balancer.hpp>
+#include <phantomdb/sql/spread/holder.hpp>
 #include <phantomdb/sql/system/cluster_goals.hpp>
 
 #include <atomic>
 #include <chrono>
 #include <functional>
 #include <map>
+#include <mutex>
 #include <optional>
 #include <span>
 #include <string>
@@ -58,13 +60,20 @@ public:
     void keep(data_directory::engine& parts) {
         kept_ = &parts;
         parts.catalog->share_with_other_nodes();
-        ready_.store(true, std::memory_order_release);
+        {
+            std::lock_guard const hold(unfollowed_);
+            ready_.store(true, std::memory_order_release);
+        }
         parts.catalog->follow([this] { return shard_.begin(); }, [] {});
         heed_prepared_transactions(parts);
     }
     /// For `shard_options::around_foreign`.
     void around_foreign(std::function<bool(std::string_view)> const& changes, std::function<void()> const& apply) {
-        if (!ready_.load(std::memory_order_acquire) || !changes(exec::stored_catalog::change_key())) return apply();
+        if (!ready_.load(std::memory_order_acquire)) {
+            std::lock_guard const hold(unfollowed_);
+            if (!ready_.load(std::memory_order_acquire)) return apply();
+        }
+        if (!changes(exec::stored_catalog::change_key())) return apply();
         kept_->catalog->follow([this] { return shard_.begin(); }, apply);
     }
 
@@ -119,10 +128,10 @@ public:
 
 private:
     /// See `cluster::shard_services`.
-    std::string answer_question(std::string_view, exec::sql_view const&, cluster::shard_map const&,
-                                mvcc::interrupt const&) {
+    std::string answer_question(std::string_view question, exec::sql_view const& view, cluster::shard_map const&,
+                                mvcc::interrupt const& cancel) {
         if (!ready_.load(std::memory_order_acquire)) throw error(errc::admin_shutdown, "another node is starting");
-        throw error(errc::feature_not_supported, "another node does not know this kind of question");
+        return answer_fragment(shard_, question, view, cancel);
     }
 
     instance::shared_state& shared_;
@@ -133,6 +142,8 @@ private:
     std::optional<balancer> balancer_;
     data_directory::engine* kept_ = nullptr;
     std::atomic<bool> ready_{false};
+    std::mutex
+        unfollowed_;  // held while commits are applied that the catalog does not follow: `keep` must read it after them
     bool leads_ = false;  // as of the last `follow`
 };
 
