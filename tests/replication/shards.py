@@ -6,6 +6,7 @@ import random
 import shutil
 import subprocess
 import threading
+import time
 from collections.abc import Iterator
 
 from stage import PHANTOMD, Client, Stage, kill, main, psql, servers
@@ -45,6 +46,12 @@ class Shards(Stage):
         done: subprocess.CompletedProcess[str] = psql(self.leader(), f"select phantom.remove_node({arguments})")
         return done
 
+    def stored_bytes(self) -> int:
+        """In the files of nodes 1 to 3."""
+        for number in (1, 2, 3):
+            self.sql(self.nodes[number], "vacuum full; checkpoint")
+        return sum(file.stat().st_blocks * 512 for file in self.folder.glob("node[123]/data/store/**/*"))
+
     @contextlib.contextmanager
     def transferring(self, *numbers: int) -> Iterator[None]:
         """A client on each of these nodes moves money meanwhile. None of its requests may fail, and no sum may be wrong."""
@@ -76,6 +83,7 @@ class Shards(Stage):
             insert into accounts select i, 0, repeat(md5(i::text), 16) from generate_series(1, {ACCOUNTS}) i;
             insert into entries select id, n from accounts, generate_series(1, 2) n""")
         self.refused(node, "select phantom.split('accounts', 7)", "55000")
+        undivided = self.stored_bytes()
         with self.transferring(1, 2):
             self.sql(node, "select phantom.set_goal('copies', '2'), phantom.set_goal('shard_size', '300kB')")
             self.eventually(node, f"{SETTLED}; select count(*) > 4, sum(rows), max(cardinality(nodes)) from phantom.shards; {UNMET}", ["t", f"t|{3 * ACCOUNTS}|2"])
@@ -94,6 +102,10 @@ class Shards(Stage):
             self.eventually(node, f"select bool_or(4 = any (nodes)) from phantom.shards; {SETTLED}", ["f", "t"])
             self.refused(node, f"select phantom.move_shard({shard}, nodes[1], 4) from phantom.shards where shard = {shard}", "55000")
             self.assertEqual(self.remove("4").stderr, "")
+        deadline = time.monotonic() + 30
+        while (stored := self.stored_bytes()) > 0.8 * undivided:  # old pages are kept a moment for readers on other nodes
+            self.assertLess(time.monotonic(), deadline, f"{stored} of {undivided} bytes")
+            time.sleep(0.3)
 
         kill(self.nodes[3])
         self.eventually(node, f"{SUMS}; {UNMET}", [*WHOLE, "copies"])
