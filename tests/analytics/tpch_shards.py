@@ -19,7 +19,6 @@ SCALE = 0.01
 CUTS = {"orders": (20_000, 40_000), "part": (700, 1400), "customer": (500, 1000)}
 PLACES = """
 alter table lineitem add foreign key (l_orderkey) references orders; alter table partsupp add foreign key (ps_partkey) references part;
-alter table nation set (place = everywhere); alter table region set (place = everywhere); alter table supplier set (place = everywhere);
 analyze
 """
 
@@ -40,6 +39,9 @@ def count_failures(build: pathlib.Path, folder: pathlib.Path) -> int:
     first = nodes[0]
     for server in single, first:
         tpch.load(build, folder, SCALE, server)
+        for table in "nation", "region", "supplier":
+            server.ask(f"create table copied ({tpch.TABLES[table]}) with (place = everywhere); insert into copied table {table}")
+            server.ask(f"drop table {table}; alter table copied rename to {table}")
         server.ask(PLACES)
     first.ask("select phantom.set_goal('copies', '1')")
     for table, cuts in CUTS.items():
