@@ -474,3 +474,25 @@ TEST_CASE("many spans in one batch and over many batches") {
     maintain_all(store);
     laws::check_equal(store.snapshot(), expected);
 }
+
+TEST_CASE("a key is found in a memtable while others are linked in right before it") {
+    std::atomic<std::uint64_t> bytes{0};
+    lsm::memtable* table = nullptr;
+    byte_pin const owner = lsm::memtable::make(bytes, table);
+    auto const put = [&](std::string const& key, lsn_type lsn) {
+        write_batch batch;
+        batch.put(key, "");
+        table->reserve(batch);
+        table->apply(batch, lsn);
+    };
+    put("z", 1);
+    std::atomic<bool> is_writing{true};
+    std::thread writer([&] {
+        for (lsn_type lsn = 2; lsn < 300'000; ++lsn) put(std::to_string(1'000'000 + lsn), lsn);
+        is_writing = false;
+    });
+    std::size_t misses = 0;
+    while (is_writing) misses += table->find("z", 1) == nullptr;
+    writer.join();
+    CHECK(misses == 0);
+}

@@ -75,7 +75,7 @@ public:
         bytes_.store(counted_, std::memory_order_relaxed);
     }
 
-    /// All of a reserved batch. `lsn` is above every other.
+    /// All of a reserved batch. `lsn` is not below any other.
     void apply(write_batch const& batch, lsn_type lsn) {
         if (first_lsn_ == 0) first_lsn_ = lsn;
         last_lsn_ = lsn;
@@ -223,8 +223,14 @@ private:
                     continue;
                 }
             }
-            on_descent(level - 1, at);
-            if (--level == 0) return to.next.load(std::memory_order_acquire);
+            if (level > 1) {
+                on_descent(--level, at);
+                continue;
+            }
+            // The writer may have linked in another node since, so the one that is returned is compared itself.
+            node const* const next = to.next.load(std::memory_order_acquire);
+            if (next == nullptr || !is_before(*next, key, lsn)) return on_descent(0, at), next;
+            at = next;
         }
     }
     static bool is_before(node const& n, std::string_view key, lsn_type lsn) {
