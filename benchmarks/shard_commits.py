@@ -120,7 +120,7 @@ def start_cluster(stack: contextlib.ExitStack, program: pathlib.Path, folder: pa
         if copies == 1:
             for shard in range(3):
                 move(first, shard, shard + 1)
-        return ports[first.ask("select node from phantom.cluster where role = 'leader'")[0][0] - 1]
+        return ports[int(first.ask("select node from phantom.cluster where role = 'leader'")[0][0]) - 1]
 
 
 def move(server: Server, shard: int, node: int) -> None:

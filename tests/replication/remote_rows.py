@@ -1,5 +1,6 @@
 """Rows that are on other nodes: every way to read and write them, through moves and kills. docs/design/shards.md."""
 
+import shutil
 import subprocess
 
 from stage import PHANTOMD, Client, Stage, crash, kill, main, psql, servers
@@ -88,6 +89,7 @@ class RemoteRows(Stage):
         kill(second)
         self.assertIn("57P03: no node that has shard 1 answers", psql(reader, f"{local} table t").stderr)
         self.assertEqual(self.sql(reader, f"{local} select relname from pg_class where relname = 't'"), ["t"])
+        self.assertIn("pg_database_size_bytes", psql(reader, f"{local} select * from phantom.metrics").stdout)
 
         kill(reader)
         refused = subprocess.run([PHANTOMD, "--data", reader.folder / "data", "--backup", self.folder / "backup"], capture_output=True, text=True, check=False)
@@ -95,6 +97,20 @@ class RemoteRows(Stage):
         self.assertFalse((self.folder / "backup").exists())
         checked = subprocess.run([PHANTOMD, "--check", reader.folder / "data"], capture_output=True, text=True, check=False)
         self.assertEqual(checked.returncode, 0, checked.stdout + checked.stderr)
+
+    def test_an_empty_directory_does_not_replace_the_only_copy(self):
+        leader, _, holder = self.found(1)
+        self.move(1, holder)
+        self.sql(leader, "create table t (a int primary key); insert into t values (1)")
+        kill(holder)
+        (holder.folder / "data").rename(holder.folder / "unmounted")
+        holder.launch()
+        holder.wait(lambda: "has the only copy of a shard" in holder.log())
+        kill(holder)
+        shutil.rmtree(holder.folder / "data")
+        (holder.folder / "unmounted").rename(holder.folder / "data")
+        holder.launch()
+        self.eventually(leader, "table t", ["1"])
 
 
 if __name__ == "__main__":

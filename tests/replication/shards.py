@@ -149,6 +149,7 @@ class Shards(Stage):
         self.assertEqual(self.remove("3, true").stderr, "")
         self.eventually(node, f"select state from phantom.shards where shard = {shard}", ["lost"])
         self.assertIn("ERROR", psql(node, "select count(*) from events where device = 1").stderr)
+        self.refused(node, "insert into events values (1, -1)", "XX001")
         self.sql(node, "select phantom.reset_lost_shard(shard) from phantom.shards where state = 'lost'")
         self.assertEqual(self.sql(self.nodes[2], "insert into events values (1, 1); select count(*) from events where device = 1"), ["1"])
 

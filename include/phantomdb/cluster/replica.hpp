@@ -69,9 +69,11 @@ public:
     virtual bool hold_writers(bool) { return true; }
     virtual void hear_call(node_id /*from*/, std::string_view) {}
 
-    // For shards (cluster/shards/shard_node.hpp), under the same rule.
+    // For shards (cluster/shards/shard_node.hpp). These may not wait either.
 
     virtual bool has_shards() const { return false; }
+    /// Whether an incarnation of `node` other than that one has the only copy of a shard.
+    virtual bool would_replace_last_copy(node_id) const { return false; }
     /// No entry behind this may be forgotten.
     virtual raft::log_index log_floor() const { return ~raft::log_index{0}; }
     /// Now and then: the members, each with 0 for this node's zone, 1 for its region, 2 for another.

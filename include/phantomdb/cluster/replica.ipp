@@ -228,6 +228,11 @@ void replica::state::tell(replica_event::kind what, node_id node, std::string te
 std::string replica::state::judge_greeting(hello const& said) {
     if (said.joins && has_connected_predecessor(said.from))
         return "another process is connected as node " + std::to_string(number_of(said.from));
+    if (said.joins && said.from != number_of(said.from) && machine_->would_replace_last_copy(said.from)) {
+        return "the earlier directory of node " + std::to_string(number_of(said.from)) +
+               " has the only copy of a shard: start with that, or give it up by phantom.remove_node(" +
+               std::to_string(number_of(said.from)) + ", true)";
+    }
     if (said.newest_protocol < first_protocol_with_calls && machine_->has_shards())
         return "this cluster has shards, which that version of PhantomDB does not know";
     std::lock_guard const hold(mutex_);

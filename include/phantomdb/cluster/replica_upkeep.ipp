@@ -26,9 +26,13 @@ void replica::state::look_after_things(std::unique_lock<std::mutex>& hold) {
 }
 
 void replica::state::compact(std::unique_lock<std::mutex>& hold) {
-    raft::log_index const end = std::min(stored_, member_->applied());
+    raft::log_index end = std::min(stored_, member_->applied());
     if (end < log_->first_index() || end == compacted_for_) return;  // nothing new is in a checkpoint
-    if (machine_->log_floor() < end) return;
+    if (raft::log_index const floor = machine_->log_floor(); floor < end) {
+        constexpr raft::log_index least_step = 50'000;  // each step reads the entries that are kept
+        if (floor < std::max(compacted_for_, log_->first_index()) + least_step) return;
+        end = floor;
+    }
     compacted_for_ = end;
     std::uint64_t kept = 0;
     raft::log_index keep_from = end + 1;

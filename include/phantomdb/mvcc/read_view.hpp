@@ -322,6 +322,13 @@ public:
     /// About how many keys [from, to) has; own writes are left out. For the planner.
     std::uint64_t estimate(std::string_view from, std::string_view to) const { return base_.count(from, to); }
 
+    /// For reads that are only wanted if they neither wait nor fail: false where nodes that have keys of [from, to) do not answer.
+    bool is_reachable(std::string_view from, std::string_view to) const {
+        if constexpr (requires { base_.routed(); })
+            return base_.routed() == nullptr || base_.routed()->is_reachable(from, to);
+        else return true;
+    }
+
     storage::lsn_type lsn() const { return base_.lsn(); }
     typename Store::snapshot_type const& base() const { return base_; }
 

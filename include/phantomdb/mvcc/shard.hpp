@@ -268,6 +268,7 @@ public:
                 throw *refused;
             }
         }
+        if (filter_ != nullptr) filter_->admit(request.batch);
         if constexpr (has_any_log) log_->await_turn(request.epoch);
         env::memory_gauge::exemption const once_in_the_log_it_has_to_be_applied;
         auto const batch = std::make_shared<storage::write_batch>(std::move(request.batch));

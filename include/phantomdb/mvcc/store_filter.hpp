@@ -8,7 +8,7 @@
 
 namespace phantomdb::mvcc {
 
-/// `snapshot` from any thread; the others are called as `Store::add` is, and throw what it throws.
+/// `snapshot` and `admit` from any thread; the others are called as `Store::add` is, and throw what it throws.
 template <class Store>
 class store_filter {
 public:
@@ -21,6 +21,8 @@ public:
     virtual void publish(storage::lsn_type lsn) = 0;
     /// For the content of an image, which was added to the store itself.
     virtual void publish_image(storage::lsn_type lsn) = 0;
+    /// Before a commit enters the log: throws if no node would store some of its rows.
+    virtual void admit(storage::write_batch const& batch) const = 0;
     /// Shows all keys, also those that the store lacks.
     virtual typename Store::snapshot_type snapshot() const = 0;
 };

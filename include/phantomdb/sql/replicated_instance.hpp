@@ -14,6 +14,7 @@
 #include <phantomdb/sql/spread/holder.hpp>
 #include <phantomdb/sql/system/cluster_goals.hpp>
 
+#include <algorithm>
 #include <atomic>
 #include <chrono>
 #include <functional>
@@ -121,6 +122,13 @@ public:
     void hear_call(cluster::node_id from, std::string_view bytes) override { calls_.hear(from, bytes); }
 
     bool has_shards() const override { return !calls_.shards().map()->empty(); }
+    bool would_replace_last_copy(cluster::node_id node) const override {
+        auto const map = calls_.shards().map();
+        return std::ranges::any_of(map->shards(), [&](cluster::placed_shard const& shard) {
+            return !shard.is_everywhere && shard.holders.size() == 1 && !shard.holders.contains(node) &&
+                   cluster::number_of(*shard.holders.begin()) == cluster::number_of(node);
+        });
+    }
     raft::log_index log_floor() const override { return calls_.shards().log_floor(); }
     void note_distances(std::map<cluster::node_id, unsigned> members) override {
         shards().set_members(std::move(members));
@@ -142,8 +150,8 @@ private:
     std::optional<balancer> balancer_;
     data_directory::engine* kept_ = nullptr;
     std::atomic<bool> ready_{false};
-    std::mutex
-        unfollowed_;  // held while commits are applied that the catalog does not follow: `keep` must read it after them
+    /// Held while commits are applied that the catalog does not follow yet, so that `keep` reads it after them.
+    std::mutex unfollowed_;
     bool leads_ = false;  // as of the last `follow`
 };
 

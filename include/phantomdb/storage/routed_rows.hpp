@@ -67,6 +67,8 @@ public:
     // These ask no other node.
 
     virtual bool has_all_here() const = 0;
+    /// False where some keys of [from, to) are only on nodes that do not answer of late.
+    virtual bool is_reachable(std::string_view from, std::string_view to) const = 0;
     /// Whether `get` would need no call.
     virtual bool is_at_hand(std::string_view key) const = 0;
     /// True only if no commit behind `lsn` has written `key`; false says nothing.

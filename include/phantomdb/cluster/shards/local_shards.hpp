@@ -25,7 +25,7 @@
 
 namespace phantomdb::cluster {
 
-/// Thread-safe, but for what says that it counts as applying. The mutex is taken after all others.
+/// Thread-safe, except for `watch`, `unwatch` and `insert`, which need applying to be paused. The mutex is taken after all others.
 template <class Store>
 class local_shards final : public mvcc::store_filter<Store> {
 public:
@@ -86,6 +86,16 @@ public:
         };
         if (std::ranges::any_of(map_->shards(), is_lacking))
             throw error(errc::data_corrupted, "this node was sent an image that lacks the shards it holds");
+    }
+
+    void admit(storage::write_batch const& batch) const override {
+        if (!has_lost_shards_.load(std::memory_order_relaxed)) return;
+        auto const known = map();
+        auto const check = [&](std::string_view key, std::string_view) {
+            placed_shard const* const shard = known->span_of(key).shard;
+            if (shard != nullptr && shard->is_lost()) throw lost_shard_error(shard->number);
+        };
+        batch.for_each(check, [](std::string_view) {}, [](std::string_view, std::string_view) {});
     }
 
     snapshot_type snapshot() const override {
@@ -150,7 +160,7 @@ public:
         return past_.stretches();
     }
 
-    // ---- filling: each counts as applying ----
+    // ---- filling ----
 
     /// From now on, until `insert`, it is noted which keys of [from, to) commits write.
     void watch(std::string from, std::string to) { watched_ = watched_range{{std::move(from), std::move(to)}}; }
@@ -191,7 +201,7 @@ private:
         return survey;
     }
 
-    /// Made with the first shard: a node without any does not need its memory. Readers get at it through a map that is not empty.
+    /// Made with the first shard: a node without any does not need its memory. Readers use it only once the map has shards.
     shard_access& access() {
         if (access_ == nullptr) access_ = std::make_shared<shard_access>(self_, limits_);
         return *access_;
@@ -259,7 +269,8 @@ private:
         begin_stretch(true);
     }
     void begin_stretch(bool has_skipped) {
-        map_ = next_map_;
+        if (std::exchange(map_, next_map_) != map_)
+            has_lost_shards_ = std::ranges::any_of(map_->shards(), &placed_shard::is_lost);
         has_shards_.store(!map_->empty());
         stretch_bytes_ = 0;
         // After a crash the engines are of two moments, until the log has been applied again.
@@ -279,7 +290,7 @@ private:
     std::size_t stretch_bytes_ = 0;
     std::optional<watched_range> watched_;
 
-    std::atomic<bool> has_shards_{false};
+    std::atomic<bool> has_shards_{false}, has_lost_shards_{false};
     mutable std::mutex mutex_;
     std::shared_ptr<shard_map const> map_;  // as of the store's snapshot
     past<snapshot_type> past_;

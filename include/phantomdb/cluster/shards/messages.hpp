@@ -2,7 +2,7 @@
 ///
 /// 1. A `request` changes nothing, so it may be carried out twice, and by several holders. Its sender turns to the next when one is silent.
 /// 2. Who waits sends a `probe` now and then. The holder says `working`; nothing while it has not applied enough; or `missing`, and only
-///    then the request is repeated. That word travels behind an answer that is still on its way, so a slow link does not fill up with copies.
+///    then the request is repeated. `missing` arrives after any answer already sent, so a slow link does not fill up with copies.
 /// 3. A long answer comes in parts, each asked for by `more`.
 /// 4. Every node sends all others a `report` a few times a second.
 #pragma once

@@ -30,15 +30,15 @@ struct past_moment {
 struct past_needs {
     std::vector<storage::lsn_type> snapshots;            ///< rising
     storage::lsn_type all_from = ~storage::lsn_type{0};  ///< the position of the node that is furthest behind
-    /// Stretches that have ended before are kept for `snapshots` alone; those that have ended since `keep_since` in any case.
-    std::chrono::milliseconds give_up_before{}, keep_since{};
+    std::chrono::milliseconds give_up_before{};  ///< a stretch that has ended earlier is not kept for `all_from`
+    std::chrono::milliseconds keep_since{};      ///< one that has ended later is kept in any case
 };
 
 /// Not thread-safe.
 template <class Snapshot>
 class past {
 public:
-    /// Begins a stretch. The one before knows all commits below `base`, unless an image has `skipped` some.
+    /// Begins a stretch. The previous one answers for all positions below `base`, unless an image has `skipped` commits in between.
     void begin_stretch(Snapshot base, std::shared_ptr<shard_map const> map, bool skipped = false) {
         if (!stretches_.empty()) {
             stretch& last = stretches_.back();

@@ -57,6 +57,9 @@ public:
     bool is_unwritten_since(std::string_view key, storage::lsn_type lsn) const override {
         return !is_here(key) && access_->cache.last_write(key) <= lsn;
     }
+    bool is_reachable(std::string_view from, std::string_view to) const override {
+        return std::ranges::all_of(map_->spans_in(from, to), [&](map_span const& span) { return can_read(span); });
+    }
     bool has_all_here() const override {
         return std::ranges::all_of(map_->shards(), [&](auto const& shard) { return shard.is_complete_on(self()); });
     }
@@ -137,9 +140,8 @@ protected:
     std::uint64_t fetch_count(std::string_view from, std::string_view to) const {
         std::vector<pending_call> calls;
         for (map_span const& span : map_->spans_in(from, to)) {
-            if (span.is_complete_on(self()) || caller_ == nullptr) continue;
+            if (span.is_complete_on(self()) || !can_read(span)) continue;
             auto nodes = caller_->by_preference(*span.shard);
-            if (nodes.empty() || caller_->is_suspect(nodes.front())) continue;
             shard_request const request{request_kind::count,
                                         lsn_,
                                         lsn_,
@@ -159,6 +161,10 @@ protected:
     }
 
 private:
+    bool can_read(map_span const& span) const {
+        auto const answers = [&](raft::node_id node) { return caller_ != nullptr && !caller_->is_suspect(node); };
+        return span.is_complete_on(self()) || std::ranges::any_of(span.shard->holders, answers);
+    }
     shard_caller& caller() const {
         if (caller_ != nullptr) return *caller_;
         throw error(errc::object_not_in_prerequisite_state, "some rows of this database are on other nodes")

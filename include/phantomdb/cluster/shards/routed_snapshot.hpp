@@ -17,7 +17,7 @@ namespace phantomdb::cluster {
 
 enum class shown_keys : std::uint8_t {
     all,
-    common,  ///< to cursors; for images
+    common,  ///< cursors skip all shards, as an image does
 };
 
 template <class Snapshot>

@@ -23,6 +23,11 @@ namespace phantomdb::cluster {
 
 class pending_call;
 
+inline error lost_shard_error(std::uint64_t shard) {
+    return error(errc::data_corrupted, "all copies of shard " + std::to_string(shard) + " are lost")
+        .with_hint("Restore a backup, or go on without its rows by phantom.reset_lost_shard.");
+}
+
 /// Thread-safe. Only `pending_call::wait` waits. The surroundings are not used after `stop`.
 class shard_caller : public std::enable_shared_from_this<shard_caller> {
     using milliseconds = std::chrono::milliseconds;
@@ -141,10 +146,6 @@ private:
             .with_detail("Its nodes have started again, or have not heard from this one for a while.")
             .with_hint("Run the transaction again.");
     }
-    static error lost(std::uint64_t shard) {
-        return error(errc::data_corrupted, "all copies of shard " + std::to_string(shard) + " are lost")
-            .with_hint("Restore a backup.");
-    }
     /// Another holder may do better.
     static bool is_fault_of_node(error const& e) {
         return e.code == errc::io_error || e.code == errc::data_corrupted || e.code == errc::admin_shutdown;
@@ -175,6 +176,8 @@ private:
         else one.answer += m.body;
         one.heard_at = one.progress_at = around_.now();
         if (one.answer.size() < m.total) return send(one);
+        if (m.offset != 0)
+            send_about_shards(around_, one.nodes.front(), {shard_message_kind::cancel, process_, one.number});
         one.failure.reset();
         one.is_over = true;
         one.changed.notify_one();
@@ -242,7 +245,7 @@ private:
 
 inline pending_call shard_caller::call(std::vector<raft::node_id> nodes, std::uint64_t shard,
                                        shard_request const& request, std::optional<milliseconds> patience) {
-    if (nodes.empty()) throw lost(shard);
+    if (nodes.empty()) throw lost_shard_error(shard);
     pending_call pending(shared_from_this());
     open_call& one = pending.state_->call;
     one.shard = shard;

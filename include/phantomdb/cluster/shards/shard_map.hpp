@@ -51,11 +51,12 @@ struct shard_record {
     /// The first shard, until enough nodes are holders: every node has it, and so have images.
     bool is_everywhere = false;
     std::string region;  ///< where its copies belong; empty: anywhere
-    /// Whose copy was moved last. While it is a holder, it goes once the filler has become one.
+    /// The source of the last move. Its copy is dropped once the new one is complete.
     raft::node_id leaving = raft::nobody;
     bool is_cut_by_hand = false;     ///< never merged into the shard before it
     bool is_placed_by_hand = false;  ///< not moved to even out bytes, and not merged
 
+    bool is_lost() const { return holders.empty() && !is_everywhere; }
     bool is_complete_on(raft::node_id node) const { return is_everywhere || holders.contains(node); }
     bool is_applied_on(raft::node_id node) const { return is_complete_on(node) || fillers.contains(node); }
 
@@ -150,7 +151,7 @@ public:
         return {&span_of(from), std::to_address(end)};
     }
 
-    /// Whether one shard has all keys of `object` and all homes of `root`. By homes: the root's own rows may follow yet another object.
+    /// Whether one shard has all keys of `object` and all homes of `root`. Homes, not keys: the rows of `root` may lie beside a third object.
     bool are_in_one_shard(std::uint32_t object, std::uint32_t root) const {
         auto const own = spans_in(storage::object_prefix(object), storage::object_end(object));
         placed_shard const* const shard = shard_of_home(storage::object_prefix(root));

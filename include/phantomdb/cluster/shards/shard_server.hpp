@@ -106,16 +106,20 @@ private:
     void start_if_due(typename job_map::value_type const& one) {
         job& waiting = *one.second;
         if (waiting.has_started || waiting.request.unchanged_since > applied_) return;
-        around_.run([this, one] { work(one.first, one.second); });
-        waiting.has_started = true;
+        try {
+            around_.run([this, one] { work(one.first, one.second); });
+            waiting.has_started = true;
+        } catch (std::exception const&) {  // out of threads or memory: the next probe tries again
+        }
     }
     void continue_with(typename job_map::iterator at, shard_message const& m) {
         job const& one = *at->second;
         if (one.edition != 0)
             send_part(at, m.kind == shard_message_kind::more && m.edition == one.edition ? m.offset : 0);
         else if (one.has_started) reply(at->first, shard_message_kind::working);
+        else start_if_due(*at);
     }
-    /// An answer of one part is computed again if it gets lost. A longer one stays until nobody asks any more.
+    /// An answer of one part is computed again if it gets lost. A longer one stays until it is cancelled, or nobody asks any more.
     void send_part(typename job_map::iterator at, std::uint64_t offset) {
         auto const& [node, process, number] = at->first;
         job& one = *at->second;

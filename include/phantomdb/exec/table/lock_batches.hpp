@@ -80,7 +80,9 @@ private:
 
 /// Whether the locks of a transaction's next changes are worth a rehearsal.
 inline bool takes_locks_in_batches(sql_transaction const& transaction) {
-    return (transaction.is_remote() || transaction.reads_elsewhere()) && !transaction.has_collector();
+    // Reserved amounts are settled under locks that are really held.
+    return (transaction.is_remote() || transaction.reads_elsewhere()) && !transaction.has_collector() &&
+           !transaction.has_late_writes();
 }
 
 /// Calls `change(writer, i)` for each of `count` rows with a writer whose work is undone, and takes the locks that it has asked for, as far
@@ -92,7 +94,7 @@ void rehearse_changes(table_writer const& real, schema::table_layout const& layo
     bool const is_exclusive = with.exclusive != nullptr && with.exclusive->contains(layout.table->id);
     if (!layout.table->triggers.empty() || (is_exclusive && layout.table->foreign_keys.empty())) return;
     if (count == 1 && !with.transaction.is_remote()) return;
-    // Rows that were taken for absent hide locks, such as those of parents: the second pass has them.
+    // The first pass takes unread rows for absent, and so does not lock them as parents. The second pass has read them.
     for (int pass = 1;; ++pass) {
         constraint_checks checks;
         checks.roll_back_to(with.checks.said());  // which keys are deferred, and so lock nothing yet

@@ -59,7 +59,7 @@ public:
         sql_view const newest = transaction.latest_view();
         std::uint64_t const seen = after_last(newest, table);
         if (!transaction.has_writes()) return seen;
-        // Where it is dropping the primary key, the committed keys are no numbers, and could use up the counter.
+        // No table has so many rows: such a key is one of a primary key that the transaction is dropping.
         std::uint64_t const committed = after_last(sql_view(newest.base(), {}, nullptr), table);
         return committed < std::uint64_t{1} << 56 ? std::max(seen, committed) : seen;
     }

@@ -134,16 +134,28 @@ void add_table_metrics(metric_families& out, system_rows const& rows) {
     exec::sql_view const view = shared.shard->view();
     bool const sees_all_databases = sees_everything(rows.session);
     std::map<schema::object_id, std::uint64_t> bytes;
+    // Metrics are needed most while a shard is away.
+    bool reads_rows = true;
+    auto const bytes_of = [&](schema::object_id object) -> std::uint64_t {
+        try {
+            if (reads_rows && view.is_reachable(storage::object_prefix(object), storage::object_end(object)))
+                return exec::stored_bytes(view, object);
+        } catch (error const&) {
+            if (view.base().routed() == nullptr) throw;
+            reads_rows = false;
+        }
+        return 0;
+    };
     for (auto const& [id, table] : rows.catalog.tables()) {
         auto const home = rows.catalog.schema(table->schema);
         auto const database = home ? rows.catalog.database(home->database) : nullptr;
         if (!database) continue;
         rows.session.cancel.check();
         exec::relation_usage indexes;
-        bytes[database->id] += exec::stored_bytes(view, id);
+        bytes[database->id] += bytes_of(id);
         for (auto const& index : table->indexes) {
             indexes += shared.usage.relation(index.id);
-            if (!index.primary) bytes[database->id] += exec::stored_bytes(view, index.id);
+            if (!index.primary) bytes[database->id] += bytes_of(index.id);
         }
         if (schema::is_temporary_schema(home->id, home->name) || !(sees_all_databases || rows.is_here(home->id)))
             continue;

@@ -152,7 +152,13 @@ bool table_estimator::has_sample() const {
     if (!std::exchange(was_asked_, true)) {
         session_core const& session = planning_.session;
         view_ = committed_rows(session, layout_.table->id);
-        if (!view_) return false;
+        auto const is_reachable = [&](schema::object_id object) {
+            return view_->is_reachable(storage::object_prefix(object), storage::object_end(object));
+        };
+        // The query may not need the shard that is away.
+        if (!view_ || !is_reachable(layout_.table->id) ||
+            !std::ranges::all_of(layout_.indexes, is_reachable, &schema::table_layout::index::id))
+            return false;
         sample_ = session.shared.statistics.of(session, layout_, *view_);
         rows_ = std::max(1.0, static_cast<double>(counted_rows(*view_, layout_.table->id)));
         planning_.assumptions.samples.emplace_back(&layout_, sample_);

@@ -256,10 +256,9 @@ public:
         return cursor_type(main_.cursor(), others_.get());
     }
 
-    /// The same moment, read by `rows`.
+    /// The same moment, read by `rows`. It says nothing of engines.
     hybrid_snapshot through(std::shared_ptr<routed_rows const> rows) const {
         auto others = std::make_shared<elsewhere_type>();
-        others->known = others_ != nullptr ? others_->known : std::make_shared<routes const>();
         others->routed = std::move(rows);
         return {main_, std::move(others)};
     }

@@ -244,6 +244,8 @@ public:
     }
     /// Puts rows that are in no log, visible at once, as if the last batch had written them. `make_durable` keeps them. Counts as `apply`.
     void put_unlogged(write_batch const& rows) {
+        if (has_engines() && (lsm_->applied() > applied() || hash_->applied() > applied()))
+            throw error(errc::io_error, "the store has failed in the middle of a commit");
         parts made;
         auto const put = [&](std::string_view key, std::string_view value) {
             place(key, 0, made, [&](write_batch& part) { part.put(key, value); });

@@ -627,8 +627,8 @@ private:
     void compact() {
         raft::log_index end = std::min(stored_, member_->applied());
         if (makes(blunder::compacts_too_far)) end = member_->applied();
+        end = std::min(end, log_floor());
         if (end < log_->first_index() || end == compacted_for_) return;
-        if (log_floor() < end) return;
         compacted_for_ = end;
         raft::log_index const keeps = around_.random.below(30);
         if (end < log_->first_index() + keeps) return;
