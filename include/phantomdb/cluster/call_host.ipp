@@ -1,5 +1,5 @@
 // A task may wait for a lock as long as another transaction holds it, so no task may wait for a thread: there are as many as tasks
-// run at once. That is at most one for each session of the other nodes.
+// run at once. That is one for each session of the other nodes, or for each shard that one of their statements reads at once.
 #pragma once
 
 #include <phantomdb/cluster/call_host.hpp>

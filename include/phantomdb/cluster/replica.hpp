@@ -74,7 +74,7 @@ public:
     virtual bool has_shards() const { return false; }
     /// Whether an incarnation of `node` other than that one has the only copy of a shard.
     virtual bool would_replace_last_copy(node_id) const { return false; }
-    /// No entry behind this may be forgotten.
+    /// No entry after this may be forgotten.
     virtual raft::log_index log_floor() const { return ~raft::log_index{0}; }
     /// Now and then: the members, each with 0 for this node's zone, 1 for its region, 2 for another.
     virtual void note_distances(std::map<node_id, unsigned>) {}

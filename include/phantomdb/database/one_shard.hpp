@@ -1,5 +1,5 @@
-/// @file Defines `one_shard`: whether typed queries read and change rows of one shard alone, however their tables are cut. Not included by
-/// phantomdb.hpp, so that other programs need not compile it.
+/// @file Defines `one_shard`: whether typed queries read and change rows of one shard alone, provided that children lie beside their
+/// parents. Not included by phantomdb.hpp, so that other programs need not compile it.
 ///
 ///     static_assert(pdb::one_shard<find_order>);
 ///     static_assert(pdb::one_shard<find_order, lines_of_order>);

@@ -23,7 +23,7 @@ public:
 
     /// Of the rows that are read through `index`, which may be none.
     virtual kind place_of(node table, node index) const = 0;
-    /// Of two cut tables: rows that are equal in so many of their first key columns are in one piece. 0: no number will do.
+    /// Of two cut tables: rows that are equal in so many of their first key columns are in one piece. 0: they do not lie together.
     virtual std::size_t shared_key_columns(node table, node other) const = 0;
     virtual node key_column(node table, std::size_t position) const = 0;
 

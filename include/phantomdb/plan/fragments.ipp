@@ -59,7 +59,7 @@ private:
         node driver = none;  ///< none: all its tables are everywhere
         std::vector<node>
             homes{};  ///< scans of cut tables, whose rows are in the piece unless an outer join has made them null
-        bool keeps_side = false;     ///< of a join
+        bool keeps_side = false;     ///< it has a join that keeps one side in memory
         bool is_one_lookup = false;  ///< which costs one call anyway
         std::size_t depth = 1;
     };
@@ -114,7 +114,7 @@ private:
 
     relation const& table_of(node scan) const { return q_.relations[plan_.nodes[scan].relation]; }
 
-    /// Whatever its conditions are.
+    /// Its conditions are not looked at here.
     std::optional<part> scanned(node number) const {
         plan_node const& p = plan_.nodes[number];
         auto const place = places_.place_of(table_of(number).table, p.index);
@@ -144,7 +144,8 @@ private:
         if (is_lookup && !has_portable_expressions(p.right, result.sources)) return {};
         if (left.driver == none && right->driver == none) return result;
         if (left.driver != none && right->driver != none && !joins_homes(p, left, *right)) return {};
-        // The side whose rows the join keeps must be cut: each piece would give them once more. Lookups are not held to a piece.
+        // The side whose rows the join keeps must be cut; otherwise each piece would give them again.
+        // The side that is looked up cannot drive: it is not limited to a piece.
         bool const is_inner = p.join == query::join_kind::inner;
         if (p.mirrored || (is_inner && !is_lookup && left.driver == none)) result.driver = right->driver;
         return result.driver != none ? std::optional(result) : std::nullopt;

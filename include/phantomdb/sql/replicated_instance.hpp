@@ -100,8 +100,13 @@ public:
         auto const draft = shards().draft_image(applied);
         cluster::image_release verdict;
         while ((verdict = shards().judge(draft)) == awaited) std::this_thread::sleep_for(std::chrono::milliseconds(20));
-        if (verdict == refused)
-            throw error(errc::object_not_in_prerequisite_state, "a node that has shards is behind, or does not answer");
+        if (verdict == refused) {
+            std::string const node = std::to_string(cluster::number_of(shards().holding_up(draft)));
+            throw error(errc::object_not_in_prerequisite_state,
+                        "node " + node +
+                            " has shards, and is behind or silent; if it is gone for good, call phantom.remove_node(" +
+                            node + ", true)");
+        }
         storage::write_image(shard_.environment(), file, draft.content);
         return draft.index;
     }

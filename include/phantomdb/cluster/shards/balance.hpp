@@ -10,9 +10,9 @@
 /// 6. Runs of small neighbours are brought to the holders of their largest shard, and merged.
 /// 7. Copies are moved from full nodes to empty ones.
 ///
-/// A node fills one shard at a time. Nothing goes to and fro, because no rule undoes an earlier one: 6 and 7 never make a spread worse,
-/// 7 leaves the shards of 6 alone, and only moves a copy that is well below the difference between the two nodes, and not to the node
-/// that its shard left last. Shards are split above `shard_size`, and merged up to half of it.
+/// A node fills one shard at a time. Nothing goes to and fro, because no rule undoes an earlier one. Merging and evening out never make a
+/// spread worse. Evening out leaves alone the shards that are being merged, moves only a copy that is well below the difference between
+/// the two nodes, and never to the node that the shard left last. Shards are split above `shard_size`, and merged up to half of it.
 #pragma once
 
 #include <phantomdb/base/assert.hpp>
@@ -166,8 +166,10 @@ private:
         bool const has_lost_fill = remove_if(one.fillers, [&](host const& filler) {
             return filler.state >= node_state::silent || filler.is_draining || !has_source;
         });
+        // A holder that is merely slow may have died a moment ago.
+        bool const has_ready_copy = one.seen.is_everywhere || std::ranges::any_of(one.holders, &host::is_ready);
         bool const has_lost_holder = remove_if(one.holders, [&](host const& holder) {
-            return holder.state == node_state::gone || (holder.state == node_state::overdue && has_source);
+            return holder.state == node_state::gone || (holder.state == node_state::overdue && has_ready_copy);
         });
         if (!has_lost_fill && !has_lost_holder && one.seen.holders.contains(one.seen.leaving) &&
             staying_copies(one) > wanted_)

@@ -92,10 +92,7 @@ public:
     void reset_lost(std::uint64_t number, raft::node_id node) {
         placed_shard shard = known(number);
         if (shard.is_everywhere || !shard.holders.empty()) throw refusal(name_of(shard) + " is not lost");
-        for (map_span const& span : map().spans()) {  // so that no node keeps rows of it in its cache
-            if (span.shard != nullptr && span.shard->number == number) transaction_.erase_span(span.from, span.to);
-        }
-        shard.fillers.clear();
+        require_settled(shard);  // a filler has some of the rows
         shard.holders = {node};
         write(shard.from, shard);
     }
@@ -118,8 +115,8 @@ public:
         require_settled(whole);
         shard_record upper = whole;
         upper.number = next_number();
-        upper.is_cut_by_hand = upper.is_placed_by_hand =
-            false;  // or all that a table grows by would stay on these nodes
+        // The new shard is free to move. Otherwise a table that grows would stay on the nodes that it was once moved to.
+        upper.is_cut_by_hand = upper.is_placed_by_hand = false;
         write(home, upper);
         return upper.number;
     }
@@ -201,8 +198,7 @@ private:
     std::optional<shard_map> map_;
 };
 
-/// Has an object follow `root` (0: be on every node) whose id this transaction has made, and of which no other has committed a row. Takes
-/// no lock.
+/// Has an object lie beside `root`, or with 0 on every node. No row of the object may have been committed before. Takes no lock.
 template <class Transaction>
 void place_new_object(Transaction& transaction, std::uint32_t object, std::uint32_t root) {
     transaction.put(place_key(object), storage::object_prefix(root));

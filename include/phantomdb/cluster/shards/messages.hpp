@@ -131,6 +131,7 @@ struct shard_report {
 struct heard_report {
     std::chrono::milliseconds age{};
     shard_report said;
+    std::chrono::milliseconds stuck_for{};  ///< how long it has been behind without applying anything
 };
 
 struct shard_limits {

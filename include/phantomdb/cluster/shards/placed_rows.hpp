@@ -60,9 +60,7 @@ public:
     bool is_reachable(std::string_view from, std::string_view to) const override {
         return std::ranges::all_of(map_->spans_in(from, to), [&](map_span const& span) { return can_read(span); });
     }
-    bool has_all_here() const override {
-        return std::ranges::all_of(map_->shards(), [&](auto const& shard) { return shard.is_complete_on(self()); });
-    }
+    bool has_all_here() const override { return map_->is_complete_on(self()); }
     /// This node first if it is one, then those that answer and are near.
     std::vector<raft::node_id> holders_by_preference(placed_shard const& shard) const {
         return caller().by_preference(shard);

@@ -102,6 +102,9 @@ public:
             }
         }
         cut_into_spans();
+        if (!shards_.empty()) holders_of_all_ = shards_.front().holders;
+        for (placed_shard const& shard : shards_)
+            std::erase_if(holders_of_all_, [&](raft::node_id node) { return !shard.holders.contains(node); });
     }
     shard_map(shard_map&&) = default;  // spans point to shards, so there are no copies
     shard_map& operator=(shard_map&&) = default;
@@ -159,6 +162,9 @@ public:
         return shard->to.empty() || shard->to >= storage::object_end(root);
     }
 
+    bool is_complete_on(raft::node_id node) const {
+        return empty() || shards_.front().is_everywhere || holders_of_all_.contains(node);
+    }
     /// The holders and fillers of all shards.
     std::set<raft::node_id> listed_nodes() const {
         std::set<raft::node_id> nodes;
@@ -192,6 +198,7 @@ private:
     std::map<std::uint32_t, std::uint32_t> roots_;
     std::vector<placed_shard> shards_;
     std::vector<map_span> spans_;
+    std::set<raft::node_id> holders_of_all_;
 };
 
 }  // namespace phantomdb::cluster

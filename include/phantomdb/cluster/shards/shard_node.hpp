@@ -87,7 +87,7 @@ public:
         server_.stop();
     }
 
-    /// No entry behind this may be forgotten.
+    /// No entry after this may be forgotten.
     raft::log_index log_floor() const { return least_applied(local_.map()->listed_nodes()); }
 
     /// What this node has applied, up to `index` at least.
@@ -105,6 +105,14 @@ public:
         return image_release::refused;
     }
 
+    /// A node that the draft waits for, or nobody.
+    raft::node_id holding_up(image_draft const& draft) const {
+        std::lock_guard const hold(mutex_);
+        auto const found =
+            std::ranges::find_if(draft.listed, [&](auto node) { return applied_by(node) < draft.index; });
+        return found != draft.listed.end() ? *found : raft::nobody;
+    }
+
     // ---- for who decides, and who shows ----
 
     std::shared_ptr<shard_map const> map() const { return local_.map(); }
@@ -112,15 +120,20 @@ public:
     std::map<raft::node_id, heard_report> reports() const {
         std::lock_guard const hold(mutex_);
         std::map<raft::node_id, heard_report> all;
-        for (auto const& [node, one] : heard_) all[node] = {around_.now() - one.at, one.said};
+        for (auto const& [node, one] : heard_) all[node] = {around_.now() - one.at, one.said, one.at - one.moved_at};
         return all;
     }
-    /// The nodes on the map that have just kept this one from giving out an image.
+    /// The nodes on the map that have just kept this one from giving out an image, and are silent or stuck.
     std::set<raft::node_id> laggards() const {
         auto nodes = local_.map()->listed_nodes();
         std::lock_guard const hold(mutex_);
         if (refused_image_.first == 0 || around_.now() - refused_image_.second > 2 * limits_.image_wait) return {};
-        std::erase_if(nodes, [&](raft::node_id node) { return applied_by(node) >= refused_image_.first; });
+        std::erase_if(nodes, [&](raft::node_id node) {
+            auto const last = heard_.find(node);
+            bool const is_only_slow = last != heard_.end() && around_.now() - last->second.at < limits_.silence &&
+                                      around_.now() - last->second.moved_at < 6 * limits_.silence;
+            return is_only_slow || applied_by(node) >= refused_image_.first;
+        });
         return nodes;
     }
     std::size_t stretches_of_past() const { return local_.stretches(); }
@@ -130,15 +143,17 @@ private:
         milliseconds at{};
         shard_report said;
         raft::log_index most_applied =
-            0;  // a node that starts again applies less for a while, but still has the entries
+            0;                    // a node that starts again applies less for a while, but still has the entries
+        milliseconds moved_at{};  // when it last had applied more, or all
     };
 
     void hear(raft::node_id from, shard_report said) {
         raft::log_index const applied = server_.applied();
         std::lock_guard const hold(mutex_);
         last_report& last = heard_[from];
-        if (said.applied > last.said.applied || said.applied >= applied) caller_->set_suspect(from, false);
-        last = {around_.now(), said, std::max(last.most_applied, said.applied)};
+        bool const moves = said.applied > last.said.applied || said.applied >= applied || last.at == milliseconds{};
+        if (moves) caller_->set_suspect(from, false);
+        last = {around_.now(), said, std::max(last.most_applied, said.applied), moves ? around_.now() : last.moved_at};
     }
 
     raft::log_index least_applied(std::set<raft::node_id> const& nodes) const {
@@ -162,7 +177,7 @@ private:
         milliseconds const now = around_.now();
 
         std::unique_lock hold(mutex_);
-        heard_[local_.self()] = {now, own};
+        heard_[local_.self()] = {now, own, own.applied, now};
         past_needs const needs = needs_of_readers(now);
         storage::lsn_type const oldest =
             std::min(needs.all_from, needs.snapshots.empty() ? own.newest : needs.snapshots[0]);

@@ -29,7 +29,7 @@ namespace phantomdb::cluster {
 template <class Reports>
 std::vector<node_picture> picture_nodes(shard_map const& map, group_picture const& group, Reports const& reports,
                                         std::set<raft::node_id> const& laggards) {
-    constexpr std::chrono::seconds short_silence{2};
+    constexpr std::chrono::seconds short_silence{2}, least_stall{30};
     std::vector<node_picture> nodes;
     for (member_picture const& member : group.members) {
         node_picture& node = nodes.emplace_back(node_picture{member.node, member.where.value_or(place{})});
@@ -39,12 +39,16 @@ std::vector<node_picture> picture_nodes(shard_map const& map, group_picture cons
         bool const is_superseded = !is_about && std::ranges::any_of(group.members, [&](member_picture const& other) {
             return other.is_heard && number_of(other.node) == number_of(member.node);
         });
+        bool const is_stuck =
+            report != reports.end() && group.goals.replace_after().count() != 0 &&
+            report->second.stuck_for > std::max<std::chrono::milliseconds>(group.goals.replace_after(), least_stall);
+        bool const is_overdue = member.is_overdue || is_stuck || laggards.contains(member.node);
         node.is_draining = group.drains(member);
-        node.state = is_superseded                                         ? node_state::gone
-                     : member.is_overdue || laggards.contains(member.node) ? node_state::overdue
-                     : member.is_caught_up                                 ? node_state::ready
-                     : is_about                                            ? node_state::slow
-                                                                           : node_state::silent;
+        node.state = is_superseded         ? node_state::gone
+                     : is_overdue          ? node_state::overdue
+                     : member.is_caught_up ? node_state::ready
+                     : is_about            ? node_state::slow
+                                           : node_state::silent;
     }
     for (raft::node_id const node : map.listed_nodes()) {
         if (group.find(node) == nullptr) nodes.push_back({node, {}, node_state::gone});
@@ -105,6 +109,8 @@ public:
 
         picture_ = {std::move(nodes), {}, goals};
         bool const is_all_measured = measure(view, map, wishes.cut, now);
+        if (std::exchange(has_failed_, false))
+            return std::nullopt;  // that may have taken seconds: the picture is outdated
         for (placed_shard const& shard : map.shards()) {
             shard_picture& seen = picture_.shards.emplace_back(shard_picture{shard});
             auto const known = measures_.find(shard.number);
@@ -130,8 +136,9 @@ private:
 
     struct measurement {
         std::string to;  // of the shard then: a split or a merge changes it
-        std::uint64_t lsn = 0, bytes = 0;
-        std::optional<std::string> middle{};  // of a shard that is too large
+        std::uint64_t lsn = 0;
+        std::optional<std::uint64_t> bytes{};  // nothing: it could not be read
+        std::optional<std::string> middle{};   // of a shard that is too large
     };
 
     /// Returns true if all shards that can be read are measured as of `view`.
@@ -153,7 +160,7 @@ private:
             if (lsn != view.lsn() && is_readable) outdated.emplace(lsn, &shard);
         }
         measures_ = std::move(kept);
-        // Sizes decide which copies are dropped, so a new goal for them must not meet old middles.
+        // Only shards above `shard_size` have a middle, so a new value of it has all measured again at once.
         bool const has_new_goal =
             std::exchange(measured_for_, picture_.goals.shard_size()) != picture_.goals.shard_size();
         if (outdated.empty()) return true;
@@ -172,7 +179,9 @@ private:
                 measures_[shard->number] = std::move(next);
                 pieces += size.pieces.size() + 1;
                 ++done;
-            } catch (error const&) {  // its holders have just gone: the next picture of the nodes will say so
+            } catch (error const&) {
+                measures_[shard->number] = {shard->to, view.lsn()};  // so that the others come first next time
+                has_failed_ = true;
                 break;
             }
         }
@@ -186,6 +195,7 @@ private:
     balance_picture picture_;                // of the last round
     std::optional<std::uint64_t> rests_at_;  // the position at which that round found nothing to do
     std::map<std::uint64_t, measurement> measures_;
+    bool has_failed_ = false;         // in this round, to measure a shard
     std::uint64_t measured_for_ = 0;  // the goal `shard_size`
 };
 

@@ -32,6 +32,7 @@ struct fragment_operators {
         });
     }
 
+    /// Throws program_limit_exceeded above `piece_run::most_bytes`: such a piece is for `run`.
     fragment_page run_page(dynamic_context& context, piece_bounds bounds, std::uint64_t rows_to_read) {
         *piece = {};
         piece->bounds = std::move(bounds);
@@ -43,6 +44,8 @@ struct fragment_operators {
                 for (std::size_t i = 0; i < unit.count; ++i) {
                     for (std::size_t c = 0; c < positions.size(); ++c)
                         append_cell(page.cells, layout.types[c].id, unit.at(positions[c], unit.row(i)));
+                    if (page.cells.size() > piece_run::most_bytes)
+                        throw error(errc::program_limit_exceeded, "a page of a fragment is too large");
                 }
                 piece->rows_given = page.rows += unit.count;
                 piece->bytes_given = page.cells.size();

@@ -38,18 +38,16 @@ public:
         bool const is_all_here = std::ranges::all_of(pieces, &piece::is_here);
         if (!is_all_here && !has_own_writes(context.shared.view) && prepare_request(context))
             return run_spread(context, pieces, sink);
-        for (piece const& one : pieces) {  // the view fetches what this node lacks
-            count(context, &operator_counters::shards_here, 1);
-            if (here_.run(context, one.bounds, sink) == flow_signal::stop) return flow_signal::stop;
-        }
-        return flow_signal::more;
+        count(context, &operator_counters::shards_here, pieces.size());
+        return here_.run(context, {}, sink);  // the view fetches what this node lacks
     }
 
 private:
     struct piece {
         cluster::placed_shard const* shard;
-        piece_bounds bounds;  ///< of what is yet to be read
-        bool is_here;         ///< or its holder has declined
+        piece_bounds bounds;           ///< of what is yet to be read
+        bool is_here;                  ///< this node runs it: it has the rows, or a holder has declined
+        bool may_have_page = is_here;  ///< false where computing one ahead has failed, or would fetch rows
         std::optional<cluster::pending_call> call{};
         std::optional<fragment_page> page{};
     };
@@ -61,8 +59,14 @@ private:
         request_.rows_to_read = may_stop ? 100 : UINT64_MAX;
         for (std::size_t at = 0; at < pieces.size();) {
             auto const open = std::span(pieces).subspan(at, std::min(ahead, pieces.size() - at));
-            fragment_page const page = first_page_of(context, open);
+            std::optional<fragment_page> const next = first_page_of(context, open);
             ahead = std::min(ahead * 2, most_pieces);
+            if (!next) {
+                count(context, &operator_counters::shards_here, 1);
+                if (here_.run(context, pieces[at++].bounds, sink) == flow_signal::stop) return flow_signal::stop;
+                continue;
+            }
+            fragment_page const& page = *next;
             if (request_.rows_to_read < UINT64_MAX / 8) request_.rows_to_read *= 8;
             if (page.rest) {
                 pieces[at].bounds = *page.rest;
@@ -98,7 +102,7 @@ private:
         return pieces;
     }
 
-    /// Every change to an index comes with one to its table.
+    /// Indexes need no look: their entries change with their tables, and one that is being built is on no map yet.
     bool has_own_writes(sql_view const& view) const {
         return std::ranges::any_of(code_.tables, [&](auto const& entry) {
             return view.has_own_writes(storage::object_prefix(entry.second.id), storage::object_end(entry.second.id));
@@ -136,21 +140,29 @@ private:
             holders.ask(holders.holders_by_preference(*one.shard), {one.shard->number}, std::move(question)));
     }
 
-    /// The next page of the first piece. The others get under way.
-    fragment_page first_page_of(dynamic_context& context, std::span<piece> open) {
+    /// The next page of the first piece; nothing where the rest of it is to be streamed here. The others get under way.
+    std::optional<fragment_page> first_page_of(dynamic_context& context, std::span<piece> open) {
         for (piece& one : open) ask(context, one);
         piece& first = open.front();
         if (first.call) {
             for (piece& one : open) {
-                if (one.is_here && !one.page) one.page = here_.run_page(context, one.bounds, request_.rows_to_read);
+                if (one.may_have_page && !one.page) compute_ahead(context, one);
             }
             std::string const answer = first.call->wait(context.shared.cancel);
             first.call.reset();
             if (!answer.empty()) return received(context, answer);
             first.is_here = true;
         }
-        if (!first.page) return here_.run_page(context, first.bounds, request_.rows_to_read);
-        return *std::exchange(first.page, std::nullopt);
+        return std::exchange(first.page, std::nullopt);
+    }
+    /// An error counts only once the piece is reached, and then streaming meets it again.
+    void compute_ahead(dynamic_context& context, piece& one) {
+        try {
+            one.page = here_.run_page(context, one.bounds, request_.rows_to_read);
+        } catch (error const&) {
+            context.call.check_cancelled();
+            one.may_have_page = false;
+        }
     }
 
     fragment_page received(dynamic_context& context, std::string_view answer) const {

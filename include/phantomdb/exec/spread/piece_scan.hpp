@@ -22,8 +22,10 @@ struct piece_bounds {
 
 /// What the operators of a fragment share while it runs once.
 struct piece_run {
-    /// Both are passed by at most what one chunk of the driver gives.
-    static constexpr std::size_t page_bytes = std::size_t{1} << 20, page_groups = std::size_t{1} << 17;
+    /// A page ends with the chunk of the driver that exceeds one of these.
+    static constexpr std::size_t page_bytes = std::size_t{1} << 19, page_groups = std::size_t{1} << 17;
+    /// A join can give any number of rows for one chunk, and some fragments have no pages.
+    static constexpr std::size_t most_bytes = std::size_t{32} << 20;
 
     piece_bounds bounds;
     bool is_paged = false;

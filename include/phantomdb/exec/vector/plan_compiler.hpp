@@ -226,8 +226,8 @@ private:
         bool repeated = false;  ///< it may run any number of times
     };
     surroundings above_;
-    std::set<std::pair<node, node>> read_above_;  // kept where `has_joins_`
-    bool has_joins_ = false;
+    std::set<std::pair<node, node>> read_above_;  // kept where `trims_columns_`
+    bool trims_columns_ = false;
     compiled compile(node plan_node, surroundings above);
 };
 

@@ -11,7 +11,7 @@ namespace phantomdb::exec {
 
 void plan_compiler::spread(array_view<plan::fragment> fragments) {
     fragments_ = fragments;
-    has_joins_ = true;  // only what is read above is to travel
+    trims_columns_ = true;  // only what is read above is to travel
 }
 
 plan::fragment const* plan_compiler::fragment_at(node number) const {
@@ -95,7 +95,7 @@ fragment_operators plan_compiler::operators_of(plan::fragment const& fragment,
     plan::operator_kind const top = plan_.nodes[fragment.root].kind;
     fragment_operators operators{fragment, top != plan::operator_kind::aggregate && top != plan::operator_kind::sort};
     if (columns != nullptr) {
-        has_joins_ = true;
+        trims_columns_ = true;
         read_above_.insert(columns->begin(), columns->end());
     }
     inside_ = &operators;

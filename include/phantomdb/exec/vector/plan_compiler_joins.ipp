@@ -114,7 +114,7 @@ inline bool passes_left_units(plan::plan_node const& join) {
 
 plan_compiler::reading::reading(plan_compiler& compiler, plan::plan_node const& operation) : reading(compiler) {
     using plan::operator_kind;
-    if (!compiler.has_joins_ || operation.left == none) return;
+    if (!compiler.trims_columns_ || operation.left == none) return;
     add(compiler.plan_.list(operation.filter));
     if (operation.kind == operator_kind::lookup_join)
         add(compiler.plan_.list(compiler.plan_.nodes[operation.right].filter));

@@ -24,7 +24,7 @@ namespace phantomdb::exec {
 plan_compiler::plan_compiler(query::query_view query, plan::plan_view plan, std::vector<table_binding> const& tables)
     : q_(query), plan_(plan), tables_(tables), needed_(query.sources.size()) {
     find_needed_columns();
-    has_joins_ = std::ranges::count(q_.relations, query::relation_kind::join, &query::relation::kind) != 0;
+    trims_columns_ = std::ranges::count(q_.relations, query::relation_kind::join, &query::relation::kind) != 0;
 }
 
 void plan_compiler::find_needed_columns() {

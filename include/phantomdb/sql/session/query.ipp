@@ -27,7 +27,8 @@ std::uint64_t compiled_query::run(exec::statement_state& state, exec::call_conte
 
 cluster::placed_rows const* holders_of(session_core const& session, exec::sql_view const& view) {
     cluster::placed_rows const* const holders = cluster::placed_rows_of(view.base());
-    return holders != nullptr && session.settings.active().spreads_queries && !view.is_tracked() ? holders : nullptr;
+    if (holders == nullptr || holders->has_all_here()) return nullptr;
+    return session.settings.active().spreads_queries && !view.is_tracked() ? holders : nullptr;
 }
 
 void row_forwarder::begin() {

@@ -75,6 +75,7 @@ void balancer::run() {
     std::optional<balancing_term> term;
     std::uint64_t epoch = 0;
     std::string last_trouble;
+    int locked_rounds = 0;
     for (auto pause = idle_pause;;) {
         if (std::unique_lock hold(mutex_); wake_.wait_for(hold, pause, [&] { return is_stopping_; })) return;
         pause = idle_pause;
@@ -84,10 +85,14 @@ void balancer::run() {
             if (!term) term.emplace(shared_);
             if (term->round()) pause = busy_pause;
             last_trouble.clear();
+            locked_rounds = 0;
         } catch (std::exception const& failure) {  // the next round begins with a new picture
             auto const* const refusal = dynamic_cast<error const*>(&failure);
-            bool const is_usual =
-                (refusal && refusal->code == errc::lock_not_available) || !shared_.replica->takes_writes();
+            bool const is_locked = refusal && refusal->code == errc::lock_not_available;
+            if (is_locked && ++locked_rounds == std::chrono::seconds(10) / idle_pause)
+                shared_.replica->tell_trouble(
+                    "cannot balance shards until an open or prepared transaction that has changed them ends");
+            bool const is_usual = is_locked || !shared_.replica->takes_writes();
             if (!is_usual && std::exchange(last_trouble, failure.what()) != failure.what())
                 shared_.replica->tell_trouble("cannot balance shards: " + last_trouble);
         }

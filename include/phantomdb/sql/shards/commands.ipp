@@ -126,7 +126,7 @@ std::uint64_t split_shard(session_core& session, written_key const& key) {
     stored_object const object = object_of_key(session, key);
     std::string const bytes = bytes_of_key(object, key);
     session_map_editor editor = edit_map(session);
-    // The balancer may not have come to it yet, and afterwards it would be too late.
+    // Children that the balancer has not put beside their parents yet cannot go there after the split.
     cluster::wish_steps families = cluster::unmet_wishes(editor.map(), wishes_of(session.catalog(), editor.map(), {}));
     for (auto const& [child, parent] : families.parents) editor.put_beside(child, parent);
 

@@ -37,7 +37,7 @@ public:
         exec::plan_compiler compiler(query_.view(), plan_.view(), tables_);
         exec::fragment_operators operators = compiler.operators_of(code_.fragment, &code_.columns);
 
-        // Every statement has these. A fragment writes nothing, and calls no function that asks for a session or a clock.
+        // Operators expect all of these. A fragment writes nothing, and calls no function that asks for a session or a clock.
         schema::catalog const catalog;
         exec::layout_cache layouts;
         exec::row_numbers numbers;
@@ -88,7 +88,7 @@ std::string answer_fragment(mvcc::local_shard& shard, std::string_view question,
     exec::sql_transaction unused = shard.begin();
     std::string answer;
     try {
-        env::memory_gauge::exemption const afterwards;  // gives the thread back as it was
+        env::memory_gauge::exemption const afterwards;  // restores the worker's exemption from the limit
         env::memory_gauge::begin_statement();
         cancellable const here(&cancel.flag());
         auto const request = codec::unpack<exec::fragment_request>(question.substr(head));
