@@ -55,6 +55,8 @@ QUERIES = [
     ("select count(distinct area), string_agg(left(note, 1), '') from orders where id % 40 = 0", [ROWS_THERE]),
     ("select id, area from orders order by area desc nulls last limit 9 offset 425", [AGAIN]),
     ("select id from orders order by note collate \"en-x-icu\" limit 3", [AGAIN]),
+    ("select md5(r) from (select repeat(note, 1100) r from orders where id > 2000 order by 1 offset 998 limit 1) last", [AGAIN]),  # too large for a page
+    ("select id from orders where id > 1000 and chr(abs(id - 1050)) <> '' limit 1", [ROWS_THERE]),
     ("select distinct area, mood from orders", [AGAIN]),
     ("select area from orders where id % 100 = 0 order by area fetch first 2 rows with ties", [ROWS_THERE]),
     ("select id, rank() over (order by note) from orders where id % 300 = 0", [ROWS_THERE]),
