@@ -58,7 +58,7 @@ public:
         if (next_map_->empty() && !survey.changes_map) return store_->add(*batch, lsn);
         auto stored = std::make_shared<storage::write_batch>();
         if (survey.changes_map) change_map(*batch, *stored);
-        if (survey.changes_map || survey.erases_spans) access().cache.note_write_of_all(lsn);
+        if (survey.changes_map || survey.erases_spans) access().note_write_of_all(lsn);
         if (watched_ && (survey.changes_map || survey.changes_engines)) watched_->is_spoilt = true;
         copy_own_changes(*batch, lsn, *stored);
         store_->add(*stored, lsn);
@@ -233,7 +233,7 @@ private:
                 span = &next_map_->span_of(key);
                 is_complete = span->is_complete_on(self_), is_kept = span->is_applied_on(self_);
             }
-            if (!is_complete) access_->cache.note_write(key, lsn);
+            if (!is_complete) access_->note_write(key, lsn);
             if (watched_ && watched_->contains(key)) watched_->written.emplace(key);
             return is_kept;
         };
@@ -265,7 +265,7 @@ private:
     void read_map() {
         snapshot_type const local = store_->snapshot();
         next_map_ = std::make_shared<shard_map const>(shard_map::read(mvcc::read_view<Store>(local, {}, nullptr)));
-        if (!next_map_->empty()) access().cache.note_write_of_all(local.lsn());
+        if (!next_map_->empty()) access().note_write_of_all(local.lsn());
         begin_stretch(true);
     }
     void begin_stretch(bool has_skipped) {

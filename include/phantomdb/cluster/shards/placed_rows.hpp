@@ -2,6 +2,7 @@
 /// routed_snapshot.hpp adds those of this node.
 #pragma once
 
+#include <phantomdb/cluster/shards/count_cache.hpp>
 #include <phantomdb/cluster/shards/row_cache.hpp>
 #include <phantomdb/cluster/shards/shard_caller.hpp>
 #include <phantomdb/codec/varint.hpp>
@@ -27,6 +28,12 @@ struct shard_access {
     raft::node_id const self;
     shard_limits const limits;
     row_cache cache;
+    count_cache counts;
+
+    void note_write(std::string_view key, storage::lsn_type lsn) {
+        cache.note_write(key, lsn), counts.note_write(key, lsn);
+    }
+    void note_write_of_all(storage::lsn_type lsn) { cache.note_write_of_all(lsn), counts.note_write_of_all(lsn); }
 };
 
 /// Rows that a holder has sent, by rising keys: all that [from, to) has.
@@ -136,22 +143,27 @@ protected:
     /// Of the spans that this node lacks. Plans and system views must not fail or stand still for an estimate, so a shard that does
     /// not answer counts as empty.
     std::uint64_t fetch_count(std::string_view from, std::string_view to) const {
-        std::vector<pending_call> calls;
+        std::uint32_t const object = storage::object_of(from);
+        bool const is_whole_object = from == storage::object_prefix(object) && to == storage::object_end(object);
+        std::uint64_t count = 0;
+        std::vector<std::pair<std::string, pending_call>> calls;
         for (map_span const& span : map_->spans_in(from, to)) {
             if (span.is_complete_on(self()) || !can_read(span)) continue;
-            auto nodes = caller_->by_preference(*span.shard);
-            shard_request const request{request_kind::count,
-                                        lsn_,
-                                        lsn_,
-                                        {},
-                                        std::string(std::max<std::string_view>(from, span.from)),
-                                        std::string(nearer_end(to, span.to))};
-            calls.push_back(caller_->call(std::move(nodes), span.shard->number, request, limits().patience / 5));
+            shard_request request{request_kind::count, lsn_, lsn_};
+            request.from = std::max<std::string_view>(from, span.from);
+            request.to = nearer_end(to, span.to);
+            if (auto const known = is_whole_object ? access_->counts.find(request.from, lsn_) : std::nullopt) {
+                count += *known;
+                continue;
+            }
+            calls.emplace_back(request.from, caller_->call(caller_->by_preference(*span.shard), span.shard->number,
+                                                           request, limits().patience / 5));
         }
-        std::uint64_t count = 0;
-        for (pending_call& one : calls) {
+        for (auto& [first, pending] : calls) {
             try {
-                count += codec::unpack<std::uint64_t>(one.wait());
+                auto const there = codec::unpack<std::uint64_t>(pending.wait());
+                if (is_whole_object) access_->counts.keep(first, there, lsn_);
+                count += there;
             } catch (error const&) {
             }
         }
