@@ -42,7 +42,7 @@ public:
     explicit broken_by_chance(chance_options options)
         : options_(std::move(options)),
           random_(options_.seed),
-          cluster_(options_.nodes, settings_of(options_), options_.between) {
+          cluster_(options_.nodes, settings_of(options_.seed), options_.between) {
         next_number_ = options_.nodes + 1;
     }
 
@@ -74,9 +74,8 @@ private:
     using milliseconds = std::chrono::milliseconds;
 
     /// Half of the clusters read by lease.
-    static std::vector<std::string> settings_of(chance_options const& options) {
-        return {"--set", std::string("phantomdb.read_lease=") + (options.seed % 2 == 0 ? "on" : "off"), "--set",
-                std::string("phantomdb.on_follower=") + (options.has_shards ? "serve" : "redirect")};
+    static std::vector<std::string> settings_of(std::uint64_t seed) {
+        return {"--set", std::string("phantomdb.read_lease=") + (seed % 2 == 0 ? "on" : "off")};
     }
 
     int below(int bound) { return static_cast<int>(random_() % static_cast<std::uint64_t>(bound)); }
@@ -101,6 +100,8 @@ private:
         std::vector<Recorder> made;
         for (std::uint64_t client = first; client < first + 4; ++client) {
             auto servers = cluster_.connections();
+            for (std::string& server : servers)
+                server += options_.has_shards ? " options='-c phantomdb.on_follower=serve'" : "";
             std::rotate(servers.begin(), servers.begin() + static_cast<std::ptrdiff_t>(client % servers.size()),
                         servers.end());
             made.emplace_back(client, std::move(servers), more...);
