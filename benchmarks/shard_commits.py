@@ -181,6 +181,7 @@ def main() -> None:
             "one row, 3 copies": (everywhere, one_row),
             "one row, 1 copy": (divided, one_row),
             "two rows, no shards": (whole, between_shards),
+            "rows of two shards, 3 copies": (everywhere, between_shards),
             "two rows of a shard, 1 copy": (divided, within_a_shard),
             "rows of two shards, 1 copy": (divided, between_shards),
             "rows of two PostgreSQL": ([start_postgres(stack, folder / name) for name in "ab"], two_phases),
