@@ -71,7 +71,8 @@ private:
     /// The limits of real nodes, shrunk as the election timeout is, and as the rows are.
     std::unique_ptr<mvcc::store_filter<store_type>> make_filter() override {
         using ms = std::chrono::milliseconds;
-        cluster::shard_limits const limits{ms(600), ms(20), ms(60), ms(20), ms(600), ms(40), ms(2000),
+        ms const silence(around_.only_moves_shards ? 600 : 80);  // short enough for faults to exceed it
+        cluster::shard_limits const limits{ms(600), ms(20), ms(60), ms(20), silence, ms(40), ms(2000),
                                            ms(200), 5000,   100,    3000,   2000,    20'000, 64};
         return std::make_unique<cluster::local_shards<store_type>>([this] { return id(); }, limits);
     }

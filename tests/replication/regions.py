@@ -198,7 +198,7 @@ class Regions(Stage):
         for text, state in (("select phantom.set_goal('survive', 'rack')", "22023"), ("select phantom.set_goal('home_region', 'eu/a')", "22023"),
                             ("select phantom.set_goal('replace_after', '-1')", "22023"), ("select phantom.set_goal('colour', 'red')", "42704"),
                             ("select phantom.drain_node(9)", "42704"), ("begin read only; select phantom.set_goal('survive', null)", "25006"),
-                            ("alter table t set (survive = 'zone')", "0A000"), ("create table u (r text) with (place = 'by region')", "0A000"),
+                            ("alter table t set (survive = 'zone')", "0A000"), ("create table u (r text) with (place = 'by region')", "42P16"),
                             ("alter database postgres set phantomdb.home_region = 'eu'", "0A000")):
             self.refused(node, text, state)
         for call in ("set_goal('survive', null)", "drain_node(1)", "undrain_node(1)"):

@@ -2,6 +2,7 @@
 
 import shutil
 import subprocess
+import time
 
 from stage import PHANTOMD, Client, Stage, crash, kill, main, psql, servers
 
@@ -9,9 +10,9 @@ SETTLED = "select bool_and(state = 'settled') from phantom.shards"
 
 
 class RemoteRows(Stage):
-    def found(self, copies):
+    def found(self, copies, *options):
         """Returns the leader, and the others."""
-        self.nodes = servers.cluster(PHANTOMD, self.folder, "--http", "", "--set", "phantomdb.on_follower=serve")
+        self.nodes = servers.cluster(PHANTOMD, self.folder, "--http", "", "--set", "phantomdb.on_follower=serve", *options)
         self.sql(self.nodes[0], f"select phantom.set_goal('copies', '{copies}')")
         self.eventually(self.nodes[0], f"select max(cardinality(nodes)) from phantom.shards; {SETTLED}", [str(copies), "t"])
         [number] = self.sql(self.nodes[0], "select node from phantom.cluster where role = 'leader'")
@@ -98,11 +99,16 @@ class RemoteRows(Stage):
         checked = subprocess.run([PHANTOMD, "--check", reader.folder / "data"], capture_output=True, text=True, check=False)
         self.assertEqual(checked.returncode, 0, checked.stdout + checked.stderr)
 
-    def test_an_empty_directory_does_not_replace_the_only_copy(self):
-        leader, _, holder = self.found(1)
+    def test_the_only_copy_is_waited_for_within_a_limit_and_not_replaced_by_an_empty_directory(self):
+        leader, _, holder = self.found(1, "--set", "max_wal_size=2MB", "--set", "wal_keep_size=1MB")
         self.move(1, holder)
-        self.sql(leader, "create table t (a int primary key); insert into t values (1)")
+        self.sql(leader, "create table t (a int primary key); insert into t values (1); create table near (v text)")
+        [shard] = self.sql(leader, "select phantom.split('near')")
+        self.move(shard, leader)
         kill(holder)
+        deadline = time.monotonic() + 60
+        while "53100: the log is full" not in psql(leader, "insert into near values (repeat('x', 2000000))").stderr:
+            self.assertLess(time.monotonic(), deadline)
         (holder.folder / "data").rename(holder.folder / "unmounted")
         holder.launch()
         holder.wait(lambda: "has the only copy of a shard" in holder.log())
@@ -110,7 +116,7 @@ class RemoteRows(Stage):
         shutil.rmtree(holder.folder / "data")
         (holder.folder / "unmounted").rename(holder.folder / "data")
         holder.launch()
-        self.eventually(leader, "table t", ["1"])
+        self.eventually(leader, "insert into near values (''); table t", ["1"])
 
 
 if __name__ == "__main__":

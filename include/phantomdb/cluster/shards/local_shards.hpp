@@ -5,6 +5,7 @@
 /// 3. What is stored goes to the `past`. A commit that erases spans, changes the map or is large is published at once, and begins a stretch.
 #pragma once
 
+#include <phantomdb/cluster/incarnation.hpp>
 #include <phantomdb/cluster/shards/past.hpp>
 #include <phantomdb/cluster/shards/routed_snapshot.hpp>
 #include <phantomdb/codec/engine.hpp>
@@ -43,6 +44,9 @@ public:
         caller_ = std::move(caller);
         open_snapshots_.clear();
     }
+
+    /// Rows are refused until this is called with nobody.
+    void refuse_rows_for(raft::node_id awaited) { log_waits_for_.store(awaited, std::memory_order_relaxed); }
 
     // ---- store_filter ----
 
@@ -89,11 +93,18 @@ public:
     }
 
     void admit(storage::write_batch const& batch) const override {
-        if (!has_lost_shards_.load(std::memory_order_relaxed)) return;
+        raft::node_id const awaited = log_waits_for_.load(std::memory_order_relaxed);
+        if (!has_lost_shards_.load(std::memory_order_relaxed) && awaited == raft::nobody) return;
         auto const known = map();
         auto const check = [&](std::string_view key, std::string_view) {
             placed_shard const* const shard = known->span_of(key).shard;
             if (shard != nullptr && shard->is_lost()) throw lost_shard_error(shard->number);
+            if (shard == nullptr || awaited == raft::nobody) return;
+            std::string const node = std::to_string(number_of(awaited));
+            throw error(errc::disk_full, "the log is full of commits that node " + node + " has not applied")
+                .with_detail("It has the only copy of a shard.")
+                .with_hint("Start it, raise wal_keep_size, or give its rows up by phantom.remove_node(" + node +
+                           ", true).");
         };
         batch.for_each(check, [](std::string_view) {}, [](std::string_view, std::string_view) {});
     }
@@ -291,6 +302,7 @@ private:
     std::optional<watched_range> watched_;
 
     std::atomic<bool> has_shards_{false}, has_lost_shards_{false};
+    std::atomic<raft::node_id> log_waits_for_{raft::nobody};
     mutable std::mutex mutex_;
     std::shared_ptr<shard_map const> map_;  // as of the store's snapshot
     past<snapshot_type> past_;

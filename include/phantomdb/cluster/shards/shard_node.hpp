@@ -136,6 +136,15 @@ public:
         });
         return nodes;
     }
+    /// The nodes on the map that have not applied `index`.
+    std::set<raft::node_id> behind(raft::log_index index) const {
+        auto nodes = local_.map()->listed_nodes();
+        std::lock_guard const hold(mutex_);
+        std::erase_if(nodes, [&](raft::node_id node) { return applied_by(node) >= index; });
+        return nodes;
+    }
+    /// See `local_shards`.
+    void refuse_rows_for(raft::node_id awaited) { local_.refuse_rows_for(awaited); }
     std::size_t stretches_of_past() const { return local_.stretches(); }
 
 private:

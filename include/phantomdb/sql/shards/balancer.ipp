@@ -6,10 +6,13 @@
 #include <phantomdb/sql/shards/balancer.hpp>
 #include <phantomdb/sql/shards/families.hpp>
 
+#include <algorithm>
 #include <chrono>
 #include <memory>
 #include <optional>
+#include <set>
 #include <tuple>
+#include <utility>
 
 namespace phantomdb::sql {
 
@@ -26,14 +29,17 @@ public:
     bool round() {
         auto& shards = shared_.replicated->shards();
         auto const map = shards.map();
-        cluster::group_picture const group = shared_.replica->status().picture;  // after the map: see `picture_nodes`
+        cluster::replica_status const status = shared_.replica->status();  // after the map: see `picture_nodes`
+        cluster::group_picture const& group = status.picture;
         if (group.leader != shared_.replica->id()) return false;
         if (group.goals.copies) follow_catalog(map, group);
         auto const now =
             std::chrono::duration_cast<std::chrono::milliseconds>(std::chrono::steady_clock::now().time_since_epoch());
-        auto const plan = steward_.plan(shared_.shard->view(), *map,
-                                        cluster::picture_nodes(*map, group, shards.reports(), shards.laggards()),
-                                        group.goals, wishes_, now);
+        auto laggards = shards.laggards();
+        laggards.merge(limit_log(status, now));
+        auto const plan =
+            steward_.plan(shared_.shard->view(), *map, cluster::picture_nodes(*map, group, shards.reports(), laggards),
+                          group.goals, wishes_, now);
         if (!plan) return false;
         auto transaction = shared_.shard->begin();
         if (cluster::carry_out(transaction, *map, *plan)) transaction.commit();
@@ -41,6 +47,22 @@ public:
     }
 
 private:
+    /// The log is in memory, too, so it cannot wait for a node for ever. Returns the nodes that are to leave the map for that reason.
+    /// If it grows on, one of them has the only copy of a shard, and rows are refused.
+    std::set<raft::node_id> limit_log(cluster::replica_status const& status, std::chrono::milliseconds now) {
+        constexpr std::chrono::seconds allowed_lag{2};
+        if (now >= marked_at_ + allowed_lag) due_ = std::exchange(next_due_, status.applied), marked_at_ = now;
+        auto const bytes_of = [&](char const* name) {
+            return static_cast<std::uint64_t>(std::max<std::int64_t>(shared_.configuration.number(name), 1)) << 20;
+        };
+        std::uint64_t const usual = bytes_of("max_wal_size"), allowance = 16 * bytes_of("wal_keep_size");
+        auto& shards = shared_.replicated->shards();
+        auto late = status.log_bytes > usual + allowance ? shards.behind(due_) : std::set<raft::node_id>{};
+        bool const is_full = !late.empty() && status.log_bytes > usual + 2 * allowance;
+        shards.refuse_rows_for(is_full ? *late.begin() : raft::nobody);
+        return late;
+    }
+
     void follow_catalog(std::shared_ptr<cluster::shard_map const> const& map, cluster::group_picture const& group) {
         std::set<std::string> regions;
         for (cluster::member_picture const& member : group.members) {
@@ -56,6 +78,8 @@ private:
     instance::shared_state& shared_;
     cluster::shard_steward steward_;
     cluster::table_wishes wishes_;
+    raft::log_index due_ = 0, next_due_ = 0;  // what this node had applied at the last two marks
+    std::chrono::milliseconds marked_at_{};
     std::tuple<std::uint64_t, std::shared_ptr<cluster::shard_map const>, std::set<std::string>> wishes_from_;
 };
 
