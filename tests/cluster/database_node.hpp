@@ -85,7 +85,7 @@ private:
                                                                              : calls_->shards().judge(*draft_);
         if (verdict == cluster::image_release::awaited) return std::nullopt;
         auto const draft = *std::exchange(draft_, std::nullopt);
-        if (verdict == cluster::image_release::refused) return std::nullopt;
+        if (verdict == cluster::image_release::refused) return around_.reach(sight::image_held_up), std::nullopt;
         // Such a node comes to harm only once the image's taker leads, which is too rare to wait for.
         for (raft::node_id const node : draft.listed) {
             if (around_.most_applied[node] < draft.index)

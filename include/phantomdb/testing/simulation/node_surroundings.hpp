@@ -121,7 +121,7 @@ inline constexpr std::string_view blunder_texts[]{"none",
     X(answer_in_parts, "such rows come in parts") \
     X(past_lacking, "a holder no longer has a snapshot") \
     X(image_of_common_keys, "an image is made that has no shards") \
-    X(laggard_dropped, "a node that holds up an image is taken off the map")
+    X(image_held_up, "an image is held up by a node on its map")
 
 enum class sight : std::uint8_t {
 #define X(name, text) name,
