@@ -101,11 +101,11 @@ public:
         cluster::image_release verdict;
         while ((verdict = shards().judge(draft)) == awaited) std::this_thread::sleep_for(std::chrono::milliseconds(20));
         if (verdict == refused) {
-            std::string const node = std::to_string(cluster::number_of(shards().holding_up(draft)));
+            std::string const late = std::to_string(cluster::number_of(shards().holding_up(draft)));
             throw error(errc::object_not_in_prerequisite_state,
-                        "node " + node +
+                        "node " + late +
                             " has shards, and is behind or silent; if it is gone for good, call phantom.remove_node(" +
-                            node + ", true)");
+                            late + ", true)");
         }
         storage::write_image(shard_.environment(), file, draft.content);
         return draft.index;
@@ -127,11 +127,11 @@ public:
     void hear_call(cluster::node_id from, std::string_view bytes) override { calls_.hear(from, bytes); }
 
     bool has_shards() const override { return !calls_.shards().map()->empty(); }
-    bool would_replace_last_copy(cluster::node_id node) const override {
+    bool would_replace_last_copy(cluster::node_id joiner) const override {
         auto const map = calls_.shards().map();
         return std::ranges::any_of(map->shards(), [&](cluster::placed_shard const& shard) {
-            return !shard.is_everywhere && shard.holders.size() == 1 && !shard.holders.contains(node) &&
-                   cluster::number_of(*shard.holders.begin()) == cluster::number_of(node);
+            return !shard.is_everywhere && shard.holders.size() == 1 && !shard.holders.contains(joiner) &&
+                   cluster::number_of(*shard.holders.begin()) == cluster::number_of(joiner);
         });
     }
     raft::log_index log_floor() const override { return calls_.shards().log_floor(); }

@@ -45,9 +45,9 @@ public:
             auto const size = measure(spans[shard.number]);
             std::set<raft::node_id> fillers;
             nullable_datum filled;
-            for (auto const& [node, fill] : shard.fillers) {
-                fillers.insert(node);
-                auto const report = reports.find(node);
+            for (auto const& [filler, fill] : shard.fillers) {
+                fillers.insert(filler);
+                auto const report = reports.find(filler);
                 if (report == reports.end() || !report->second.said.bytes_filled.contains(fill)) continue;
                 filled = number(report->second.said.bytes_filled.at(fill) +
                                 (filled.null ? 0 : static_cast<std::uint64_t>(filled.value.i)));
@@ -85,7 +85,7 @@ private:
     static nullable_datum number(std::uint64_t value) { return datum{static_cast<std::int64_t>(value)}; }
     static std::string node_numbers(std::set<raft::node_id> const& nodes) {
         std::multiset<raft::node_id> numbers;
-        for (raft::node_id const node : nodes) numbers.insert(cluster::number_of(node));
+        for (raft::node_id const id : nodes) numbers.insert(cluster::number_of(id));
         return make_array(array_of(type_id::int8), numbers);
     }
 
