@@ -30,7 +30,11 @@ public:
 
     /// Removes a store whose replacement was interrupted; whether there was one. With the directory locked, before the store is opened.
     bool remove_half_a_store() {
-        if (!environment_.exists(path("installing"))) return false;
+        if (!environment_.exists(path("installing"))) {
+            // Its removal may not be durable yet. Back after a power cut, it would cost the rows of shards that were copied since.
+            if (environment_.exists(path("pending"))) environment_.sync_directory(env::join(directory_, "image"));
+            return false;
+        }
         remove_files(env::join(directory_, "store"));
         return true;
     }
