@@ -87,10 +87,12 @@ TEST_CASE("replication: who needs what is gone gets an image, if it is there to 
         made.members.voters.incoming.voters = std::move(members);
         stored.keep(std::make_shared<image const>(std::move(made)));
     };
-    CHECK_FALSE(next_message(log, 2, peer, no_limit, true));  // none is made yet
+    CHECK(next_message(log, 2, peer, no_limit, true)->kind == message_kind::append);  // none is made yet
     keep_image_with({1});
-    CHECK_FALSE(next_message(log, 2, peer, no_limit, true));
+    peer.paused = false;  // as a heartbeat's answer does
+    CHECK(next_message(log, 2, peer, no_limit, true)->kind == message_kind::append);
     keep_image_with({1, 2});
+    peer.paused = false;
     peer.recently_active = false;
     CHECK_FALSE(next_message(log, 2, peer, no_limit, true));
     CHECK(peer.state == progress_state::probe);
@@ -103,6 +105,39 @@ TEST_CASE("replication: who needs what is gone gets an image, if it is there to 
     CHECK(hear_acknowledgement(log, peer, 3));
     CHECK(peer.state == progress_state::replicate);
     CHECK(next_message(log, 2, peer, no_limit, true)->entries.size() == 1);
+}
+
+TEST_CASE("replication: who has more than the leader knows catches up without an image") {
+    memory_log stored = stored_of({1, 1, 1, 1});
+    stored.compact(3);
+    raft_log<memory_log> const log(stored, no_limit);
+    for (terms const& theirs : {terms{1, 1}, terms{1, 1, 1}}) {
+        memory_log const follower_stored = stored_of(theirs);
+        raft_log<memory_log> follower(follower_stored, no_limit);
+        progress peer = probed_after(1);
+        auto const probe = next_message(log, 2, peer, no_limit, true);
+        REQUIRE(probe.has_value());
+        CHECK_FALSE(next_message(log, 2, peer, no_limit, true));  // once a heartbeat
+        message const reply = accept_entries(follower, *probe);
+        REQUIRE(reply.rejected == (theirs.size() == 2));
+        if (reply.rejected) {
+            CHECK_FALSE(hear_refusal(log, peer, reply));
+            CHECK(peer.next == 2);
+        } else {
+            CHECK(hear_acknowledgement(log, peer, reply.index));
+            CHECK(next_message(log, 2, peer, no_limit, true)->entries.size() == 1);
+        }
+    }
+}
+
+TEST_CASE("replication: the answer to a message of an older term is no acknowledgement") {
+    memory_log const stored = stored_of({1, 1, 2});
+    raft_log<memory_log> const log(stored, no_limit);
+    progress peer = probed_after(2), empty = probed_after(0);
+    CHECK_FALSE(hear_acknowledgement(log, peer, 0));
+    CHECK(peer.next == 3);
+    CHECK(hear_acknowledgement(log, empty, 0));
+    CHECK(empty.state == progress_state::replicate);
 }
 
 TEST_CASE("replication: without entries a message is sent only where asked for") {

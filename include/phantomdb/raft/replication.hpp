@@ -30,13 +30,25 @@ namespace phantomdb::raft {
 /// A probe carries no more than this.
 inline constexpr std::uint64_t max_probe_bytes = std::uint64_t{2} << 20;
 
-/// An image for `node`, because what it needs is gone from `log`. Nothing while there is none that it could take.
+/// Asks whether `node` has all that is gone from `log`. It may, whatever `peer` says: its acknowledgements can be lost. A refusal changes nothing.
+template <log_view LogView>
+message boundary_probe(raft_log<LogView> const& log, node_id node, progress& peer) {
+    peer.paused = true;
+    message m = message_to(node, message_kind::append);
+    m.index = log.first_index() - 1;
+    m.log_term = *log.term(m.index);
+    m.commit = log.committed();
+    return m;
+}
+
+/// An image for `node`, because what it seems to need is gone from `log`. While there is none that it could take, a probe: the host
+/// may be unable to make one before this very node has caught up.
 template <log_view LogView>
 std::optional<message> image_message(raft_log<LogView> const& log, node_id node, progress& peer) {
     if (!peer.recently_active) return std::nullopt;  // an image is large: not to who may be gone
     image_ref image = log.image();
     // One from before the peer was a member would be refused: a newer one comes.
-    if (image == nullptr || !image->members.contains(node)) return std::nullopt;
+    if (image == nullptr || !image->members.contains(node)) return boundary_probe(log, node, peer);
     PHANTOMDB_ASSERT(image->id.index > 0);
     peer.become_image(image->id.index);
     message m = message_to(node, message_kind::image);
@@ -96,6 +108,8 @@ message accept_entries(raft_log<LogView>& log, message const& append) {
 /// A follower agrees with `log` up to `index`: from now on it gets entries without being waited for. False where that is no news.
 template <log_view LogView>
 bool hear_acknowledgement(raft_log<LogView> const& log, progress& peer, log_index index) {
+    // This is how a node answers a message of an older term. It says nothing of its log, and must not set `next` back to the beginning.
+    if (index == 0 && peer.next > 1) return false;
     bool const is_news = peer.acknowledge(index);
     if (!is_news && !(peer.match == index && peer.state == progress_state::probe)) return false;
     switch (peer.state) {
