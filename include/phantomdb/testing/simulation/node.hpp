@@ -2,22 +2,18 @@
 ///
 /// A shard with its stores, checkpoints and engines; the group's log in its files; images; and `cluster::group_member`, driven as
 /// `cluster/replica.ipp` does it: what is to be said goes out at once, what takes time is queued and worked off in order. Here it takes
-/// simulated time, in steps between which everything else goes on.
+/// simulated time, in steps between which everything else goes on. Its parts: `node_machine`, `group_log`, `image_courier`.
 ///
 /// A `Store` that is not in files has no checkpoints and no images: its log is never cut, and a restart applies all of it again.
 /// Private to the library and its tests.
 #pragma once
 
-#include <phantomdb/cluster/entry_log.hpp>
-#include <phantomdb/cluster/group_member.hpp>
-#include <phantomdb/cluster/image_place.hpp>
 #include <phantomdb/mvcc/shard.hpp>
-#include <phantomdb/sim/environment.hpp>
 #include <phantomdb/storage/database_store.hpp>
-#include <phantomdb/testing/simulation/node_surroundings.hpp>
+#include <phantomdb/testing/simulation/image_courier.hpp>
+#include <phantomdb/testing/simulation/node_machine.hpp>
 
 #include <algorithm>
-#include <cerrno>
 #include <deque>
 #include <memory>
 #include <optional>
@@ -32,24 +28,15 @@ template <class Store>
 class simulated_node {
 public:
     using shard_type = mvcc::shard<Store, storage::any_log, sim::environment>;
-    using log_type = cluster::entry_log<sim::environment>;
-    /// Who waits is asked by the scheduler whether it still has to.
-    struct signal {
-        void notify_all() {}
-    };
-    using member_type = cluster::group_member<log_type, sim::random_source, signal>;
+    using member_type = simulated_member;
+    using ending = process_ending;
 
-    /// How a node ends.
-    enum class ending { stopped, killed, power };
+    static constexpr sqlstate unknown_outcome = unknown_commit_outcome;
 
     simulated_node(node_surroundings& around, raft::core_options options, raft::membership first_members,
                    std::uint64_t seed)
-        : around_(around),
-          options_(options),
-          first_members_(std::move(first_members)),
-          world_(sim::machine_options{.seed = seed}) {
+        : around_(around), options_(options), first_members_(std::move(first_members)), machine_(around, seed) {
         tick_every_ = has_leases() ? 10 : 8 + around_.random.below(5);  // leases need clocks that run alike
-        watch_the_power();
     }
     simulated_node(simulated_node const&) = delete;
     simulated_node& operator=(simulated_node const&) = delete;
@@ -73,10 +60,7 @@ public:
     // ---- time ----
 
     void step() {
-        if (room_comes_at_ != 0 && room_comes_at_ <= around_.now) {
-            room_comes_at_ = 0;
-            world_.machine().set_capacity(~std::uint64_t{0});
-        }
+        machine_.step();
         if (!is_up()) {
             if (starts_at_ <= around_.now) launch();
             return;
@@ -91,7 +75,7 @@ public:
                 work_off(jobs_.front());
                 if (is_lit()) turn();
             }
-            send_images();
+            if (is_lit()) courier_->step();
             if (is_lit()) steps();
         });
     }
@@ -102,10 +86,9 @@ public:
             if (!p.call.empty()) {
                 hear_call(from, p.call);
             } else if (p.tells_of_image) {
-                std::erase_if(awaited_, [&](auto const& each) { return each.second == from; });
-                member_->core().report_image(from, p.installed);
+                courier_->hear_outcome(from, p.installed);
             } else if (p.message.kind == raft::message_kind::image) {
-                take_image(from, std::move(p));
+                courier_->take(from, std::move(p));
             } else {
                 catch_up_with_time();
                 member_->step(std::move(p.message));
@@ -122,49 +105,36 @@ public:
         around_.note(3, id());
         constexpr char const* names[]{"stops", "is killed", "loses power"};
         around_.announce(id(), names[static_cast<int>(how)]);
-        sim::environment next = world_;
-        if (how == ending::power) next = after_power_ ? *after_power_ : world_.power_cut(around_.random());
-        if (how == ending::killed) next = world_.restarted();
-        if (member_) member_->give_up(cluster::commit_fate::stopped);
-        closes();
-        around_.node_ends(id());
-        if (log_link_) *log_link_ = nullptr;
-        if (how != ending::stopped) world_.machine().on_change = nullptr;
-        shard_.reset();
-        jobs_.clear();
-        outgoing_.clear();
-        awaited_.clear();
-        making_.reset();
-        image_held_ = false;
-        member_.reset();
-        log_.reset();
+        machine_.end_process(how, [&] {
+            if (member_) member_->give_up(cluster::commit_fate::stopped);
+            closes();
+            around_.node_ends(id());
+            if (link_) *link_ = {};
+            shard_.reset();
+            jobs_.clear();
+            courier_.reset();
+            member_.reset();
+            log_.reset();
+        });
         around_.network.lose_arrivals(id());
         paused_until_ = 0;
-        world_ = how == ending::stopped && after_power_ ? *after_power_ : next;  // it went at the very end
-        watch_the_power();
     }
     void pause(std::uint64_t time) {
         paused_until_ = around_.now + time;
         around_.reach(sight::process_paused);
     }
-    /// The power goes right after the call that changes the disk for the nth time from now.
-    void lose_power_after(std::uint64_t changes) { changes_left_ = changes; }
-    void fail_calls(sim::call_kind kind, std::uint64_t before) {
-        world_.machine().add_fault(sim::fault::in(kind, before));
-    }
-    void fill_disk(std::uint64_t room, std::uint64_t time) {
-        world_.machine().set_capacity(world_.machine().used() + room);
-        room_comes_at_ = around_.now + time;
-    }
+    // See `node_machine`.
+    void lose_power_after(std::uint64_t changes) { machine_.lose_power_after(changes); }
+    void fail_calls(sim::call_kind kind, std::uint64_t before) { machine_.fail_calls(kind, before); }
+    void fill_disk(std::uint64_t room, std::uint64_t time) { machine_.fill_disk(room, time); }
     void stall(std::uint64_t time) {
         if (jobs_.empty()) return;
         jobs_.front().due = std::max(jobs_.front().due, around_.now) + time;
         around_.reach(sight::disk_stalled);
     }
     void calm_down() {
-        changes_left_ = room_comes_at_ = paused_until_ = 0;
-        world_.machine().clear_faults();
-        world_.machine().set_capacity(~std::uint64_t{0});
+        machine_.calm_down();
+        paused_until_ = 0;
         starts_at_ = std::min(starts_at_, around_.now + 1);
         for (job& one : jobs_) one.due = std::min(one.due, around_.now + 1);
     }
@@ -211,61 +181,10 @@ private:
         std::vector<storage::logged_batch> batches{};
         std::optional<raft::term_number> epoch{};
     };
-    struct image_making {
-        raft::log_index applied = 0;
-        std::uint64_t due = 0;
-    };
-
-    /// The group's log, as the shard asks it; `cluster/replica.ipp` has the one of real nodes.
-    class group_log final : public storage::log_kind {
-    public:
-        /// `*link` is null once the node has gone down.
-        explicit group_log(std::shared_ptr<simulated_node*> link) : link_(std::move(link)) {}
-
-        storage::lsn_type append(std::string_view payload, epoch_type epoch) override {
-            if (!node()) throw error(errc::serialization_failure, "this node stopped leading");
-            return node()->append(payload, epoch);
-        }
-        void wait_durable(storage::lsn_type lsn, epoch_type epoch) override {
-            if (node()) node()->wait(lsn, epoch);
-        }
-        void wait_written(storage::lsn_type lsn, epoch_type epoch) override { wait_durable(lsn, epoch); }
-        bool is_refused(storage::lsn_type) const override { return false; }
-        storage::lsn_type durable() const override { return last(); }
-        storage::lsn_type last() const override { return is_up() ? node()->member_->applied() : 0; }
-        void read(storage::lsn_type, storage::log_reader const&) override {}
-        void truncate(storage::lsn_type below) override {
-            if (node()) node()->stored_ = std::max<raft::log_index>(node()->stored_, below > 0 ? below - 1 : 0);
-        }
-        storage::log_statistics statistics() const override {
-            return node() ? node()->log_->statistics() : storage::log_statistics{};
-        }
-        epoch_type epoch() const override { return is_up() ? node()->member_->epoch() : 0; }
-        bool applies() const override { return true; }
-        void repeat(storage::lsn_type from, storage::lsn_type to, storage::log_reader const& reader) override {
-            node()->log_->repeat(from, to, reader);
-        }
-
-    private:
-        simulated_node* node() const { return *link_; }
-        bool is_up() const { return node() && node()->is_up(); }
-
-        std::shared_ptr<simulated_node*> link_;
-    };
 
     bool has_leases() const { return options_.reads == raft::read_mode::lease; }
     bool makes(blunder one) const { return around_.made == one; }
-    bool is_lit() const { return !after_power_; }
-
-    void watch_the_power() {
-        after_power_.reset();
-        changes_left_ = 0;
-        world_.machine().on_change = [this](sim::call const&) {
-            if (changes_left_ == 0 || --changes_left_ > 0) return;
-            after_power_ = world_.power_cut(around_.random());
-            world_.machine().add_fault({{}, 0, sim::fault::for_ever, EIO});  // what still runs reaches no disk
-        };
-    }
+    bool is_lit() const { return machine_.is_lit(); }
 
     /// Does `f`. A machine that fails ends the node, as an operator would see it.
     template <class F>
@@ -310,17 +229,17 @@ private:
             around_.say(id(), "makes its store anew");
         };
         options.open_log = [&](storage::lsn_type applied) {
-            open_log(applied);
-            log_link_ = std::make_shared<simulated_node*>(this);
-            return std::make_unique<group_log>(log_link_);
+            open_log();
+            link_ = std::make_shared<log_link>(log_link{&*log_, nullptr, applied});
+            return std::make_unique<group_log>(around_, link_);
         };
-        shard_ = shard_type::open(directory, std::move(options), world_, make_filter());
+        shard_ = shard_type::open(directory, std::move(options), machine_.world(), make_filter());
         raft::log_index applied = shard_->store().applied();
         raft::log_index const begin = log_->first_index() - 1;
         if (images_().is_due(begin, applied) && !makes(blunder::forgets_a_pending_image)) {
             images_().install([&](std::string const& file) { replace(file, begin); });
             around_.reach(sight::image_resumed);
-            stored_ = begin;
+            link_->stored = begin;
         }
         applied = std::max(applied, begin);
         if (makes(blunder::notes_its_position_apart)) applied = std::max(applied, noted_);
@@ -333,56 +252,20 @@ private:
         member_ =
             std::make_shared<member_type>(options_, resolution_ticks, *log_, log_->state(), log_->members_at(applied),
                                           applied, sim::random_source(around_.random()));
+        link_->member = member_;
+        courier_.emplace(around_, machine_.world(), directory, *log_, *member_);
         opened();
         advanced({}, {0, applied}, true);
     }
-    void open_log(storage::lsn_type applied) {
-        stored_ = applied;
+    void open_log() {
         images_().make();
         storage::local_log_options options;
         options.segment_bytes = 8000;
         options.fill_ahead_bytes = shard_type::in_files ? 2048 : 0;  // 0: the next commit meets a full disk
-        log_.emplace(world_, env::join(directory, "raft"), options);
+        log_.emplace(machine_.world(), env::join(directory, "raft"), options);
         if (!log_->empty() || !first_members_.contains(id())) return;
         auto const beginning = std::make_shared<raft::image const>(raft::image{{1, 1}, first_members_, {}});
         log_->sync(log_->write(raft::hard_state{1, raft::nobody, 1}, beginning, {}));
-    }
-
-    // ---- the log, as the shard asks it: on a client's fiber ----
-
-    storage::lsn_type append(std::string_view payload, std::uint64_t epoch) {
-        if (epoch == 0) {
-            around_.reach(sight::follower_write);
-            throw error(errc::read_only_sql_transaction, "cannot write on this node");
-        }
-        if (epoch != member_->epoch()) around_.reach(sight::old_epoch);
-        if (makes(blunder::takes_commits_of_old_epochs)) epoch = waits_in_ = member_->epoch();
-        if (auto const place = member_->propose(raft::payload(std::string(payload)), epoch)) return *place;
-        throw error(errc::serialization_failure, "this node stopped leading");
-    }
-    void wait(storage::lsn_type lsn, std::uint64_t epoch) {
-        using cluster::commit_fate;
-        if (makes(blunder::takes_commits_of_old_epochs) && epoch != 0) epoch = waits_in_;
-        auto const member = member_;  // the node may go down meanwhile
-        auto* const commit = member ? member->find(lsn, epoch) : nullptr;
-        if (commit == nullptr) return;  // the store asks about what it was given to apply
-        bool const by_index = makes(blunder::acknowledges_by_index);
-        around_.wait_for_commit(
-            [&] { return commit->fate != commit_fate::open || (by_index && member->applied() >= lsn); });
-        commit_fate what = by_index && member->applied() >= lsn ? commit_fate::applied : commit->fate;
-        member->forget(lsn, epoch);
-        if (what == commit_fate::unknown) around_.reach(sight::commit_unknown);
-        if (what == commit_fate::unknown && makes(blunder::takes_unknown_for_refused)) what = commit_fate::refused;
-        switch (what) {
-            case commit_fate::open:
-            case commit_fate::applied: return;
-            case commit_fate::refused:
-                around_.reach(sight::commit_refused);
-                throw error(errc::serialization_failure, "another node has become the leader");
-            case commit_fate::stopped:
-            case commit_fate::unknown: break;
-        }
-        throw error(unknown_outcome, "it is not known whether the transaction was committed");
     }
 
     // ---- the loop ----
@@ -427,11 +310,8 @@ private:
         if (!is_lit()) return;
         for (raft::message& m : messages) {
             raft::node_id const to = m.to;
-            if (m.kind == raft::message_kind::image) {
-                outgoing_.emplace_back(around_.now + around_.random.below(20), std::move(m));
-            } else {
-                around_.network.send(around_.now, id(), to, {std::move(m)});
-            }
+            if (m.kind == raft::message_kind::image) courier_->queue(std::move(m));
+            else around_.network.send(around_.now, id(), to, {std::move(m)});
         }
     }
 
@@ -523,12 +403,12 @@ private:
 
     // ---- images ----
 
-    cluster::image_place<sim::environment> images_() const { return {world_, directory}; }
+    cluster::image_place<sim::environment> images_() { return {machine_.world(), directory}; }
 
     void replace(std::string const& file, raft::log_index index) {
         if (makes(blunder::keeps_what_an_image_lacks)) {
             storage::write_batch all;
-            storage::image_reader<sim::environment>(world_, file)
+            storage::image_reader<sim::environment>(machine_.world(), file)
                 .read_entries([&](std::string_view key, std::string_view value) { all.put(key, value); });
             storage::logged_batch const batch{index, all.bytes(), false};
             shard_->apply_log({&batch, 1});
@@ -550,57 +430,11 @@ private:
         member_->installed(work);
         advanced({}, work.image->id, true);
         around_.say(id(), "has installed an image to ", index);
-        stored_ = std::max(stored_, index);
+        link_->stored = std::max(link_->stored, index);
         ++images_installed_;
         around_.reach(sight::image_installed);
         restored();
-        settle_image(image_from_, true);
-    }
-    void settle_image(raft::node_id from, bool installed) {
-        image_held_ = false;
-        if (!installed) around_.reach(sight::image_refused);
-        around_.network.send(around_.now, id(), from, {{}, nullptr, true, installed});
-    }
-    void take_image(raft::node_id from, packet p) {
-        if (image_held_) return;
-        raft::message& m = p.message;
-        auto const place = images_();
-        try {
-            auto file = world_.open(place.path("incoming"), env::open_mode::create);
-            file.write_at(0, *p.file);
-            file.sync();
-        } catch (error const& e) {
-            if (e.code != errc::disk_full) throw;
-            return settle_image(from, false);
-        }
-        if (storage::verify_image(world_, place.path("incoming")).lsn > m.image->id.index)
-            return settle_image(from, false);
-        world_.rename(place.path("incoming"), place.path("pending"));
-        world_.sync_directory(env::parent(place.path("pending")));
-        image_held_ = true;
-        around_.say(id(), "has got an image to ", m.image->id.index, " of node ", from);
-        auto const image = std::make_shared<raft::image const>(
-            raft::image{m.image->id, m.image->members, raft::payload(place.path("pending"))});
-        m.image = image;
-        member_->step(std::move(m));
-        if (member_->core().log().unstable().next_image() == image) image_from_ = from;
-        else settle_image(from, false);
-    }
-    void send_images() {
-        for (; is_lit() && !outgoing_.empty() && outgoing_.front().first <= around_.now; outgoing_.pop_front()) {
-            raft::message m = std::move(outgoing_.front().second);
-            raft::node_id const to = m.to;
-            auto const file = world_.open(std::string(m.image->data.view()), env::open_mode::read);
-            std::string bytes(file.size(), '\0');
-            bytes.resize(file.read_at(0, bytes));
-            around_.network.send(around_.now, id(), to,
-                                 {std::move(m), std::make_shared<std::string const>(std::move(bytes))});
-            awaited_.emplace_back(around_.now + 1000, to);
-        }
-        while (!awaited_.empty() && awaited_.front().first <= around_.now) {
-            member_->core().report_image(awaited_.front().second, false);
-            awaited_.pop_front();
-        }
+        courier_->installed();
     }
 
     // ---- now and then ----
@@ -610,7 +444,7 @@ private:
         if (around_.random.chance(1, shard_->store().refusal() ? 5 : 30)) checkpoint();
         if (!is_lit()) return;
         compact();
-        make_image_if_needed();
+        courier_->make_if_needed([this](raft::log_index& index) { return image_content(index); });
     }
     void checkpoint() {
         try {
@@ -625,7 +459,7 @@ private:
         }
     }
     void compact() {
-        raft::log_index end = std::min(stored_, member_->applied());
+        raft::log_index end = std::min(link_->stored, member_->applied());
         if (makes(blunder::compacts_too_far)) end = member_->applied();
         end = std::min(end, log_floor());
         if (end < log_->first_index() || end == compacted_for_) return;
@@ -640,70 +474,28 @@ private:
             if (e.code != errc::disk_full) throw;
         }
     }
-    void make_image_if_needed() {
-        if (making_) return making_->due <= around_.now ? make_image() : void();
-        auto const& core = member_->core();
-        if (core.role() != raft::role::leader || !outgoing_.empty()) return;
-        bool needed = false;
-        for (raft::peer const& p : core.peers())
-            needed = needed || (p.node != id() && p.state.recently_active && p.state.next < log_->first_index());
-        if (!needed) return;
-        if (auto const made = log_->image(); made != nullptr && made->members.everyone() == core.members().everyone())
-            return;
-        making_ = {member_->applied(), around_.now + around_.random.below(40)};
-    }
-    void make_image() {
-        raft::log_index index = making_->applied;
-        auto const content = image_content(index);
-        if (!content) return;
-        making_.reset();
-        std::string const file = images_().path("outgoing");
-        try {
-            index = std::max<raft::log_index>(index, storage::write_image(world_, file, *content).lsn);
-        } catch (error const& e) {
-            if (e.code != errc::disk_full) throw;
-            return;
-        }
-        if (makes(blunder::names_images_too_high)) index = std::max(index, member_->core().log().committed());
-        auto const term = log_->term(index);
-        if (!term || index + 1 < log_->first_index()) return;
-        log_->keep_image(std::make_shared<raft::image const>(
-            raft::image{{*term, index}, log_->members_at(index), raft::payload(file)}));
-        around_.reach(sight::image_made);
-    }
 
-public:
-    static constexpr sqlstate unknown_outcome{"08007"};
-
-private:
     static constexpr char const* directory = "db";
     static constexpr unsigned resolution_ticks = 40;
 
     node_surroundings& around_;
     raft::core_options options_;
     raft::membership first_members_;
-    mutable sim::environment world_;
-    std::optional<sim::environment> after_power_;  // once the power is gone: what the disk has kept
-    std::uint64_t changes_left_ = 0;
-    std::uint64_t tick_every_ = 10, next_tick_ = 0, starts_at_ = 0, paused_until_ = 0, room_comes_at_ = 0;
+    node_machine machine_;
+    std::uint64_t tick_every_ = 10, next_tick_ = 0, starts_at_ = 0, paused_until_ = 0;
     bool failed_ = false;
 
     // Gone with the process.
-    std::optional<log_type> log_;
+    std::optional<simulated_log> log_;
     std::shared_ptr<member_type> member_;
     std::shared_ptr<shard_type> shard_;
-    std::shared_ptr<simulated_node*> log_link_;
+    std::shared_ptr<log_link> link_;
+    std::optional<image_courier> courier_;
     std::deque<job> jobs_;
-    raft::log_index stored_ = 0, compacted_for_ = 0;
-    std::deque<std::pair<std::uint64_t, raft::message>> outgoing_;  // images: when
-    std::deque<std::pair<std::uint64_t, raft::node_id>> awaited_;   // until when, and from whom one hears of them
-    std::optional<image_making> making_;
-    bool image_held_ = false;
-    raft::node_id image_from_ = raft::nobody;
+    raft::log_index compacted_for_ = 0;
 
     std::uint64_t images_installed_ = 0;
-    std::uint64_t waits_in_ = 0;  // of blunders
-    raft::log_index noted_ = 0;
+    raft::log_index noted_ = 0;  // for a blunder
 };
 
 }  // namespace phantomdb::testing
