@@ -132,8 +132,7 @@ private:
                                 core.peers().find(node)->match + 3 >= core.log().committed();
         }
         auto nodes = picture_nodes(*map, group, calls_->shards().reports(), calls_->shards().laggards());
-        auto const plan = steward_->plan(shard().view(), *map, std::move(nodes), around_.goals, {},
-                                         std::chrono::milliseconds(around_.now));
+        auto const plan = steward_->plan(shard().view(), *map, std::move(nodes), around_.goals, {}, calls_->now());
         if (plan && carry_out(change, *map, *plan)) around_.reach(sight::steward_acts);
     }
 

@@ -1,6 +1,7 @@
 /// @file Defines `node_calls`: both sides of calls between nodes (cluster/calls.hpp) for one process of a simulated node.
 ///
-/// Messages go through the simulated network, which loses, delays and doubles them. The leader's tasks are fibers.
+/// Messages go through the simulated network, which loses, delays and doubles them. The leader's tasks are fibers. Each process has a
+/// wrong clock of its own: it begins anywhere, and may run twice as fast as another's.
 #pragma once
 
 #include <phantomdb/cluster/participant.hpp>
@@ -25,6 +26,8 @@ public:
     node_calls(surroundings& around, raft::node_id self, Shard& shard)
         : around_(around),
           self_(self),
+          clock_start_(around.random.below(1'000'000'000)),
+          clock_percent_(70 + around.random.below(71)),
           coordinator_(*this, self, ++around.processes, limits()),
           participant_(*this, shard, *this, limits()),
           shards_(*this, shard, around.processes, {}, {}) {
@@ -32,6 +35,7 @@ public:
     }
 
     cluster::shard_node<Shard>& shards() { return shards_; }
+    milliseconds now() const override { return milliseconds(clock_start_ + around_.now * clock_percent_ / 100); }
     void run(std::function<void()> task) override {
         tasks_.push_back(std::make_unique<client>(std::move(task)));
         tasks_.back()->wakes_at = around_.now + around_.random.below(around_.random.chance(1, 30) ? 200 : 2);
@@ -98,12 +102,11 @@ private:
         packet.call = codec::pack(message);
         around_.network.send(around_.now, self_, to, std::move(packet));
     }
-    milliseconds now() const override { return milliseconds(around_.now); }
     void wait(std::unique_lock<std::mutex>& hold, std::condition_variable&, std::function<bool()> const& done,
               milliseconds limit) override {
         if (done()) return;
         hold.unlock();
-        around_.wait(done, around_.now + static_cast<std::uint64_t>(limit.count()));
+        around_.wait(done, around_.now + static_cast<std::uint64_t>(limit.count()) * 100 / clock_percent_ + 1);
         hold.lock();
     }
 
@@ -130,6 +133,7 @@ private:
 
     surroundings& around_;
     raft::node_id self_;
+    std::uint64_t clock_start_, clock_percent_;
     cluster::coordinator coordinator_;
     cluster::participant<Shard> participant_;
     cluster::shard_node<Shard> shards_;
