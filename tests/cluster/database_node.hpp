@@ -50,7 +50,7 @@ private:
     using store_type = shard_type::store_type;
 
     void restored() override { compare(); }
-    void opened() override { calls_.emplace(around_, id(), shard()); }
+    void opened() override { calls_.emplace(around_, id(), shard(), member()); }
     void steps() override {
         if (around_.has_shards && around_.now % 20 == 0) look_after_shards();
         calls_->step();
@@ -87,9 +87,17 @@ private:
         auto const draft = *std::exchange(draft_, std::nullopt);
         if (verdict == cluster::image_release::refused) return around_.reach(sight::image_held_up), std::nullopt;
         // Such a node comes to harm only once the image's taker leads, which is too rare to wait for.
-        for (raft::node_id const node : draft.listed) {
-            if (around_.most_applied[node] < draft.index)
-                throw violation("node " + std::to_string(node) + " is on the map of an image that it is behind of");
+        for (raft::node_id const node : draft.map->listed_nodes()) {
+            if (around_.most_applied[node] >= draft.index) continue;
+            for (cluster::placed_shard const& one : draft.map->shards()) {
+                if (one.holders.contains(node))
+                    throw violation("node " + std::to_string(node) + " holds a shard of an image that it is behind of");
+                if (one.fillers.contains(node)) {
+                    raft::log_index& newest = around_.images_before_fills[one.fillers.at(node)];
+                    newest = std::max(newest, draft.index);
+                }
+            }
+            around_.reach(sight::image_passes_filler);
         }
         if (draft.content.routed() != nullptr) around_.reach(sight::image_of_common_keys);
         index = draft.index;
@@ -101,6 +109,8 @@ private:
         std::map<raft::node_id, unsigned> distances;
         for (raft::node_id const node : member().core().members().everyone()) members.insert(node), distances[node] = 0;
         calls_->shards().set_members(distances);
+        check_log();
+        check_fills();
         if (member().epoch() == 0 || std::exchange(is_editing_, true)) return;
         calls_->run([this, members] {
             try {
@@ -116,6 +126,24 @@ private:
             }
             is_editing_ = false;
         });
+    }
+
+    void check_log() {
+        auto const map = calls_->shards().map();
+        for (cluster::placed_shard const& one : map->shards()) {
+            for (raft::node_id const holder : one.holders) {
+                if (around_.most_applied[holder] + 1 < member().core().log().first_index())
+                    throw violation("node " + std::to_string(id()) + " has forgotten entries that a holder needs");
+            }
+        }
+    }
+    void check_fills() {
+        auto const reports = calls_->shards().reports();
+        if (!reports.contains(id())) return;
+        for (std::uint64_t const fill : reports.at(id()).said.fills_done) {
+            if (around_.most_applied[id()] < around_.images_before_fills[fill])
+                throw violation("node " + std::to_string(id()) + " has done a fill that an image can still erase");
+        }
     }
 
     void ask_steward(shard_type::transaction_type& change) {

@@ -38,6 +38,12 @@ public:
         faults_ = static_cast<unsigned>(random.below(1u << kinds) | random.below(1u << kinds));
         if (around_.only_moves_shards) faults_ = 0;
         pause_between_ = 1 + random.below(5);
+        if (seed % 12 == 9) {  // shards, and nodes that need images while another is cut off for long
+            size_ = 5;
+            faults_ = 1u << members;
+            pause_between_ = 1;
+            isolates_a_node_ = true;
+        }
         bool const changes_members = (faults_ >> members & 1) != 0;
         raft::core_options options;  // as `cluster::replica` sets them, with smaller limits
         options.forward_proposals = false;
@@ -172,20 +178,20 @@ private:
         if (happens(stalls, 800)) victim().stall(random.below(1000));
         if (happens(pauses, 700)) victim().pause(random.below(1000));
         if (happens(links, 400)) cut_links();
-        if (random.chance(1, 400)) around_.network.heal();
+        if (isolates_a_node_ && around_.now % 2000 == 1000) isolate(1 + random.below(3));
+        if (isolates_a_node_ ? around_.now % 2000 == 500 : random.chance(1, 400)) around_.network.heal();
         if (happens(transfers, 600)) victim().transfer_leadership(1 + random.below(size_));
         if (happens(members, 150)) change_members();
+    }
+    void isolate(raft::node_id alone) {
+        for (raft::node_id id = 1; id <= size_; ++id) around_.network.cut(alone, id), around_.network.cut(id, alone);
     }
     void cut_links() {
         sim::random_source& random = around_.random;
         auto& network = around_.network;
         switch (random.below(3)) {
             case 0: return network.cut(victim().id(), 1 + random.below(size_));
-            case 1: {
-                raft::node_id const alone = victim().id();
-                for (raft::node_id id = 1; id <= size_; ++id) network.cut(alone, id), network.cut(id, alone);
-                return;
-            }
+            case 1: return isolate(victim().id());
             default: {  // in two, with a bridge or without
                 std::uint64_t const side = random.below(1u << size_);
                 raft::node_id const bridge = random.chance(1, 3) ? 1 + random.below(size_) : 0;
@@ -286,7 +292,7 @@ private:
     std::size_t size_ = 3;
     unsigned faults_ = 0;
     std::uint64_t pause_between_ = 1;
-    bool only_hands_over_ = false;
+    bool only_hands_over_ = false, isolates_a_node_ = false;
     std::vector<std::unique_ptr<database_node>> nodes_;
     std::optional<database_clients> clients_;
 };

@@ -7,6 +7,7 @@
 #include <phantomdb/cluster/participant.hpp>
 #include <phantomdb/cluster/shards/shard_node.hpp>
 #include <phantomdb/cluster/transaction_link.hpp>
+#include <phantomdb/testing/simulation/group_log.hpp>
 
 #include "cluster/surroundings.hpp"
 
@@ -23,14 +24,14 @@ class node_calls final : cluster::call_surroundings, cluster::leader_services {
     using milliseconds = std::chrono::milliseconds;
 
 public:
-    node_calls(surroundings& around, raft::node_id self, Shard& shard)
+    node_calls(surroundings& around, raft::node_id self, Shard& shard, testing::simulated_member& member)
         : around_(around),
           self_(self),
           clock_start_(around.random.below(1'000'000'000)),
           clock_percent_(70 + around.random.below(71)),
           coordinator_(*this, self, ++around.processes, limits()),
           participant_(*this, shard, *this, limits()),
-          shards_(*this, shard, around.processes, {}, {}) {
+          shards_(*this, shard, around.processes, {}, {[this, &member] { catch_up(member); }}) {
         shard.reach_leader_by([this] { return std::make_unique<cluster::transaction_link>(coordinator_); });
     }
 
@@ -110,6 +111,14 @@ private:
         hold.lock();
     }
 
+    void catch_up(testing::simulated_member& member) {
+        testing::simulated_member::read question;
+        member.ask(question);
+        around_.wait([&] { return question.done; }, around_.now + 300);
+        member.forget(question);
+        if (!question.done) throw error(cluster::no_leader_answers, "nobody says how much is committed");
+    }
+
     void hear_about_shards(raft::node_id from, std::string const& body) {
         using enum cluster::shard_message_kind;
         auto m = codec::unpack<cluster::shard_message>(body);
@@ -120,9 +129,10 @@ private:
             if (around_.made == blunder::answers_with_newest_rows) wanted.lsn = ~storage::lsn_type{0};
             if (around_.made == blunder::answers_before_applying) wanted.unchanged_since = 0;
             m.body = codec::pack(wanted);
-        } else if (m.kind == report && around_.made == blunder::forgets_snapshots_of_others) {
+        } else if (m.kind == report) {
             auto said = codec::unpack<cluster::shard_report>(m.body);
-            said.snapshots.clear();
+            if (around_.made == blunder::forgets_snapshots_of_others) said.snapshots.clear();
+            if (around_.made == blunder::promises_begun_fills) said.promise = {0, ~raft::log_index{0}};
             m.body = codec::pack(said);
         }
         shards_.receive(from, codec::pack(m));

@@ -26,6 +26,7 @@ void settle_shards(surroundings& around, Editor& editor, Node const& node) {
             auto const& now = *editor.map().find(shard.number);
             if (!now.fillers.contains(laggard) && (!now.holders.contains(laggard) || now.holders.size() == 1)) continue;
             editor.remove_copy(shard.number, laggard);
+            around.reach(sight::laggard_dropped);
         }
     }
 }

@@ -15,7 +15,7 @@ namespace phantomdb::cluster {
 namespace {
 
 constexpr std::chrono::milliseconds call_tick{100};
-constexpr std::chrono::seconds idle_worker_lifetime{10};
+constexpr std::chrono::seconds idle_worker_lifetime{10}, catch_up_limit{2};
 
 std::uint64_t new_process_number() {
     std::random_device source;
@@ -30,7 +30,8 @@ call_host::call_host(replica& node, mvcc::local_shard& shard, leader_services& s
       coordinator_(*this, node.id(), new_process_number()),
       participant_(*this, shard, services),
       shards_(*this, shard, new_process_number(), std::move(questions),
-              [&node](std::string const& text) { node.tell_trouble(text); }),
+              {[this] { node_.wait_for_reads(catch_up_limit); },
+               [this](std::string const& text) { node_.tell_trouble(text); }}),
       ticker_([this] { keep_time(); }) {}
 
 call_host::~call_host() { stop(); }

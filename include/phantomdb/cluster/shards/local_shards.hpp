@@ -148,12 +148,13 @@ public:
         return {local.through(std::make_shared<routed const>(local, map_, access_, nullptr, shown_keys::common)), map_};
     }
 
-    /// Fills in `newest` and `snapshots`.
+    /// Fills in `newest`, `snapshots` and `has_map`.
     void describe(shard_report& report) {
         std::vector<std::shared_ptr<placed_rows const>>
             open;  // the last owner may be this one, and must not be under the mutex
         std::lock_guard const hold(mutex_);
         report.newest = store_->applied();
+        report.has_map = !map_->empty();
         std::erase_if(open_snapshots_, [&](auto const& one) { return open.emplace_back(one.lock()) == nullptr; });
         for (auto const& rows : open) {
             if (rows != nullptr) report.snapshots.push_back(rows->lsn());

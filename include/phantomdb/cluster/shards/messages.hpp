@@ -8,6 +8,7 @@
 #pragma once
 
 #include <phantomdb/cluster/calls.hpp>
+#include <phantomdb/cluster/shards/fill_gate.hpp>
 #include <phantomdb/codec/archive.hpp>
 #include <phantomdb/raft/ids.hpp>
 #include <phantomdb/storage/write_batch.hpp>
@@ -121,10 +122,12 @@ struct shard_report {
     std::vector<storage::lsn_type> snapshots;             ///< that are open, rising
     std::set<std::uint64_t> fills_done;                   ///< whole and durable, and not promoted yet
     std::map<std::uint64_t, std::uint64_t> bytes_filled;  ///< by fill
+    fill_promise promise;
+    bool has_map = false;  ///< a node without one reports only in answer to a report that has
 
     template <class Archive>
     void serialize(Archive& a, unsigned) {
-        a & applied & newest & snapshots & fills_done & bytes_filled;
+        a & applied & newest & snapshots & fills_done & bytes_filled & promise & has_map;
     }
 };
 

@@ -1,5 +1,6 @@
 /// @file Defines `shard_filler`: copies to this node the older rows of the shards whose filler it is.
 ///
+/// 0. The node catches up with the group, and the fill passes the `fill_gate`.
 /// 1. With applying paused: a snapshot is taken, and the next range of keys is watched.
 /// 2. A holder sends the first page of that range, as of the snapshot.
 /// 3. With applying paused: the rows that no commit has written since 1 are stored.
@@ -23,6 +24,7 @@
 namespace phantomdb::cluster {
 
 struct fill_progress {
+    bool has_begun = false;
     std::uint64_t bytes = 0;
     std::string next{};  ///< the first key that is still to be copied
     /// Once it is done: when, and the position as of which the newest of its rows seem written.
@@ -31,26 +33,38 @@ struct fill_progress {
     std::chrono::milliseconds paused_until{};  ///< after a failure
 };
 
+/// What fills need of their node. Both are called by a task.
+struct fill_host {
+    /// Returns once the node has applied all that was committed before the call. Throws where that takes long.
+    std::function<void()> catch_up;
+    std::function<void(std::string const&)> on_trouble{};  ///< is told why a fill has to pause
+};
+
 /// Thread-safe. One task of the surroundings works at a time; it has to be over before this ends.
 template <class Shard>
 class shard_filler {
     using store_type = typename Shard::store_type;
 
 public:
-    /// `on_trouble` is told why a fill has to pause.
-    shard_filler(call_surroundings& around, Shard& shard, local_shards<store_type>& local,
-                 std::function<void(std::string const&)> on_trouble)
-        : around_(around), shard_(shard), local_(local), on_trouble_(std::move(on_trouble)) {}
+    shard_filler(call_surroundings& around, Shard& shard, local_shards<store_type>& local, fill_host host)
+        : around_(around), shard_(shard), local_(local), host_(std::move(host)), gate_(local.self(), *local.map()) {}
+
+    /// See `fill_gate`. With 0, it promises nothing new.
+    fill_promise defer_until(raft::log_index committed) {
+        std::lock_guard const hold(mutex_);
+        gate_.defer_until(committed);
+        return gate_.promise();
+    }
 
     /// Follows the map. Returns the fills that it gives this node, by number.
-    std::map<std::uint64_t, fill_progress> tick(shard_map const& map) {
+    std::map<std::uint64_t, fill_progress> tick(shard_map const& map, raft::log_index applied) {
         std::lock_guard const hold(mutex_);
+        applied_ = applied;
         std::map<std::uint64_t, fill_progress> fills;
         for (placed_shard const& shard : map.shards()) {
             auto const own = shard.fillers.find(local_.self());
             if (own == shard.fillers.end()) continue;
             fill_progress& fill = fills[own->second] = fills_[own->second];
-            if (shard.is_everywhere && !fill.done_at) fill.done_at = around_.now();
             if (fill.done_at || is_busy_ || is_stopped_ || around_.now() < fill.paused_until) continue;
             around_.run([this, number = shard.number, id = own->second] { work(number, id); });
             is_busy_ = true;
@@ -68,15 +82,17 @@ private:
     void work(std::uint64_t shard, std::uint64_t id) noexcept {
         fill_progress fill = progress_of(id);
         try {
-            for (std::uint64_t durable = fill.bytes; keep(id, fill) && !fill.done_at && copy_page(shard, id, fill);) {
+            if (!fill.has_begun && keep(id, fill)) fill.has_begun = pass_gate(id);
+            std::uint64_t durable = fill.bytes;
+            while (keep(id, fill) && fill.has_begun && !fill.done_at && copy_page(shard, id, fill)) {
                 if (fill.bytes - durable < checkpoint_bytes) continue;
                 shard_.checkpoint();  // the log does not grow by a fill, so nothing else asks for one
                 durable = fill.bytes;
             }
         } catch (std::exception const& e) {
             fill.paused_until = around_.now() + local_.limits().patience / 5;
-            if (keep(id, fill) && on_trouble_)
-                on_trouble_("shard " + std::to_string(shard) + " cannot be copied now: " + e.what());
+            if (keep(id, fill) && host_.on_trouble)
+                host_.on_trouble("shard " + std::to_string(shard) + " cannot be copied now: " + e.what());
         }
         {
             auto const paused = shard_.pause_applying();
@@ -84,6 +100,12 @@ private:
         }
         std::lock_guard const hold(mutex_);
         is_busy_ = false;
+    }
+
+    bool pass_gate(std::uint64_t id) {
+        host_.catch_up();
+        std::lock_guard const hold(mutex_);
+        return gate_.pass(id, applied_);
     }
 
     /// Returns false where the map no longer has the fill.
@@ -96,7 +118,7 @@ private:
             return false;
         auto const spans = rows->map().spans_in(fill.next, {});
         auto const span = std::ranges::find(spans, shard, &map_span::shard);
-        if (span != spans.end()) {
+        if (span != spans.end() && !shard->is_everywhere) {
             std::string const from = std::max(fill.next, span->from);
             local_.watch(from, span->to);
             paused.unlock();
@@ -127,8 +149,10 @@ private:
     call_surroundings& around_;
     Shard& shard_;
     local_shards<store_type>& local_;
-    std::function<void(std::string const&)> const on_trouble_;
+    fill_host const host_;
     std::mutex mutex_;
+    fill_gate gate_;
+    raft::log_index applied_ = 0;  // as of the last tick
     std::map<std::uint64_t, fill_progress> fills_;
     bool is_busy_ = false, is_stopped_ = false;
 };

@@ -14,7 +14,6 @@
 
 #include <algorithm>
 #include <chrono>
-#include <functional>
 #include <map>
 #include <memory>
 #include <mutex>
@@ -38,19 +37,19 @@ public:
     struct image_draft {
         typename store_type::snapshot_type content;
         raft::log_index index = 0;  ///< that it stands for
-        std::set<raft::node_id> listed;
+        std::shared_ptr<shard_map const> map;
         milliseconds begun_at{};
     };
 
     /// `shard` was opened with a `local_shards` as its filter. `process` differs with each start of the node.
     shard_node(call_surroundings& around, Shard& shard, std::uint64_t process, shard_services<store_type> services,
-               std::function<void(std::string const&)> on_trouble)
+               fill_host host)
         : around_(around),
           local_(static_cast<local_shards<store_type>&>(*shard.filter())),
           limits_(local_.limits()),
           caller_(std::make_shared<shard_caller>(around, local_.self(), process, limits_)),
           server_(around, local_, std::move(services)),
-          filler_(around, shard, local_, std::move(on_trouble)) {
+          filler_(around, shard, local_, std::move(host)) {
         local_.connect(caller_);
     }
 
@@ -94,11 +93,11 @@ public:
     image_draft draft_image(raft::log_index index) const {
         auto [content, map] = local_.common_content();
         index = std::max<raft::log_index>(index, content.lsn());
-        return {std::move(content), index, map->listed_nodes(), around_.now()};
+        return {std::move(content), index, std::move(map), around_.now()};
     }
     /// To be asked again while it is `awaited`.
     image_release judge(image_draft const& draft) {
-        if (least_applied(draft.listed) >= draft.index) return image_release::granted;
+        if (holding_up(draft) == raft::nobody) return image_release::granted;
         if (around_.now() - draft.begun_at < limits_.image_wait) return image_release::awaited;
         std::lock_guard const hold(mutex_);
         refused_image_ = {draft.index, around_.now()};
@@ -108,9 +107,13 @@ public:
     /// A node that the draft waits for, or nobody.
     raft::node_id holding_up(image_draft const& draft) const {
         std::lock_guard const hold(mutex_);
-        auto const found =
-            std::ranges::find_if(draft.listed, [&](auto node) { return applied_by(node) < draft.index; });
-        return found != draft.listed.end() ? *found : raft::nobody;
+        for (raft::node_id const node : draft.map->listed_nodes()) {
+            if (applied_by(node) >= draft.index) continue;
+            auto const last = heard_.find(node);
+            if (last == heard_.end() || !last->second.said.promise.admits_image(node, *draft.map, draft.index))
+                return node;
+        }
+        return raft::nobody;
     }
 
     // ---- for who decides, and who shows ----
@@ -158,6 +161,8 @@ private:
 
     void hear(raft::node_id from, shard_report said) {
         raft::log_index const applied = server_.applied();
+        if (said.has_map && local_.map()->empty())
+            send(from, own_report(said.applied));  // the sender's map may list this node
         std::lock_guard const hold(mutex_);
         last_report& last = heard_[from];
         bool const moves = said.applied > last.said.applied || said.applied >= applied || last.at == milliseconds{};
@@ -178,11 +183,33 @@ private:
         return known != heard_.end() ? known->second.most_applied : 0;
     }
 
-    void report(shard_map const& map) {
+    /// Without what it says of the progress of fills.
+    shard_report own_report(raft::log_index fills_deferred_until) {
         shard_report own;
         own.applied = server_.applied();
+        own.promise = filler_.defer_until(fills_deferred_until);
         local_.describe(own);
-        auto const fills = filler_.tick(map);
+        return own;
+    }
+    void send(raft::node_id to, shard_report const& own) {
+        shard_message m;
+        m.body = codec::pack(own);
+        send_about_shards(around_, to, m);
+    }
+    /// The most that any node has applied, if this one has applied nothing since its last report; else 0.
+    raft::log_index stuck_behind() const {
+        raft::log_index const applied = server_.applied();
+        std::lock_guard const hold(mutex_);
+        auto const own = heard_.find(local_.self());
+        if (own == heard_.end() || own->second.said.applied != applied) return 0;
+        raft::log_index most = 0;
+        for (auto const& [node, one] : heard_) most = std::max(most, one.most_applied);
+        return most;
+    }
+
+    void report(shard_map const& map) {
+        shard_report own = own_report(stuck_behind());
+        auto const fills = filler_.tick(map, own.applied);
         milliseconds const now = around_.now();
 
         std::unique_lock hold(mutex_);
@@ -196,11 +223,9 @@ private:
                 own.fills_done.insert(number);
         }
         heard_[local_.self()].said = own;
-        shard_message m;
-        m.body = codec::pack(own);
         for (auto const& [node, distance] : members_) {
             if (node == local_.self()) continue;
-            send_about_shards(around_, node, m);
+            send(node, own);
             auto const known = heard_.find(node);
             if (known != heard_.end() && now - known->second.at > 5 * limits_.report_interval)
                 caller_->set_suspect(node, true);

@@ -50,6 +50,7 @@ struct violation : std::runtime_error {
     X(forgets_entries_of_holders, "forgets entries that a holder of shards has not applied") \
     X(answers_with_newest_rows, "answers other nodes with its newest rows") \
     X(answers_before_applying, "answers other nodes before it has applied what they have") \
+    X(promises_begun_fills, "promises to defer a fill that it has begun") \
     X(forgets_snapshots_of_others, "keeps no past for the snapshots of other nodes")
 
 enum class blunder : std::uint8_t {
@@ -121,6 +122,8 @@ inline constexpr std::string_view blunder_texts[]{"none",
     X(answer_in_parts, "such rows come in parts") \
     X(past_lacking, "a holder no longer has a snapshot") \
     X(image_of_common_keys, "an image is made that has no shards") \
+    X(image_passes_filler, "an image is given out that a filler is behind of") \
+    X(laggard_dropped, "a node that holds up an image is taken off the map") \
     X(image_held_up, "an image is held up by a node on its map")
 
 enum class sight : std::uint8_t {
