@@ -163,7 +163,8 @@ TEST_CASE("world: the corrected program passes, under every kind of fault") {
     CHECK(report.clients_that_gave_up == 0);
     if (std::getenv("PHANTOMDB_SEED") || std::getenv("PHANTOMDB_SEEDS")) return;
     CHECK(report.runs == 300);
-    for (std::uint64_t const count : report.faults) CHECK(count > 0);
+    for (std::size_t i = 0; i < report.faults.size(); ++i)
+        CHECK((report.faults[i] > 0) == (static_cast<fault>(i) != fault::lost_region));
 }
 
 TEST_CASE_METHOD(own_seeds, "world: a seed is a run, and the printed command replays it") {

@@ -11,6 +11,7 @@
 namespace phantomdb {
 
 class data_directory;
+class simulated_threads;  // database/simulated_threads.hpp
 struct table_shape;
 
 /// A program's handle is over a directory without a store, and each node has a directory of its own; all of them name the same hooks.
@@ -32,6 +33,7 @@ public:
     virtual void pause_before(int attempt) = 0;
     /// Stands in for the system's randomness.
     virtual std::uint64_t random_seed() = 0;
+    virtual simulated_threads& threads() = 0;
 };
 
 }  // namespace phantomdb

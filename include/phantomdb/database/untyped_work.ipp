@@ -713,10 +713,12 @@ void untyped_work::read(array_view<table_shape const*> tables, std::span<schema:
 void untyped_work::commit() {
     engine_->refuse_step();
     auto const& simulation = engine_->from->parts().simulation;
-    if (!simulation || !is_active()) engine_->commit();
-    else
-        simulation->end_transaction(engine_->transaction.has_writes(), [&] { engine_->commit(); }, [&] { rollback(); });
-    if (engine_->changed_sagas) engine_->from->parts().saga_board->wake();
+    auto const commit_and_wake = [&] {
+        engine_->commit();
+        if (engine_->changed_sagas) engine_->from->parts().saga_board->wake();
+    };
+    if (!simulation || !is_active()) return commit_and_wake();
+    simulation->end_transaction(engine_->transaction.has_writes(), commit_and_wake, [&] { rollback(); });
 }
 void untyped_work::rollback() {
     engine_->refuse_step();

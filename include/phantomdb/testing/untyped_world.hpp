@@ -27,6 +27,10 @@ struct seeds {
     std::function<bool()> has_failed{};
     /// Of one run, in simulated time. Clients that have not ended by then fail the test.
     std::chrono::milliseconds time_limit = std::chrono::minutes(10);
+    /// How many nodes each region has; all of them vote. `{2, 2, 1}` survives the loss of any region.
+    std::vector<unsigned> regions{3};
+    /// From one region to another, one way; 10 s at most.
+    std::chrono::milliseconds region_delay{100};
 };
 
 class untyped_world {

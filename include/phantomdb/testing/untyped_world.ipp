@@ -4,6 +4,7 @@
 #include <phantomdb/testing/simulation/simulated_world.hpp>
 #include <phantomdb/testing/untyped_world.hpp>
 
+#include <algorithm>
 #include <atomic>
 #include <charconv>
 #include <cstdlib>
@@ -129,13 +130,16 @@ report run_simulated(seeds const& which, function_ref<void(untyped_world&)> scen
     auto const replayed = detail::number_in_variable("PHANTOMDB_SEED");
     std::uint64_t const count = replayed ? 1 : detail::number_in_variable("PHANTOMDB_SEEDS").value_or(which.count);
     if (count == 0) throw error(errc::invalid_parameter_value, "a test over no seeds tests nothing");
+    if (which.regions.empty() || std::ranges::count(which.regions, 0u) > 0)
+        throw error(errc::invalid_parameter_value, "a world needs a region, and each region a node");
+    if (which.region_delay.count() < 0 || which.region_delay > std::chrono::seconds(10))
+        throw error(errc::invalid_parameter_value, "the delay between regions must be from 0 to 10 s");
     bool const had_failed = which.has_failed && which.has_failed();
     report totals;
     for (; totals.runs < count; ++totals.runs) {
         std::uint64_t const seed = replayed.value_or(which.first + totals.runs);
         referee judge(replayed ? ~std::size_t{0} : detail::story_lines);
-        auto const limit_ms = static_cast<std::uint64_t>(std::max<std::int64_t>(which.time_limit.count(), 0));
-        auto const world = std::make_shared<simulated_world>(seed, limit_ms, totals, judge);
+        auto const world = std::make_shared<simulated_world>(seed, which, totals, judge);
         detail::play_refereed(*world, scenario, judge);
         world->end();
         if (!had_failed && which.has_failed && which.has_failed()) judge.fail("an assertion has failed");

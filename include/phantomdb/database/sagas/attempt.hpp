@@ -5,7 +5,7 @@
 /// 3. Run the step, write the next record, commit. Step and record are durable together or not at all; in a cluster the commit is
 ///    refused if another node has led since the transaction began.
 /// 4. After a failure, note it in a new transaction, but only if the record is still the same: a commit that reported an error may
-///    have happened.
+///    have happened. What other transactions or the cluster have caused is a conflict, and no failure of the step.
 #pragma once
 
 #include <phantomdb/base/error.hpp>
@@ -60,7 +60,7 @@ error current_failure();
 
 enum class attempt_outcome : std::uint8_t {
     goes_on,            ///< more can be done at once
-    conflict,           ///< with another transaction; nothing is noted
+    conflict,           ///< with another transaction or another leader; nothing is noted
     rests,              ///< nothing is due
     record_locked,      ///< by a transaction that is open
     definition_locked,  ///< the same, for all of its sagas

@@ -5,6 +5,7 @@
 #include <phantomdb/database/sagas/attempt.hpp>
 #include <phantomdb/database/sagas/board.hpp>
 #include <phantomdb/database/sagas/progress.hpp>
+#include <phantomdb/database/sagas/threads.hpp>
 
 #include <new>
 #include <optional>
@@ -48,7 +49,7 @@ public:
     }
 
     attempt_outcome make(step_host& host, bool forgives_conflict, std::atomic<bool> const& is_stopping) {
-        if (record_bytes_.empty() || record_.due > now()) return attempt_outcome::rests;
+        if (record_bytes_.empty() || !record_.is_due(now())) return attempt_outcome::rests;
         if (record_.is_over()) return note(nullptr);
         if (!can_continue(saga_, record_)) throw error(errc::data_corrupted, "a saga does not fit its definition");
         host.prepare(saga_);
@@ -67,15 +68,21 @@ public:
             error const failure = current_failure();
             host.rollback();
             if (is_stopping) return attempt_outcome::rests;
-            bool const is_conflict =
-                failure.code == errc::serialization_failure || failure.code == errc::deadlock_detected;
-            if (is_conflict && forgives_conflict) return attempt_outcome::conflict;
+            if (is_conflict(failure) && forgives_conflict) return attempt_outcome::conflict;
             return note(after_failure(saga_, record_, failure, now()));
         }
     }
 
 private:
     std::int64_t now() const { return parts_.clock(); }
+
+    bool is_conflict(error const& failure) const {
+        constexpr sqlstate unknown_outcome{"08007"}, no_leader{"57P03"};
+        if (failure.code == errc::serialization_failure || failure.code == errc::deadlock_detected) return true;
+        if (parts_.host->epoch() != epoch_) return true;
+        // Within the step, these may be the answers of some other database.
+        return !is_in_step_ && (failure.code == unknown_outcome || failure.code == no_leader);
+    }
 
     /// Nothing if the locks are held and all is as it was read.
     std::optional<attempt_outcome> obstacle(exec::sql_transaction& transaction) const {
@@ -93,10 +100,12 @@ private:
     attempt_outcome run_step(step_host& host) {
         step_definition const& step = current_step(saga_, record_);
         // A crash must not take back the record while the outside keeps the effect.
-        if (step.is_outside) parts_.shard->sync(read_at_);
+        if (step.is_outside && parts_.shard) parts_.shard->sync(read_at_);
         exec::sql_transaction& transaction = host.begin(saga_);
         if (auto const outcome = obstacle(transaction)) return host.rollback(), *outcome;
+        is_in_step_ = true;
         std::string state = host.run(step, record_);
+        is_in_step_ = false;
         if (!is_unchanged(transaction))
             throw error(errc::object_in_use, "a step cannot steer or define the saga that it belongs to");
         record next = after_success(saga_, record_, now());
@@ -112,7 +121,7 @@ private:
         if (auto const outcome = obstacle(transaction)) return *outcome;
         transaction.set_synchronous(next != nullptr);  // an erasure that is lost is made again
         write_record(transaction, saga_, &record_, next);
-        transaction.commit();
+        commit(parts_, transaction);
         return committed(next);
     }
     attempt_outcome note(record const& next) { return note(&next); }
@@ -130,6 +139,8 @@ private:
     record record_;
     definition saga_;
     storage::lsn_type read_at_ = 0;
+    std::uint64_t const epoch_ = parts_.host->epoch();
+    bool is_in_step_ = false;
 };
 
 }  // namespace

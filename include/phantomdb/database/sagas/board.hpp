@@ -2,9 +2,9 @@
 #pragma once
 
 #include <phantomdb/base/error.hpp>
+#include <phantomdb/database/sagas/threads.hpp>
 
 #include <chrono>
-#include <condition_variable>
 #include <cstddef>
 #include <cstdint>
 #include <map>
@@ -35,7 +35,7 @@ public:
     /// Hears of the end of one saga, for as long as it lives.
     class listener {
     public:
-        listener(board& where, std::string const& record_key);
+        listener(data_directory::engine& parts, std::string const& record_key);
         listener(listener const&) = delete;
         listener& operator=(listener const&) = delete;
         ~listener();
@@ -46,7 +46,7 @@ public:
         friend board;
         board& board_;
         std::multimap<std::string, listener*>::iterator place_;
-        std::condition_variable bell_;
+        bell bell_;
         bool has_rung_ = false;
     };
     void announce_end(std::string const& record_key);

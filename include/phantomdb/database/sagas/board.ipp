@@ -47,7 +47,8 @@ std::map<std::string, error> board::troubles() const {
     return all;
 }
 
-board::listener::listener(board& where, std::string const& record_key) : board_(where) {
+board::listener::listener(data_directory::engine& parts, std::string const& record_key)
+    : board_(*parts.saga_board), bell_(parts) {
     std::lock_guard const hold(board_.listeners_mutex_);
     place_ = board_.listeners_.emplace(record_key, this);
 }
@@ -59,7 +60,7 @@ board::listener::~listener() {
 
 void board::listener::wait_for(std::chrono::microseconds longest) {
     std::unique_lock hold(board_.listeners_mutex_);
-    bell_.wait_for(hold, longest, [&] { return has_rung_; });
+    if (!has_rung_) bell_.wait_for(hold, longest);
     has_rung_ = false;
 }
 
@@ -67,7 +68,7 @@ void board::announce_end(std::string const& record_key) {
     std::lock_guard const hold(listeners_mutex_);
     for (auto [at, end] = listeners_.equal_range(record_key); at != end; ++at) {
         at->second->has_rung_ = true;
-        at->second->bell_.notify_one();
+        at->second->bell_.ring_one();
     }
 }
 

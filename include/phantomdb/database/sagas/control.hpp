@@ -37,6 +37,7 @@ struct start_request {
     std::string state;
     std::optional<std::int64_t> within;  ///< nothing: as the definition says
     schema::object_id starter = 0;
+    std::string id{};  ///< empty: one by the machine's clock and entropy
 };
 /// Returns the new record, or the one that has the key already. 22023 for a bad key, state or time limit.
 record start(exec::sql_transaction& transaction, definition const& saga, start_request request, std::int64_t now);

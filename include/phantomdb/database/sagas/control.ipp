@@ -105,9 +105,8 @@ void require_continuable(exec::sql_view const& view, definition const& saga,
     constexpr std::size_t most_examples = 3;
     std::size_t count = 0;
     std::string examples;
-    each_record(view, saga, [&](record const& one) {
+    each_unfinished(view, saga, [&](record const& one) {
         check_cancelled();
-        if (one.is_over()) return;
         std::string obstacle;
         if (can_continue(saga, one)) {
             obstacle = obstacle_of(one);
@@ -126,9 +125,7 @@ void require_continuable(exec::sql_view const& view, definition const& saga,
 }
 
 void require_all_over(exec::sql_view const& view, definition const& saga, char const* hint) {
-    each_record(view, saga, [&](record const& one) {
-        check_cancelled();
-        if (one.is_over()) return;
+    each_unfinished(view, saga, [&](record const& one) {
         throw error(errc::object_in_use, "saga " + in_quotes(saga.name) + " is in use")
             .with_detail("The one with key " + in_quotes(one.key) + " is " + std::string(name_of(one.status)) + ".")
             .with_hint(hint);
@@ -150,7 +147,7 @@ record start(exec::sql_transaction& transaction, definition const& known, start_
     if (!is_valid_document(request.state) || !document_view(request.state).is_object())
         throw error(errc::invalid_parameter_value, "the state of a saga must be a JSON object, with valid UTF-8");
     record one;
-    one.id = documents::new_id();
+    one.id = request.id.empty() ? documents::new_id() : std::move(request.id);
     one.key = request.key.value_or(one.id);
     std::string const key = record_key(known, one.key);
     // First without the lock: a repeated start need not wait for a step that runs.
@@ -203,13 +200,13 @@ std::optional<record> await_end(data_directory::engine& parts, std::string const
     using namespace std::chrono;
     constexpr microseconds longest_sleep = milliseconds(50);  // only the workers of this process ring
     auto const end =
-        steady_clock::now() + microseconds(std::clamp<std::int64_t>(timeout.value_or(longest_span), 0, longest_span));
-    board::listener bell(*parts.saga_board, record_key);
+        steady_time(parts) + microseconds(std::clamp<std::int64_t>(timeout.value_or(longest_span), 0, longest_span));
+    board::listener end_of_saga(parts, record_key);
     for (;;) {
         auto one = read_record(parts.view(), record_key);
-        auto const left = ceil<microseconds>(end - steady_clock::now());
+        auto const left = end - steady_time(parts);
         if (!one || one->is_over() || left.count() <= 0) return one;
-        bell.wait_for(std::min(left, longest_sleep));
+        end_of_saga.wait_for(std::min(left, longest_sleep));
         heed();
     }
 }

@@ -2,7 +2,10 @@
 ///
 ///     10 · 'd' · database · name · 0                  definition
 ///     10 · 's' · database · name · 0 · key            record
-///     10 · 'q' · queue · due (8 bytes) · record's key  nothing: one entry for each record
+///     10 · 'q' · queue · due (8 bytes) · record's key  nothing: one entry for each record that is not over
+///     10 · 'e' · queue · due (8 bytes) · record's key  nothing: one for each that is over, due when it is to be erased
+///
+/// Earlier versions put the latter under 'q', too.
 ///
 /// Sagas in SQL share one queue, database 0. A typed saga has its own, `database · name · 0`, as only programs with its type can run it.
 /// Times are microseconds since 2000-01-01 UTC.
@@ -92,6 +95,8 @@ struct record {
     std::string reason;             ///< why it turned back
 
     bool is_over() const { return status == phase::done || status == phase::undone; }
+    /// `due` says nothing where another clock has set it, which was ahead of this one.
+    bool is_due(std::int64_t now) const { return due <= now || (!is_over() && changed > now); }
 
     template <class Archive>
     void serialize(Archive& archive, unsigned) {
@@ -113,6 +118,9 @@ struct queue_entry {
 };
 /// Calls `visit` with the entries of a queue, the earliest first, until it returns false.
 void each_queued(exec::sql_view const& view, std::string const& queue, function_ref<bool(queue_entry)> visit);
+/// The same with the keys and records of the sagas that are not over, and are due from `earliest` on. Those that are over cost nothing.
+void each_unfinished(exec::sql_view const& view, std::string const& queue, std::int64_t earliest,
+                     function_ref<bool(std::string_view record_key, record const&)> visit);
 
 /// Nothing where there is none. All that read throw XX001 for damaged bytes.
 std::optional<definition> read_definition(exec::sql_view const& view, std::string_view key);
@@ -120,6 +128,7 @@ std::optional<record> read_record(exec::sql_view const& view, std::string_view k
 /// Those of one database, or of all.
 std::vector<definition> definitions_in(exec::sql_view const& view, std::optional<schema::object_id> database);
 void each_record(exec::sql_view const& view, definition const& saga, function_ref<void(record const&)> visit);
+void each_unfinished(exec::sql_view const& view, definition const& saga, function_ref<void(record const&)> visit);
 
 // Who calls these has locked the key.
 

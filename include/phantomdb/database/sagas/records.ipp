@@ -10,7 +10,7 @@ namespace phantomdb::sagas {
 
 namespace {
 
-constexpr char definition_tag = 'd', record_tag = 's', queue_tag = 'q';
+constexpr char definition_tag = 'd', record_tag = 's', queue_tag = 'q', expiry_tag = 'e';
 constexpr std::size_t name_offset = 2 * schema::id_bytes + 1, due_bytes = 8;
 
 std::string tagged(char tag) {
@@ -27,11 +27,49 @@ std::string tagged(char tag, schema::object_id database, std::string_view name) 
     return tagged(tag, database).append(name) + '\0';
 }
 
-std::string queue_key(definition const& saga, record const& one) {
-    std::string key = queue_of(saga);
-    for (int shift = 56; shift >= 0; shift -= 8) key.push_back(static_cast<char>(one.due >> shift));
-    return key + record_key(saga, one.key);
+std::string with_tag(char tag, std::string key) {
+    key[schema::id_bytes] = tag;
+    return key;
 }
+std::string with_time(std::string queue, std::int64_t due) {
+    for (int shift = 56; shift >= 0; shift -= 8) queue.push_back(static_cast<char>(due >> shift));
+    return queue;
+}
+
+std::string queue_key(definition const& saga, record const& one) {
+    return with_time(with_tag(one.is_over() ? expiry_tag : queue_tag, queue_of(saga)), one.due) +
+           record_key(saga, one.key);
+}
+
+/// Reads the entries under one tag of a queue.
+class queue_cursor {
+public:
+    queue_cursor(exec::sql_view const& view, std::string const& queue, std::int64_t earliest)
+        : prefix_bytes_(queue.size()),
+          begin_(with_time(queue, earliest)),
+          end_(codec::prefix_end(queue)),
+          scan_(view.scan(begin_, end_)) {
+        advance();
+    }
+
+    /// Nothing at the end. Borrowed until `advance`.
+    std::optional<queue_entry> const& entry() const { return entry_; }
+    void advance() {
+        entry_.reset();
+        storage::slice stored;
+        if (!scan_.next(stored)) return;
+        std::uint64_t due = 0;
+        for (char const byte : stored.key.substr(prefix_bytes_, due_bytes))
+            due = due << 8 | static_cast<unsigned char>(byte);
+        entry_ = {static_cast<std::int64_t>(due), stored.key.substr(prefix_bytes_ + due_bytes)};
+    }
+
+private:
+    std::size_t const prefix_bytes_;
+    std::string const begin_, end_;
+    exec::sql_view::scan_type scan_;
+    std::optional<queue_entry> entry_;
+};
 
 void each_under(exec::sql_view const& view, std::string const& prefix, function_ref<bool(storage::slice)> visit) {
     std::string const end = codec::prefix_end(prefix);
@@ -61,9 +99,7 @@ std::string definition_key(schema::object_id database, std::string_view name) {
 }
 
 std::string definition_key_of(std::string_view record_key) {
-    std::string key(record_key.substr(0, record_key.find('\0', name_offset) + 1));
-    key[schema::id_bytes] = definition_tag;
-    return key;
+    return with_tag(definition_tag, std::string(record_key.substr(0, record_key.find('\0', name_offset) + 1)));
 }
 
 std::string record_key(definition const& saga, std::string_view key) {
@@ -77,11 +113,28 @@ std::string queue_of(definition const& saga) {
 }
 
 void each_queued(exec::sql_view const& view, std::string const& queue, function_ref<bool(queue_entry)> visit) {
-    each_under(view, queue, [&](storage::slice entry) {
-        std::uint64_t due = 0;
-        for (char const byte : entry.key.substr(queue.size(), due_bytes))
-            due = due << 8 | static_cast<unsigned char>(byte);
-        return visit({static_cast<std::int64_t>(due), entry.key.substr(queue.size() + due_bytes)});
+    queue_cursor work(view, queue, 0), expiries(view, with_tag(expiry_tag, queue), 0);
+    while (work.entry() || expiries.entry()) {
+        bool const is_work_next = !expiries.entry() || (work.entry() && work.entry()->due <= expiries.entry()->due);
+        queue_cursor& next = is_work_next ? work : expiries;
+        if (!visit(*next.entry())) return;
+        next.advance();
+    }
+}
+
+void each_unfinished(exec::sql_view const& view, std::string const& queue, std::int64_t earliest,
+                     function_ref<bool(std::string_view record_key, record const&)> visit) {
+    for (queue_cursor work(view, queue, earliest); work.entry(); work.advance()) {
+        auto const one = read_record(view, work.entry()->record_key);
+        if (one && !one->is_over() && !visit(work.entry()->record_key, *one)) return;
+    }
+}
+
+void each_unfinished(exec::sql_view const& view, definition const& saga, function_ref<void(record const&)> visit) {
+    std::string const own = record_key(saga, {});  // sagas in SQL share their queue
+    each_unfinished(view, queue_of(saga), 0, [&](std::string_view key, record const& one) {
+        if (key.starts_with(own)) visit(one);
+        return true;
     });
 }
 
@@ -117,8 +170,12 @@ void write_definition(exec::sql_transaction& transaction, definition const& saga
 
 void write_record(exec::sql_transaction& transaction, definition const& saga, record const* before,
                   record const* after) {
-    bool const stays_queued = before && after && before->due == after->due;
-    if (before && !stays_queued) transaction.erase(queue_key(saga, *before));
+    bool const stays_queued = before && after && before->due == after->due && before->is_over() == after->is_over();
+    if (before && !stays_queued) {
+        transaction.erase(queue_key(saga, *before));
+        if (before->is_over())
+            transaction.erase(with_tag(queue_tag, queue_key(saga, *before)));  // of an earlier version
+    }
     if (after && !stays_queued) transaction.put(queue_key(saga, *after), {});
     if (after) transaction.put(record_key(saga, after->key), codec::pack(*after));
     else if (before) transaction.erase(record_key(saga, before->key));

@@ -1,4 +1,7 @@
 /// @file Defines what database/sagas/untyped_saga.hpp declares.
+///
+/// In a simulation one runner stands for a program on every node. Its own engine only starts and steers, on whichever node the caller's
+/// transaction is; each node has another engine, with the workers.
 #pragma once
 
 #include <phantomdb/database/sagas/control.hpp>
@@ -6,6 +9,7 @@
 #include <phantomdb/database/sagas/worker_pool.hpp>
 #include <phantomdb/database/untyped_work.ipp>
 #include <phantomdb/value/document.hpp>
+#include <phantomdb/value/uuid.hpp>
 
 #include <algorithm>
 #include <atomic>
@@ -40,6 +44,17 @@ struct untyped_saga::engine {
         return std::clamp<std::int64_t>(span.count, -1, sagas::longest_span) * 1000;
     }
     data_directory::engine& parts() const { return directory->parts(); }
+
+    /// Stores the definition if this node takes writes.
+    void introduce() {
+        try {
+            define(parts());
+        } catch (error const& failure) {
+            if (failure.code != errc::read_only_sql_transaction) throw;
+        }
+    }
+    void start_workers(std::size_t limit);
+    node_program program_of_nodes(saga_options const& options) const;
 
     /// Why this program cannot read a state; empty if it can.
     std::string obstacle_in(std::string_view state) const {
@@ -76,13 +91,13 @@ struct untyped_saga::engine {
     /// Stores the definition, also after it was dropped or another version has stored its own. A node that does not lead only checks
     /// it, and stores it when it first writes.
     /// `patience`: for a caller whose own transaction may hold what a step waits for; the lock table cannot see that circle. 40001 then.
-    void define(mvcc::interrupt* cancel = nullptr, time_limit patience = {}) {
-        exec::sql_view const view = parts().view();
+    void define(data_directory::engine& node, mvcc::interrupt* cancel = nullptr, time_limit patience = {}) {
+        exec::sql_view const view = node.view();
         auto const stored = sagas::read_definition(view, sagas::definition_key(wanted.database, wanted.name));
         if (stored && is_in_force(*stored)) return;
         if (checked(view, stored) != stored) {
-            if (parts().group.refuse_writes) parts().group.refuse_writes();
-            exec::sql_transaction transaction = parts().begin({});
+            if (node.group.refuse_writes) node.group.refuse_writes();
+            exec::sql_transaction transaction = node.begin({});
             transaction.set_cancel(cancel);
             transaction.set_lock_timeout(patience);
             std::optional<sagas::definition> locked;
@@ -95,21 +110,38 @@ struct untyped_saga::engine {
                     .with_hint("Run the transaction again.");
             }
             sagas::write_definition(transaction, checked(transaction.latest_view(), locked));
-            transaction.commit();
+            sagas::commit(node, transaction);
         }
         is_checked = true;
     }
 
     /// The transaction of `work`, ready for a change of these sagas.
     exec::sql_transaction& enter(untyped_work& work) {
-        if (work.directory() != directory || work.place().database != database_name)
+        data_directory::engine& node = work.directory()->parts();
+        bool const is_own = node.simulation ? node.simulation == parts().simulation : work.directory() == directory;
+        if (!is_own || work.place().database != database_name)
             throw error(errc::invalid_parameter_value, "the transaction is of another database than the saga");
-        if (parts().group.refuse_writes) parts().group.refuse_writes();
+        if (node.group.refuse_writes) node.group.refuse_writes();
         exec::sql_transaction& transaction = work.parts().for_sagas();
         // With a share of the lock it would wait for itself.
         if (!transaction.holds(sagas::definition_key(wanted.database, wanted.name), mvcc::lock_mode::key_share))
-            define(nullptr, std::chrono::seconds(1));
+            define(node, nullptr, std::chrono::seconds(1));
         return transaction;
+    }
+
+    std::optional<sagas::record> await_end(std::string const& record_key, std::int64_t timeout) const {
+        auto const& simulation = parts().simulation;
+        if (!simulation) {
+            if (parts().group.await_reads) parts().group.await_reads();
+            return sagas::await_end(parts(), record_key, timeout, [] {});
+        }
+        // A simulated client outlives the node that it asks, so it asks another one every second.
+        auto const now = [&] { return sagas::steady_time(parts()).count(); };
+        for (std::int64_t const end = now() + timeout;;) {
+            auto const node = simulation->choose_node(simulation_hooks::purpose::single_read);
+            auto one = sagas::await_end(node->parts(), record_key, std::min(end - now(), sagas::one_second), [] {});
+            if (!one || one->is_over() || now() >= end) return one;
+        }
     }
 
     std::function<untyped_work()> const begin;
@@ -118,6 +150,7 @@ struct untyped_saga::engine {
     std::string database_name;
     sagas::definition wanted;
     std::atomic<bool> is_checked{false};
+    std::shared_ptr<void> simulated_programs;
     std::optional<sagas::worker_pool> workers;  // last: they use the rest
 };
 
@@ -127,7 +160,7 @@ public:
 
     void prepare(sagas::definition const& saga) override {
         try {
-            if (!runner_.is_in_force(saga)) runner_.define(stopper_.flag());
+            if (!runner_.is_in_force(saga)) runner_.define(runner_.parts(), stopper_.flag());
         } catch (error const& failure) {
             throw sagas::unfit_host(failure.code, failure.message);
         }
@@ -153,7 +186,9 @@ public:
         if (std::string obstacle = runner_.obstacle_in(one.state); !obstacle.empty())
             throw sagas::unreadable_state(errc::datatype_mismatch, std::move(obstacle));
         std::string const token = sagas::token_of(one);
-        std::string state = function(*work_, one.state, {one.key, token, one.attempts + 1, one.is_in_doubt});
+        std::string state = call(step, one, [&] {
+            return function(*work_, one.state, {one.key, token, one.attempts + 1, one.is_in_doubt});
+        });
         if (!is_valid_document(state))
             throw error(errc::character_not_in_repertoire, "the step left text in the state that is not UTF-8");
         return state;
@@ -168,21 +203,57 @@ public:
     void interrupt() noexcept override { stopper_.stop(); }
 
 private:
+    /// A simulation is told of the step, so that it can kill the node at each moment of it.
+    std::string call(sagas::step_definition const& step, sagas::record const& one,
+                     function_ref<std::string()> function) {
+        auto const& simulation = runner_.parts().simulation;
+        if (!simulation) return function();
+        char const* const direction = one.status == sagas::phase::undoing ? "/undo" : "";
+        simulation->threads().before_step(runner_.wanted.name + '/' + step.name + direction, one.key);
+        try {
+            return function();
+        } catch (...) {
+            simulation->threads().step_throws();
+            throw;
+        }
+    }
+
     engine& runner_;
     work_stopper stopper_;
     std::optional<untyped_work> work_;
 };
 
+void untyped_saga::engine::start_workers(std::size_t limit) {
+    workers.emplace(parts(), sagas::queue_of(wanted), limit, [this] { return std::make_unique<host>(*this); });
+}
+
+node_program untyped_saga::engine::program_of_nodes(saga_options const& options) const {
+    node_program program;
+    program.main = [begin_work = begin, type = shape, options](function_ref<void()> await_end) {
+        engine runner(begin_work, type, options);
+        runner.introduce();
+        runner.start_workers(options.workers);
+        await_end();
+    };
+    program.unfinished_work = [saga = wanted](data_directory::engine& node) {
+        std::string text;
+        sagas::each_unfinished(node.view(), saga, [&](sagas::record const& one) {
+            if (!text.empty()) return;
+            text = "saga \"" + saga.name + "\" with key \"" + one.key + "\" is " + std::string(name_of(one.status)) +
+                   " step \"" + one.path.back() + '"' + (one.attempts > 0 ? ", which fails: " + one.error : "");
+        });
+        return text;
+    };
+    return program;
+}
+
 untyped_saga::untyped_saga(std::function<untyped_work()> begin, saga_shape shape, saga_options const& options)
     : engine_(std::make_unique<engine>(std::move(begin), shape, options)) {
-    if (engine_->parts().simulation) throw error(errc::feature_not_supported, "simulated nodes run no sagas");
-    try {
-        engine_->define();
-    } catch (error const& failure) {
-        if (failure.code != errc::read_only_sql_transaction) throw;
-    }
-    engine_->workers.emplace(engine_->parts(), sagas::queue_of(engine_->wanted), options.workers,
-                             [runner = engine_.get()] { return std::make_unique<engine::host>(*runner); });
+    engine_->introduce();
+    auto const& simulation = engine_->parts().simulation;
+    if (!simulation) engine_->start_workers(options.workers);
+    else if (options.workers > 0)
+        engine_->simulated_programs = simulation->threads().run_on_every_node(engine_->program_of_nodes(options));
 }
 untyped_saga::untyped_saga(untyped_saga&&) noexcept = default;
 untyped_saga& untyped_saga::operator=(untyped_saga&&) noexcept = default;
@@ -193,7 +264,12 @@ std::string untyped_saga::start(untyped_work& work, std::string state, saga_star
     if (how.within.count != 0) request.within = engine::microseconds_of(how.within);
     exec::sql_transaction& transaction = engine_->enter(work);
     auto const saga = sagas::find_definition(transaction.latest_view(), engine_->wanted.database, engine_->wanted.name);
-    return sagas::start(transaction, saga, std::move(request), engine_->parts().clock()).key;
+    data_directory::engine& node = work.directory()->parts();
+    if (node.simulation) {
+        std::uint64_t const high = node.simulation->random_seed();
+        request.id = to_text(make_random_uuid(high, node.simulation->random_seed()));
+    }
+    return sagas::start(transaction, saga, std::move(request), node.clock()).key;
 }
 
 bool untyped_saga::steer(untyped_work& work, std::string_view key, order what) const {
@@ -202,14 +278,12 @@ bool untyped_saga::steer(untyped_work& work, std::string_view key, order what) c
     auto const saga = sagas::find_definition(transaction.latest_view(), engine_->wanted.database, engine_->wanted.name);
     return sagas::steer(
         transaction, saga, key, static_cast<sagas::order>(what), [](sagas::record const&) { return true; },
-        engine_->parts().clock());
+        work.directory()->parts().clock());
 }
 
 std::optional<untyped_saga::report> untyped_saga::wait(std::string_view key, std::optional<time_limit> timeout) const {
-    auto& parts = engine_->parts();
-    if (parts.group.await_reads) parts.group.await_reads();
-    auto const one = sagas::await_end(parts, sagas::record_key(engine_->wanted, key),
-                                      timeout ? std::optional(engine::microseconds_of(*timeout)) : std::nullopt, [] {});
+    auto const one = engine_->await_end(sagas::record_key(engine_->wanted, key),
+                                        timeout ? engine::microseconds_of(*timeout) : sagas::longest_span);
     if (!one) return std::nullopt;
     static_assert(static_cast<int>(saga_status::undone) == static_cast<int>(sagas::phase::undone));
     return report{{static_cast<saga_status>(one->status), one->is_over() ? std::string() : one->path.back(),

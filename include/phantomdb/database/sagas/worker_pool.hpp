@@ -4,14 +4,14 @@
 ///    rests. Claims only save wasted work: locks decide who runs a step (attempt.hpp).
 /// 2. Threads are started by `wake`, and by a worker that leaves an entry behind which nobody would look at in time.
 /// 3. A thread without work ends after a second. The last one stays while entries are not due yet, asleep until the earliest.
+/// 4. A clock that was ahead, here or on a former leader, leaves entries in the future. A sweep finds them, and they are due at once.
 #pragma once
 
 #include <phantomdb/database/data_directory.hpp>
 #include <phantomdb/database/sagas/attempt.hpp>
-#include <phantomdb/env/stacked_thread.hpp>
+#include <phantomdb/database/sagas/threads.hpp>
 
 #include <atomic>
-#include <condition_variable>
 #include <cstddef>
 #include <cstdint>
 #include <functional>
@@ -51,7 +51,7 @@ public:
 private:
     struct worker {
         std::unique_ptr<step_host> host;
-        env::stacked_thread thread;
+        std::function<void()> join;
         bool has_ended = false;
     };
     struct outlook {
@@ -67,6 +67,8 @@ private:
     // With `mutex_` held.
     /// Lets go of the mutex while it passes over the sagas of a definition, which may be many.
     outlook look(std::int64_t now, std::unique_lock<std::mutex>& hold);
+    /// Step 4. Lets go of the mutex.
+    void sweep(std::int64_t now, std::unique_lock<std::mutex>& hold);
     void call_worker();
     bool is_watched(std::int64_t time) const { return !alarms_.empty() && *alarms_.begin() <= time; }
 
@@ -81,7 +83,7 @@ private:
     std::atomic<bool> is_stopping_{false};
 
     mutable std::mutex mutex_;
-    std::condition_variable called_;
+    bell called_;
     std::list<worker> workers_;
     std::size_t living_ = 0, starting_ = 0;
     std::multiset<std::int64_t> alarms_;  ///< until when each idle worker sleeps
@@ -89,6 +91,9 @@ private:
     /// Keys of records and of definitions to pass over until a time: they were locked, or could not be advanced.
     std::map<std::string, std::int64_t, std::less<>> locked_;
     std::map<std::string, trouble, std::less<>> troubled_;
+    std::set<std::string, std::less<>> misdated_;  ///< keys of the records that sweeps have found
+    std::int64_t next_sweep_ = 0, latest_time_ = 0;
+    std::uint64_t swept_epoch_ = 0;
 };
 
 }  // namespace phantomdb::sagas

@@ -9,7 +9,6 @@
 #include <chrono>
 #include <optional>
 #include <random>
-#include <thread>
 #include <utility>
 
 namespace phantomdb::sagas {
@@ -24,14 +23,14 @@ constexpr std::int64_t trouble_pause = one_second;
 constexpr std::int64_t new_leader_pause = one_second / 100;
 /// The clock may be set meanwhile.
 constexpr std::int64_t longest_sleep = 60 * one_second;
+/// For a clock that was ahead and is back before any worker has read it.
+constexpr std::int64_t sweep_interval = 60 * one_second;
 constexpr int most_conflicts = 30;
-/// As for the sessions of a server. Threads get as little as 512 kB by default.
-constexpr std::size_t worker_stack_bytes = std::size_t{8} << 20;
 
 }  // namespace
 
 worker_pool::worker_pool(data_directory::engine& parts, std::string queue, std::size_t limit, host_factory make_host)
-    : parts_(parts), queue_(std::move(queue)), make_host_(std::move(make_host)), limit_(limit) {
+    : parts_(parts), queue_(std::move(queue)), make_host_(std::move(make_host)), limit_(limit), called_(parts) {
     parts_.saga_board->add(*this);
     wake();
 }
@@ -43,8 +42,8 @@ void worker_pool::stop() {
         is_stopping_ = true;  // from here on the list of workers stays
         for (worker& one : workers_) one.host->interrupt();
     }
-    called_.notify_all();
-    for (worker& one : workers_) one.thread.join();
+    called_.ring_all();
+    for (worker& one : workers_) one.join();
     workers_.clear();
 }
 
@@ -74,17 +73,17 @@ std::map<std::string, error> worker_pool::troubles() const {
 }
 
 void worker_pool::call_worker() {
-    if (!alarms_.empty()) return called_.notify_one();
+    if (!alarms_.empty()) return called_.ring_one();
     if (is_stopping_ || starting_ > 0 || living_ >= limit_) return;
     try {
         bool has_entries = false;
         each_queued(parts_.view(), queue_, [&](queue_entry) { return !(has_entries = true); });
         if (!has_entries) return;
-        workers_.remove_if([](worker& one) { return one.has_ended && (one.thread.join(), true); });
+        workers_.remove_if([](worker& one) { return one.has_ended && (one.join(), true); });
         std::list<worker> fresh(1);
         worker& self = fresh.front();
         self.host = make_host_();
-        self.thread = env::stacked_thread(worker_stack_bytes, [this, &self] { serve(self); });
+        self.join = start_thread(parts_, [this, &self] { serve(self); });
         workers_.splice(workers_.end(), fresh);
         ++living_, ++starting_;
     } catch (std::exception const&) {  // no thread, no memory: the next call tries again
@@ -93,11 +92,17 @@ void worker_pool::call_worker() {
 
 worker_pool::outlook worker_pool::look(std::int64_t now, std::unique_lock<std::mutex>& hold) {
     outlook found{{}, never};
-    std::erase_if(locked_, [&](auto const& pause) { return pause.second <= now; });
-    std::erase_if(troubled_, [&](auto const& pause) { return pause.second.until <= now; });
+    // Also where the clock has gone back since the pause began.
+    auto const has_ended = [&](std::int64_t until) { return until <= now || until > now + trouble_pause; };
+    std::erase_if(locked_, [&](auto const& pause) { return has_ended(pause.second); });
+    std::erase_if(troubled_, [&](auto const& pause) { return has_ended(pause.second.until); });
     for (auto const& [key, until] : locked_) found.next = std::min(found.next, until);
     for (auto const& [key, pause] : troubled_) found.next = std::min(found.next, pause.until);
     auto const is_paused = [&](std::string_view key) { return locked_.contains(key) || troubled_.contains(key); };
+    for (std::string const& key : misdated_) {
+        if (claims_.contains(key) || is_paused(key) || is_paused(definition_key_of(key))) continue;
+        return {key, now};
+    }
     std::string paused_definition;
     try {
         each_queued(parts_.view(), queue_, [&](queue_entry entry) {
@@ -124,6 +129,21 @@ worker_pool::outlook worker_pool::look(std::int64_t now, std::unique_lock<std::m
     return found;
 }
 
+void worker_pool::sweep(std::int64_t now, std::unique_lock<std::mutex>& hold) {
+    next_sweep_ = now + sweep_interval;
+    hold.unlock();
+    std::set<std::string, std::less<>> keys;
+    try {
+        each_unfinished(parts_.view(), queue_, now + 1, [&](std::string_view key, record const& one) {
+            if (one.is_due(now)) keys.emplace(key);
+            return !is_stopping_;
+        });
+    } catch (std::exception const&) {  // the store cannot be read now
+    }
+    hold.lock();
+    misdated_.merge(keys);
+}
+
 void worker_pool::serve(worker& self) {
     std::unique_lock hold(mutex_);
     --starting_;
@@ -132,8 +152,16 @@ void worker_pool::serve(worker& self) {
     while (!is_stopping_ && living_ <= limit_) {
         hold.unlock();  // the replica's thread wakes this pool, and may hold its own mutex then
         bool const leads = takes_writes();
+        std::uint64_t const epoch = parts_.host->epoch();
         hold.lock();
         std::int64_t const now = parts_.clock();
+        if (now < std::exchange(latest_time_, now) || epoch != swept_epoch_) next_sweep_ = now;
+        if (!leads) misdated_.clear();
+        if (leads && now >= next_sweep_) {
+            swept_epoch_ = epoch;
+            sweep(now, hold);
+            continue;
+        }
         bool const is_idle = now - busy_at >= idle_life || now < busy_at;
         outlook next = look(now, hold);
         if (!leads && !next.claim.empty()) next = {{}, now + (is_idle ? one_second : new_leader_pause)};
@@ -155,6 +183,7 @@ void worker_pool::serve(worker& self) {
             }
             hold.lock();
             claims_.erase(claim);
+            if (outcome == attempt_outcome::rests) misdated_.erase(next.claim);
             busy_at = parts_.clock();
             has_rested = false;
             if (failure) troubled_.insert_or_assign(troubled_key, trouble{busy_at + trouble_pause, *failure});
@@ -171,15 +200,14 @@ void worker_pool::serve(worker& self) {
         } else if (!is_stopping_) {
             std::int64_t const until = std::min(next.next, is_idle ? now + longest_sleep : busy_at + idle_life);
             auto const alarm = alarms_.insert(until);
-            bool const was_called =
-                called_.wait_for(hold, std::chrono::microseconds(until - now)) == std::cv_status::no_timeout;
+            bool const was_called = called_.wait_for(hold, std::chrono::microseconds(until - now));
             alarms_.erase(alarm);
             if (was_called && !leads) busy_at = parts_.clock();
         }
     }
     // Over the limit: a call that was meant for this worker goes to another.
     --living_;
-    if (living_ >= limit_) called_.notify_one();
+    if (living_ >= limit_) called_.ring_one();
     hold.unlock();
     self.host->rest();
     hold.lock();
@@ -194,8 +222,7 @@ attempt_outcome worker_pool::work_on(step_host& host, std::string const& record_
             conflicts = 0;
         } else if (outcome == attempt_outcome::conflict) {
             int const longest_us = 50 << std::min(conflicts++, 10);
-            std::this_thread::sleep_for(
-                std::chrono::microseconds(std::uniform_int_distribution(0, longest_us)(random)));
+            sleep_for(parts_, std::chrono::microseconds(std::uniform_int_distribution(0, longest_us)(random)));
         } else {
             return outcome;
         }

@@ -21,7 +21,7 @@ char const* awaited_by_saga(session_core& session, sagas::definition const& saga
                             std::size_t workers) {
     if (session.shared.replica && !session.shared.replica->takes_writes()) return "the leader";
     if (workers == 0) return saga.is_typed ? "a program" : "phantomdb.saga_workers";
-    if (one.due > session.clock()) return "the next try";
+    if (!one.is_due(session.clock())) return "the next try";
 
     constexpr std::uint64_t of_lookers = std::uint64_t{1} << 62;  // owners of locks that are no transactions
     mvcc::lock_owner looker(of_lookers | session.shared.advisory_owner.fetch_add(1));

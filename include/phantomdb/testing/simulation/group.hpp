@@ -1,9 +1,10 @@
-/// @file Defines `simulated_group`: three typed nodes, their time, and the faults that befall them. Private to the library.
+/// @file Defines `simulated_group`: typed nodes in regions, their time, and the faults that befall them. Private to the library.
 #pragma once
 
 #include <phantomdb/testing/fault.hpp>
 #include <phantomdb/testing/simulation/typed_node.hpp>
 
+#include <algorithm>
 #include <cstdint>
 #include <functional>
 #include <map>
@@ -16,17 +17,32 @@ namespace phantomdb::testing {
 
 class simulated_group {
 public:
-    static constexpr raft::node_id size = 3;
-
-    /// The nodes start with the first `step`.
-    simulated_group(typed_surroundings& around, std::uint64_t seed) : around_(around) {
+    /// `regions`: how many nodes each has. The nodes start with the first `step`.
+    simulated_group(typed_surroundings& around, std::uint64_t seed, std::vector<unsigned> const& regions,
+                    std::uint64_t region_delay_ms)
+        : around_(around), distance_(regions.size() > 1 ? region_delay_ms : 0) {
+        for (std::size_t i = 0; i < regions.size(); ++i) region_of_.insert(region_of_.end(), regions[i], i + 1);
         raft::core_options options;  // as `cluster::replica` sets them
         options.forward_proposals = false;
+        options.election_ticks += static_cast<unsigned>(4 * distance_ / 10);  // two round trips more, in ticks of 10 ms
+        options.heartbeat_ticks = options.election_ticks / 10;
         raft::membership members;
-        for (raft::node_id id = 1; id <= size; ++id) members.voters.incoming.voters.insert(id);
-        for (options.id = 1; options.id <= size; ++options.id)
+        for (raft::node_id id = 1; id <= size(); ++id) {
+            members.voters.incoming.voters.insert(id);
+            for (raft::node_id to = 1; to <= size(); ++to) {
+                if (region_of(id) != region_of(to)) around.network.distances[{id, to}] = distance_;
+            }
+        }
+        for (options.id = 1; options.id <= size(); ++options.id)
             nodes_.push_back(std::make_unique<typed_node>(around, options, members, sim::mix(seed, 100 + options.id)));
     }
+
+    raft::node_id size() const { return region_of_.size(); }
+    bool has_regions() const { return region_of_.back() > 1; }
+    /// Between regions, in milliseconds; 0 where there is one.
+    std::uint64_t distance() const { return distance_; }
+    /// When the region that is lost returns; in the past where none is lost.
+    std::uint64_t region_returns_at() const { return region_returns_at_; }
 
     /// One millisecond. Calls no client.
     void step() {
@@ -40,9 +56,9 @@ public:
     typed_node& node(raft::node_id id) { return *nodes_[id - 1]; }
     /// One that answers, and believes that it leads if `to_write`; null if there is none.
     typed_node* some_node(bool to_write) {
-        std::uint64_t const first = around_.random.below(size);
-        for (std::uint64_t i = 0; i < size; ++i) {
-            typed_node& one = *nodes_[(first + i) % size];
+        std::uint64_t const first = around_.random.below(size());
+        for (std::uint64_t i = 0; i < size(); ++i) {
+            typed_node& one = *nodes_[(first + i) % size()];
             if (to_write ? one.takes_writes() : one.answers()) return &one;
         }
         return nullptr;
@@ -60,9 +76,27 @@ public:
     /// Ends all faults.
     void calm_down() {
         events_.clear();
+        region_returns_at_ = 0;
+        cuts_.clear();
         around_.network.heal();
         around_.network.conditions = {};
         for (auto const& each : nodes_) each->calm_down(), each->clock_error_us = 0;
+    }
+    /// Without faults: waits until all nodes have applied the same entries. Throws `violation` unless they then store the same keys
+    /// and values.
+    void compare_nodes() {
+        auto const is_level = [&](auto const& each) {
+            return each->is_up() && each->member().applied() == nodes_.front()->member().applied();
+        };
+        for (std::uint64_t const deadline = around_.now + 60'000 + 100 * distance_;
+             !std::ranges::all_of(nodes_, is_level); step()) {
+            if (around_.now > deadline) throw violation("a node does not catch up, though all faults have ended");
+        }
+        auto const first = content_of(*nodes_.front());
+        for (auto const& each : nodes_) {
+            if (content_of(*each) != first)
+                throw violation("node " + std::to_string(each->id()) + " differs from node 1");
+        }
     }
     void shut_down() {
         for (auto const& each : nodes_) each->go_down(typed_node::ending::killed), each->forget_directory();
@@ -76,6 +110,15 @@ public:
     }
 
 private:
+    std::size_t region_of(raft::node_id id) const { return region_of_[id - 1]; }
+
+    static std::map<std::string, std::string> content_of(typed_node& node) {
+        std::map<std::string, std::string> content;
+        auto scan = node.shard().view().scan({}, {});
+        for (storage::slice entry; scan.next(entry);) content.emplace(entry.key, entry.value);
+        return content;
+    }
+
     void after(std::uint64_t time, std::function<void()> event) {
         events_.emplace(around_.now + time, std::move(event));
     }
@@ -83,8 +126,9 @@ private:
     void befall(fault kind) {
         sim::random_source& random = around_.random;
         typed_node* const leader = some_node(true);
-        typed_node& victim = leader != nullptr && random.chance(2, 3) ? *leader : node(1 + random.below(size));
-        raft::node_id const id = victim.id(), other = (id + random.below(size - 1)) % size + 1;
+        typed_node& victim = leader != nullptr && random.chance(2, 3) ? *leader : node(1 + random.below(size()));
+        raft::node_id const id = victim.id(),
+                            other = (id + random.below(std::max<std::uint64_t>(size() - 1, 1))) % size() + 1;
         std::uint64_t const time = 20 + random.below(random.chance(1, 2) ? 300 : 1500);
         std::string const for_long = " for " + std::to_string(time) + " ms";
         switch (kind) {
@@ -106,28 +150,55 @@ private:
             case fault::leader_change:
                 if (leader != nullptr) leader->transfer_leadership(leader->id() == other ? id : other);
                 return;
+            case fault::lost_region: return lose_region(region_of(id));
             case fault::lost_answer:
             case fault::conflict: return;  // these befall clients
+        }
+    }
+
+    /// Where cuts of a link overlap, it is back after the last.
+    void cut(raft::node_id from, raft::node_id to, std::uint64_t time) {
+        around_.network.cut(from, to);
+        ++cuts_[{from, to}];
+        after(time, [this, from, to] {
+            if (--cuts_[{from, to}] == 0) around_.network.restore(from, to);
+        });
+    }
+
+    /// One at a time, and for long enough that the others elect a leader and go on.
+    void lose_region(std::size_t region) {
+        if (region_returns_at_ > around_.now) return;
+        std::uint64_t const time = 500 + around_.random.below(1000 + 50 * distance_);
+        bool const loses_power = around_.random.chance(1, 2);
+        region_returns_at_ = around_.now + time;
+        for (raft::node_id id = 1; id <= size(); ++id) {
+            if (region_of(id) != region) continue;
+            around_.announce(id,
+                             "is lost with region " + std::to_string(region) + " for " + std::to_string(time) + " ms");
+            if (loses_power && node(id).is_up()) node(id).go_down(typed_node::ending::power);
+            for (raft::node_id peer = 1; peer <= size(); ++peer) {
+                if (region_of(peer) != region) cut(id, peer, time), cut(peer, id, time);
+            }
         }
     }
 
     void cut_links(raft::node_id id, raft::node_id other, std::uint64_t time) {
         constexpr char const* shapes[]{"is cut off", "is not heard", "hears nobody", "is cut off from node "};
         std::uint64_t const shape = around_.random.below(4);
-        auto const cut = [&](raft::node_id from, raft::node_id to) {
-            around_.network.cut(from, to);
-            after(time, [this, from, to] { around_.network.restore(from, to); });
-        };
-        for (raft::node_id peer = 1; peer <= size; ++peer) {
+        for (raft::node_id peer = 1; peer <= size(); ++peer) {
             if (peer == id || (shape == 3 && peer != other)) continue;
-            if (shape != 2) cut(id, peer);
-            if (shape != 1) cut(peer, id);
+            if (shape != 2) cut(id, peer, time);
+            if (shape != 1) cut(peer, id, time);
         }
         around_.announce(
             id, shapes[shape] + (shape == 3 ? std::to_string(other) : "") + " for " + std::to_string(time) + " ms");
     }
 
     typed_surroundings& around_;
+    std::uint64_t const distance_;
+    std::vector<std::size_t> region_of_;  // by node; regions count from 1
+    std::uint64_t region_returns_at_ = 0;
+    std::map<std::pair<raft::node_id, raft::node_id>, int> cuts_;  // how many hold each link
     std::vector<std::unique_ptr<typed_node>> nodes_;
     std::multimap<std::uint64_t, std::function<void()>> events_;  // by time, then in the order of planning
 };

@@ -6,16 +6,19 @@
 /// 3. So does a client that waits for a commit that is not its own, such as a sequence's: it holds a mutex then.
 /// 4. The first node that applies a commit lends its state to the invariants.
 /// 5. After a failure the faults end and the clients finish, so that their destructors find a database.
+/// 6. Sagas run on threads of the nodes (`node_programs`). These are fibers, too, and meet faults as clients do.
 #pragma once
 
 #include <phantomdb/schema/table.hpp>
 #include <phantomdb/sim/fiber.hpp>
 #include <phantomdb/testing/simulation/group.hpp>
+#include <phantomdb/testing/simulation/node_programs.hpp>
 #include <phantomdb/testing/simulation/referee.hpp>
 #include <phantomdb/testing/untyped_world.hpp>
 
 #include <cstdint>
 #include <functional>
+#include <map>
 #include <memory>
 #include <string>
 #include <vector>
@@ -26,10 +29,11 @@ namespace phantomdb::testing {
 class simulated_world final : public untyped_world,
                               public simulation_hooks,
                               public std::enable_shared_from_this<simulated_world>,
+                              private simulated_threads,
                               private typed_surroundings {
 public:
     /// `totals` and `judge` live until `end`.
-    simulated_world(std::uint64_t seed, std::uint64_t time_limit_ms, report& totals, referee& judge);
+    simulated_world(std::uint64_t seed, seeds const& options, report& totals, referee& judge);
     /// Stops the nodes. Handles throw from now on.
     void end();
 
@@ -49,19 +53,26 @@ public:
     void end_transaction(bool has_writes, function_ref<void()> commit, function_ref<void()> roll_back) override;
     void pause_before(int attempt) override;
     std::uint64_t random_seed() override { return program_random_(); }
+    simulated_threads& threads() override { return *this; }
 
 private:
     static constexpr std::uint64_t never = ~std::uint64_t{0};
 
-    struct running_client {
-        std::string name;
-        std::unique_ptr<sim::fiber> fiber{};
-        std::uint64_t wakes_at = 0;
-        std::function<bool()> until{};  // looked at beside the time
-        std::int64_t clock_error_ms = 0;
-        bool is_committing = false, waits_for_lock = false;
-        int refusals = 0;  // calls since the run has ended
-    };
+    // ---- simulated_threads, and what else sagas need: simulated_sagas.ipp ----
+    std::shared_ptr<void> run_on_every_node(node_program program) override;
+    std::function<void()> start_thread(data_directory::engine& node, std::function<void()> work) override;
+    void wait_until(std::function<bool()> done, std::chrono::microseconds longest) override;
+    std::chrono::microseconds steady_time() override { return std::chrono::microseconds(true_time_us()); }
+    void before_step(std::string const& step, std::string const& key) override;
+    void step_throws() override { pass(step_moment::thrown), client_->kill.reset(); }
+
+    bool is_on_thread() const { return client_ != nullptr && client_->life; }
+    void join(std::function<bool()> const& has_ended) noexcept;
+    void run_threads();
+    std::shared_ptr<data_directory> own_node(std::uint64_t deadline);
+    bool is_killed_at(step_moment moment) const;
+    void pass(step_moment moment);
+    void finish_sagas(std::uint64_t deadline);
 
     // ---- typed_surroundings ----
     void wait_for_commit(std::function<bool()> done) override;
@@ -73,15 +84,17 @@ private:
     node_surroundings& around() { return *this; }
     void tell(std::string_view what);
     void wait(std::function<bool()> done, std::uint64_t deadline, bool may_pause = true);
+    void step();
     void take_turn();
     bool has_caught_up(typed_node& node);
     void refuse_if_over();
+    void shut_down();
 
     void choose_faults();
     bool strikes(fault kind, std::uint64_t once_in);
-    void live(running_client& self, std::function<void()> const& work);
-    void resume(running_client& one);
-    void run_clients(std::vector<running_client>& all);
+    void live(actor& self, std::function<void()> const& work);
+    void resume(actor& one);
+    void run_clients(std::vector<actor>& all, std::uint64_t deadline);
     void check(typed_node& node, bool at_the_end);
     typed_node& calm_leader();
 
@@ -90,12 +103,15 @@ private:
     referee& referee_;
     sim::random_source program_random_;
     std::unique_ptr<simulated_group> group_;
-    running_client* client_ = nullptr;  // that runs now
-    typed_node* inspected_ = nullptr;   // by an invariant
+    node_programs programs_{*this, referee_};
+    actor* client_ = nullptr;          // that runs now: a client, or a thread of a node
+    typed_node* inspected_ = nullptr;  // by an invariant
     storage::lsn_type checked_ = 0;
-    std::bitset<fault_kinds> active_;  // in this run
-    std::uint64_t fault_distance_ = 1, faults_so_far_ = 0;
-    bool has_run_ = false, has_faults_ = false, is_checking_ = false, is_over_ = false;
+    storage::lsn_type defined_at_ = 0;  // a node that has applied this has all tables
+    std::bitset<fault_kinds> active_;   // in this run
+    std::uint64_t fault_distance_ = 1, faults_so_far_ = 0, last_run_ended_at_ = 0;
+    std::map<std::string, std::uint64_t> kills_so_far_;  // by step
+    bool has_run_ = false, has_faults_ = false, is_checking_ = false, is_over_ = false, is_opening_ = false;
 };
 
 }  // namespace phantomdb::testing

@@ -6,6 +6,7 @@
 #pragma once
 
 #include <phantomdb/database/directory_engine.hpp>
+#include <phantomdb/database/sagas/board.hpp>
 #include <phantomdb/testing/simulation/node.hpp>
 
 #include <cstdint>
@@ -42,6 +43,7 @@ public:
         if (!directory_) directory_ = open_directory();
         return directory_;
     }
+    bool has_open(data_directory const& directory) const { return directory_.get() == &directory; }
     void forget_directory() { directory_.reset(); }
 
     std::int64_t clock_error_us = 0;
@@ -75,6 +77,7 @@ private:
         auto& parts = directory_->parts();
         parts.numbers.catch_up();
         parts.sequences->forget_all();
+        parts.saga_board->wake();
     }
     /// One by one, so that invariants see every state.
     void apply_batches(std::span<storage::logged_batch const> batches) override {
