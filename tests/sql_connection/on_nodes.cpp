@@ -3,9 +3,16 @@
 #include <phantomdb/database/saga.hpp>
 #include <phantomdb/sql.hpp>
 
+#include <sys/wait.h>
+#include <unistd.h>
+
 #include <atomic>
 #include <chrono>
+#include <csignal>
+#include <filesystem>
+#include <fstream>
 #include <future>
+#include <map>
 #include <memory>
 #include <string>
 #include <thread>
@@ -27,22 +34,30 @@ using store = pdb::schema_of<notes>;
 
 namespace {
 
+using addresses = std::map<pdb::cluster::node_id, std::string>;
+
+addresses three_addresses() {
+    addresses peers;
+    for (unsigned node : {1, 2, 3}) peers[node] = "127.0.0.1:" + std::to_string(free_port());
+    return peers;
+}
+
+pdb::instance open_node(temporary_folder const& folder, addresses const& peers, unsigned node) {
+    pdb::cluster::replica_options replica;
+    replica.cluster.node = node;
+    replica.cluster.peers = peers;
+    replica.cluster.listen = replica.cluster.advertise = peers.at(node);
+    pdb::sql::instance_options options;
+    options.replica = std::make_shared<pdb::cluster::replica_options const>(std::move(replica));
+    return pdb::instance::open(folder / ("n" + std::to_string(node)), std::move(options));
+}
+
 /// Three nodes in this process; a new cluster begins once all are there.
 std::vector<pdb::instance> three_nodes(temporary_folder const& folder) {
-    std::map<pdb::cluster::node_id, std::string> peers;
-    for (unsigned node : {1, 2, 3}) peers[node] = "127.0.0.1:" + std::to_string(free_port());
+    addresses const peers = three_addresses();
     std::vector<std::future<pdb::instance>> opening;
-    for (unsigned node : {1, 2, 3}) {
-        opening.push_back(std::async(std::launch::async, [&folder, &peers, node] {
-            pdb::cluster::replica_options replica;
-            replica.cluster.node = node;
-            replica.cluster.peers = peers;
-            replica.cluster.listen = replica.cluster.advertise = peers.at(node);
-            pdb::sql::instance_options options;
-            options.replica = std::make_shared<pdb::cluster::replica_options const>(std::move(replica));
-            return pdb::instance::open(folder / ("n" + std::to_string(node)), std::move(options));
-        }));
-    }
+    for (unsigned node : {1, 2, 3})
+        opening.push_back(std::async(std::launch::async, [&, node] { return open_node(folder, peers, node); }));
     std::vector<pdb::instance> nodes;
     for (auto& one : opening) nodes.push_back(one.get());
     return nodes;
@@ -78,6 +93,33 @@ struct signing_permit {
         first_may_sign.notify_all();
     }
 };
+
+std::filesystem::path marks;  // of the steps that have killed a program
+
+/// Kills the program the first time that any runs it.
+template <pdb::fixed_string Name>
+void deadly_step(pdb::unit_of_work<store>& tx, no_state&) {
+    std::string const name(Name.view());
+    tx.save(note{1, tx.find<notes>(1).value_or(note{}).text + name + ' '});
+    if (std::filesystem::create_directory(marks / name)) ::kill(::getpid(), SIGKILL);
+    if (name == "c") throw pdb::saga_refusal("no");
+}
+using deadly_saga =
+    pdb::saga<"deadly", no_state, pdb::step<"a", deadly_step<"a">, deadly_step<"-a">>,
+              pdb::step<"b", deadly_step<"b">, deadly_step<"-b">>, pdb::last_step<"c", deadly_step<"c">>>;
+
+/// A program that is a node. Returns what the steps have written once the saga is over.
+std::string run_deadly_saga(pdb::instance const& node) {
+    for (;; std::this_thread::sleep_for(std::chrono::milliseconds(20))) {
+        try {
+            pdb::database<store> const db(node);
+            auto const runner = pdb::run_saga<deadly_saga>(db);
+            if (!runner.find("k")) runner.start({}, {.key = "k"});
+            if (runner.wait("k")) return db.find<notes>(1).value_or(note{}).text;
+        } catch (pdb::error const&) {  // another node leads, or none
+        }
+    }
+}
 
 }  // namespace
 
@@ -126,4 +168,45 @@ TEST_CASE(
     }
     CHECK(signatures_begun == 2);
     CHECK(db.find<notes>(1)->text == "once signed");
+}
+
+TEST_CASE("in a cluster of programs, another takes a typed saga over from each that is killed in a step") {
+    temporary_folder const folder;
+    addresses const peers = three_addresses();
+    marks = folder.path();
+    std::map<pid_t, unsigned> programs;  // with their nodes
+    auto const launch = [&](unsigned node) {
+        pid_t const child = ::fork();
+        REQUIRE(child >= 0);
+        if (child != 0) return void(programs[child] = node);
+        ::alarm(120);
+        try {
+            pdb::instance const own = open_node(folder, peers, node);
+            std::ofstream(marks / ("end" + std::to_string(node))) << run_deadly_saga(own) << std::flush;
+            ::_exit(0);
+        } catch (...) {
+            ::_exit(1);
+        }
+    };
+    for (unsigned node : {1, 2, 3}) launch(node);
+
+    // A program starts again only when the next one is killed, so it cannot be its own heir.
+    int kills = 0, status = 0;
+    unsigned ended = 0;
+    for (;; std::this_thread::sleep_for(std::chrono::milliseconds(5))) {
+        auto const gone =
+            std::ranges::find_if(programs, [&](auto const& one) { return ::waitpid(one.first, &status, WNOHANG) > 0; });
+        if (gone == programs.end()) continue;
+        unsigned const earlier = std::exchange(ended, gone->second);
+        programs.erase(gone);
+        if (!WIFSIGNALED(status) || WTERMSIG(status) != SIGKILL) break;
+        if (++kills > 1) launch(earlier);
+    }
+    for (auto const& [child, node] : programs) ::kill(child, SIGKILL), ::waitpid(child, nullptr, 0);
+
+    CHECK(status == 0);
+    CHECK(kills == 5);
+    std::string steps;
+    std::getline(std::ifstream(marks / ("end" + std::to_string(ended))), steps);
+    CHECK(steps == "a b -b -a ");
 }
