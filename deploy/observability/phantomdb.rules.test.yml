@@ -241,3 +241,37 @@ tests:
             exp_annotations:
               summary: db1 cannot write its audit log
               description: Look at the room and the permissions of the data directory.
+
+  - interval: 1m
+    input_series:
+      - series: phantomdb_saga_stall_seconds{job="phantomdb", instance="db1"}
+        values: 0+60x9
+      - series: phantomdb_saga_stall_seconds{job="phantomdb", instance="db2"}
+        values: 0+60x9
+      - series: phantomdb_saga_failures{job="phantomdb", instance="db1", status="running"}
+        values: 9+0x9
+      - series: phantomdb_saga_failures{job="phantomdb", instance="db1", status="undoing"}
+        values: 0+1x9
+      - series: phantomdb_saga_failures{job="phantomdb", instance="db2", status="undoing"}
+        values: 0+1x9
+      - series: pg_replication_is_replica{job="phantomdb", instance="db1"}
+        values: 0+0x9
+      - series: pg_replication_is_replica{job="phantomdb", instance="db2"}
+        values: 1+0x9
+    alert_rule_test:
+      - {alertname: PhantomDBSagaHangs, eval_time: 5m, exp_alerts: []}
+      - alertname: PhantomDBSagaHangs
+        eval_time: 6m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: phantomdb, instance: db1}
+            exp_annotations:
+              summary: db1 has a saga that is due and has not moved for 5 minutes
+              description: phantom.sagas says what it waits for.
+      - {alertname: PhantomDBSagaUndoFails, eval_time: 4m, exp_alerts: []}
+      - alertname: PhantomDBSagaUndoFails
+        eval_time: 5m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: phantomdb, instance: db1, status: undoing}
+            exp_annotations:
+              summary: db1 has a saga whose undo keeps failing
+              description: phantom.sagas has the error. Mend its cause, or call phantom.skip_undo.

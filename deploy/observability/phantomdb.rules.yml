@@ -126,3 +126,17 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} cannot write its audit log"
           description: Look at the room and the permissions of the data directory.
+
+      - alert: PhantomDBSagaHangs
+        expr: phantomdb_saga_stall_seconds > 300 and pg_replication_is_replica == 0
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} has a saga that is due and has not moved for 5 minutes"
+          description: phantom.sagas says what it waits for.
+
+      - alert: PhantomDBSagaUndoFails
+        expr: phantomdb_saga_failures{status="undoing"} >= 5 and on (job, instance) pg_replication_is_replica == 0
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} has a saga whose undo keeps failing"
+          description: phantom.sagas has the error. Mend its cause, or call phantom.skip_undo.

@@ -1,7 +1,9 @@
 // Typed sagas: alone, beside SQL, and in programs that are killed. Those in SQL are in tests/recovery/sagas.py.
 #include "support/catch.hpp"
 
+#include <phantomdb/database/directory_engine.hpp>
 #include <phantomdb/database/saga.hpp>
+#include <phantomdb/schema/store_keys.hpp>
 #include <phantomdb/sql/connection.hpp>
 #include <phantomdb/sql/upkeep.hpp>
 
@@ -67,6 +69,15 @@ struct bench {
         pdb::sql::session session(store, {});
         auto const answer = stage::run(session, text);
         return answer.ok() ? stage::flat(answer) : answer.message;
+    }
+};
+
+struct bench_with_clock : bench {
+    std::shared_ptr<std::atomic<std::int64_t>> const clock_error_s = std::make_shared<std::atomic<std::int64_t>>(0);
+
+    bench_with_clock() {
+        auto& clock = db.directory().parts().clock;
+        clock = [right = clock, error_s = clock_error_s] { return right() + *error_s * 1'000'000; };
     }
 };
 
@@ -374,4 +385,69 @@ TEST_CASE("a program that is killed in every step and every undo loses nothing a
     CHECK(tokens["badb"].size() == 1);
     CHECK(tokens["badb"] == tokens["bad-b"]);
     CHECK(tokens["badb"] != tokens["goodb"]);
+}
+
+TEST_CASE("metrics and alerts tell of a saga that hangs, and of an undo that keeps failing") {
+    bench_with_clock const on;
+    auto const alerts = [&] {
+        return on.sql("select name from phantom.alerts where name ~ 'Saga' and summary ~ 'chain'");
+    };
+    auto const holds = [&](std::string const& sample) {
+        return on.sql("select count(*) from phantom.metrics where " + sample) == "1";
+    };
+    pdb::saga_options options{.workers = 0, .first_pause = 1ms, .longest_pause = 1ms};
+
+    pdb::run_saga<chain>(on.db, options).start({}, {.key = "k"});
+    CHECK(holds("name = 'phantomdb_sagas' and labels->>'status' = 'running' and value = 1"));
+    CHECK(alerts() == "");
+    *on.clock_error_s = 301;
+    CHECK(holds("name = 'phantomdb_saga_stall_seconds' and value > 300"));
+    CHECK(alerts() == "PhantomDBSagaHangs");
+
+    // The start seems to lie in the future now, which must not hold the saga up.
+    *on.clock_error_s = -3600;
+    during_step = [](std::string_view step, transaction&, pdb::saga_call const&) {
+        if (step == "c" || step == "-a") throw pdb::saga_refusal("never");
+    };
+    options.workers = 1;
+    auto const chains = pdb::run_saga<chain>(on.db, options);
+    await_failure(chains, "k", 5);
+    CHECK(holds("name = 'phantomdb_saga_failures' and labels->>'status' = 'undoing' and value >= 5"));
+    CHECK(alerts() == "PhantomDBSagaUndoFails");
+
+    CHECK(chains.skip_undo("k"));
+    CHECK(alerts() == "");
+    CHECK(on.sql("select count(*) from phantom.metrics where name ~ '^phantomdb_saga' and value = 0") == "5");
+}
+
+TEST_CASE("a saga that an earlier version has ended is erased in its time") {
+    bench_with_clock const on;
+    auto& parts = on.db.directory().parts();
+    pdb::saga_options const options{.keep = 1h};
+    {
+        auto const chains = pdb::run_saga<chain>(on.db, options);
+        chains.wait(chains.start({}, {.key = "k"}));
+    }
+    auto const keys_under = [&](char tag) {
+        std::string begin;
+        pdb::schema::append_id(begin, pdb::schema::sagas_id);
+        std::string const end = begin + static_cast<char>(tag + 1);
+        std::vector<std::string> keys;
+        auto scan = parts.view().scan(begin += tag, end);
+        for (pdb::storage::slice entry; scan.next(entry);) keys.emplace_back(entry.key);
+        return keys;
+    };
+    REQUIRE(keys_under('q').empty());
+    std::string entry = keys_under('e').at(0);
+    auto earlier = parts.begin({});
+    earlier.erase(entry);
+    entry[pdb::schema::id_bytes] = 'q';
+    earlier.put(entry, {});
+    earlier.commit();
+    CHECK(on.sql("select sum(value) from phantom.metrics where name = 'phantomdb_sagas'") == "0");
+
+    *on.clock_error_s = 7200;
+    auto const chains = pdb::run_saga<chain>(on.db, options);
+    while (chains.find("k")) std::this_thread::yield();
+    CHECK(keys_under('q').empty());
 }

@@ -41,6 +41,9 @@ public:
             {"PhantomDBAuditLogFails", "critical",
              "Check the room and the permissions of audit/ in the data directory.",
              now_.is_audit_failing ? "The audit log cannot be written." : ""},
+            {"PhantomDBSagaHangs", "warning", "phantom.sagas says what it waits for.", hanging_saga()},
+            {"PhantomDBSagaUndoFails", "warning",
+             "phantom.sagas has the error. Mend its cause, or call phantom.skip_undo.", failing_undo()},
         };
     }
 
@@ -138,6 +141,20 @@ private:
         if (now_.certificate_end == 0 || left > 14 * day_us) return {};
         return left <= 0 ? "The TLS certificate has ended."
                          : fmt::format("The TLS certificate ends in {} hours.", left / hour_us);
+    }
+
+    bool runs_sagas() const { return !now_.group || now_.group->takes_writes; }
+
+    std::string hanging_saga() const {
+        auto const& [stall_us, saga] = now_.open_sagas.stall_us;
+        if (!runs_sagas() || stall_us <= 5 * minute_us) return {};
+        return fmt::format("A saga \"{}\" is due, and has not moved for {} minutes.", saga, stall_us / minute_us);
+    }
+
+    std::string failing_undo() const {
+        auto const& [failures, saga] = now_.open_sagas.undoing.failures;
+        if (!runs_sagas() || failures < 5) return {};
+        return fmt::format("An undo of saga \"{}\" has failed {} times in a row.", saga, failures);
     }
 
     readings const& now_;

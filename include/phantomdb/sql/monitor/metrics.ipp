@@ -250,6 +250,18 @@ void add_storage_metrics(metric_families& out, readings const& now) {
               unix_seconds_at(now.last_backup));
 }
 
+void add_saga_metrics(metric_families& out, saga_census const& census) {
+    for (auto const& [status, direction] :
+         {std::pair("running", &census.running), std::pair("undoing", &census.undoing)}) {
+        metric_labels const labels{{"status", status}};
+        out.gauge("phantomdb_sagas", "Sagas that are not over.", direction->count, labels);
+        out.gauge("phantomdb_saga_failures", "The most failures in a row of a saga's current step or undo.",
+                  direction->failures.value, labels);
+    }
+    out.gauge("phantomdb_saga_stall_seconds", "The longest time for which a saga has been due and has not moved.",
+              as_seconds(census.stall_us.value));
+}
+
 void add_cluster_metrics(metric_families& out, readings const& now) {
     out.gauge("pg_replication_is_replica", "1 on a node that takes no writes.", now.group && !now.group->takes_writes);
     if (!now.group) return;
@@ -287,6 +299,7 @@ void fill_metrics(system_rows& rows) {
     add_setting_metrics(out, shared.configuration);
     add_session_metrics(out, now);
     add_storage_metrics(out, now);
+    add_saga_metrics(out, now.open_sagas);
     add_cluster_metrics(out, now);
     out.write(rows);
 }

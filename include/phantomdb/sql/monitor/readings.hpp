@@ -42,6 +42,24 @@ struct backup_entry {
 /// What `backups.jsonl` of a data directory lists.
 std::vector<backup_entry> listed_backups(std::string const& directory);
 
+/// The sagas that are not over, of all databases.
+struct saga_census {
+    /// Of each queue, the earliest first. The census is taken every second.
+    static constexpr std::size_t most_records = 10'000;
+
+    /// The greatest of some figure, and the name of the saga that has it.
+    struct maximum {
+        std::int64_t value = 0;
+        std::string saga;
+    };
+    struct direction {
+        std::uint64_t count = 0;
+        maximum failures;  ///< in a row, of one step or undo
+    };
+    direction running, undoing;
+    maximum stall_us;  ///< for how long one has been due without a change
+};
+
 /// Waits for no transaction and no other node.
 struct readings {
     explicit readings(instance::shared_state& shared);
@@ -54,6 +72,7 @@ struct readings {
     std::map<schema::object_id, database_statistics> databases;
     std::optional<cluster::replica_status> group;
     std::vector<cluster::goal_verdict> unmet_goals;  ///< of those that were stated
+    saga_census open_sagas;
     std::optional<std::filesystem::space_info> disk;
     std::int64_t memory_bytes = 0, last_backup = 0;
     bool refuses_writes = false, is_audit_failing = false;

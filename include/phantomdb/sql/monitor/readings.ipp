@@ -2,6 +2,7 @@
 #pragma once
 
 #include <phantomdb/cluster/shards/shard_verdicts.hpp>
+#include <phantomdb/database/sagas/records.hpp>
 #include <phantomdb/env/memory_gauge.hpp>
 #include <phantomdb/sql/instance_state.hpp>
 #include <phantomdb/sql/monitor/json_lines.hpp>
@@ -9,6 +10,7 @@
 #include <phantomdb/sql/replicated_instance.hpp>
 
 #include <fstream>
+#include <set>
 
 namespace phantomdb::sql::monitor {
 
@@ -25,6 +27,35 @@ std::int64_t last_backup_in(std::string const& directory) {
     std::int64_t last = 0;
     for_each_json_line(file, [&](json_line const& line) { last = std::max(last, line.moment("finished")); });
     return last;
+}
+
+saga_census count_sagas(data_directory::engine& parts) {
+    saga_census census;
+    try {
+        exec::sql_view const view = parts.view();
+        std::int64_t const now = parts.clock();
+        std::map<std::string, std::string> names;  // by the definition's key
+        std::set<std::string> queues;
+        for (sagas::definition const& saga : sagas::definitions_in(view, std::nullopt)) {
+            names[sagas::definition_key(saga.database, saga.name)] = saga.name;
+            queues.insert(sagas::queue_of(saga));
+        }
+        for (std::string const& queue : queues) {
+            std::size_t left = saga_census::most_records;
+            sagas::each_unfinished(view, queue, 0, [&](std::string_view key, sagas::record const& one) {
+                auto const raise = [&](saga_census::maximum& most, std::int64_t figure) {
+                    if (figure > most.value) most = {figure, names[sagas::definition_key_of(key)]};
+                };
+                auto& direction = one.status == sagas::phase::running ? census.running : census.undoing;
+                ++direction.count;
+                raise(direction.failures, one.attempts);
+                raise(census.stall_us, now - std::max(one.due, one.changed));
+                return --left > 0;
+            });
+        }
+    } catch (error const&) {  // the other readings matter most when the store cannot be read
+    }
+    return census;
 }
 
 }  // namespace
@@ -54,6 +85,7 @@ readings::readings(instance::shared_state& shared)
         counts.checkpoints.see(shard.checkpoints, at);
         troubles = counts;
     });
+    open_sagas = count_sagas(shared.engine);
     std::error_code unknown;
     if (auto const space = std::filesystem::space(shared.shard->directory(), unknown); !unknown) disk = space;
     memory_bytes = std::max(env::memory_gauge::total(), static_cast<std::int64_t>(shard.memory_bytes));
