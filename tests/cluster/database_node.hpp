@@ -129,6 +129,7 @@ private:
     }
 
     void check_log() {
+        if (member().applied() != around_.agreed.last()) return;  // its map may name nodes that have left since
         auto const map = calls_->shards().map();
         for (cluster::placed_shard const& one : map->shards()) {
             for (raft::node_id const holder : one.holders) {
