@@ -3,8 +3,10 @@
 import concurrent.futures
 import os
 import random
+import shutil
+import subprocess
 
-from stage import Stage, crash, main
+from stage import PHANTOMD, Stage, crash, kill, main
 
 ROUNDS = int(os.environ.get("PHANTOMDB_RESERVATION_ROUNDS", "2"))
 PLAIN = "create table items (id int primary key, name text, stock int not null check (stock >= 0));"
@@ -17,8 +19,8 @@ def add(amount, row=1):
 
 
 class Amounts(Stage):
-    def publisher(self, name, tables):
-        server = self.start(name)
+    def publisher(self, name, tables, *options):
+        server = self.start(name, *options)
         self.sql(server, f"{tables} create publication p for all tables")
         return server
 
@@ -33,6 +35,17 @@ class Amounts(Stage):
     def all_have(self, servers, rows):
         for server in servers:
             self.eventually(server, ROWS, rows)
+
+    def restore(self, server, backup, *options):
+        """Puts a backup in the place of the server's directory, and starts it on the same port. Gives what the restore has said."""
+        kill(server)
+        shutil.rmtree(server.folder / "data")
+        command = [PHANTOMD, "--data", server.folder / "data", "--restore", self.folder / backup, *options]
+        said = subprocess.run(command, capture_output=True, text=True, check=True).stderr
+        shutil.rmtree(self.folder / "archive", ignore_errors=True)  # a restored directory needs a new one
+        server.launch()
+        server.wait_until_ready()
+        return said
 
     def test_both_ways_they_add_up_from_the_first_copy_on(self):
         start = f"{ITEMS} insert into items values (1, 'lamp', 100), (2, 'desk', 10), (3, 'sofa', 5);"
@@ -71,6 +84,63 @@ class Amounts(Stage):
         for pair in (a, b), (b, a):
             self.subscribe(*pair, "with (conflict = 'unite')")
         self.all_have((a, b), ["1|z|97", "2||97"])
+
+    def test_a_restored_side_may_write_at_once_and_gets_back_what_it_has_lost(self):
+        start = f"{ITEMS} insert into items values (1, 'lamp', 100), (2, 'desk', 10), (3, 'sofa', 5);"
+        a, b = self.publisher("a", start), self.publisher("b", start)
+        both = (a, b), (b, a)
+        self.sql(a, "create table notes (id int primary key, v text); insert into notes values (1, 'old'), (2, 'old')")
+        self.sql(b, "create table notes (id int primary key, v text)")
+        for pair in both:
+            self.subscribe(*pair)
+        self.sql(a, add(-1))
+        self.all_have((a, b), ["1|lamp|99", "2|desk|10", "3|sofa|5"])
+        self.eventually(b, "select count(*) from notes", ["2"])
+        self.switch("disable", (a, b))
+        self.sql(a, f"select phantomdb_backup('{self.folder}/first')")
+
+        self.sql(a, f"{add(-2)} {add(-4)} {add(-1, 2)} delete from notes where id = 1; update notes set v = 'lost'; insert into notes values (3, 'lost')")
+        self.eventually(b, "table notes", ["2|lost", "3|lost"])
+        self.restore(a, "first")
+        self.sql(a, f"{add(-8)} {add(-2, 2)} update notes set v = 'new' where id = 2; select phantomdb_backup('{self.folder}/second')")
+        self.switch("enable", (a, b))
+        self.all_have((a, b), ["1|lamp|85", "2|desk|7", "3|sofa|5"])
+
+        # Its successor, and then a backup that knows nothing of the restores since.
+        for backup, amount, left in ("second", -16, 69), ("first", -32, 37):
+            self.restore(a, backup)
+            self.sql(a, add(amount))
+            self.switch("enable", (a, b))
+            self.all_have((a, b), [f"1|lamp|{left}", "2|desk|7", "3|sofa|5"])
+            for server in a, b:
+                self.eventually(server, "table notes; select * from phantomdb_check()", ["2|new", "3|lost"])
+
+    def test_a_restore_to_a_time_stays_there_until_its_subscriptions_are_enabled(self):
+        start = f"{ITEMS} insert into items values (1, 'lamp', 100), (2, 'desk', 10);"
+        a, b = self.publisher("a", start, "--archive", str(self.folder / "archive")), self.publisher("b", start)
+        self.subscribe(a, b)
+        self.subscribe(b, a, "with (copy_data = false)")
+        self.eventually(b, "select state from phantom.subscriptions", ["streaming"])
+        self.sql(a, f"select phantomdb_backup('{self.folder}/first'); {add(-1)}")
+        [moment] = self.sql(a, "select now()")
+        self.sql(a, f"{add(-2)} delete from items where id = 2")
+        self.all_have((a, b), ["1|lamp|97"])
+        a.restart()  # the archive has all commits then
+
+        self.assertIn("subscriptions disabled: 1", self.restore(a, "first", "--archive", self.folder / "archive", "--until", moment))
+        self.assertEqual(self.sql(a, f"select state from phantom.subscriptions; {ROWS}"), ["disabled", "1|lamp|99", "2|desk|10"])
+        self.sql(a, f"{add(-4)} update items set name = 'saved' where id = 2")
+        self.switch("enable", (a, b))
+        self.all_have((a, b), ["1|lamp|93", "2|saved|10"])
+
+    def test_a_restored_copy_can_subscribe_to_its_original(self):
+        a, b = self.publisher("a", f"{ITEMS} insert into items values (1, 'lamp', 100);"), self.start("b")
+        self.sql(a, f"{add(-1)} select phantomdb_backup('{self.folder}/first'); {add(-2)}")
+        self.restore(b, "first")
+        self.sql(b, add(-4))
+        self.subscribe(a, b)
+        self.subscribe(b, a)
+        self.all_have((a, b), ["1|lamp|93"])
 
     def test_chains_and_meshes_add_each_amount_once_whatever_is_killed(self):
         """a, b and c follow each other, d is tied to c alone, and a plain table follows d."""

@@ -86,6 +86,10 @@ void tell_done(std::string_view what, sql::backup_facts const& facts) {
     std::cerr << what << ": " << facts.entries << " entries, " << facts.bytes << " bytes, up to LSN " << facts.lsn
               << '\n';
     if (!facts.reached.empty()) std::cerr << "the last commit is of " << facts.reached << '\n';
+    if (facts.disabled_subscriptions > 0) {
+        std::cerr << "subscriptions disabled: " << facts.disabled_subscriptions
+                  << "; once enabled, they bring back what was written after that time\n";
+    }
 }
 
 recovery_target target_of(std::string const& archive, std::string const& until) {

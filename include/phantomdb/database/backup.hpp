@@ -14,10 +14,11 @@ namespace phantomdb::sql {
 using step_progress = std::function<void(std::string_view step, std::uint64_t done, std::uint64_t total)>;
 
 struct backup_facts {
-    std::uint64_t lsn = 0;      ///< the last commit in it
-    std::uint64_t entries = 0;  ///< rows, index entries and records
-    std::uint64_t bytes = 0;    ///< of the file
-    std::string reached{};      ///< of a restore from an archive: the time of the last commit
+    std::uint64_t lsn = 0;                     ///< the last commit in it
+    std::uint64_t entries = 0;                 ///< rows, index entries and records
+    std::uint64_t bytes = 0;                   ///< of the file
+    std::string reached{};                     ///< of a restore from an archive: the time of the last commit
+    std::uint64_t disabled_subscriptions = 0;  ///< by a restore to a time
 };
 
 /// Writes what is committed now to `file`, reads it again and compares. Commits go on meanwhile. On error there is no file.

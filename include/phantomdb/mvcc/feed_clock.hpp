@@ -7,7 +7,9 @@
 #include <atomic>
 #include <chrono>
 #include <condition_variable>
+#include <functional>
 #include <mutex>
+#include <utility>
 
 namespace phantomdb::mvcc {
 
@@ -46,6 +48,13 @@ public:
             std::atomic<int>& waiters;
             ~counted() { --waiters; }
         } const waiting{(++waiters_, waiters_)};
+        if (wait_) {
+            if (is_there()) return true;
+            wait_([&,
+                   seen = announced_]() mutable { return std::exchange(seen, announced_) != announced_ && is_there(); },
+                  limit);
+            return is_there();
+        }
         auto const deadline = clock::now() + std::min<std::chrono::milliseconds>(limit, std::chrono::hours(24 * 365));
         for (std::unique_lock hold(mutex_);;) {
             commit_time const seen = announced_;
@@ -58,12 +67,18 @@ public:
         }
     }
 
+    /// Returns once `is_over()`, or after `limit`.
+    using wait_function = std::function<void(std::function<bool()> is_over, std::chrono::milliseconds limit)>;
+    /// For simulations, where all sessions share one thread: `await` calls `wait`, and does not block.
+    void wait_by(wait_function wait) { wait_ = std::move(wait); }
+
 private:
     std::atomic<commit_time> last_{0};
     std::atomic<int> waiters_{0};
     std::mutex mutex_;
     std::condition_variable changed_;
     commit_time announced_ = 0;
+    wait_function wait_;
 };
 
 }  // namespace phantomdb::mvcc

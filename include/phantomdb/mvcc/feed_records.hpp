@@ -1,6 +1,7 @@
 /// @file Defines the keys of change feeds, and how a commit writes its time into them. docs/design/change-feeds.md has the reasons.
 ///
 ///     11 · 0 · 't'                          →  time of the newest commit that wrote any of these keys
+///     11 · 0 · 'r'                          →  exec/table/restore_history.hpp
 ///     11 · 0 · 's' · subscription · …       →  sql/replication/subscription_records.hpp
 ///     11 · table · 'c' · time · number      →  a change of a row: exec/table/change_feed.hpp
 ///     11 · table · 'v' · primary key        →  time · …: the version of a row, also of an erased one
@@ -26,7 +27,14 @@ inline constexpr std::uint32_t feed_records_id = 11;
 using commit_time = std::uint64_t;
 inline constexpr commit_time unstamped = ~commit_time{0};
 
-enum class feed_part : char { clock = 't', subscriptions = 's', changes = 'c', versions = 'v', tallies = 'a' };
+enum class feed_part : char {
+    clock = 't',
+    restores = 'r',
+    subscriptions = 's',
+    changes = 'c',
+    versions = 'v',
+    tallies = 'a'
+};
 inline constexpr std::size_t feed_prefix_bytes = 9;
 
 template <class Number>
@@ -72,7 +80,7 @@ public:
         auto const note = [&](std::string_view key, std::string_view value) {
             if (!is_feed_key(key) || key.size() < feed_prefix_bytes) return;
             auto const part = static_cast<feed_part>(key[feed_prefix_bytes - 1]);
-            if (part == feed_part::subscriptions || part == feed_part::tallies) return;
+            if (part != feed_part::clock && part != feed_part::changes && part != feed_part::versions) return;
             std::string_view const place = part == feed_part::changes ? key.substr(feed_prefix_bytes) : value;
             if (place.starts_with(blank))
                 offsets_.push_back(static_cast<std::size_t>(place.data() - batch.bytes().data()));

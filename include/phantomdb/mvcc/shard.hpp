@@ -239,6 +239,18 @@ public:
         return 0;
     }
 
+    commit_time wall_time() override {
+        if (options_.wall_clock) return static_cast<commit_time>(options_.wall_clock());
+        auto const since = std::chrono::duration_cast<std::chrono::microseconds>(environment_.now().time_since_epoch());
+        return static_cast<commit_time>(std::max<std::int64_t>(since.count(), 0));
+    }
+    std::uint64_t random_number() override {
+        if (options_.random_source) return options_.random_source();
+        std::uint64_t number = 0;
+        environment_.fill_random({reinterpret_cast<char*>(&number), sizeof number});
+        return number;
+    }
+
     std::unique_ptr<leader_link> link_to_leader() override { return make_link_ ? make_link_() : nullptr; }
     std::optional<std::uint64_t> admit_writer() override {
         ++admitted_writers_;  // first, so that a hand-over sees the writer, or the writer the hand-over
@@ -516,10 +528,6 @@ private:
 
     // ---- committing ----
 
-    commit_time wall_time() {
-        auto const since = std::chrono::duration_cast<std::chrono::microseconds>(environment_.now().time_since_epoch());
-        return static_cast<commit_time>(std::max<std::int64_t>(since.count(), 0));
-    }
     void announce_feed() {
         if (!feed_.is_awaited()) return;
         try {

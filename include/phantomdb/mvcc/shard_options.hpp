@@ -42,6 +42,10 @@ struct shard_options {
     foreign_listener around_foreign{};
     /// Puts something around the log of this machine once it was replayed.
     std::function<std::unique_ptr<storage::log_kind>(std::unique_ptr<storage::log_kind>)> wrap_log{};
+    /// For simulations, in the place of the environment's: the clock that stamps commits, in microseconds since 1970, and the
+    /// source of names that must differ between databases.
+    std::function<std::int64_t()> wall_clock{};
+    std::function<std::uint64_t()> random_source{};
 };
 
 /// Counted since the shard was opened.

@@ -84,6 +84,10 @@ public:
     /// A transaction has ended that took much memory (`large_transaction_bytes`).
     virtual void freed_much() {}
     virtual lock_table& locks() = 0;
+    /// The clock that commits are stamped by.
+    virtual commit_time wall_time() = 0;
+    /// Unlike those of any other database.
+    virtual std::uint64_t random_number() = 0;
     /// A commit is taken in the epoch alone in which its transaction began (storage/any_log.hpp).
     virtual std::uint64_t epoch() const { return 0; }
     /// Null where there is no group.
@@ -260,6 +264,8 @@ public:
 
     /// Numbers what the transaction writes to change feeds.
     std::uint32_t next_change_number() { return changes_++; }
+    commit_time wall_time() const { return host_->wall_time(); }
+    std::uint64_t random_number() const { return host_->random_number(); }
 
     /// Locks any byte string; nothing need be stored under it. True when held; false only with `lock_wait::skip`.
     /// Throws deadlock_detected, lock_not_available, query_canceled.

@@ -5,11 +5,13 @@
 #include <phantomdb/database/archive/replay.hpp>
 #include <phantomdb/database/backup_steps.hpp>
 #include <phantomdb/exec/table/consistency.hpp>
+#include <phantomdb/exec/table/restore_history.hpp>
 #include <phantomdb/exec/table/sql_transaction.hpp>
 #include <phantomdb/sql/bind/rule_check.hpp>
 #include <phantomdb/sql/maintenance.hpp>
 #include <phantomdb/storage/image.hpp>
 
+#include <algorithm>
 #include <optional>
 #include <string>
 #include <utility>
@@ -135,6 +137,33 @@ void load(env::posix& environment, std::string const& file, std::string const& i
     store.checkpoint();
 }
 
+/// Only where other databases may know this one.
+void note_restore(mvcc::local_shard& shard, schema::catalog const& catalog) {
+    auto const is_replicated = [](auto const& entry) { return entry.second->replication.origin != 0; };
+    if (std::ranges::none_of(catalog.all<schema::database_descriptor>(), is_replicated)) return;
+    auto transaction = shard.begin();
+    exec::restore_history::add(transaction);
+    transaction.commit();
+}
+
+/// For a restore to a time: they would bring back all that came after it, as soon as a server starts. Returns how many there were.
+std::uint64_t disable_subscriptions(mvcc::local_shard& shard, exec::stored_catalog& catalog) {
+    auto const before = catalog.current();
+    schema::catalog_edit edit(*before);
+    std::uint64_t count = 0;
+    for (auto const& [id, stored] : before->all<schema::database_descriptor>()) {
+        schema::database_descriptor database = *stored;
+        for (auto& subscription : database.replication.subscriptions)
+            count += std::exchange(subscription.enabled, false);
+        if (!database.replication.subscriptions.empty()) edit.put(std::move(database));
+    }
+    if (count == 0) return 0;
+    auto transaction = shard.begin();
+    exec::stored_catalog::write(transaction, *before, edit.now(), edit.take_changes());
+    catalog.commit_records(transaction, [&] { return shard.begin(); }, [&] { transaction.commit(); });
+    return count;
+}
+
 }  // namespace
 
 backup_facts backup_directory(std::filesystem::path const& directory, std::string const& file,
@@ -185,7 +214,9 @@ backup_facts restore_directory(std::string const& file, std::filesystem::path co
     storage::begin_log(environment, site.in("log"), restored.lsn);
     {
         auto const shard = mvcc::local_shard::open(site.path(), by_hand());
-        exec::stored_catalog const catalog([&] { return shard->begin(); });
+        exec::stored_catalog catalog([&] { return shard->begin(); });
+        note_restore(*shard, *catalog.current());
+        if (recovery.until) restored.disabled_subscriptions = disable_subscriptions(*shard, catalog);
         shard->checkpoint();
     }
     if (inside) {

@@ -1,7 +1,7 @@
 /// @file Defines how changes of rows are written to their table's feed. The keys: mvcc/feed_records.hpp. Reading: feed_reader.hpp.
 ///
 ///     change    u8 `change_kind` · u8 flags · version [· varint length · tallies] · varint length · row before · row after
-///     version   time · origin (8 bytes) · number (4 bytes) [· of an erased row: a row with its primary key alone]
+///     version   time · origin (8 bytes) · number (4 bytes) [· u8 merges, if any | of an erased row: a row with its primary key alone]
 ///
 /// The first entry of a feed is a `start`: the feed has every change behind it. The version with an empty key is that of the last TRUNCATE.
 #pragma once
@@ -21,6 +21,8 @@ namespace phantomdb::exec {
 enum class change_kind : char { start = 'S', insert = 'I', update = 'U', erase = 'D', truncate = 'T' };
 
 inline constexpr char change_is_merge = 1, change_has_tallies = 2;
+/// The other flags count the merges after the first.
+inline constexpr int further_merges_shift = 2;
 
 /// When and where a change was made first. Of two versions of a row the greater one is the newer.
 struct change_version {
@@ -44,9 +46,20 @@ struct change_version {
 /// Where the rows of a writer come from. By default: from here and now.
 struct change_source {
     change_version version;
-    bool is_merge = false;  ///< the row settles a conflict
+    /// How many merges the row is away from a client's write (sql/replication/change_applier.hpp); at most 32.
+    std::uint8_t merges = 0;
     /// Of the row after the change, as they are stored (exec/table/tallies.hpp). Null: the change is added to those that are there.
     std::string const* tallies = nullptr;
+};
+
+/// What is stored under a `version_key`.
+struct version_record {
+    change_version version;
+    std::uint8_t merges = 0;
+    std::string_view erased_key;  ///< empty while the row is there; borrowed from `stored`
+
+    /// Throws data_corrupted.
+    static version_record load(std::string_view stored);
 };
 
 /// Records that the stored row `before` becomes `after`; an empty one is none. The caller has locked both keys.
@@ -66,6 +79,6 @@ void change_feed_records(sql_transaction& transaction, schema::table_descriptor 
 /// For a table with a primary key.
 std::string version_key(schema::table_layout const& layout, schema::row_reference row);
 void put_version(sql_transaction& transaction, schema::table_layout const& layout, schema::row_reference row,
-                 change_version const& version, bool is_erased);
+                 change_source const& source, bool is_erased);
 
 }  // namespace phantomdb::exec

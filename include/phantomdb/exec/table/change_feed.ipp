@@ -19,7 +19,8 @@ inline void erase_feed_part(sql_transaction& transaction, schema::object_id tabl
 
 inline std::string feed_value(change_kind kind, change_source const& source, std::string_view before = {},
                               std::string_view after = {}, std::string_view tallies = {}) {
-    int const flags = (source.is_merge ? change_is_merge : 0) | (tallies.empty() ? 0 : change_has_tallies);
+    int flags = tallies.empty() ? 0 : change_has_tallies;
+    if (source.merges > 0) flags |= change_is_merge | (source.merges - 1) << further_merges_shift;
     std::string value{static_cast<char>(kind), static_cast<char>(flags)};
     source.version.append_to(value);
     if (!tallies.empty()) codec::append_bytes(value, tallies);
@@ -42,9 +43,10 @@ inline std::string put_tallies(sql_transaction& transaction, schema::table_layou
     std::string const key = after.empty() ? "" : tally_key(layout, after);
     if (!old_key.empty() && old_key != key) transaction.erase(old_key);
     if (key.empty()) return {};
-    std::string tallies = given            ? *given
-                          : old_key == key ? tallies_after(layout, transaction.latest(key).value_or(""), before, after)
-                                           : tallies_after(layout, {}, {}, after);
+    std::string tallies = given ? *given
+                          : old_key == key
+                              ? tallies_after(transaction, layout, transaction.latest(key).value_or(""), before, after)
+                              : tallies_after(transaction, layout, {}, {}, after);
     if (!tallies.empty()) transaction.put(key, tallies);
     else if (old_key == key) transaction.erase(key);
     return tallies;
@@ -84,6 +86,13 @@ void change_version::append_to(std::string& out) const {
     mvcc::append_big_endian(out, number);
 }
 
+version_record version_record::load(std::string_view stored) {
+    change_version const version = change_version::load(stored);
+    std::string_view const rest = stored.substr(change_version::bytes);
+    if (rest.size() == 1) return {version, static_cast<std::uint8_t>(rest[0]), {}};  // no row is that short
+    return {version, 0, rest};
+}
+
 std::string version_key(schema::table_layout const& layout, schema::row_reference row) {
     std::string key = mvcc::feed_prefix(layout.table->id, mvcc::feed_part::versions);
     for (schema::index_key const& part : layout.table->primary_constraint()->keys) {
@@ -100,9 +109,9 @@ codec::row_layout erased_key_layout(schema::table_descriptor const& table) {
 }
 
 void put_version(sql_transaction& transaction, schema::table_layout const& layout, schema::row_reference row,
-                 change_version const& version, bool is_erased) {
+                 change_source const& source, bool is_erased) {
     std::string value;
-    version.append_to(value);
+    source.version.append_to(value);
     if (is_erased) {
         std::vector<datum> values;
         for (schema::index_key const& part : layout.table->primary_constraint()->keys)
@@ -111,6 +120,8 @@ void put_version(sql_transaction& transaction, schema::table_layout const& layou
         std::string key_row;
         erased_key_layout(*layout.table).encode(key_row, values.data(), nulls.data());
         value += key_row;
+    } else if (source.merges > 0) {
+        value += static_cast<char>(source.merges);
     }
     transaction.put(version_key(layout, row), value);
 }
@@ -134,7 +145,7 @@ void record_change(sql_transaction& transaction, schema::table_layout const& lay
     auto const put = [&](std::string_view row, bool is_erased) {
         if (row.empty()) return;
         layout.decode(row, values, nulls);
-        put_version(transaction, layout, {values.data(), nulls.data()}, source.version, is_erased);
+        put_version(transaction, layout, {values.data(), nulls.data()}, source, is_erased);
     };
     put(before, true);
     put(after, false);  // in the place of the first, unless the key has changed
@@ -142,7 +153,7 @@ void record_change(sql_transaction& transaction, schema::table_layout const& lay
 
 void record_truncation(sql_transaction& transaction, schema::table_descriptor const& table) {
     if (!table.feed.is_on()) return;
-    change_source const source{{mvcc::unstamped, 0, transaction.next_change_number()}, false};
+    change_source const source{{mvcc::unstamped, 0, transaction.next_change_number()}};
     if (table.feed.keep_seconds != 0)
         detail::put_change(transaction, table.id, source.version.number,
                            detail::feed_value(change_kind::truncate, source));
@@ -165,9 +176,9 @@ void trim_feed(sql_transaction& transaction, schema::table_descriptor const& tab
     using namespace std::chrono;
     if (table.feed.keep_seconds == 0) return;
     std::string const first = mvcc::feed_prefix(table.id, mvcc::feed_part::changes);
-    auto const key_of_age = [&, now = system_clock::now()](microseconds age) {
+    auto const key_of_age = [&, now = microseconds(transaction.wall_time())](microseconds age) {
         std::string key = first;
-        auto const time = duration_cast<microseconds>(now.time_since_epoch()) - age;
+        auto const time = now - age;
         mvcc::append_big_endian(key, static_cast<mvcc::commit_time>(std::max<std::int64_t>(time.count(), 0)));
         return key;
     };

@@ -109,7 +109,8 @@ bool feed_reader::next(feed_entry& entry) {
         throw error(errc::data_corrupted, "a record of a change feed is damaged");
     entry.after = rest;
     entry.kind = static_cast<change_kind>(first.value[0]);
-    entry.source = {change_version::load(first.value.substr(2)), (first.value[1] & change_is_merge) != 0};
+    int const merges = (first.value[1] & change_is_merge) + (first.value[1] >> further_merges_shift);
+    entry.source = {change_version::load(first.value.substr(2)), static_cast<std::uint8_t>(merges)};
     if (entry.source.version.time == mvcc::unstamped) entry.source.version.time = first.position.time;
     return true;
 }

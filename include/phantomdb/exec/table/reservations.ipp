@@ -285,9 +285,10 @@ private:
         if (!shared.logged.empty()) commit_.builds_on.push_back(shared.logged.back().lsn);
         reserved_row::content const& before = shared.logged.empty() ? *shared.committed : shared.logged.back().after;
         reserved_row::content after{with_amounts(layout, before.row, own.amounts), {}};
-        if (keeps_tallies(*layout.table)) after.tallies = tallies_after(layout, before.tallies, before.row, after.row);
+        if (keeps_tallies(*layout.table))
+            after.tallies = tallies_after(transaction, layout, before.tallies, before.row, after.row);
         if (layout.table->feed.is_on())
-            record_change(transaction, layout, before.row, after.row, {{}, false, &after.tallies});
+            record_change(transaction, layout, before.row, after.row, {{}, 0, &after.tallies});
         transaction.put(key, after.row);
         shared.logged.push_back({id_, 0, std::move(after)});
     }

@@ -10,6 +10,7 @@
 #pragma once
 
 #include <phantomdb/exec/table/amounts.hpp>
+#include <phantomdb/exec/table/sql_transaction.hpp>
 
 #include <cstdint>
 #include <string>
@@ -31,7 +32,8 @@ void serialize_amount(Archive& a, numeric& amount) {
 
 struct tally {
     struct share {
-        std::uint64_t writer = 0;  ///< random; a database that has lost its tally goes on under another one
+        std::uint64_t writer =
+            0;  ///< random; a database that has lost its tally, or was restored, goes on under another one
         std::uint64_t count = 0;
         numeric sum;
 
@@ -46,7 +48,8 @@ struct tally {
     std::uint64_t life = 0;
     numeric base;
     std::vector<share> shares{};
-    std::uint64_t own_writer = 0;  ///< 0: this database has added nothing
+    std::uint64_t own_writer =
+        0;  ///< before the salt of exec/table/restore_history.hpp; 0: this database has added nothing
 
     /// NaN where it cannot be computed exactly.
     numeric value() const;
@@ -78,7 +81,7 @@ std::string tally_key(schema::table_layout const& layout, schema::row_reference 
 std::string tally_key(schema::table_layout const& layout, std::string_view stored_row);
 
 /// The tallies of a row that this database changes from `before` to `after`, both stored rows of the same key. Empty `before`: an insert.
-std::string tallies_after(schema::table_layout const& layout, std::string_view stored, std::string_view before,
-                          std::string_view after);
+std::string tallies_after(sql_transaction const& transaction, schema::table_layout const& layout,
+                          std::string_view stored, std::string_view before, std::string_view after);
 
 }  // namespace phantomdb::exec

@@ -2,31 +2,21 @@
 #pragma once
 
 #include <phantomdb/codec/archive.hpp>
-#include <phantomdb/exec/call_context.hpp>
 #include <phantomdb/exec/table/change_feed.hpp>
+#include <phantomdb/exec/table/restore_history.hpp>
 #include <phantomdb/exec/table/tallies.hpp>
 
 #include <algorithm>
-#include <atomic>
-#include <random>
 
 namespace phantomdb::exec {
 
 namespace detail {
 
-/// Never 0, and unlike those of other databases.
-inline std::uint64_t random_tally_name() {
-    static std::atomic<std::uint64_t> seed{[] {
-        std::random_device random;
-        return std::uint64_t{random()} << 32 | random();
-    }()};
-    return random_stream(seed.fetch_add(1, std::memory_order_relaxed)).next() | 1;
-}
-
-inline void add_own_share(tally& to, numeric amount) {
-    if (to.own_writer == 0) to.own_writer = random_tally_name();
-    auto own = std::ranges::find(to.shares, to.own_writer, &tally::share::writer);
-    if (own == to.shares.end()) own = to.shares.insert(own, {to.own_writer, 0, {}});
+inline void add_own_share(sql_transaction const& transaction, tally& to, numeric amount) {
+    if (to.own_writer == 0) to.own_writer = transaction.random_number() | 1;
+    std::uint64_t const writer = restore_history::of(transaction).name_at(to.own_writer);
+    auto own = std::ranges::find(to.shares, writer, &tally::share::writer);
+    if (own == to.shares.end()) own = to.shares.insert(own, {writer, 0, {}});
     ++own->count;
     own->sum = exact_sum(own->sum, amount);
 }
@@ -43,7 +33,7 @@ bool tally::join(tally const& other) {
     bool has_changed = false;
     for (share const& theirs : other.shares) {
         auto const mine = std::ranges::find(shares, theirs.writer, &share::writer);
-        // Equal counts with other sums come from a database that was restored from a backup. All sides choose alike.
+        // Equal counts with other sums come from a directory that was put back without a restore. All sides choose alike.
         if (mine == shares.end()) shares.push_back(theirs);
         else if (theirs.count > mine->count || (theirs.count == mine->count && theirs.sum > mine->sum)) *mine = theirs;
         else continue;
@@ -81,8 +71,8 @@ std::string tally_key(schema::table_layout const& layout, std::string_view store
     return tally_key(layout, schema::row_reference{values.data(), nulls.data()});
 }
 
-std::string tallies_after(schema::table_layout const& layout, std::string_view stored, std::string_view before,
-                          std::string_view after) {
+std::string tallies_after(sql_transaction const& transaction, schema::table_layout const& layout,
+                          std::string_view stored, std::string_view before, std::string_view after) {
     std::vector<tally> const known = load_tallies(stored);
     std::vector<tally> tallies;
     for (std::int16_t const ordinal : layout.table->reservable) {
@@ -92,8 +82,8 @@ std::string tallies_after(schema::table_layout const& layout, std::string_view s
         if (is.is_nan()) continue;
         numeric const was = before.empty() ? numeric_nan : amount_of(type, layout.read(before, column));
         tally next = tally_of(known, column, was);
-        if (was != is) detail::add_own_share(next, exact_sum(is, -was));
-        if (next.value() != is) next = {next.column, detail::random_tally_name(), is};
+        if (was != is) detail::add_own_share(transaction, next, exact_sum(is, -was));
+        if (next.value() != is) next = {next.column, transaction.random_number() | 1, is};
         tallies.push_back(std::move(next));
     }
     return store_tallies(std::move(tallies));

@@ -11,6 +11,7 @@
 ///    where each amount was reserved, and are not looked at: to refuse a sale that has been made would only hide it.
 #pragma once
 
+#include <phantomdb/exec/table/restore_history.hpp>
 #include <phantomdb/sql/replication/joined_amounts.hpp>
 #include <phantomdb/sql/replication/subscription_records.hpp>
 #include <phantomdb/sql/session/core.hpp>
@@ -43,6 +44,7 @@ private:
 class change_applier {
 public:
     /// Locks the table of the same name. Throws 42P01, 42703, 55000 where that cannot take the publisher's rows.
+    /// `publisher`: its first origin.
     change_applier(session_core& session, schema::subscription_descriptor const& subscription, sent_table const& sent,
                    std::uint64_t publisher);
     change_applier(change_applier const&) = delete;
@@ -82,6 +84,7 @@ private:
     local_row lock(row const& key);
     /// With the origin of this database in the place of 0.
     std::optional<exec::change_version> stored_version(std::string const& key) const;
+    bool is_own(exec::change_version const& version) const;
     bool is_newer(exec::change_version const& version, local_row const& local) const;
     bool supersedes_lost_version(exec::change_version const& version, exec::change_version const& local) const;
     bool is_truncated(exec::change_version const& version) const;
@@ -102,7 +105,8 @@ private:
     std::shared_ptr<schema::table_layout const> ruled_;    // without the conditions on amounts that add up
     std::vector<std::size_t> columns_;                     // by sent column: its ordinal here
     std::size_t primary_ = 0;                              // among the indexes
-    std::uint64_t origin_ = 0, publisher_;
+    exec::restore_history const restores_;
+    std::uint64_t origin_ = 0, publisher_;  // both before any restore
     bool merges_ = false, is_published_ = false;
     bool has_merged_ = false;            // in the running attempt
     exec::constraint_checks unchecked_;  // deferrable keys were checked where the change was made

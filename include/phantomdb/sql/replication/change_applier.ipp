@@ -37,6 +37,7 @@ change_applier::change_applier(session_core& session, schema::subscription_descr
       subscription_(subscription),
       sent_(sent),
       formats_(portable_formats(session.settings.active().formats)),
+      restores_(exec::restore_history::of(*session.transaction)),
       publisher_(publisher) {
     find_table();
     find_columns();
@@ -194,8 +195,8 @@ void change_applier::put(sent_change const& change, row const* moved) {
     row next = parsed(change.after, false);
     local_row const local = lock(next);
     bool const exists = !local.key.empty(), wins = is_newer(change.version, local);
-    bool const may_merge = merges_ && exists && !change.is_merge && local.version.origin != change.version.origin &&
-                           change.version.origin != origin_;
+    bool const may_merge = merges_ && exists && change.merges == 0 && local.version.origin != change.version.origin &&
+                           !is_own(change.version);
     joined_amounts const amounts = amounts_with(change, next, local, wins);
     tallies_ = amounts.stored();
     if (!wins && !may_merge) return take_amounts(change, next, local, amounts);
@@ -227,10 +228,10 @@ void change_applier::put(sent_change const& change, row const* moved) {
             has_merged_ = true;
             row result = merged(own, next);
             amounts.put_into(result.values, result.nulls);
-            if (sent_texts(result) != (wins ? theirs : mine)) return write(local, result, {{}, true});
+            if (sent_texts(result) != (wins ? theirs : mine)) return write(local, result, {{}, 1});
         }
     }
-    if (wins) write(local, next, {change.version, change.is_merge});
+    if (wins) write(local, next, {change.version, change.merges});
     else take_amounts(change, next, local, amounts);
 }
 
@@ -261,7 +262,7 @@ void change_applier::take_amounts(sent_change const& change, row const& sent, lo
         next.nulls[column] = sent.nulls[column];
         has_news |= sent_texts(next) != sent_texts(local.cells);
     }
-    if (has_news) write(local, next, {local.version, true});
+    if (has_news) write(local, next, {local.version, 1});
 }
 
 void change_applier::write(local_row const& local, row& next, exec::change_source const& source) {
@@ -277,10 +278,10 @@ std::optional<change_applier::row> change_applier::erase(row const& key, exec::c
     local_row local = lock(key);
     if (!is_newer(version, local)) return std::nullopt;
     if (local.key.empty()) {  // an older version may still come by another way
-        exec::put_version(*session_.transaction, *layout_, key.reference(), version, true);
+        exec::put_version(*session_.transaction, *layout_, key.reference(), {version}, true);
         return std::nullopt;
     }
-    source_ = {version, false};
+    source_ = {version};
     writer_->erase(*written_, local.key, local.cells.reference());
     return std::move(local.cells);
 }
@@ -336,8 +337,13 @@ std::optional<exec::change_version> change_applier::stored_version(std::string c
     auto const stored = session_.transaction->latest(key);
     if (!stored) return std::nullopt;
     auto version = exec::change_version::load(*stored);
-    if (version.origin == 0) version.origin = origin_;
+    if (version.origin == 0) version.origin = restores_.name_at(origin_, version.time);
     return version;
+}
+
+/// False for a write of this database that a restore has lost.
+bool change_applier::is_own(exec::change_version const& version) const {
+    return version.origin == restores_.name_at(origin_, version.time);
 }
 
 /// Two rows from before versions were kept are ordered by their origins only if the other side will see ours, too.
@@ -349,8 +355,7 @@ bool change_applier::is_newer(exec::change_version const& version, local_row con
 /// A publisher that has ended replication for a while copies its rows without versions. They are newer than what it sent before.
 bool change_applier::supersedes_lost_version(exec::change_version const& version,
                                              exec::change_version const& local) const {
-    return version.time == 0 && version.origin == publisher_ && !is_published_ && local.origin != origin_ &&
-           local != version;
+    return version.time == 0 && version.origin == publisher_ && !is_published_ && !is_own(local) && local != version;
 }
 
 bool change_applier::is_truncated(exec::change_version const& version) const {

@@ -14,7 +14,6 @@
 #include <boost/algorithm/string/split.hpp>
 
 #include <algorithm>
-#include <random>
 
 namespace phantomdb::sql::ddl {
 
@@ -157,7 +156,7 @@ public:
     void finish() {
         std::uint64_t& origin = database_.replication.origin;
         if (publications().empty() && subscriptions().empty()) origin = 0;
-        else if (std::random_device random; origin == 0) origin = std::uint64_t{random()} << 32 | random() | 1;
+        else if (origin == 0) origin = session_.transaction->random_number() | 1;
         schema::catalog_edit& edit = session_.edit();
         edit.put(database_);
         for (auto const& [id, table] : session_.catalog().tables()) {

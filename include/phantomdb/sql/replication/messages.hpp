@@ -30,18 +30,24 @@ struct table_progress {
     }
 };
 
+/// A reply ends once it is this long, unless that would cut a transaction; one that is 16 times as long ends anyway.
+inline constexpr std::uint32_t usual_reply_bytes = 256 << 10;
+
 struct change_request {
     std::uint64_t origin = 0;     ///< of the subscriber, which is not sent its own changes
     std::uint64_t publisher = 0;  ///< the origin that `progress` is from; 0: none yet
     std::vector<std::string> publications;
     std::vector<table_progress> progress;
     bool copies = true;
-    bool is_within_transaction = false;  ///< the last reply ended inside of one
-    std::int64_t wait_ms = 0;            ///< for something to send
+    bool is_within_transaction = false;             ///< the last reply ended inside of one
+    std::int64_t wait_ms = 0;                       ///< for something to send
+    std::uint32_t reply_bytes = usual_reply_bytes;  ///< can only be lowered
 
+    unsigned archive_version() const { return reply_bytes == usual_reply_bytes ? 0 : 1; }
     template <class Archive>
-    void serialize(Archive& a, unsigned) {
+    void serialize(Archive& a, unsigned version) {
         a & origin & publisher & publications & progress & copies & is_within_transaction & wait_ms;
+        if (version >= 1) a & reply_bytes;
     }
 };
 
@@ -65,14 +71,14 @@ struct sent_change {
     std::uint32_t table = 0;  ///< place in `change_reply::tables`
     exec::change_kind kind = exec::change_kind::insert;
     exec::change_version version;  ///< with its origin; time 0: the row is older than its table's versions
-    bool is_merge = false;
+    std::uint8_t merges = 0;
     text_row before, after;              ///< empty: none
     std::vector<exec::tally> tallies{};  ///< of `after`
 
     unsigned archive_version() const { return tallies.empty() ? 0 : 1; }
     template <class Archive>
     void serialize(Archive& a, unsigned form) {
-        a & table & kind & version & is_merge & before & after;
+        a & table & kind & version & merges & before & after;
         if (form >= 1) a & tallies;
     }
 };
@@ -83,10 +89,13 @@ struct change_reply {
     std::vector<sent_change> changes;
     std::vector<table_progress> progress;
     bool is_within_transaction = false;
+    std::uint64_t first_origin = 0;  ///< before any restore, which rows without a version still have; 0: `origin`
 
+    unsigned archive_version() const { return first_origin == 0 ? 0 : 1; }
     template <class Archive>
-    void serialize(Archive& a, unsigned) {
+    void serialize(Archive& a, unsigned version) {
         a & origin & tables & changes & progress & is_within_transaction;
+        if (version >= 1) a & first_origin;
     }
 };
 
@@ -111,5 +120,7 @@ inline text_row texts_of(schema::table_descriptor const& table, schema::row_refe
 
 }  // namespace phantomdb::sql::replication
 
+BOOST_CLASS_VERSION(phantomdb::sql::replication::change_request, 1)
+BOOST_CLASS_VERSION(phantomdb::sql::replication::change_reply, 1)
 BOOST_CLASS_VERSION(phantomdb::sql::replication::sent_table, 1)
 BOOST_CLASS_VERSION(phantomdb::sql::replication::sent_change, 1)

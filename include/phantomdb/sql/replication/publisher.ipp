@@ -4,9 +4,11 @@
 /// 2. A copy goes piece by piece, each from a snapshot of its own: erased rows, then living ones, all with their versions. What changes
 ///    meanwhile comes again in 3, and the versions tell the subscriber which is newer.
 /// 3. Once nothing is to be copied: changes in the order of their commits. A reply ends between two transactions unless one is very large.
+/// 4. A subscriber that has followed this database before a restore goes on from the last commit that was restored.
 #pragma once
 
 #include <phantomdb/database/feed_rules.hpp>
+#include <phantomdb/exec/table/restore_history.hpp>
 #include <phantomdb/schema/reservable.hpp>
 #include <phantomdb/sql/replication/functions.hpp>
 #include <phantomdb/sql/replication/messages.hpp>
@@ -26,7 +28,9 @@ public:
         : session_(session),
           request_(request),
           catalog_(session.shared.catalog.pair_with_snapshot(nullptr, [&] { view_ = session.shared.engine.view(); })),
-          formats_(portable_formats(session.settings.active().formats)) {
+          restores_(exec::restore_history::of(view_)),
+          formats_(portable_formats(session.settings.active().formats)),
+          enough_bytes_(std::clamp<std::size_t>(request.reply_bytes, 1, usual_reply_bytes)) {
         find_tables();
     }
 
@@ -46,8 +50,6 @@ public:
     std::vector<exec::feed_request> const& feeds() const { return feeds_; }
 
 private:
-    static constexpr std::size_t enough_bytes = std::size_t{256} << 10, most_bytes = std::size_t{4} << 20;
-
     struct published_table {
         std::shared_ptr<schema::table_descriptor const> table;
         std::string kinds;
@@ -56,7 +58,9 @@ private:
 
     void find_tables() {
         auto const database = catalog_->database(session_.database);
-        reply_.origin = database->replication.origin;
+        first_origin_ = database->replication.origin;
+        reply_.origin = restores_.name_at(first_origin_);
+        if (reply_.origin != first_origin_) reply_.first_origin = first_origin_;
         std::map<schema::object_id, published_table> found;
         for (std::string const& name : request_.publications) {
             auto const& all = database->replication.publications;
@@ -79,12 +83,15 @@ private:
         if (reply_.origin == request_.origin) {
             throw error(errc::object_not_in_prerequisite_state, "publisher and subscriber are the same database")
                 .with_hint(
-                    "Where one was restored from the other's backup, drop all its publications and subscriptions "
+                    "Where one is a copy of the other's directory, drop all its publications and subscriptions "
                     "and create them again.");
         }
         std::map<schema::object_id, table_progress> known;
-        if (request_.publisher == reply_.origin) {
-            for (table_progress const& progress : request_.progress) known.emplace(progress.table, progress);
+        if (auto const shared_until = restores_.end_of(first_origin_, request_.publisher)) {
+            for (table_progress progress : request_.progress) {
+                progress.position = std::min(progress.position, {*shared_until, UINT32_MAX});
+                known.emplace(progress.table, std::move(progress));
+            }
         } else if (request_.publisher != 0 && !request_.copies) {
             throw error(errc::object_not_in_prerequisite_state,
                         "this is not the database that the subscription has followed")
@@ -120,22 +127,23 @@ private:
             auto scan = view_.scan(std::max(*from, first), end);
             for (storage::slice entry; scan.next(entry); bytes_ += entry.key.size()) {
                 session_.cancel.check();
-                if (bytes_ >= enough_bytes) return from = std::string(entry.key), false;
+                if (bytes_ >= enough_bytes_) return from = std::string(entry.key), false;
                 send(entry);
             }
             return true;
         };
         auto const send_erased = [&](storage::slice const& entry) {
-            exec::change_source const source{exec::change_version::load(entry.value), false};
-            std::string_view const key_row = entry.value.substr(exec::change_version::bytes);
+            auto const record = exec::version_record::load(entry.value);
+            exec::change_source const source{record.version};
+            std::string_view const key_row = record.erased_key;
             if (entry.key.size() == mvcc::feed_prefix_bytes) add(at, exec::change_kind::truncate, source, {}, {});
             else if (!key_row.empty()) add(at, exec::change_kind::erase, source, widened(*layout, key_row), {});
         };
         auto const send_row = [&](storage::slice const& entry) {
             layout->decode(entry.value, values_, nulls_);
             auto const version = view_.get(exec::version_key(*layout, {values_.data(), nulls_.data()}));
-            exec::change_source const source{
-                version ? exec::change_version::load(*version) : exec::change_version{0, 0, 0}, false};
+            exec::change_source const source{version ? exec::change_version::load(*version)
+                                                     : exec::change_version{0, 0, 0}};
             auto const tallies = exec::keeps_tallies(*layout->table) ? view_.get(exec::tally_key(*layout, entry.value))
                                                                      : mvcc::found_value();
             send(at, exec::change_kind::insert, source, {}, entry.value, *tallies);
@@ -168,7 +176,7 @@ private:
         for (exec::feed_entry entry; reader.next(entry); last = entry.position) {
             session_.cancel.check();
             bool const continues = last && last->time == entry.position.time;
-            if (bytes_ >= (continues ? most_bytes : enough_bytes)) {
+            if (bytes_ >= (continues ? 16 : 1) * enough_bytes_) {
                 reply_.is_within_transaction = continues;
                 break;
             }
@@ -207,8 +215,9 @@ private:
             layout->decode(row, values_, nulls_);
             return texts_of(*one.table, {values_.data(), nulls_.data()}, formats_);
         };
-        reply_.changes.push_back({*one.place, kind, source.version, source.is_merge, texts(before), texts(after)});
-        if (source.version.origin == 0) reply_.changes.back().version.origin = reply_.origin;
+        reply_.changes.push_back({*one.place, kind, source.version, source.merges, texts(before), texts(after)});
+        if (source.version.origin == 0)
+            reply_.changes.back().version.origin = restores_.name_at(first_origin_, source.version.time);
         for (exec::tally& tally : exec::load_tallies(tallies)) {
             auto const column = std::ranges::find(one.table->reservable, static_cast<std::int16_t>(tally.column));
             if (column == one.table->reservable.end()) continue;
@@ -223,7 +232,10 @@ private:
     change_request const& request_;
     exec::sql_view view_;
     exec::stored_catalog::shared catalog_;
+    exec::restore_history restores_;
     format_settings formats_;
+    std::size_t enough_bytes_;
+    std::uint64_t first_origin_ = 0;
     std::vector<published_table> tables_;  // beside `feeds_` and `reply_.progress`
     std::vector<exec::feed_request> feeds_;
     change_reply reply_;
@@ -244,7 +256,7 @@ std::string send_changes(session_core& session, std::string_view packed) {
     }
     auto builder = std::make_optional<reply_builder>(session, request);
     change_reply reply = builder->build();
-    if (reply.progress == request.progress && request.wait_ms > 0) {
+    if (reply.progress == request.progress && reply.origin == request.publisher && request.wait_ms > 0) {
         monitor::session_watch::waiting const shown(session.watch, monitor::wait_kind::sleep);
         phantomdb::await_changes(session.shared.engine, builder->feeds(), std::chrono::milliseconds(request.wait_ms),
                                  [&] { session.cancel.check(); });

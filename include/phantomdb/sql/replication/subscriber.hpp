@@ -8,7 +8,9 @@
 #include <phantomdb/schema/replication_descriptor.hpp>
 #include <phantomdb/sql/instance.hpp>
 
+#include <cstdint>
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -35,7 +37,8 @@ public:
     subscriber& operator=(subscriber const&) = delete;
 
     /// What to ask next. The publisher answers within about a second, also where nothing has changed.
-    std::string request();
+    /// `reply_bytes`: asks for shorter replies than the usual 256 KiB.
+    std::string request(std::optional<std::uint32_t> reply_bytes = {});
     /// Applies the answer to the last request, and commits unless it ends inside of a large transaction. Rows that break a rule of their
     /// table go to phantom.rejected_changes. Anything else that is wrong is thrown; call `report` then.
     void apply(std::string_view reply);

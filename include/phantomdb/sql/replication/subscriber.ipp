@@ -62,6 +62,7 @@ struct subscriber::state {
 
     instance data;
     schema::subscription_descriptor const definition;
+    exec::restore_history const restores = exec::restore_history::of(data.shared().engine.view());
     session_core session;
     replication::subscription_state stored;  ///< within a transaction: as it will be stored
 };
@@ -70,17 +71,18 @@ subscriber::subscriber(instance data, subscription wanted)
     : state_(std::make_unique<state>(std::move(data), std::move(wanted))) {}
 subscriber::~subscriber() = default;
 
-std::string subscriber::request() {
+std::string subscriber::request(std::optional<std::uint32_t> reply_bytes) {
     state& own = *state_;
     if (own.session.terminated) own.session.cancel.stop();
     if (!own.is_within_transaction())
         own.stored = replication::state_of(own.data.shared().engine.view(), own.definition.id);
     auto const database = own.data.shared().catalog.current()->database(own.session.database);
+    std::uint64_t const origin = database ? own.restores.name_at(database->replication.origin) : 0;
     // After a problem, an answer at once shows that it is over.
     std::int64_t const wait_ms = own.stored.problem.empty() && own.stored.publisher != 0 ? 1000 : 0;
-    return codec::pack(replication::change_request{database ? database->replication.origin : 0, own.stored.publisher,
-                                                   own.definition.publications, own.stored.progress,
-                                                   own.definition.copies, own.is_within_transaction(), wait_ms});
+    return codec::pack(replication::change_request{
+        origin, own.stored.publisher, own.definition.publications, own.stored.progress, own.definition.copies,
+        own.is_within_transaction(), wait_ms, reply_bytes.value_or(replication::usual_reply_bytes)});
 }
 
 void subscriber::apply(std::string_view packed) {
@@ -94,12 +96,13 @@ void subscriber::apply(std::string_view packed) {
         if (!own.begin() || own.stored.progress != asked.progress) return session.rollback();
         session.require_superuser("own a subscription");
     }
+    std::uint64_t const publisher = reply.first_origin != 0 ? reply.first_origin : reply.origin;
     std::deque<std::optional<replication::change_applier>> tables(reply.tables.size());
     for (replication::sent_change const& change : reply.changes) {
         session.cancel.check();
         if (change.table >= tables.size()) throw error(errc::protocol_violation, "the publisher's answer is damaged");
         auto& table = tables[change.table];
-        if (!table) table.emplace(session, own.definition, reply.tables[change.table], reply.origin);
+        if (!table) table.emplace(session, own.definition, reply.tables[change.table], publisher);
         table->apply(change);
         own.stored.last_commit = std::max(own.stored.last_commit, change.version.time);
     }

@@ -19,12 +19,6 @@ namespace phantomdb::sql {
 
 namespace {
 
-std::int64_t wall_clock() {
-    using namespace std::chrono;
-    constexpr std::int64_t from_1970_to_2000 = 946'684'800'000'000;
-    return duration_cast<microseconds>(system_clock::now().time_since_epoch()).count() - from_1970_to_2000;
-}
-
 std::uint64_t random_seed() {
     std::uint64_t seed = 0;
     env::posix().fill_random(std::span<char>(reinterpret_cast<char*>(&seed), sizeof seed));
@@ -37,7 +31,7 @@ session_core::session_core(instance::shared_state& where, session_options wanted
     : shared(where),
       options(std::move(wanted)),
       random(random_seed(), random_seed(), random_seed(), random_seed()),
-      clock(wall_clock) {
+      clock(where.engine.clock) {
     current_catalog = shared.catalog.current();
     settings.active().formats.names = &objects;
     auto const* described = catalog().find_role(options.user);
