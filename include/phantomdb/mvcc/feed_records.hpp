@@ -4,6 +4,7 @@
 ///     11 · 0 · 'r'                          →  exec/table/restore_history.hpp
 ///     11 · 0 · 's' · subscription · …       →  sql/replication/subscription_records.hpp
 ///     11 · table · 'c' · time · number      →  a change of a row: exec/table/change_feed.hpp
+///     11 · table · 'e' · time · number      →  the same for an erasure that is only passed on to subscribers
 ///     11 · table · 'v' · primary key        →  time · …: the version of a row, also of an erased one
 ///     11 · table · 'a' · primary key        →  who has added what to its reservable columns: exec/table/tallies.hpp
 ///
@@ -32,6 +33,7 @@ enum class feed_part : char {
     restores = 'r',
     subscriptions = 's',
     changes = 'c',
+    erasures = 'e',
     versions = 'v',
     tallies = 'a'
 };
@@ -80,8 +82,9 @@ public:
         auto const note = [&](std::string_view key, std::string_view value) {
             if (!is_feed_key(key) || key.size() < feed_prefix_bytes) return;
             auto const part = static_cast<feed_part>(key[feed_prefix_bytes - 1]);
-            if (part != feed_part::clock && part != feed_part::changes && part != feed_part::versions) return;
-            std::string_view const place = part == feed_part::changes ? key.substr(feed_prefix_bytes) : value;
+            bool const is_by_time = part == feed_part::changes || part == feed_part::erasures;
+            if (!is_by_time && part != feed_part::clock && part != feed_part::versions) return;
+            std::string_view const place = is_by_time ? key.substr(feed_prefix_bytes) : value;
             if (place.starts_with(blank))
                 offsets_.push_back(static_cast<std::size_t>(place.data() - batch.bytes().data()));
         };

@@ -4,6 +4,9 @@
 ///     version   time · origin (8 bytes) · number (4 bytes) [· u8 merges, if any | of an erased row: a row with its primary key alone]
 ///
 /// The first entry of a feed is a `start`: the feed has every change behind it. The version with an empty key is that of the last TRUNCATE.
+///
+/// A replicated delete or TRUNCATE may find no row here, and still has to reach subscribers that have one. Such *erasures* have a second feed,
+/// which only the publisher reads. Its rows have the primary key alone, and it has no `start` until it is trimmed.
 #pragma once
 
 #include <phantomdb/exec/table/sql_transaction.hpp>
@@ -68,6 +71,13 @@ void record_change(sql_transaction& transaction, schema::table_layout const& lay
 /// The caller has locked the table.
 void record_truncation(sql_transaction& transaction, schema::table_descriptor const& table);
 
+/// Records that the row with this key, which is not there, has been erased elsewhere. The caller has locked the key.
+void record_erasure(sql_transaction& transaction, schema::table_layout const& layout, schema::row_reference key,
+                    change_version const& version);
+/// Records a TRUNCATE of another database. The caller erases the older rows, and has locked the version with the empty key.
+void record_truncation(sql_transaction& transaction, schema::table_descriptor const& table,
+                       change_version const& version);
+
 /// Forgets the changes of a table whose rows were written anew: its readers are told to read it again.
 void restart_feed(sql_transaction& transaction, schema::table_descriptor const& table);
 /// Erases changes that are older than the table keeps them, once that is worth it. Never waits.
@@ -78,7 +88,5 @@ void change_feed_records(sql_transaction& transaction, schema::table_descriptor 
 
 /// For a table with a primary key.
 std::string version_key(schema::table_layout const& layout, schema::row_reference row);
-void put_version(sql_transaction& transaction, schema::table_layout const& layout, schema::row_reference row,
-                 change_source const& source, bool is_erased);
 
 }  // namespace phantomdb::exec

@@ -29,8 +29,8 @@ inline std::string feed_value(change_kind kind, change_source const& source, std
 }
 
 inline void put_change(sql_transaction& transaction, schema::object_id table, std::uint32_t number,
-                       std::string_view value) {
-    std::string key = mvcc::feed_prefix(table, mvcc::feed_part::changes);
+                       std::string_view value, mvcc::feed_part part = mvcc::feed_part::changes) {
+    std::string key = mvcc::feed_prefix(table, part);
     mvcc::append_big_endian(key, mvcc::unstamped);
     mvcc::append_big_endian(key, number);
     transaction.put(key, value);
@@ -52,9 +52,8 @@ inline std::string put_tallies(sql_transaction& transaction, schema::table_layou
     return tallies;
 }
 
-/// Tallies can be left from a time when the table had reservable columns. Most tables never had any.
-inline void erase_tallies(sql_transaction& transaction, schema::object_id table) {
-    constexpr auto part = mvcc::feed_part::tallies;
+/// For parts that most tables never had. Tallies can be left from a time when the table had reservable columns.
+inline void erase_if_any(sql_transaction& transaction, schema::object_id table, mvcc::feed_part part) {
     storage::slice first;
     if (transaction.latest_view().scan(mvcc::feed_prefix(table, part), mvcc::feed_end(table, part)).next(first))
         erase_feed_part(transaction, table, part);
@@ -108,23 +107,65 @@ codec::row_layout erased_key_layout(schema::table_descriptor const& table) {
     return codec::make_row_layout(types);
 }
 
-void put_version(sql_transaction& transaction, schema::table_layout const& layout, schema::row_reference row,
-                 change_source const& source, bool is_erased) {
+namespace detail {
+
+inline std::string erased_key(schema::table_descriptor const& table, schema::row_reference row) {
+    std::vector<datum> values;
+    for (schema::index_key const& part : table.primary_constraint()->keys) values.push_back(row.values[part.column]);
+    std::vector<std::uint8_t> const nulls(values.size(), 0);
+    std::string key_row;
+    erased_key_layout(table).encode(key_row, values.data(), nulls.data());
+    return key_row;
+}
+
+inline void put_version(sql_transaction& transaction, schema::table_layout const& layout, schema::row_reference row,
+                        change_source const& source, bool is_erased) {
     std::string value;
     source.version.append_to(value);
-    if (is_erased) {
-        std::vector<datum> values;
-        for (schema::index_key const& part : layout.table->primary_constraint()->keys)
-            values.push_back(row.values[part.column]);
-        std::vector<std::uint8_t> const nulls(values.size(), 0);
-        std::string key_row;
-        erased_key_layout(*layout.table).encode(key_row, values.data(), nulls.data());
-        value += key_row;
-    } else if (source.merges > 0) {
-        value += static_cast<char>(source.merges);
-    }
+    if (is_erased) value += erased_key(*layout.table, row);
+    else if (source.merges > 0) value += static_cast<char>(source.merges);
     transaction.put(version_key(layout, row), value);
 }
+
+inline void put_truncation_version(sql_transaction& transaction, schema::object_id table,
+                                   change_version const& version) {
+    std::string value;
+    version.append_to(value);
+    transaction.put(mvcc::feed_prefix(table, mvcc::feed_part::versions), value);
+}
+
+inline void trim(sql_transaction& transaction, schema::table_descriptor const& table, mvcc::feed_part part) {
+    using namespace std::chrono;
+    std::string const first = mvcc::feed_prefix(table.id, part);
+    auto const key_of_age = [&, now = microseconds(transaction.wall_time())](microseconds age) {
+        std::string key = first;
+        auto const time = now - age;
+        mvcc::append_big_endian(key, static_cast<mvcc::commit_time>(std::max<std::int64_t>(time.count(), 0)));
+        return key;
+    };
+    microseconds const kept = seconds(table.feed.keep_seconds);
+    storage::slice entry;
+    // With an eighth to spare, a busy table is trimmed now and then instead of by every statement.
+    auto overdue = transaction.latest_view().scan(first, key_of_age(kept + kept / 8));
+    if (!overdue.next(entry) || !overdue.next(entry)) return;
+    if (!transaction.lock(first, mvcc::lock_mode::update, mvcc::lock_wait::skip)) return;
+    auto expired = transaction.latest_view().scan_backward(first, key_of_age(kept));
+    if (!expired.next(entry)) return;
+    // The newest expired change becomes the start: a reader that has seen it has lost nothing.
+    std::string const start(entry.key);
+    transaction.erase_span(first, start);
+    transaction.put(start, feed_value(change_kind::start, {}));
+}
+
+inline void put_erasure(sql_transaction& transaction, schema::table_descriptor const& table, change_kind kind,
+                        change_version const& version, std::string_view key_row) {
+    if (table.feed.keep_seconds == 0) return;
+    trim(transaction, table, mvcc::feed_part::erasures);
+    put_change(transaction, table.id, transaction.next_change_number(), feed_value(kind, {version}, key_row),
+               mvcc::feed_part::erasures);
+}
+
+}  // namespace detail
 
 void record_change(sql_transaction& transaction, schema::table_layout const& layout, std::string_view before,
                    std::string_view after, change_source source) {
@@ -145,7 +186,7 @@ void record_change(sql_transaction& transaction, schema::table_layout const& lay
     auto const put = [&](std::string_view row, bool is_erased) {
         if (row.empty()) return;
         layout.decode(row, values, nulls);
-        put_version(transaction, layout, {values.data(), nulls.data()}, source, is_erased);
+        detail::put_version(transaction, layout, {values.data(), nulls.data()}, source, is_erased);
     };
     put(before, true);
     put(after, false);  // in the place of the first, unless the key has changed
@@ -159,10 +200,21 @@ void record_truncation(sql_transaction& transaction, schema::table_descriptor co
                            detail::feed_value(change_kind::truncate, source));
     if (!table.feed.keeps_versions) return;
     detail::erase_feed_part(transaction, table.id, mvcc::feed_part::versions);
-    detail::erase_tallies(transaction, table.id);
-    std::string value;
-    source.version.append_to(value);
-    transaction.put(mvcc::feed_prefix(table.id, mvcc::feed_part::versions), value);
+    detail::erase_if_any(transaction, table.id, mvcc::feed_part::tallies);
+    detail::put_truncation_version(transaction, table.id, source.version);
+}
+
+void record_erasure(sql_transaction& transaction, schema::table_layout const& layout, schema::row_reference key,
+                    change_version const& version) {
+    detail::put_version(transaction, layout, key, {version}, true);
+    detail::put_erasure(transaction, *layout.table, change_kind::erase, version,
+                        detail::erased_key(*layout.table, key));
+}
+
+void record_truncation(sql_transaction& transaction, schema::table_descriptor const& table,
+                       change_version const& version) {
+    detail::put_truncation_version(transaction, table.id, version);
+    detail::put_erasure(transaction, table, change_kind::truncate, version, {});
 }
 
 void restart_feed(sql_transaction& transaction, schema::table_descriptor const& table) {
@@ -173,27 +225,7 @@ void restart_feed(sql_transaction& transaction, schema::table_descriptor const& 
 }
 
 void trim_feed(sql_transaction& transaction, schema::table_descriptor const& table) {
-    using namespace std::chrono;
-    if (table.feed.keep_seconds == 0) return;
-    std::string const first = mvcc::feed_prefix(table.id, mvcc::feed_part::changes);
-    auto const key_of_age = [&, now = microseconds(transaction.wall_time())](microseconds age) {
-        std::string key = first;
-        auto const time = now - age;
-        mvcc::append_big_endian(key, static_cast<mvcc::commit_time>(std::max<std::int64_t>(time.count(), 0)));
-        return key;
-    };
-    microseconds const kept = seconds(table.feed.keep_seconds);
-    storage::slice entry;
-    // With an eighth to spare, a busy table is trimmed now and then instead of by every statement.
-    auto overdue = transaction.latest_view().scan(first, key_of_age(kept + kept / 8));
-    if (!overdue.next(entry) || !overdue.next(entry)) return;
-    if (!transaction.lock(first, mvcc::lock_mode::update, mvcc::lock_wait::skip)) return;
-    auto expired = transaction.latest_view().scan_backward(first, key_of_age(kept));
-    if (!expired.next(entry)) return;
-    // The newest expired change becomes the start: a reader that has seen it has lost nothing.
-    std::string const start(entry.key);
-    transaction.erase_span(first, start);
-    transaction.put(start, detail::feed_value(change_kind::start, {}));
+    if (table.feed.keep_seconds != 0) detail::trim(transaction, table, mvcc::feed_part::changes);
 }
 
 void change_feed_records(sql_transaction& transaction, schema::table_descriptor const* before,
@@ -201,12 +233,15 @@ void change_feed_records(sql_transaction& transaction, schema::table_descriptor 
     schema::feed_descriptor const was = before ? before->feed : schema::feed_descriptor();
     schema::feed_descriptor const is = after ? after->feed : schema::feed_descriptor();
     if (was.keep_seconds == 0 && is.keep_seconds != 0) restart_feed(transaction, *after);
-    if (was.keep_seconds != 0 && is.keep_seconds == 0)
+    if (was.keep_seconds != 0 && is.keep_seconds == 0) {
         detail::erase_feed_part(transaction, before->id, mvcc::feed_part::changes);
+        detail::erase_if_any(transaction, before->id, mvcc::feed_part::erasures);
+    }
     if (was.keeps_versions &&
         (!is.keeps_versions || detail::version_columns(*before) != detail::version_columns(*after))) {
         detail::erase_feed_part(transaction, before->id, mvcc::feed_part::versions);
-        detail::erase_tallies(transaction, before->id);
+        detail::erase_if_any(transaction, before->id, mvcc::feed_part::tallies);
+        detail::erase_if_any(transaction, before->id, mvcc::feed_part::erasures);
     }
 }
 

@@ -37,7 +37,8 @@ struct feed_position {
 /// One table to read. The descriptor is borrowed.
 struct feed_request {
     schema::table_descriptor const* table = nullptr;
-    std::optional<feed_position> since;  ///< changes behind it; nothing: all that are kept
+    std::optional<feed_position> since;               ///< changes behind it; nothing: all that are kept
+    mvcc::feed_part part = mvcc::feed_part::changes;  ///< or `erasures`
 };
 
 struct feed_entry {

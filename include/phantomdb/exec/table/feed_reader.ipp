@@ -15,11 +15,20 @@ inline feed_position position_in_key(std::string_view key) {
             mvcc::load_big_endian<std::uint32_t>(key, mvcc::feed_prefix_bytes + sizeof(mvcc::commit_time))};
 }
 
-inline std::string key_of_position(schema::object_id table, feed_position position) {
-    std::string key = mvcc::feed_prefix(table, mvcc::feed_part::changes);
+inline std::string key_of_position(feed_request const& request, feed_position position) {
+    std::string key = mvcc::feed_prefix(request.table->id, request.part);
     mvcc::append_big_endian(key, position.time);
     mvcc::append_big_endian(key, position.number);
     return key;
+}
+
+inline feed_position start_of(sql_view const& view, feed_request const& request) {
+    if (request.part == mvcc::feed_part::changes) return start_of_feed(view, *request.table);
+    auto scan =
+        view.scan(mvcc::feed_prefix(request.table->id, request.part), mvcc::feed_end(request.table->id, request.part));
+    storage::slice first;
+    bool const is_trimmed = scan.next(first) && first.value.starts_with(static_cast<char>(change_kind::start));
+    return is_trimmed ? position_in_key(first.key) : feed_position();
 }
 
 }  // namespace detail
@@ -56,15 +65,15 @@ feed_position feed_position::parse(std::string_view text) {
 }
 
 bool has_changes_since(sql_view const& view, feed_request const& request) {
-    feed_position const start = start_of_feed(view, *request.table);
+    feed_position const start = detail::start_of(view, request);
     return !request.since || *request.since >= start;
 }
 
 bool has_news(sql_view const& view, feed_request const& request) {
-    auto scan = view.scan_backward(mvcc::feed_prefix(request.table->id, mvcc::feed_part::changes),
-                                   mvcc::feed_end(request.table->id, mvcc::feed_part::changes));
+    auto scan = view.scan_backward(mvcc::feed_prefix(request.table->id, request.part),
+                                   mvcc::feed_end(request.table->id, request.part));
     storage::slice last;
-    if (!scan.next(last)) return true;
+    if (!scan.next(last)) return request.part == mvcc::feed_part::changes;
     if (request.since) return detail::position_in_key(last.key) > *request.since;
     return !last.value.starts_with(static_cast<char>(change_kind::start));
 }
@@ -72,15 +81,15 @@ bool has_news(sql_view const& view, feed_request const& request) {
 feed_reader::feed_reader(sql_view const& view, std::span<feed_request const> requests) {
     for (feed_request const& request : requests) {
         schema::table_descriptor const& table = *request.table;
-        feed_position const start = start_of_feed(view, table), since = request.since.value_or(start);
+        feed_position const start = detail::start_of(view, request), since = request.since.value_or(start);
         if (since < start) {
             throw error(sqlstate{"72000"}, "changes of table \"" + table.name + "\" since that position are gone")
                 .with_detail("They are older than keep_changes, or than the last rewrite of the table.")
                 .with_hint("Read the table again, and go on from the position of that read.");
         }
         // What the reader's own transaction has written has no time yet.
-        std::string const to = detail::key_of_position(table.id, {mvcc::unstamped, 0});
-        scans_.push_back(view.scan(std::min(detail::key_of_position(table.id, since) + '\0', to), to));
+        std::string const to = detail::key_of_position(request, {mvcc::unstamped, 0});
+        scans_.push_back(view.scan(std::min(detail::key_of_position(request, since) + '\0', to), to));
         advance(scans_.size() - 1);
     }
 }

@@ -277,8 +277,8 @@ void change_applier::write(local_row const& local, row& next, exec::change_sourc
 std::optional<change_applier::row> change_applier::erase(row const& key, exec::change_version const& version) {
     local_row local = lock(key);
     if (!is_newer(version, local)) return std::nullopt;
-    if (local.key.empty()) {  // an older version may still come by another way
-        exec::put_version(*session_.transaction, *layout_, key.reference(), {version}, true);
+    if (local.key.empty()) {  // an older version may still come, or be on a subscriber
+        exec::record_erasure(*session_.transaction, *layout_, key.reference(), version);
         return std::nullopt;
     }
     source_ = {version};
@@ -289,8 +289,7 @@ std::optional<change_applier::row> change_applier::erase(row const& key, exec::c
 /// Row by row: what was written here after the TRUNCATE stays.
 void change_applier::truncate(exec::change_version const& version) {
     exec::sql_transaction& transaction = *session_.transaction;
-    std::string const key = mvcc::feed_prefix(table_->id, mvcc::feed_part::versions);
-    transaction.lock(key);
+    transaction.lock(mvcc::feed_prefix(table_->id, mvcc::feed_part::versions));
     if (is_truncated(version)) return;
     auto scan = transaction.latest_view().scan(storage::object_prefix(table_->id), storage::object_end(table_->id));
     row cells;
@@ -299,9 +298,7 @@ void change_applier::truncate(exec::change_version const& version) {
         layout_->decode(entry.value, cells.values, cells.nulls);
         erase(cells, version);
     }
-    std::string stored;
-    version.append_to(stored);
-    transaction.put(key, stored);
+    exec::record_truncation(transaction, *table_, version);
 }
 
 void change_applier::reject(sent_change const& change, error const& reason) {

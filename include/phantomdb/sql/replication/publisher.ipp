@@ -15,6 +15,7 @@
 #include <phantomdb/storage/hybrid/routes.hpp>
 
 #include <algorithm>
+#include <array>
 #include <map>
 
 namespace phantomdb::sql::replication {
@@ -50,6 +51,8 @@ public:
     std::vector<exec::feed_request> const& feeds() const { return feeds_; }
 
 private:
+    static constexpr std::array parts{mvcc::feed_part::changes, mvcc::feed_part::erasures};
+
     struct published_table {
         std::shared_ptr<schema::table_descriptor const> table;
         std::string kinds;
@@ -103,16 +106,18 @@ private:
             require_any_right(*catalog_, session_.role, guarded_object_of(*catalog_, *one.table),
                               schema::rights::select);
             auto const progress = known.find(id);
-            bool const goes_on =
-                progress != known.end() &&
-                (!request_.copies || exec::has_changes_since(view_, {one.table.get(), progress->second.position}));
+            auto const is_kept = [&, table = one.table.get()](mvcc::feed_part part) {
+                return exec::has_changes_since(view_, {table, progress->second.position, part});
+            };
+            bool const goes_on = progress != known.end() && (!request_.copies || std::ranges::all_of(parts, is_kept));
             reply_.progress.push_back(goes_on ? progress->second
                                               : table_progress{id, exec::feed_position::end_of(view_), {}});
             if (!goes_on && request_.copies) reply_.progress.back().copy_from.emplace();
             // Without a copy, a table that has joined later must not lose what was written before it was noticed.
             if (!goes_on && !request_.copies && request_.publisher != 0)
                 reply_.progress.back().position = exec::start_of_feed(view_, *one.table);
-            feeds_.push_back({one.table.get(), reply_.progress.back().position});
+            for (mvcc::feed_part const part : parts)
+                feeds_.push_back({one.table.get(), reply_.progress.back().position, part});
             tables_.push_back(std::move(one));
         }
     }
@@ -180,10 +185,14 @@ private:
                 reply_.is_within_transaction = continues;
                 break;
             }
+            std::size_t const at = entry.table / parts.size();
+            std::string erased_row;
+            if (feeds_[entry.table].part == mvcc::feed_part::erasures && !entry.before.empty())
+                entry.before = erased_row = widened(*session_.layouts.of(tables_[at].table), entry.before);
             // The subscriber's own version of a row may have got amounts of others on its way.
             if (entry.source.version.origin == request_.origin && entry.tallies.empty())
                 bytes_ += exec::change_version::bytes;
-            else add(entry.table, entry.kind, entry.source, entry.before, entry.after, entry.tallies);
+            else add(at, entry.kind, entry.source, entry.before, entry.after, entry.tallies);
         }
         if (!last) return;
         for (table_progress& progress : reply_.progress) progress.position = std::max(progress.position, *last);
@@ -236,8 +245,8 @@ private:
     format_settings formats_;
     std::size_t enough_bytes_;
     std::uint64_t first_origin_ = 0;
-    std::vector<published_table> tables_;  // beside `feeds_` and `reply_.progress`
-    std::vector<exec::feed_request> feeds_;
+    std::vector<published_table> tables_;    // beside `reply_.progress`
+    std::vector<exec::feed_request> feeds_;  // all `parts` of each table
     change_reply reply_;
     std::size_t bytes_ = 0;
     std::vector<datum> values_;
