@@ -3,8 +3,9 @@
 /// 1. The row is locked by its primary key, whether it is there or not.
 /// 2. The change counts if its version is greater than the row's. So a change may come twice, late, or by several ways.
 /// 3. With a merge function, two versions from different origins that did not know of each other are merged. The result is a new version
-///    of this database, which is never merged again: every database ends with the greatest version, whatever the function does.
-///    Where it fails, that is recorded, and the newer version wins.
+///    of this database. Where the function fails, that is recorded, and the newer version wins.
+///    A merged row is merged again only if the result absorbs both rows, as a union does, and `most_merges` times at most. So every
+///    database ends with the greatest version, whatever the function does.
 /// 4. CHECK, NOT NULL and unique indexes hold; a change that breaks them is set aside. Foreign keys and triggers have done their work
 ///    where the change was made, and their effects come as changes of their own.
 /// 5. Amounts of reservable columns are added whether the change is the newer or not (joined_amounts.hpp). Their CHECK conditions have held
@@ -53,6 +54,9 @@ public:
     void apply(sent_change const& change);
 
 private:
+    /// A merge counts one more than the lesser of its two rows, so only merges without any client's write between them come near it.
+    static constexpr std::uint8_t most_merges = 16;
+
     struct row {
         std::vector<datum> values;
         std::vector<std::uint8_t> nulls;
@@ -63,6 +67,7 @@ private:
         std::string key;  ///< empty: no row
         row cells;
         exec::change_version version;
+        std::uint8_t merges = 0;
         bool is_unversioned = false;
     };
 
@@ -73,6 +78,9 @@ private:
     bool attempt(sent_change const& change);
     void apply_to_rows(sent_change const& change);
     void put(sent_change const& change, row const* moved);
+    bool is_conflict(sent_change const& change, local_row const& local, bool wins) const;
+    std::optional<row> settled(row const& mine, row const& theirs, joined_amounts const& amounts, bool wins,
+                               bool is_merged_already);
     joined_amounts amounts_with(sent_change const& change, row const& sent, local_row const& local, bool wins) const;
     void take_amounts(sent_change const& change, row const& sent, local_row const& local,
                       joined_amounts const& amounts);
@@ -83,7 +91,7 @@ private:
 
     local_row lock(row const& key);
     /// With the origin of this database in the place of 0.
-    std::optional<exec::change_version> stored_version(std::string const& key) const;
+    std::optional<exec::change_source> stored_source(std::string const& key) const;
     bool is_own(exec::change_version const& version) const;
     bool is_newer(exec::change_version const& version, local_row const& local) const;
     bool supersedes_lost_version(exec::change_version const& version, exec::change_version const& local) const;

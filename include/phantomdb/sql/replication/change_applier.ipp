@@ -1,6 +1,7 @@
 /// @file Defines what sql/replication/change_applier.hpp declares.
 #pragma once
 
+#include <phantomdb/codec/hash64.hpp>
 #include <phantomdb/database/catalog/quoting.hpp>
 #include <phantomdb/database/feed_rules.hpp>
 #include <phantomdb/sql/replication/change_applier.hpp>
@@ -9,6 +10,7 @@
 #include <phantomdb/storage/hybrid/routes.hpp>
 
 #include <algorithm>
+#include <tuple>
 
 namespace phantomdb::sql::replication {
 
@@ -195,8 +197,7 @@ void change_applier::put(sent_change const& change, row const* moved) {
     row next = parsed(change.after, false);
     local_row const local = lock(next);
     bool const exists = !local.key.empty(), wins = is_newer(change.version, local);
-    bool const may_merge = merges_ && exists && change.merges == 0 && local.version.origin != change.version.origin &&
-                           !is_own(change.version);
+    bool const may_merge = is_conflict(change, local, wins);
     joined_amounts const amounts = amounts_with(change, next, local, wins);
     tallies_ = amounts.stored();
     if (!wins && !may_merge) return take_amounts(change, next, local, amounts);
@@ -226,13 +227,41 @@ void change_applier::put(sent_change const& change, row const* moved) {
         }
         if (mine != theirs && (!wins || mine != replaced)) {
             has_merged_ = true;
-            row result = merged(own, next);
-            amounts.put_into(result.values, result.nulls);
-            if (sent_texts(result) != (wins ? theirs : mine)) return write(local, result, {{}, 1});
+            auto const merges = static_cast<std::uint8_t>(std::min(change.merges, local.merges) + 1);
+            if (auto result = settled(own, next, amounts, wins, change.merges > 0))
+                return write(local, *result, {{}, merges});
         }
     }
     if (wins) write(local, next, {change.version, change.merges});
     else take_amounts(change, next, local, amounts);
+}
+
+bool change_applier::is_conflict(sent_change const& change, local_row const& local, bool wins) const {
+    if (!merges_ || local.key.empty() || change.merges >= most_merges) return false;
+    if (local.version.origin == change.version.origin || is_own(change.version)) return false;
+    // A client's later write goes to the side that has merged, which can tell whether it knew of both rows.
+    bool const is_answered = change.merges > 0 && !wins && local.merges == 0 && is_own(local.version) && is_published_;
+    return !is_answered;
+}
+
+/// The row that takes the place of both. Nothing where the newer of them does.
+std::optional<change_applier::row> change_applier::settled(row const& mine, row const& theirs,
+                                                           joined_amounts const& amounts, bool wins,
+                                                           bool is_merged_already) {
+    auto const merge = [&](row const& first, row const& second) {
+        row result = merged(first, second);
+        amounts.put_into(result.values, result.nulls);
+        return result;
+    };
+    auto const absorbs = [&](row const& whole, row const& part) {
+        return sent_texts(merge(whole, part)) == sent_texts(whole);
+    };
+    row result = merge(mine, theirs);
+    if (sent_texts(result) == sent_texts(wins ? theirs : mine)) return std::nullopt;
+    if (!is_merged_already) return result;
+    if (wins && absorbs(theirs, mine)) return std::nullopt;  // the same elements in another order, say
+    if (absorbs(result, mine) && absorbs(result, theirs)) return result;
+    return std::nullopt;
 }
 
 joined_amounts change_applier::amounts_with(sent_change const& change, row const& sent, local_row const& local,
@@ -262,7 +291,7 @@ void change_applier::take_amounts(sent_change const& change, row const& sent, lo
         next.nulls[column] = sent.nulls[column];
         has_news |= sent_texts(next) != sent_texts(local.cells);
     }
-    if (has_news) write(local, next, {local.version, 1});
+    if (has_news) write(local, next, {local.version, most_merges});
 }
 
 void change_applier::write(local_row const& local, row& next, exec::change_source const& source) {
@@ -301,10 +330,14 @@ void change_applier::truncate(exec::change_version const& version) {
     exec::record_truncation(transaction, *table_, version);
 }
 
+/// Lists a change once, although a copy or another way may bring it again.
 void change_applier::reject(sent_change const& change, error const& reason) {
     std::string key = first_rejected_key(subscription_.id);
-    auto const now = static_cast<mvcc::commit_time>(session_.clock() - unix_epoch_microseconds);
-    mvcc::append_big_endian(key, session_.shared.shard->feed().next(now));
+    change.version.append_to(key);
+    // Rows that are older than their table's versions all have the same one.
+    text_row const& texts = change.after.empty() ? change.before : change.after;
+    mvcc::append_big_endian(key, codec::hash64(codec::pack(std::tuple(sent_.schema, sent_.name, texts))));
+    if (session_.transaction->latest(key)) return;
     std::string const words = reason.message + (reason.detail.empty() ? "" : ": " + reason.detail);
     session_.transaction->put(key, codec::pack(rejected_change{sent_, change, std::string(reason.code.view()), words}));
 }
@@ -324,18 +357,20 @@ change_applier::local_row change_applier::lock(row const& key) {
             throw error(errc::data_corrupted, "the primary key of table \"" + table_->name + "\" has lost its row");
         layout_->decode(memory_.copy(*stored), local.cells.values, local.cells.nulls);
     }
-    auto const version = stored_version(exec::version_key(*layout_, key.reference()));
-    local.version = version.value_or(exec::change_version{0, origin_, 0});
-    local.is_unversioned = !version;
+    auto const source = stored_source(exec::version_key(*layout_, key.reference()));
+    local.version = source ? source->version : exec::change_version{0, origin_, 0};
+    local.merges = source ? source->merges : 0;
+    local.is_unversioned = !source;
     return local;
 }
 
-std::optional<exec::change_version> change_applier::stored_version(std::string const& key) const {
+std::optional<exec::change_source> change_applier::stored_source(std::string const& key) const {
     auto const stored = session_.transaction->latest(key);
     if (!stored) return std::nullopt;
-    auto version = exec::change_version::load(*stored);
+    auto const record = exec::version_record::load(*stored);
+    exec::change_version version = record.version;
     if (version.origin == 0) version.origin = restores_.name_at(origin_, version.time);
-    return version;
+    return exec::change_source{version, record.merges};
 }
 
 /// False for a write of this database that a restore has lost.
@@ -356,8 +391,8 @@ bool change_applier::supersedes_lost_version(exec::change_version const& version
 }
 
 bool change_applier::is_truncated(exec::change_version const& version) const {
-    auto const last = stored_version(mvcc::feed_prefix(table_->id, mvcc::feed_part::versions));
-    return last && version <= *last && !supersedes_lost_version(version, *last);
+    auto const last = stored_source(mvcc::feed_prefix(table_->id, mvcc::feed_part::versions));
+    return last && version <= last->version && !supersedes_lost_version(version, last->version);
 }
 
 // ---- values ----

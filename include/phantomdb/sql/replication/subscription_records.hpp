@@ -1,7 +1,7 @@
 /// @file Defines what a subscription keeps in the store. It is written with the rows that it tells of. Private to the library.
 ///
-///     11 · 0 · 's' · subscription                        →  `subscription_state`
-///     11 · 0 · 's' · subscription · version of a change  →  `rejected_change`
+///     11 · 0 · 's' · subscription                               →  `subscription_state`
+///     11 · 0 · 's' · subscription · version of a change · hash  →  `rejected_change`
 #pragma once
 
 #include <phantomdb/schema/routine_descriptor.hpp>
