@@ -61,7 +61,7 @@ endif()
 
 set(other_folders "^(support|compile_fail|two_units|headers|install_consume|style)$")
 if(NOT PHANTOMDB_SQL)
-    set(other_folders "${other_folders}|^(sql|server|fuzz|cluster|compare|phantomd|phantomsql)")
+    set(other_folders "${other_folders}|^(sql|server|fuzz|cluster|compare|phantomd|phantomsql|subscriptions)")
 endif()
 file(GLOB folders CONFIGURE_DEPENDS LIST_DIRECTORIES true RELATIVE "${CMAKE_CURRENT_SOURCE_DIR}" *)
 foreach(folder IN LISTS folders)
@@ -78,7 +78,8 @@ foreach(folder IN LISTS folders)
     target_link_libraries(${program} PRIVATE test_support phantomdb_strict $<TARGET_NAME_IF_EXISTS:phantomdb_sql>
                           PkgConfig::libpq)
     use_prelude(${program})
-    if(TARGET test_prelude AND folder MATCHES "^(database|chinook|phantomd|phantomsql|sql_|server|mvcc|codec|documents)")
+    if(TARGET test_prelude AND CMAKE_CXX_COMPILER_ID STREQUAL "GNU"
+       AND folder MATCHES "^(database|chinook|phantomd|phantomsql|sql_|server|mvcc|codec|documents|subscriptions)")
         target_compile_options(${program} PRIVATE -Og -Wno-maybe-uninitialized)  # these compile far longer than they run
     endif()
     if(folder STREQUAL "torture")
@@ -98,7 +99,7 @@ foreach(folder IN LISTS folders)
         add_dependencies(${program} stalling_disk)
     endif()
     foreach(tool phantomd phantomsql)  # what tests of a layer never start
-        if(TARGET ${tool} AND NOT folder MATCHES "^(base|env|value|codec|sim|schema|storage|raft|mvcc|query|plan|exec|database|testing|torture)")
+        if(TARGET ${tool} AND NOT folder MATCHES "^(base|env|value|codec|sim|schema|storage|raft|mvcc|query|plan|exec|database|subscriptions|testing|torture)")
             add_dependencies(${program} ${tool})
         endif()
     endforeach()

@@ -213,6 +213,21 @@ class Subscriptions(Stage):
         for server in a, b:
             self.assertEqual(self.sql(server, "select v from t where id = 2; select sqlstate from phantom.rejected_changes"), ["{newer}", "23514"])
 
+    def test_a_delete_that_finds_no_row_is_passed_on(self):
+        a, b, c = self.publishers(3)
+        self.subscribe(b, a)
+        self.subscribe(c, b)
+        self.sql(a, "insert into t values (1, 'a')")
+        self.settle((a, c))
+        self.sql(b, "delete from t")
+        self.settle((b, c))
+        self.sql(c, "insert into t values (1, 'c'), (2, 'c')")
+        self.sql(a, "delete from t")
+        self.eventually(c, ROWS, ["2|c"])
+        self.sql(a, "truncate t")
+        self.eventually(c, "select count(*) from t", ["0"])
+        self.assertEqual(self.sql(b, "select operation from phantom.changes('t')"), ["insert", "delete"])
+
     def test_three_that_write_the_same_rows_and_are_killed_end_alike(self):
         """Each follows both others, so every change comes by two ways. The function is no help: it depends on who calls it."""
         ring = self.publishers(3, f"""{TABLE} create table u (id int primary key, v text);
