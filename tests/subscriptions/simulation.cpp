@@ -8,6 +8,7 @@
 #include <algorithm>
 #include <cstdlib>
 #include <string>
+#include <vector>
 
 namespace {
 
@@ -53,6 +54,29 @@ TEST_CASE("the same seed gives the same run") {
     CHECK(again.digest == first.digest);
     CHECK(again.events == first.events);
     CHECK(other.digest != first.digest);
+}
+
+TEST_CASE("a publisher that is behind a table's position sends no piece of its copy") {
+    scheduler time(0, false);
+    region place(time, 0);
+    std::vector<std::size_t> sent;
+    time.spawn([&] {
+        client sql(place.leader(true));
+        sql("create table a (id int primary key); create table b (id int primary key); insert into b values (1);"
+            "create publication p for all tables");
+        change_request request{1, 0, {"p"}, {}};
+        auto const ask = [&] {
+            return phantomdb::codec::unpack<change_reply>(send_changes(sql, phantomdb::codec::pack(request)));
+        };
+        change_reply const first = ask();  // the copy of a
+        request.publisher = first.origin;
+        request.progress = first.progress;
+        sent.push_back(ask().changes.size());
+        ++request.progress.back().position.time;
+        sent.push_back(ask().changes.size());
+    });
+    while (sent.size() < 2 && time.report.broken.empty()) place.step(), time.step();
+    CHECK(sent == std::vector<std::size_t>{1, 0});
 }
 
 TEST_CASE("each judge finds a planted bug") {

@@ -23,6 +23,11 @@ namespace phantomdb::test::subscriptions {
 using sql::replication::change_reply;
 using sql::replication::change_request;
 
+/// Both request and reply are packed.
+inline std::string send_changes(client& sql, std::string_view request) {
+    return sql("select phantom.send_changes('" + to_text({type_id::bytea}, datum{request}) + "')").at(0).at(0);
+}
+
 /// One subscription.
 struct link {
     region& subscriber;
@@ -94,8 +99,8 @@ private:
         bool const may_be_stale = process && process->has_instance() && time_.random.chance(1, 8);
         reply.is_fresh = process && !may_be_stale && process->catch_up();
         if (reply.is_fresh || may_be_stale) {
-            std::string const argument = to_text({type_id::bytea}, datum{std::string_view(request.packet.bytes)});
-            reply.bytes = client(process)("select phantom.send_changes('" + argument + "')").at(0).at(0);
+            client sql(process);
+            reply.bytes = send_changes(sql, request.packet.bytes);
             if (!process->is_alive) reply.bytes.clear();
             if (!process->leads()) time_.count(event::follower_publishes);
         }

@@ -123,6 +123,8 @@ private:
     }
 
     void copy(std::size_t at) {
+        // A node that reads stale may lack rows from before the position, which no change would bring later.
+        if (exec::feed_position::end_of(view_) < reply_.progress[at].position) return;
         schema::object_id const id = tables_[at].table->id;
         auto const layout = session_.layouts.of(tables_[at].table);
         std::optional<std::string>& from = reply_.progress[at].copy_from;
