@@ -92,10 +92,8 @@ private:
             for (cluster::placed_shard const& one : draft.map->shards()) {
                 if (one.holders.contains(node))
                     throw violation("node " + std::to_string(node) + " holds a shard of an image that it is behind of");
-                if (one.fillers.contains(node)) {
-                    raft::log_index& newest = around_.images_before_fills[one.fillers.at(node)];
-                    newest = std::max(newest, draft.index);
-                }
+                if (one.fillers.contains(node))
+                    around_.passed_fills[node].emplace_back(one.fillers.at(node), draft.index);
             }
             around_.reach(sight::image_passes_filler);
         }
@@ -141,9 +139,9 @@ private:
     void check_fills() {
         auto const reports = calls_->shards().reports();
         if (!reports.contains(id())) return;
-        for (std::uint64_t const fill : reports.at(id()).said.fills_done) {
-            if (around_.most_applied[id()] < around_.images_before_fills[fill])
-                throw violation("node " + std::to_string(id()) + " has done a fill that an image can still erase");
+        for (auto const& [fill, image] : around_.passed_fills[id()]) {
+            if (fill <= reports.at(id()).said.promise.above && around_.most_applied[id()] < image)
+                throw violation("node " + std::to_string(id()) + " has begun a fill that an image can still erase");
         }
     }
 

@@ -181,7 +181,7 @@ private:
         if (isolates_a_node_ && around_.now % 2000 == 1000) isolate(1 + random.below(3));
         if (isolates_a_node_ ? around_.now % 2000 == 500 : random.chance(1, 400)) around_.network.heal();
         if (happens(transfers, 600)) victim().transfer_leadership(1 + random.below(size_));
-        if (happens(members, 150)) change_members();
+        if (happens(members, 150) && (!isolates_a_node_ || around_.now > 1000)) change_members();
     }
     void isolate(raft::node_id alone) {
         for (raft::node_id id = 1; id <= size_; ++id) around_.network.cut(alone, id), around_.network.cut(id, alone);
@@ -207,6 +207,11 @@ private:
     void change_members() {
         sim::random_source& random = around_.random;
         raft::membership_change change;
+        if (isolates_a_node_ && around_.now < 2500) {  // a voter without a log would cost the quorum now
+            change.steps.push_back({raft::change_kind::add_learner, 4 + random.below(2)});
+            for (auto const& n : nodes_) n->change_members(change);
+            return;
+        }
         if (random.chance(1, 3)) change.how = static_cast<raft::transition>(random.below(3));
         for (std::uint64_t steps = random.chance(1, 4) ? 0 : 1 + random.below(2); steps > 0; --steps) {
             static constexpr raft::change_kind steps_of[]{raft::change_kind::add_voter, raft::change_kind::add_voter,

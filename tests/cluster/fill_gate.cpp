@@ -1,4 +1,5 @@
 #include <phantomdb/cluster/shards/fill_gate.hpp>
+#include <phantomdb/sim/environment.hpp>
 
 #include "support/catch.hpp"
 
@@ -19,7 +20,7 @@ shard_map map_with_fill(std::uint64_t fill) {
 }  // namespace
 
 TEST_CASE("fill gate: an image passes a filler that has deferred its fill, and never a holder") {
-    fill_gate gate(2, shard_map());
+    fill_gate gate(0);
     shard_map const map = map_with_fill(5);
     CHECK_FALSE(gate.promise().admits_image(2, map, 20));
     gate.defer_until(20);
@@ -31,12 +32,25 @@ TEST_CASE("fill gate: an image passes a filler that has deferred its fill, and n
     CHECK(gate.pass(5, 20));
 }
 
-TEST_CASE("fill gate: a fill that has begun, or that an earlier process may have done, holds images up") {
-    fill_gate running(2, shard_map()), restarted(2, map_with_fill(5));
+TEST_CASE("fill gate: a fill that has begun, also in an earlier process, holds images up") {
+    fill_gate running(0), restarted(5);
     REQUIRE(running.pass(5, 10));
     for (fill_gate* const gate : {&running, &restarted}) {
         gate->defer_until(20);
         CHECK_FALSE(gate->promise().admits_image(2, map_with_fill(5), 20));
         CHECK(gate->promise().admits_image(2, map_with_fill(6), 20));
     }
+}
+
+TEST_CASE("fill gate: a restart knows which fills have begun, or assumes the worst") {
+    sim::environment world(sim::machine_options{.seed = 1});
+    env::create_own_directory(world, "db");
+    env::create_own_directory(world, "db/image");
+    shard_map const map = map_with_fill(9);
+    CHECK(begun_fills_file(world, "db").load(2, map) == 0);
+    begun_fills_file(world, "db").store(5);
+    sim::environment later = world.power_cut(1);
+    CHECK(begun_fills_file(later, "db").load(2, map) == 5);
+    later.open("db/image/fills", env::open_mode::create).write_at(0, "1x");
+    CHECK(begun_fills_file(later, "db").load(2, map) == 9);
 }

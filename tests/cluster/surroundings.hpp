@@ -75,8 +75,8 @@ struct surroundings final : testing::node_surroundings {
 
     agreed_content agreed;
     std::map<raft::node_id, raft::log_index> most_applied;
-    /// By fill: the newest image that was given out although its node was behind.
-    std::map<std::uint64_t, raft::log_index> images_before_fills;
+    /// By node: its fills on the map of an image that it was behind of, each with the image's index.
+    std::map<raft::node_id, std::vector<std::pair<std::uint64_t, raft::log_index>>> passed_fills;
     sight_counts seen;
     std::vector<std::unique_ptr<client>> clients;
     client* running = nullptr;

@@ -4,13 +4,16 @@
 /// be made a filler just as it falls behind the leader's log. It needs an image then, and a commit that takes it off the map may need its vote.
 ///
 /// Such a node promises to begin its new fills only once it has applied a certain committed position. An image up to there finds
-/// nothing to erase. Promises are not stored: a node catches up with the group before each fill, which keeps those of earlier processes.
+/// nothing to erase. The position is not stored: a node catches up with the group before each fill, which keeps the promises of earlier processes.
 #pragma once
 
 #include <phantomdb/cluster/shards/shard_map.hpp>
+#include <phantomdb/env/environment.hpp>
 
 #include <algorithm>
+#include <charconv>
 #include <cstdint>
+#include <string>
 
 namespace phantomdb::cluster {
 
@@ -36,12 +39,8 @@ struct fill_promise {
 /// One for each process of a node. Not thread-safe.
 class fill_gate {
 public:
-    /// `map` is the one that the process starts with. An earlier process may have reported its fills as done.
-    fill_gate(raft::node_id self, shard_map const& map) {
-        for (placed_shard const& shard : map.shards()) {
-            if (shard.fillers.contains(self)) promise_.above = std::max(promise_.above, shard.fillers.at(self));
-        }
-    }
+    /// No earlier process has begun a fill with a higher number.
+    explicit fill_gate(std::uint64_t newest_begun) : promise_{newest_begun} {}
 
     fill_promise promise() const { return promise_; }
     /// `committed` is a position that some node has applied.
@@ -55,6 +54,43 @@ public:
 
 private:
     fill_promise promise_;
+};
+
+/// The file in which a node keeps `fill_promise::above`, as digits and a line feed.
+template <env::environment Environment>
+class begun_fills_file {
+public:
+    begun_fills_file(Environment& environment, std::string const& directory)
+        : environment_(environment), path_(env::join(env::join(directory, "image"), "fills")) {}
+
+    /// Where the file is damaged, every fill that `map` gives `self` counts as begun.
+    std::uint64_t load(raft::node_id self, shard_map const& map) const {
+        if (!environment_.exists(path_)) return 0;
+        std::string text(24, '\0');
+        text.resize(environment_.open(path_, env::open_mode::read).read_at(0, text));
+        std::uint64_t newest = 0;
+        std::from_chars(text.data(), text.data() + text.size(), newest);
+        if (text == std::to_string(newest) + '\n') return newest;
+        newest = 0;
+        for (placed_shard const& shard : map.shards()) {
+            if (shard.fillers.contains(self)) newest = std::max(newest, shard.fillers.at(self));
+        }
+        return newest;
+    }
+    /// Durable when it returns.
+    void store(std::uint64_t newest) {
+        {
+            auto file = environment_.open(path_ + ".part", env::open_mode::create);
+            file.write_at(0, std::to_string(newest) + '\n');
+            file.sync();
+        }
+        environment_.rename(path_ + ".part", path_);
+        environment_.sync_directory(env::parent(path_));
+    }
+
+private:
+    Environment& environment_;
+    std::string path_;
 };
 
 }  // namespace phantomdb::cluster

@@ -123,11 +123,12 @@ struct shard_report {
     std::set<std::uint64_t> fills_done;                   ///< whole and durable, and not promoted yet
     std::map<std::uint64_t, std::uint64_t> bytes_filled;  ///< by fill
     fill_promise promise;
-    bool has_map = false;  ///< a node without one reports only in answer to a report that has
+    bool has_map = false;
+    bool is_answer = false;  ///< to a report, from a node that has no map, or does not know the other as a member
 
     template <class Archive>
     void serialize(Archive& a, unsigned) {
-        a & applied & newest & snapshots & fills_done & bytes_filled & promise & has_map;
+        a & applied & newest & snapshots & fills_done & bytes_filled & promise & has_map & is_answer;
     }
 };
 

@@ -45,9 +45,15 @@ template <class Shard>
 class shard_filler {
     using store_type = typename Shard::store_type;
 
+    auto begun_fills() const { return begun_fills_file(shard_.environment(), shard_.directory()); }
+
 public:
     shard_filler(call_surroundings& around, Shard& shard, local_shards<store_type>& local, fill_host host)
-        : around_(around), shard_(shard), local_(local), host_(std::move(host)), gate_(local.self(), *local.map()) {}
+        : around_(around),
+          shard_(shard),
+          local_(local),
+          host_(std::move(host)),
+          gate_(begun_fills().load(local.self(), *local.map())) {}
 
     /// See `fill_gate`. With 0, it promises nothing new.
     fill_promise defer_until(raft::log_index committed) {
@@ -104,8 +110,12 @@ private:
 
     bool pass_gate(std::uint64_t id) {
         host_.catch_up();
-        std::lock_guard const hold(mutex_);
-        return gate_.pass(id, applied_);
+        std::unique_lock hold(mutex_);
+        if (!gate_.pass(id, applied_)) return false;
+        std::uint64_t const newest = gate_.promise().above;
+        hold.unlock();
+        begun_fills().store(newest);
+        return true;
     }
 
     /// Returns false where the map no longer has the fill.

@@ -119,7 +119,7 @@ public:
     // ---- for who decides, and who shows ----
 
     std::shared_ptr<shard_map const> map() const { return local_.map(); }
-    /// The last one of each node, this one too. None while the map is empty.
+    /// The last one of each node, this one too. This one has none while its map is empty.
     std::map<raft::node_id, heard_report> reports() const {
         std::lock_guard const hold(mutex_);
         std::map<raft::node_id, heard_report> all;
@@ -159,10 +159,18 @@ private:
         milliseconds moved_at{};  // when it last had applied more, or all
     };
 
+    bool reports_to(raft::node_id node) const {
+        if (local_.map()->empty()) return false;
+        std::lock_guard const hold(mutex_);
+        return members_.contains(node);
+    }
     void hear(raft::node_id from, shard_report said) {
         raft::log_index const applied = server_.applied();
-        if (said.has_map && local_.map()->empty())
-            send(from, own_report(said.applied));  // the sender's map may list this node
+        if (!said.is_answer && !reports_to(from)) {  // its map may list this node, which is far behind
+            shard_report own = own_report(said.applied);
+            own.is_answer = true;
+            send(from, own);
+        }
         std::lock_guard const hold(mutex_);
         last_report& last = heard_[from];
         bool const moves = said.applied > last.said.applied || said.applied >= applied || last.at == milliseconds{};
@@ -240,7 +248,7 @@ private:
         needs.give_up_before = now - 2 * limits_.silence;
         needs.keep_since = now - limits_.least_past;
         for (auto const& [node, one] : heard_) {
-            if (now - one.at > limits_.silence) continue;
+            if (now - one.at > limits_.silence || !one.said.has_map) continue;
             needs.snapshots.insert(needs.snapshots.end(), one.said.snapshots.begin(), one.said.snapshots.end());
             needs.all_from = std::min(needs.all_from, one.said.newest);
         }

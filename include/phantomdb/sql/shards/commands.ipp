@@ -90,7 +90,7 @@ std::string bytes_of_key(stored_object const& object, written_key const& key) {
 
 std::string node_name(raft::node_id node) { return "node " + std::to_string(cluster::number_of(node)); }
 
-/// The incarnation of a node that can take a copy. One that sends no reports has not got the map yet.
+/// The incarnation of a node that can take a copy.
 raft::node_id copy_target(session_core& session, cluster::group_picture const& group, raft::node_id number) {
     auto const reports = session.shared.replicated->shards().reports();
     bool is_member = false;
@@ -99,7 +99,8 @@ raft::node_id copy_target(session_core& session, cluster::group_picture const& g
         is_member = true;
         if (group.drains(member))
             throw shard_refusal(node_name(number) + " drains", "Call phantom.undrain_node first.");
-        if (member.is_heard && reports.contains(member.node)) return member.node;
+        if (member.is_heard && reports.contains(member.node) && reports.at(member.node).said.has_map)
+            return member.node;
     }
     if (is_member)
         throw shard_refusal(node_name(number) + " cannot take a shard now", "Start it, and let it catch up.");

@@ -212,7 +212,11 @@ private:
         if (around_.is_chaos && around_.random.chance(1, 8)) lose_power_after(1 + around_.random.below(25));
         starts_at_ = ~std::uint64_t{0};  // unless it fails
         work_as("opening", [&] {
-            open();
+            try {
+                open();
+            } catch (error const&) {
+                if (is_lit()) throw;
+            }
             if (!is_lit()) around_.reach(sight::power_while_opening);
             else restored();
         });
