@@ -159,6 +159,9 @@ if(PHANTOMDB_BENCHMARKS)
     add_executable(phantomdb_benchmarks ${benchmark_sources})
     target_link_libraries(phantomdb_benchmarks PRIVATE phantomdb phantomdb_strict benchmark::benchmark_main
                           SQLite::SQLite3)
+    pkg_check_modules(libpq REQUIRED IMPORTED_TARGET libpq)
+    add_executable(transfers benchmarks/cluster/transfers.cpp)
+    target_link_libraries(transfers PRIVATE phantomdb_strict PkgConfig::libpq Threads::Threads)
     file(GLOB benchmark_sources CONFIGURE_DEPENDS benchmarks/storage/*.cpp)
     add_executable(phantomdb_storage_benchmarks ${benchmark_sources})
     target_link_libraries(phantomdb_storage_benchmarks PRIVATE phantomdb phantomdb_strict benchmark::benchmark_main

@@ -175,8 +175,11 @@ def write_with_pgbench(pgbench, script, port, clients, seconds, on_follower="red
     return float(found.group(1)), float(latency.group(1))
 
 
-def measure_writes(program, pgbench, loader, scratch, rounds, seconds, say):
-    """{(system, clients): (writes a second, mean ms)} of a cluster's leader, a follower, one node alone, and etcd, which take turns."""
+def measure_writes(program, pgbench, loader, scratch, rounds, seconds, say, earlier=None):
+    """{(system, clients): (writes a second, mean ms)} of a cluster's leader, a follower, one node alone, etcd, a cluster with shards
+    and one of the program `earlier`, which take turns."""
+    import shard_nodes
+
     script = scratch / "write.sql"
     script.write_text(WRITE.format(value="x" * 100))
     samples = {}
@@ -192,12 +195,20 @@ def measure_writes(program, pgbench, loader, scratch, rounds, seconds, say):
         time.sleep(1)
         leader = cluster.ports[cluster.leader()]
         follower = next(port for port in cluster.ports.values() if port != leader)
-        for port in (leader, alone_port):
+        ports = {"cluster": leader, "alone": alone_port}
+        for system, its_program in (("shards", program), ("earlier", earlier)):
+            if its_program:
+                (scratch / system).mkdir()
+                other = nodes(its_program, scratch / system, 3)
+                stack.callback(other.stop)
+                ports[system] = other.ports[other.leader()]
+        for port in ports.values():
             ask(port, "create table kv (k int primary key, v text)")
+        shard_nodes.cut(f"postgresql://postgres@127.0.0.1:{ports['shards']}/postgres", "kv", (0, 333_333, 666_666), 3)
         for number in range(rounds):
             for clients in CLIENTS:
                 say(f"writes, round {number + 1} of {rounds}, {clients} clients")
-                for system, port in (("cluster", leader), ("alone", alone_port)):
+                for system, port in list(ports.items())[::1 if number % 2 else -1]:
                     samples.setdefault((system, clients), []).append(write_with_pgbench(pgbench, script, port, clients, seconds))
                 samples.setdefault(("follower", clients), []).append(write_with_pgbench(pgbench, script, follower, clients, seconds, "serve"))
                 if endpoints:
