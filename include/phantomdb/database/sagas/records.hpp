@@ -120,7 +120,8 @@ struct queue_entry {
 void each_queued(exec::sql_view const& view, std::string const& queue, function_ref<bool(queue_entry)> visit);
 /// The same with the keys and records of the sagas that are not over, and are due from `earliest` on. Those that are over cost nothing.
 void each_unfinished(exec::sql_view const& view, std::string const& queue, std::int64_t earliest,
-                     function_ref<bool(std::string_view record_key, record const&)> visit);
+                     function_ref<bool(std::string_view record_key, record const&)> visit,
+                     std::size_t most_entries = SIZE_MAX);
 
 /// Nothing where there is none. All that read throw XX001 for damaged bytes.
 std::optional<definition> read_definition(exec::sql_view const& view, std::string_view key);

@@ -123,8 +123,8 @@ void each_queued(exec::sql_view const& view, std::string const& queue, function_
 }
 
 void each_unfinished(exec::sql_view const& view, std::string const& queue, std::int64_t earliest,
-                     function_ref<bool(std::string_view record_key, record const&)> visit) {
-    for (queue_cursor work(view, queue, earliest); work.entry(); work.advance()) {
+                     function_ref<bool(std::string_view record_key, record const&)> visit, std::size_t most_entries) {
+    for (queue_cursor work(view, queue, earliest); work.entry() && most_entries-- > 0; work.advance()) {
         auto const one = read_record(view, work.entry()->record_key);
         if (one && !one->is_over() && !visit(work.entry()->record_key, *one)) return;
     }
@@ -132,10 +132,10 @@ void each_unfinished(exec::sql_view const& view, std::string const& queue, std::
 
 void each_unfinished(exec::sql_view const& view, definition const& saga, function_ref<void(record const&)> visit) {
     std::string const own = record_key(saga, {});  // sagas in SQL share their queue
-    each_unfinished(view, queue_of(saga), 0, [&](std::string_view key, record const& one) {
-        if (key.starts_with(own)) visit(one);
-        return true;
-    });
+    for (queue_cursor work(view, queue_of(saga), 0); work.entry(); work.advance()) {
+        if (!work.entry()->record_key.starts_with(own)) continue;
+        if (auto const one = read_record(view, work.entry()->record_key); one && !one->is_over()) visit(*one);
+    }
 }
 
 std::optional<definition> read_definition(exec::sql_view const& view, std::string_view key) {

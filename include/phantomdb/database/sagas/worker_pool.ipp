@@ -105,8 +105,14 @@ worker_pool::outlook worker_pool::look(std::int64_t now, std::unique_lock<std::m
     }
     std::string paused_definition;
     try {
-        each_queued(parts_.view(), queue_, [&](queue_entry entry) {
-            if (entry.due <= now) {
+        exec::sql_view const view = parts_.view();
+        // Started on a node whose clock is ahead.
+        auto const is_misdated = [&](std::string_view key) {
+            auto const one = read_record(view, key);
+            return one && !one->is_over() && one->is_due(now);
+        };
+        each_queued(view, queue_, [&](queue_entry entry) {
+            if (entry.due <= now || (found.claim.empty() && is_misdated(entry.record_key))) {
                 std::string definition = definition_key_of(entry.record_key);
                 if (!hold && definition == paused_definition) return true;
                 if (!hold) hold.lock();

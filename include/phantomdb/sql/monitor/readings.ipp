@@ -41,8 +41,7 @@ saga_census count_sagas(data_directory::engine& parts) {
             queues.insert(sagas::queue_of(saga));
         }
         for (std::string const& queue : queues) {
-            std::size_t left = saga_census::most_records;
-            sagas::each_unfinished(view, queue, 0, [&](std::string_view key, sagas::record const& one) {
+            auto const count = [&](std::string_view key, sagas::record const& one) {
                 auto const raise = [&](saga_census::maximum& most, std::int64_t figure) {
                     if (figure > most.value) most = {figure, names[sagas::definition_key_of(key)]};
                 };
@@ -50,8 +49,9 @@ saga_census count_sagas(data_directory::engine& parts) {
                 ++direction.count;
                 raise(direction.failures, one.attempts);
                 raise(census.stall_us, now - std::max(one.due, one.changed));
-                return --left > 0;
-            });
+                return true;
+            };
+            sagas::each_unfinished(view, queue, 0, count, saga_census::most_records);
         }
     } catch (error const&) {  // the other readings matter most when the store cannot be read
     }
