@@ -96,10 +96,10 @@ def measure(build: pathlib.Path, postgres: pathlib.Path, scratch: pathlib.Path, 
                 for (mode, copies), places in lines.items():
                     times = transfer(client, mode, places, clients, functools.partial(time.sleep, 1))
                     rates.setdefault((mode, copies, clients), []).append(clients * 1e6 / statistics.fmean(times))
-        if any(sql(url, "select sum(balance) from accounts") != "0" for url in clusters.values()):
-            raise SystemExit("an amount was lost")
         say("transfers amid splits, moves and drains")
         moves = amid_moves(client, clusters[1], min(rounds, 3))
+        if any(sql(url, "select sum(balance) from accounts") != "0" for url in clusters.values()):
+            raise SystemExit("an amount was lost")
     rate = {key: statistics.median(values) for key, values in rates.items()}
     figures = []
     for copies, clients in ((copies, clients) for copies in clusters for clients in (1, 8)):

@@ -55,6 +55,8 @@ codec::row_layout erased_key_layout(schema::table_descriptor const& table);
 
 /// The feed has all changes behind this. Throws 55000 where the table keeps none.
 feed_position start_of_feed(sql_view const& view, schema::table_descriptor const& table);
+/// The earliest position from which both its changes and its erasures can be read.
+feed_position start_of_both_feeds(sql_view const& view, schema::table_descriptor const& table);
 /// Whether the feed still has all changes that are asked for. Throws the same.
 bool has_changes_since(sql_view const& view, feed_request const& request);
 /// Whether a reader would give a change, or an error.

@@ -42,6 +42,10 @@ feed_position start_of_feed(sql_view const& view, schema::table_descriptor const
         .with_hint("Say ALTER TABLE … SET (keep_changes = '1 day'), or call phantomdb::keep_changes.");
 }
 
+feed_position start_of_both_feeds(sql_view const& view, schema::table_descriptor const& table) {
+    return std::max(start_of_feed(view, table), detail::start_of(view, {&table, {}, mvcc::feed_part::erasures}));
+}
+
 std::string feed_position::text() const {
     std::string digits;
     auto const append = [&](std::uint64_t value, int bits) {

@@ -115,7 +115,7 @@ private:
             if (!goes_on && request_.copies) reply_.progress.back().copy_from.emplace();
             // Without a copy, a table that has joined later must not lose what was written before it was noticed.
             if (!goes_on && !request_.copies && request_.publisher != 0)
-                reply_.progress.back().position = exec::start_of_feed(view_, *one.table);
+                reply_.progress.back().position = exec::start_of_both_feeds(view_, *one.table);
             for (mvcc::feed_part const part : parts)
                 feeds_.push_back({one.table.get(), reply_.progress.back().position, part});
             tables_.push_back(std::move(one));
