@@ -14,7 +14,7 @@ shard_map map_with_fill(std::uint64_t fill) {
     shard.number = 1;
     shard.holders = {1};
     shard.fillers = {{2, fill}};
-    return shard_map({{map_key(map_record::shard, first_home()), codec::pack(shard)}});
+    return shard_map(shard_map::records_type{{map_key(map_record::shard, first_home()), codec::pack(shard)}});
 }
 
 }  // namespace
