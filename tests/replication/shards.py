@@ -103,7 +103,8 @@ class Shards(Stage):
             self.refused(node, f"select phantom.move_shard({shard}, nodes[1], 4) from phantom.shards where shard = {shard}", "55000")
             self.assertEqual(self.remove("4").stderr, "")
         deadline = time.monotonic() + 30
-        while (stored := self.stored_bytes()) > 0.8 * undivided:  # old pages are kept a moment for readers on other nodes
+        # Two thirds of the rows are left, in pages that moves have left less full. Old pages are kept a moment for readers on other nodes.
+        while (stored := self.stored_bytes()) > 0.9 * undivided:
             self.assertLess(time.monotonic(), deadline, f"{stored} of {undivided} bytes")
             time.sleep(0.3)
 
