@@ -296,3 +296,34 @@ TEST_CASE("reclaiming as a whole leaves in the LSM engine what lives, and nothin
     db.reset();
     CHECK(contents(*engines_shard::open("db", options, environment), table) == kept);
 }
+
+TEST_CASE("an image replaces all rows, and older snapshots keep theirs, also where it is only one commit ahead") {
+    engine const kept_in = GENERATE(engine::btree, engine::lsm, engine::hash);
+    bool const reopens = GENERATE(false, true);
+    sim::environment environment;
+    auto leader = engines_shard::open("leader", by_hand(), environment);
+    auto db = engines_shard::open("db", by_hand(), environment);
+    for (engines_shard* const each : {leader.get(), db.get()}) {
+        set_engine(*each, table, kept_in);
+        fill(*each, table, 0, 1, "early");
+        fill(*each, table, 1, 2, "last");
+    }
+    if (reopens) {
+        db->checkpoint();
+        db.reset();
+        db = engines_shard::open("db", by_hand(), environment);
+    }
+    auto t = leader->begin();
+    t.erase(row(table, 1));
+    t.put(row(table, 2), "new");
+    storage::lsn_type const lsn = t.commit();
+    REQUIRE(lsn == db->store().applied() + 1);
+    storage::write_image(environment, "db/image", leader->newest());
+
+    auto const before = db->view();
+    db->install_image("db/image", lsn);
+    CHECK(contents(*db, table) == contents(*leader, table));
+    CHECK(before.get(row(table, 0)));
+    CHECK(before.get(row(table, 1)));
+    CHECK_FALSE(before.get(row(table, 2)));
+}

@@ -95,7 +95,7 @@ public:
                 for (storage::route const& r : known->all()) batch.erase(codec::engine_record_key(r.object));
             }
             batch.erase_span({}, {});
-            store_.add(batch, lsn - 1);
+            store_.add(batch, lsn);  // not below: snapshots may be there, and the LSM engine would show it to them
             batch.clear();
             reader.read_entries([&](std::string_view key, std::string_view value) {
                 batch.put(key, value);
