@@ -157,12 +157,26 @@ public:
         if (peer != nullptr) peer->ended_image(arrived);
     }
 
+    /// With `defer_commit_notices`: whether this node leads, and has not told everyone what is committed.
+    bool owes_commit_notice() const { return node_.role == role::leader && leadership_.owes_commit_notice(node_); }
+    /// Tells them now.
+    void announce_commit() {
+        if (node_.role == role::leader) leadership_.announce_commit(node_);
+    }
+    /// Tells them now, and of the next few commits at once: for a host that knows of somebody who waits there.
+    void hurry_commit_notices() {
+        if (node_.role == role::leader) leadership_.hurry_commit_notices(node_);
+    }
+
     // What goes out
 
     bool has_ready() const { return handout_.has_ready(node_); }
 
     /// Takes the work at hand; empty where `has_ready` says no. With synchronous writes, `advance` comes before the next one.
-    ready take_ready() { return handout_.take_ready(node_); }
+    ready take_ready() {
+        if (node_.role == role::leader) leadership_.send_proposed(node_);
+        return handout_.take_ready(node_);
+    }
 
     /// Synchronous writes: the last `ready` is stored, its messages are sent or will be, and its entries are applied.
     void advance() {

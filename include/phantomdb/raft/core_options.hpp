@@ -30,6 +30,12 @@ struct core_options {
     /// are stored here. Else each `ready` is finished by `advance`.
     bool asynchronous_writes = false;
 
+    /// What is proposed between two `ready` goes to a peer in one message, and is acknowledged by one.
+    bool batch_appends = false;
+    /// A new commit index gets no message of its own: it goes along with the next entries or heartbeat, or when the host calls
+    /// `announce_commit`. Not so while members change, or others read.
+    bool defer_commit_notices = false;
+
     std::uint64_t max_message_bytes = 1 << 20;       ///< of entries in one message, beyond the first
     std::uint64_t max_applying_bytes = 64u << 20;    ///< of entries handed out and not applied yet, beyond the first
     std::uint64_t max_uncommitted_bytes = no_limit;  ///< of a leader's payloads; further proposals are refused

@@ -1,7 +1,7 @@
 /// @file Defines `leadership`: what a leader does in its term.
 ///
 /// 1. It appends what is proposed to its log, and sends everyone what they lack (`replication.hpp`).
-/// 2. What a quorum holds is committed, if the last of it is of this term.
+/// 2. What a quorum holds is committed, if the last of it is of this term. The others are told so at once, or with the next entries.
 /// 3. Reads wait until a quorum has confirmed that nobody has followed this leader (`read_only.hpp`), unless it has a lease.
 /// 4. A lease counts from when a heartbeat was sent that a quorum has answered: for an election timeout it votes for nobody else.
 /// 5. It may hand leadership over. Proposals wait meanwhile, and there is no lease any more.
@@ -95,6 +95,30 @@ public:
         return outcome::done;
     }
 
+    /// With `batch_appends`: sends what was proposed since the last call.
+    void send_proposed(state& node) {
+        if (!std::exchange(has_proposed_, false)) return;
+        for_others(node, [&](node_id to, progress& peer) { send_entries(node, to, peer); });
+    }
+
+    /// Whether `announce_commit` would send something.
+    bool owes_commit_notice(state const& node) const {
+        return std::any_of(node.peers.begin(), node.peers.end(), [&](peer const& p) {
+            return p.node != node.options.id && lacks_commit_notice(node, p.state);
+        });
+    }
+    void announce_commit(state& node) {
+        for_others(node, [&](node_id to, progress& peer) {
+            if (lacks_commit_notice(node, peer)) send_append(node, to, peer, true);
+        });
+    }
+    /// Who waits for one commit on another node mostly waits for the next ones, too.
+    void hurry_commit_notices(state& node) {
+        if (!node.options.defer_commit_notices) return;
+        prompt_commits_ = commits_in_a_hurry;
+        announce_commit(node);
+    }
+
     /// Entries were applied, of so many bytes of payload.
     void hear_applied(state& node, std::uint64_t payload_bytes) {
         uncommitted_bytes_ -= std::min(uncommitted_bytes_, payload_bytes);
@@ -131,6 +155,8 @@ public:
     node_id transferee() const { return transferee_; }
 
 private:
+    static constexpr unsigned commits_in_a_hurry = 8;
+
     // Sending
 
     /// Sends what the peer lacks, if anything may be sent to it now. False where nothing was.
@@ -139,6 +165,19 @@ private:
         if (!m) return false;
         node.send(std::move(*m));
         return true;
+    }
+    /// Room in the window may be room for several messages.
+    void send_entries(state& node, node_id to, progress& peer) {
+        while (send_append(node, to, peer, false)) {
+        }
+    }
+    /// A peer that is probed, or whose window is full, can be told only once it has answered.
+    static bool lacks_commit_notice(state const& node, progress const& peer) {
+        return peer.state == progress_state::replicate && !peer.is_paused() && peer.wants_commit(node.log.committed());
+    }
+    /// Also while a change of members is pending: a leader that removes itself has no later chance.
+    bool announces_at_once(state const& node) const {
+        return !node.options.defer_commit_notices || prompt_commits_ > 0 || pending_change_ > node.log.applied();
     }
     template <class Do>
     void for_others(state& node, Do const& act) {
@@ -183,7 +222,8 @@ private:
         }
         if (!append(node, std::move(entries))) return outcome::dropped;
         pending_change_ = std::max(pending_change_, change_at);
-        broadcast_append(node);
+        if (node.options.batch_appends) has_proposed_ = true;
+        else broadcast_append(node);
         return outcome::done;
     }
     /// Appends entries of this term. False where too much waits to be committed.
@@ -213,14 +253,13 @@ private:
         bool const is_self = from == node.options.id;
         if (try_commit(node)) {
             release_early_reads(node);
-            broadcast_append(node);
-        } else if (!is_self && peer.wants_commit(node.log.committed())) {
+            if (announces_at_once(node)) broadcast_append(node);
+            if (prompt_commits_ > 0) --prompt_commits_;
+        } else if (!is_self && announces_at_once(node) && peer.wants_commit(node.log.committed())) {
             send_append(node, from, peer, true);
         }
         if (is_self) return;
-        // Room in the window may be room for several messages.
-        while (send_append(node, from, peer, false)) {
-        }
+        send_entries(node, from, peer);
         if (from == transferee_ && peer.match == node.log.last_index())
             node.send(message_to(from, message_kind::timeout_now));
     }
@@ -276,6 +315,7 @@ private:
     }
     void answer_read(state& node, node_id reader, confirmed_read answer) {
         if (reader == nobody || reader == node.options.id) return node.out.answer(std::move(answer));
+        hurry_commit_notices(node);
         message m = message_to(reader, message_kind::read_index_reply);
         m.index = answer.index;
         m.context = std::move(answer.context);
@@ -285,6 +325,8 @@ private:
     unsigned heartbeat_elapsed_ = 0;       // ticks
     log_index pending_change_ = 0;         // at or above the last membership change that is in the log and not applied
     std::uint64_t uncommitted_bytes_ = 0;  // may be less than there are, never more
+    unsigned prompt_commits_ = 0;          // so many more are announced at once
+    bool has_proposed_ = false;            // since `send_proposed`
     node_id transferee_ = nobody;
     bool is_lease_void_ = false;  // a transfer was begun
     read_queue read_queue_;
