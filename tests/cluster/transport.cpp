@@ -351,6 +351,51 @@ TEST_CASE("a peer that takes nothing in fills its queue, and no more") {
     CHECK(gets_through(*one, two, append(1, 2, 3, 100'000)));
 }
 
+TEST_CASE("what threads send arrives whole and in order, whoever writes it, and wherever the socket is full") {
+    bool const encrypts = GENERATE(false, true);
+    // One sender without pings meets the full socket itself. Two take turns with the transport, which also reads answers to pings.
+    std::uint64_t const senders = GENERATE(1u, 2u);
+    test::authority ours;
+    auto const options_for = [&](node_id node) {
+        auto options = options_of(node);
+        options.silence_limit = 120s;
+        options.ping_interval = senders == 1 ? 60'000ms : 2ms;
+        if (!encrypts) return options;
+        std::string const name = "node-" + std::to_string(node);
+        ours.sign(name, name, name);
+        options.tls = tls_files{ours.path(), ours.certificate(name), ours.key(name)};
+        return options;
+    };
+    endpoint one(options_for(1)), two(options_for(2));
+    one->set_peer(2, two.address());
+    REQUIRE(gets_through(*one, two, append(1, 2, 1, 1)));
+
+    // Each round is more than sockets hold. Short messages are written by their senders, long ones by the transport.
+    std::uint64_t const a_round = 800 / senders, rounds = 3, first_term = 2;
+    auto const numbered = [](std::uint64_t term) { return append(1, 2, term, term % 900 == 0 ? 300'000 : 15'000); };
+    for (std::uint64_t round = 0; round < rounds; ++round) {
+        if (round != 1) two.hold();
+        std::vector<std::jthread> threads;
+        for (std::uint64_t sender = 0; sender < senders; ++sender) {
+            threads.emplace_back([&, sender] {
+                for (std::uint64_t i = round * a_round; i < (round + 1) * a_round; ++i)
+                    one->send(numbered(first_term + i * senders + sender));
+            });
+        }
+        threads.clear();
+        two.let_go();
+        for (std::uint64_t sender = 0; sender < senders; ++sender)
+            REQUIRE(two.receives(first_term + ((round + 1) * a_round - 1) * senders + sender));
+    }
+    std::uint64_t expected[]{first_term, first_term + 1};
+    for (raft::message const& m : two.messages()) {
+        if (m.term < first_term) continue;
+        REQUIRE(m == numbered(expected[m.term % senders]));
+        expected[m.term % senders] += senders;
+    }
+    CHECK(one->statistics().peers[0].bulk.connections == 1);
+}
+
 TEST_CASE("a message beyond the limit is dropped and told, the connection stays") {
     auto options = options_of(1);
     options.limits.message_bytes = 10'000;

@@ -163,22 +163,18 @@ private:
     void write() {
         if (writing_ || out_.empty() || ended_) return;
         writing_ = true;
-        wire_.writing.swap(out_);
-        out_.clear();
-        written_ = 0;
+        wire_.put(out_);
         write_rest();
     }
     void write_rest() {
-        wire_.write_some(asio::buffer(wire_.writing.data() + written_, wire_.writing.size() - written_),
-                         [self = shared_from_this()](error_code failed, std::size_t bytes) {
-                             if (self->ended_) return;
-                             if (failed) return self->end("the connection was lost: " + failed.message());
-                             self->written_ += bytes;
-                             if (self->written_ < self->wire_.writing.size()) return self->write_rest();
-                             self->writing_ = false;
-                             if (self->refused_) return self->hang_up();
-                             self->write();
-                         });
+        wire_.write_some([self = shared_from_this()](error_code failed) {
+            if (self->ended_) return;
+            if (failed) return self->end("the connection was lost: " + failed.message());
+            if (self->wire_.has_unsent()) return self->write_rest();
+            self->writing_ = false;
+            if (self->refused_) return self->hang_up();
+            self->write();
+        });
     }
     /// The refusal is on its way; what the caller has still sent must not make the system throw it away.
     void hang_up() {
@@ -200,7 +196,6 @@ private:
     wire wire_;
     std::string address_ = "an unknown address";
     std::string out_;
-    std::size_t written_ = 0;
     std::array<char, 4096> drained_{};
     struct arriving {
         std::uint64_t total = 0;

@@ -1,5 +1,5 @@
-// The connection that this node opens to a peer and sends on. Part of transport.ipp. Everything runs on the transport's thread except
-// `caller::offer`.
+// The connection that this node opens to a peer and sends on. Part of transport.ipp. Everything runs on the transport's thread, except
+// what says that it is called with the lock held.
 #pragma once
 
 #include <phantomdb/cluster/links.ipp>
@@ -24,13 +24,11 @@ public:
     caller(shared_part& shared, node_id node, lane use)
         : shared_(shared), node_(node), use_(use), pause_timer_(shared.loop), resolver_(shared.loop) {}
 
-    /// From any thread, with the lock held. Whether it is queued.
+    /// From any thread, with the lock held. Whether it is queued. `dispatch` has to follow.
     bool offer(item what, std::size_t bytes) {
-        std::size_t const limit =
-            use_ == lane::urgent ? shared_.options.urgent_queue_bytes : shared_.options.bulk_queue_bytes;
         // Else one that is larger than the queue would get in only when there is nothing else, which may be never.
-        bytes = std::min(bytes, limit / 4);
-        if (!open_for_items_ || (!queue_.empty() && queued_bytes_ + bytes > limit)) {
+        bytes = std::min(bytes, queue_limit() / 4);
+        if (!open_for_items_ || (!queue_.empty() && queued_bytes_ + bytes > queue_limit())) {
             ++numbers_.dropped;
             // Where there is no connection, the failure to get one tells it.
             if (open_for_items_ && !overflow_told_) {
@@ -41,11 +39,15 @@ public:
         }
         queue_.emplace_back(std::move(what), bytes);
         queued_bytes_ += bytes;
-        if (!wake_is_due_) {
-            wake_is_due_ = true;
-            asio::post(shared_.loop, [self = shared_from_this()] { self->send_more(); });
-        }
         return true;
+    }
+    /// From any thread, with the lock held. Writes what is queued, if that is little and the lane is idle: waking the transport's
+    /// thread takes longer. Returns true if that thread has to be woken for a `send_more`.
+    [[nodiscard]] bool dispatch() {
+        if (is_idle_ && !queue_.empty() && queued_bytes_ < std::min(short_bytes, queue_limit() / 4)) write_queue_now();
+        if (is_idle_ && queue_.empty() && !wire_->has_unsent()) return false;
+        is_idle_ = false;
+        return !std::exchange(wake_is_due_, true);
     }
     /// With the lock held.
     lane_statistics numbers() const {
@@ -81,8 +83,51 @@ public:
         }
     }
 
+    void send_more() {
+        std::vector<item> batch;
+        {
+            std::lock_guard hold(shared_.mutex);
+            wake_is_due_ = false;
+            if (at_ != stage::open || writing_) return;  // it goes on when that changes
+            is_idle_ = queue_.empty() && !long_ && out_.empty() && !wire_->has_unsent();
+            if (is_idle_) return;
+            std::size_t bytes = 0;
+            while (!long_ && !queue_.empty() && bytes < batch_bytes) {
+                bytes += queue_.front().second;
+                queued_bytes_ -= queue_.front().second;
+                batch.push_back(std::move(queue_.front().first));
+                queue_.pop_front();
+                if (is_long(batch.back())) break;  // what follows waits for all of its parts
+            }
+            overflow_told_ = overflow_told_ && !queue_.empty();
+        }
+        std::uint64_t too_large = 0;
+        for (item& each : batch) {
+            try {
+                if (is_long(each)) begin_long(std::get<raft::message>(std::move(each)));
+                else append_item(out_, each);
+            } catch (error const& said) {
+                ++too_large;
+                shared_.tell(transport_event::kind::dropped, node_, said.message + ": " + said.detail);
+            }
+        }
+        if (long_) append_part();
+        {
+            std::lock_guard hold(shared_.mutex);
+            numbers_.dropped += too_large;
+            numbers_.frames += batch.size() - too_large;
+            numbers_.bytes += out_.size();
+        }
+        if (too_large > 0) tell_unreachable();
+        write();
+    }
+
 private:
     enum class stage : std::uint8_t { calling, open, pausing };
+
+    std::size_t queue_limit() const {
+        return use_ == lane::urgent ? shared_.options.urgent_queue_bytes : shared_.options.bulk_queue_bytes;
+    }
 
     /// A handler that does nothing once the connection it was for is gone, and reports errors. Keeps what it uses alive.
     template <class Then>
@@ -173,18 +218,23 @@ private:
     }
 
     void read() {
-        wire_->read_some(wire_->in.room(), guarded("the connection was lost", [this](std::size_t bytes) {
-                             wire_->in.arrived(bytes);
-                             last_sign_ = steady::now();
-                             try {
-                                 while (auto const got = wire_->in.next()) {
-                                     if (!hear(*got)) return;
-                                 }
-                             } catch (error const& said) {
-                                 return fail(said.message + ": " + said.detail);
-                             }
-                             read();
-                         }));
+        error_code failed;
+        {
+            std::lock_guard hold(shared_.mutex);  // reading and writing share the state of TLS
+            wire_->in.arrived(wire_->read_now(wire_->in.room(), failed));
+        }
+        auto const read_on = guarded("the connection was lost", [this] { read(); });
+        if (failed == asio::error::would_block) return wire_->socket().async_wait(tcp::socket::wait_read, read_on);
+        if (failed) return read_on(failed);
+        last_sign_ = steady::now();
+        try {
+            while (auto const got = wire_->in.next()) {
+                if (!hear(*got)) return;
+            }
+        } catch (error const& said) {
+            return fail(said.message + ": " + said.detail);
+        }
+        asio::post(shared_.loop, [read_on] { read_on(error_code()); });
     }
 
     /// False where the connection is gone for it.
@@ -229,41 +279,23 @@ private:
         return false;
     }
 
-    void send_more() {
-        std::vector<item> batch;
-        {
-            std::lock_guard hold(shared_.mutex);
-            wake_is_due_ = false;
-            if (at_ != stage::open || writing_) return;  // it goes on when that changes
-            std::size_t bytes = 0;
-            while (!long_ && !queue_.empty() && bytes < batch_bytes) {
-                bytes += queue_.front().second;
-                queued_bytes_ -= queue_.front().second;
-                batch.push_back(std::move(queue_.front().first));
-                queue_.pop_front();
-                if (is_long(batch.back())) break;  // what follows waits for all of its parts
-            }
-            overflow_told_ = overflow_told_ && !queue_.empty();
+    /// With the lock held, while the lane is idle.
+    void write_queue_now() {
+        std::string bytes;
+        try {
+            for (auto const& [each, room] : queue_) append_item(bytes, each);
+        } catch (error const&) {  // too large: `send_more` tells so
+            return;
         }
-        std::uint64_t too_large = 0;
-        for (item& each : batch) {
-            try {
-                if (is_long(each)) begin_long(std::get<raft::message>(std::move(each)));
-                else std::visit([this](auto const& value) { append_frame(out_, value, shared_.options.limits); }, each);
-            } catch (error const& said) {
-                ++too_large;
-                shared_.tell(transport_event::kind::dropped, node_, said.message + ": " + said.detail);
-            }
-        }
-        if (long_) append_part();
-        {
-            std::lock_guard hold(shared_.mutex);
-            numbers_.dropped += too_large;
-            numbers_.frames += batch.size() - too_large;
-            numbers_.bytes += out_.size();
-        }
-        if (too_large > 0) tell_unreachable();
-        if (!out_.empty()) write();
+        numbers_.frames += queue_.size();
+        numbers_.bytes += bytes.size();
+        queue_.clear();
+        queued_bytes_ = 0;
+        wire_->put(bytes);
+        wire_->write_now();
+    }
+    void append_item(std::string& out, item const& what) const {
+        std::visit([&](auto const& value) { append_frame(out, value, shared_.options.limits); }, what);
     }
 
     // A message with a long entry goes out in parts, each written before the next one is made: the other lanes share this thread, and
@@ -299,23 +331,17 @@ private:
 
     void write() {
         writing_ = true;
-        wire_->writing.swap(out_);
-        out_.clear();
-        written_ = 0;
+        wire_->put(out_);
         write_rest();
     }
     void write_rest() {
-        wire_->write_some(asio::buffer(wire_->writing.data() + written_, wire_->writing.size() - written_),
-                          guarded("the connection was lost", [this](std::size_t bytes) {
-                              written_ += bytes;
-                              bool const is_done = written_ == wire_->writing.size();
-                              // The other side has read something: what is large may take longer than a ping.
-                              if (!is_done || long_) last_sign_ = steady::now();
-                              if (!is_done) return write_rest();
-                              if (wire_->writing.capacity() > 4 * batch_bytes) std::string().swap(wire_->writing);
-                              writing_ = false;
-                              send_more();
-                          }));
+        wire_->write_some(guarded("the connection was lost", [this] {
+            // The other side has read something: what is large may take longer than a ping.
+            if (wire_->has_unsent() || long_) last_sign_ = steady::now();
+            if (wire_->has_unsent()) return write_rest();
+            writing_ = false;
+            send_more();
+        }));
     }
 
     void tell_unreachable() {
@@ -328,7 +354,7 @@ private:
         {
             std::lock_guard hold(shared_.mutex);
             if (std::exchange(numbers_.connected, false)) worth_telling = true;
-            open_for_items_ = false;
+            open_for_items_ = is_idle_ = false;
             numbers_.dropped += queue_.size();
             queue_.clear();
             queued_bytes_ = 0;
@@ -364,7 +390,7 @@ private:
         });
     }
 
-    static constexpr std::size_t batch_bytes = 256u << 10, part_bytes = batch_bytes;
+    static constexpr std::size_t short_bytes = 16u << 10, batch_bytes = 256u << 10, part_bytes = batch_bytes;
 
     shared_part& shared_;
     node_id node_;
@@ -378,7 +404,6 @@ private:
     tcp::resolver resolver_;
     std::shared_ptr<wire> wire_;
     std::string out_;
-    std::size_t written_ = 0;
     std::optional<raft::message> long_;  // on its way in parts
     std::uint32_t long_entry_ = 0;       // what goes out next of it
     std::size_t long_offset_ = 0;
@@ -392,6 +417,8 @@ private:
     std::deque<std::pair<item, std::size_t>> queue_;
     std::size_t queued_bytes_ = 0;
     bool open_for_items_ = false, wake_is_due_ = false, overflow_told_ = false;
+    // Open, and all is written: whoever has the lock may write to `wire_`. Otherwise only the transport's thread does.
+    bool is_idle_ = false;
     lane_statistics numbers_;
 };
 

@@ -7,6 +7,7 @@
 ///     on a message                   member.step(std::move(message));
 ///     on a commit                    member.propose(batch, epoch);      // the fate is told to `find(…)->settled`
 ///     on a read                      member.ask(read);                  // `read.settled`, once `read.done`
+///     soon after a commit            member.core().announce_commit();   // else others apply it a heartbeat later
 ///     while (member.has_work()) {
 ///         raft::ready work = member.take_work();
 ///         send(work.messages);                                          // 1
@@ -66,14 +67,14 @@ public:
         Signal settled;
     };
 
-    /// As `raft_core`, whose writes are asynchronous here. `resolution_ticks`: how long an open commit waits for its fate once
-    /// leadership is lost.
+    /// As `raft_core`, with asynchronous writes, batched appends and deferred commit notices. `resolution_ticks`: how long an open commit
+    /// waits for its fate once leadership is lost.
     group_member(raft::core_options options, unsigned resolution_ticks, Log const& log, raft::hard_state const& state,
                  raft::membership members, raft::log_index applied, Random random)
         : resolution_ticks_(resolution_ticks),
           next_round_(random()),
           applied_(applied),
-          core_(with_asynchronous_writes(options), log, state, std::move(members), applied, std::move(random)) {}
+          core_(options_of_members(options), log, state, std::move(members), applied, std::move(random)) {}
 
     core_type& core() { return core_; }
     core_type const& core() const { return core_; }
@@ -231,8 +232,8 @@ private:
     };
     static constexpr std::uint64_t patience_ticks = 4;  // an answer can get lost, with a leader or a connection
 
-    static raft::core_options with_asynchronous_writes(raft::core_options options) {
-        options.asynchronous_writes = true;
+    static raft::core_options options_of_members(raft::core_options options) {
+        options.asynchronous_writes = options.batch_appends = options.defer_commit_notices = true;
         return options;
     }
 

@@ -348,6 +348,7 @@ storage::lsn_type replica::state::append(std::string_view payload, std::uint64_t
     }
     if (auto const place = member_->propose(std::move(command), epoch)) {
         ++records_;
+        hold.unlock();  // first, or the loop wakes up only to wait for it
         wake_.notify_all();
         return *place;
     }
@@ -523,8 +524,9 @@ replica::replica(replica_options options) : state_(std::make_shared<state>(std::
     handlers.founds = [self] { return !self->awaited_founders().empty(); };
     handlers.met = [self](std::string const& address, hello_reply const& who) { self->meet(address, who); };
     handlers.message = [self](raft::message m) {
-        std::lock_guard const hold(self->mutex_);
+        std::unique_lock hold(self->mutex_);
         self->inbox_.push_back(std::move(m));
+        hold.unlock();
         self->wake_.notify_all();
     };
     handlers.piece = [self](image_piece piece) { self->images_->take(std::move(piece)); };
@@ -561,9 +563,7 @@ std::chrono::microseconds replica::wait_for_reads(std::chrono::milliseconds limi
 bool replica::takes_writes() const { return state_->epoch() != 0; }
 error replica::not_the_leader() const { return state_->not_the_leader(); }
 node_id replica::id() const { return state_->options.cluster.node; }
-void replica::send_call(node_id to, std::string bytes) {
-    state_->network->send(node_message{id(), to, message_topic::call, std::move(bytes)});
-}
+void replica::send_call(node_id to, std::string bytes) { state_->send_call(to, std::move(bytes)); }
 void replica::tell_trouble(std::string text) const {
     state_->tell(replica_event::kind::trouble, id(), std::move(text));
 }

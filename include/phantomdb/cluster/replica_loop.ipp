@@ -17,8 +17,10 @@ void replica::state::run() {
     std::unique_lock hold(mutex_);
     try {
         while (!stopping_ && failed_.empty()) {
-            wake_.wait_until(hold, next_tick_,
-                             [&] { return stopping_ || !inbox_.empty() || !jobs_.empty() || member_->has_work(); });
+            wake_.wait_until(hold, std::min(next_tick_, notice_due_.value_or(next_tick_)), [&] {
+                return stopping_ || !inbox_.empty() || !jobs_.empty() || member_->has_work() ||
+                       (notice_due_ && has_called_);
+            });
             while (!stopping_ && failed_.empty()) {
                 turn(hold);
                 if (!jobs_.empty()) {
@@ -26,13 +28,16 @@ void replica::state::run() {
                     jobs_.pop_front();
                     std::uint64_t const bytes = raft::size_of(work.entries) + raft::size_of(work.committed);
                     busy_until_ = clock::now() + patience(bytes);
+                    if (bytes > long_job_bytes) announce_commit(hold);  // so that followers apply meanwhile
                     work_off(hold, std::move(work));
                     busy_until_.reset();
                 }
                 look_after_things(hold);
+                announce_commit_if_due();
                 if (jobs_.empty() && inbox_.empty() && !member_->has_work()) break;
             }
         }
+        if (failed_.empty()) announce_commit(hold);  // no other leader may come to tell them
     } catch (std::exception const& e) {
         if (!hold.owns_lock()) hold.lock();
         fail(e);
@@ -67,6 +72,7 @@ void replica::state::turn(std::unique_lock<std::mutex>& hold) {
     if (work.changed_role) tell_role(*work.changed_role);
     std::vector<raft::message> messages = std::exchange(work.messages, {});
     if (work.persists() || work.to_persist || work.to_apply) jobs_.push_back(std::move(work));
+    if (messages.empty()) return;
     if (member_->core().role() == raft::role::leader && busy_until_ && clock::now() > *busy_until_) return;
     hold.unlock();
     send(std::move(messages));
@@ -85,6 +91,33 @@ void replica::state::catch_up_with_time() {
     if (next_tick_ <= now) next_tick_ = now + options.tick;
 }
 
+/// A notice of its own wakes as many threads as the entry did, so it waits a moment for the next entry to take it along. Not where
+/// there are calls: they name positions that the other node has to apply first.
+void replica::state::announce_commit_if_due() {
+    auto& core = member_->core();
+    if (has_called_.exchange(false)) core.hurry_commit_notices();
+    if (notice_due_ && clock::now() >= *notice_due_) {
+        core.announce_commit();
+        notice_due_.reset();
+    }
+    if (!core.owes_commit_notice()) notice_due_.reset();
+    else if (!notice_due_) notice_due_ = clock::now() + notice_delay;
+    owes_notice_ = notice_due_.has_value();
+}
+
+void replica::state::announce_commit(std::unique_lock<std::mutex>& hold) {
+    if (!member_->core().owes_commit_notice()) return;
+    member_->core().announce_commit();
+    turn(hold);
+}
+
+/// From any thread, with or without the lock. So the loop may miss the signal; then the notice is late by its delay.
+void replica::state::send_call(node_id to, std::string bytes) {
+    has_called_ = true;
+    if (owes_notice_) wake_.notify_all();
+    network->send(node_message{options.cluster.node, to, message_topic::call, std::move(bytes)});
+}
+
 void replica::state::take_inbox() {
     if (!inbox_.empty()) awaited_.clear();  // somebody has heard of all
     while (!inbox_.empty()) {
@@ -101,13 +134,12 @@ void replica::state::take_inbox() {
 }
 
 void replica::state::send(std::vector<raft::message> messages) {
-    for (raft::message& m : messages) {
-        if (m.kind == raft::message_kind::image) {
-            images_->send({m.to, m.term, m.image});
-        } else {
-            network->send(std::move(m));
-        }
+    auto const is_image = [](raft::message const& m) { return m.kind == raft::message_kind::image; };
+    for (raft::message const& m : messages) {
+        if (is_image(m)) images_->send({m.to, m.term, m.image});
     }
+    std::erase_if(messages, is_image);
+    network->send(std::move(messages));
 }
 
 // ---- jobs ----

@@ -129,10 +129,16 @@ private:
     friend class replica;
     class group_log;
 
+    static constexpr std::chrono::milliseconds notice_delay{2};
+    static constexpr std::uint64_t long_job_bytes = 64u << 10;
+
     void run();
     void stand_in();
     void turn(std::unique_lock<std::mutex>& hold);
     void catch_up_with_time();
+    void announce_commit_if_due();
+    void announce_commit(std::unique_lock<std::mutex>& hold);
+    void send_call(node_id to, std::string bytes);
     void take_inbox();
     void send(std::vector<raft::message> messages);
     void work_off(std::unique_lock<std::mutex>& hold, raft::ready work);
@@ -184,7 +190,10 @@ private:
     raft::log_index applied_ = 0;  // as of the start
     raft::log_index stored_ = 0;   // the store needs no entries up to here
     clock::time_point next_tick_{}, next_look_{}, next_report_{};
-    std::optional<clock::time_point> fresh_at_;  // everything that was acknowledged anywhere before is applied
+    std::optional<clock::time_point> fresh_at_;    // everything that was acknowledged anywhere before is applied
+    std::optional<clock::time_point> notice_due_;  // followers are told of a commit then, or after the job at hand
+    std::atomic<bool> owes_notice_{false};         // that there is such a time, for who has not the lock
+    std::atomic<bool> has_called_{false};          // since the loop last looked
     std::atomic<raft::term_number> term_{0};
     std::atomic<node_id> followed_{raft::nobody};  // as the machine was told
     raft::log_index compacted_for_ = 0;

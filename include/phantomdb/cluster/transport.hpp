@@ -10,7 +10,8 @@
 /// 4. Queues are bounded, and nothing is sent twice: Raft repeats what matters. What is dropped is counted, and `unreachable` tells
 ///    the host, so that a leader probes instead of streaming into nothing.
 ///
-/// One thread of its own does all of it (Boost.Asio). It is not part of phantomdb.hpp: its definitions are in `phantomdb::sql`.
+/// One thread of its own does all of it (Boost.Asio), except that who sends little on an idle lane writes it to the socket itself, without
+/// waiting. It is not part of phantomdb.hpp: its definitions are in `phantomdb::sql`.
 #pragma once
 
 #include <phantomdb/cluster/frame.hpp>
@@ -130,6 +131,7 @@ public:
 
     /// Queues a message for `message.to`. False if it was dropped at once: no such peer, no connection for now, no room.
     bool send(raft::message message);
+    bool send(std::vector<raft::message> messages);  ///< cheaper than one by one; false if any was dropped
     bool send(image_piece piece);
     bool send(image_piece_reply reply);
     bool send(node_message message);  ///< false, too, toward a node of protocol 2 or older

@@ -4,6 +4,7 @@
 
 #include <phantomdb/cluster/callee.ipp>
 #include <phantomdb/cluster/caller.ipp>
+#include <phantomdb/env/memory_gauge.hpp>
 
 #include <boost/asio/ip/v6_only.hpp>
 #include <boost/asio/post.hpp>
@@ -11,9 +12,27 @@
 
 #include <list>
 #include <set>
+#include <span>
 #include <thread>
 
 namespace phantomdb::cluster {
+
+namespace links {
+
+/// The lane that something takes, and how much room in its queue.
+struct postage {
+    lane use;
+    std::size_t bytes;
+};
+postage postage_of(raft::message const& m) {
+    return {raft::is_urgent(m.kind) ? lane::urgent : lane::bulk,
+            64 + raft::size_of(m.entries) + m.context.size() + (m.image ? m.image->data.size() : 0)};
+}
+postage postage_of(image_piece const& piece) { return {lane::bulk, 128 + piece.bytes.size()}; }
+postage postage_of(image_piece_reply const& reply) { return {lane::urgent, 64 + reply.message.size()}; }
+postage postage_of(node_message const& message) { return {lane::calls, 64 + message.bytes.size()}; }
+
+}  // namespace links
 
 using namespace links;
 
@@ -23,6 +42,9 @@ struct transport::state : shared_part {
         std::shared_ptr<caller> urgent, bulk, calls;  // the last only while the peer is known to take calls
         std::uint32_t protocol = 0;
 
+        std::shared_ptr<caller> way(lane use) const {
+            return use == lane::urgent ? urgent : use == lane::bulk ? bulk : calls;
+        }
         std::vector<std::shared_ptr<caller>> lanes() const {
             std::vector<std::shared_ptr<caller>> all{urgent, bulk, calls};
             std::erase(all, nullptr);
@@ -195,14 +217,25 @@ struct transport::state : shared_part {
         }
     }
 
+    /// Returns whether all are taken.
     template <class Item>
-    bool send(Item item, lane use, std::size_t bytes) {
-        std::lock_guard hold(mutex);
-        auto const found = peers.find(item.to);
-        if (found == peers.end() || stopped) return false;
-        peer const& known = found->second;
-        auto const& way = use == lane::urgent ? known.urgent : use == lane::bulk ? known.bulk : known.calls;
-        return way != nullptr && way->offer(std::move(item), bytes);
+    bool send(std::span<Item> items) {
+        env::memory_gauge::exemption const nothing_is_left_half_sent;
+        std::vector<std::shared_ptr<caller>> lanes;
+        lanes.reserve(items.size());
+        std::unique_lock hold(mutex);
+        bool are_taken = true;
+        for (Item& item : items) {
+            auto const [use, bytes] = postage_of(item);
+            auto const found = peers.find(item.to);
+            auto way = found != peers.end() && !stopped ? found->second.way(use) : nullptr;
+            if (way == nullptr || !way->offer(std::move(item), bytes)) are_taken = false;
+            else if (std::ranges::find(lanes, way) == lanes.end()) lanes.push_back(std::move(way));
+        }
+        std::erase_if(lanes, [](auto const& each) { return !each->dispatch(); });
+        hold.unlock();  // first, or the thread wakes up only to wait for it
+        for (auto& each : lanes) asio::post(loop, [way = std::move(each)] { way->send_more(); });
+        return are_taken;
     }
 
     // -- callees
@@ -335,24 +368,11 @@ void transport::start() { state_->start(); }
 void transport::stop() { state_->stop(); }
 std::uint16_t transport::port() const { return state_->port; }
 
-bool transport::send(raft::message message) {
-    lane const use = raft::is_urgent(message.kind) ? lane::urgent : lane::bulk;
-    std::size_t const bytes =
-        64 + raft::size_of(message.entries) + message.context.size() + (message.image ? message.image->data.size() : 0);
-    return state_->send(std::move(message), use, bytes);
-}
-bool transport::send(image_piece piece) {
-    std::size_t const bytes = 128 + piece.bytes.size();
-    return state_->send(std::move(piece), lane::bulk, bytes);
-}
-bool transport::send(image_piece_reply reply) {
-    std::size_t const bytes = 64 + reply.message.size();
-    return state_->send(std::move(reply), lane::urgent, bytes);
-}
-bool transport::send(node_message message) {
-    std::size_t const bytes = 64 + message.bytes.size();
-    return state_->send(std::move(message), lane::calls, bytes);
-}
+bool transport::send(std::vector<raft::message> messages) { return state_->send(std::span(messages)); }
+bool transport::send(raft::message message) { return state_->send(std::span(&message, 1)); }
+bool transport::send(image_piece piece) { return state_->send(std::span(&piece, 1)); }
+bool transport::send(image_piece_reply reply) { return state_->send(std::span(&reply, 1)); }
+bool transport::send(node_message message) { return state_->send(std::span(&message, 1)); }
 
 void transport::ask(std::string const& address) {
     state::check_address(raft::nobody, address);

@@ -134,10 +134,12 @@ private:
 };
 
 /// A connection's bytes. What is read into and written from belongs to it, for as long as something still does so.
+///
+/// What goes out is encrypted as it is `put`, and then written to the bare socket. So one thread can begin a write, and another one
+/// finish it if the socket was full. Asio's TLS stream has no way to hand over half a record.
 class wire {
 public:
     frame_buffer in;
-    std::string writing;
 
     wire(tcp::socket socket, asio::ssl::context& tls, bool encrypted)
         : stream_(std::move(socket), tls), encrypted_(encrypted) {}
@@ -146,19 +148,44 @@ public:
 
     template <class Handler>
     void handshake(asio::ssl::stream_base::handshake_type side, Handler handler) {
-        if (encrypted_) return stream_.async_handshake(side, std::move(handler));
-        handler(error_code());
+        error_code failed;
+        socket().non_blocking(true, failed);
+        if (encrypted_ && !failed) return stream_.async_handshake(side, std::move(handler));
+        handler(failed);
     }
+
     template <class Handler>
     void read_some(asio::mutable_buffer into, Handler handler) {
         if (encrypted_) stream_.async_read_some(into, std::move(handler));
         else socket().async_read_some(into, std::move(handler));
     }
-    template <class Handler>
-    void write_some(asio::const_buffer from, Handler handler) {
-        if (encrypted_) stream_.async_write_some(from, std::move(handler));
-        else socket().async_write_some(from, std::move(handler));
+    /// Fails with would_block where nothing has arrived.
+    std::size_t read_now(asio::mutable_buffer into, error_code& failed) {
+        return encrypted_ ? stream_.read_some(into, failed) : socket().read_some(into, failed);
     }
+
+    /// Takes `bytes` behind what is unsent, and leaves them empty. After the handshake, and not while a `write_some` is under way.
+    void put(std::string& bytes) {
+        if (encrypted_) encrypt(bytes);
+        else if (unsent_.empty()) unsent_.swap(bytes);
+        else unsent_ += bytes;
+        bytes.clear();
+    }
+    bool has_unsent() const { return !unsent_.empty(); }
+    /// `handler` keeps the wire alive, and gets an error code.
+    template <class Handler>
+    void write_some(Handler handler) {
+        socket().async_write_some(asio::buffer(unsent_) + sent_, [this, handler](error_code failed, std::size_t bytes) {
+            count_sent(bytes);
+            handler(failed);
+        });
+    }
+    /// As much as the socket takes without waiting. An error is left for the next `write_some` to meet.
+    void write_now() {
+        error_code ignored;
+        count_sent(socket().write_some(asio::buffer(unsent_) + sent_, ignored));
+    }
+
     void close() {
         error_code ignored;
         socket().close(ignored);
@@ -177,8 +204,36 @@ public:
     }
 
 private:
+    static constexpr std::size_t kept_bytes = 1u << 20;
+
+    void encrypt(std::string_view bytes) {
+        ::SSL* const tls = stream_.native_handle();
+        if (records_ == nullptr && (records_ = ::BIO_new(::BIO_s_mem())) != nullptr) ::SSL_set0_wbio(tls, records_);
+        for (std::size_t taken = 0; !bytes.empty(); bytes.remove_prefix(taken)) {
+            if (records_ == nullptr || ::SSL_write_ex(tls, bytes.data(), bytes.size(), &taken) != 1) {
+                ::ERR_clear_error();
+                error_code ignored;
+                socket().shutdown(tcp::socket::shutdown_both, ignored);  // who reads finds the connection lost
+                return;
+            }
+            char* record = nullptr;
+            auto const size = static_cast<std::size_t>(BIO_get_mem_data(records_, &record));
+            unsent_.append(record, size);
+            (void)BIO_reset(records_);
+        }
+    }
+    void count_sent(std::size_t bytes) {
+        if ((sent_ += bytes) < unsent_.size()) return;
+        sent_ = 0;
+        unsent_.clear();
+        if (unsent_.capacity() > kept_bytes) std::string().swap(unsent_);
+    }
+
     asio::ssl::stream<tcp::socket> stream_;
     bool encrypted_;
+    ::BIO* records_ = nullptr;  // where TLS writes once hands are shaken; the stream owns it
+    std::string unsent_;
+    std::size_t sent_ = 0;  // of these
 };
 
 }  // namespace links

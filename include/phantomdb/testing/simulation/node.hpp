@@ -70,6 +70,7 @@ public:
             if constexpr (shard_type::in_files) {
                 if (next_tick_ <= around_.now) look_after_things();
             }
+            if (around_.now % 2 == 0) member_->core().announce_commit();
             turn();
             while (is_lit() && !jobs_.empty() && jobs_.front().due <= around_.now) {
                 work_off(jobs_.front());
