@@ -2,10 +2,10 @@
 """Measures two builds of PhantomDB beside each other: is the new one slower?
 
     benchmarks/beside.py OLD NEW               folders with phantomd and phantomdb_benchmarks, as build/release has them
-    benchmarks/beside.py OLD NEW --rounds 21 --seconds 2
+    taskset -c 0 benchmarks/beside.py OLD NEW --rounds 101 --seconds 0.1      many short turns on one core show smaller differences
 
-Builds take turns, round by round, the old one twice in each. A line for each figure: the median of new to old (more than 1: faster), and
-of old to old, which is what the machine itself adds.
+Builds take turns in random order, the old one twice in each round. A line for each figure: the median of the rounds' ratios of new to old
+(more than 1: faster), and of old to old, which is what the machine itself adds.
 """
 
 from __future__ import annotations
@@ -13,17 +13,24 @@ from __future__ import annotations
 import argparse
 import contextlib
 import json
+import operator
 import os
 import pathlib
+import random
 import re
 import shutil
 import statistics
 import subprocess
 import tempfile
 import time
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 
-PGBENCH_RUNS = [(protocol, clients) for protocol in ("simple", "prepared") for clients in (1, 8)]
+LIBRARY_FILTER = "--benchmark_filter=-raft|sqlite|loop"
+PGBENCH_RUNS = [
+    (script, protocol, clients)
+    for script, protocol in (("select-only", "simple"), ("select-only", "prepared"), ("tpcb-like", "prepared"))
+    for clients in (1, 8)
+]
 
 
 def library_speeds(build: pathlib.Path, scratch: str, seconds: float) -> dict[str, float]:
@@ -32,7 +39,7 @@ def library_speeds(build: pathlib.Path, scratch: str, seconds: float) -> dict[st
     subprocess.run(
         [
             build / "phantomdb_benchmarks",
-            "--benchmark_filter=-raft|sqlite|loop",
+            LIBRARY_FILTER,
             f"--benchmark_min_time={seconds / 4}",
             f"--benchmark_out={report}",
             "--benchmark_out_format=json",
@@ -49,12 +56,12 @@ def library_speeds(build: pathlib.Path, scratch: str, seconds: float) -> dict[st
 
 
 @contextlib.contextmanager
-def server(build: pathlib.Path, folder: pathlib.Path) -> Iterator[int]:
-    """A phantomd of this build with pgbench's tables; gives its port."""
+def server(build: pathlib.Path, folder: pathlib.Path, wrapper: Sequence[str] = ()) -> Iterator[tuple[int, int]]:
+    """A phantomd of this build; gives its port and its process id."""
     port_file = folder / "port"
     with (folder / "log").open("w") as log:
         process = subprocess.Popen(
-            [build / "phantomd", "--data", folder / "data", "--listen", "127.0.0.1:0", "--port-file", port_file],
+            [*wrapper, build / "phantomd", "--data", folder / "data", "--listen", "127.0.0.1:0", "--port-file", port_file],
             stderr=log,
         )
         try:
@@ -62,7 +69,7 @@ def server(build: pathlib.Path, folder: pathlib.Path) -> Iterator[int]:
                 if process.poll() is not None:
                     raise SystemExit((folder / "log").read_text())
                 time.sleep(0.01)
-            yield int(port_file.read_text())
+            yield int(port_file.read_text()), process.pid
         finally:
             process.terminate()
             process.wait()
@@ -75,16 +82,13 @@ def pgbench(port: int, *arguments: str) -> str:
     return done.stdout
 
 
-def server_speeds(port: int, seconds: float) -> dict[str, float]:
-    speeds = {}
-    runs = [("select-only", *run) for run in PGBENCH_RUNS] + [("tpcb-like", "prepared", clients) for clients in (1, 8)]
-    for script, protocol, clients in runs:
-        told = pgbench(port, "-n", "-b", script, "-M", protocol, "-c", str(clients), "-T", str(max(1, round(seconds))))
-        found = re.search(r"tps = ([0-9.]+)", told)
-        if not found:
-            raise SystemExit(told)
-        speeds[f"pgbench {script}, {protocol}, {clients} clients"] = float(found[1])
-    return speeds
+def server_speed(port: int, script: str, protocol: str, clients: int, transactions: float) -> float:
+    each = max(1, round(transactions / clients))
+    told = pgbench(port, "-n", "-b", script, "-M", protocol, "-c", str(clients), "-t", str(each))
+    found = re.search(r"tps = ([0-9.]+)", told)
+    if not found:
+        raise SystemExit(told)
+    return float(found[1])
 
 
 def main() -> None:
@@ -104,22 +108,25 @@ def main() -> None:
         for name, build in builds.items():
             folder = scratch / name.replace(" ", "_")
             folder.mkdir()
-            ports[name] = running.enter_context(server(build.resolve(), folder))
+            ports[name], _ = running.enter_context(server(build.resolve(), folder))
             pgbench(ports[name], "-i", "-s", str(chosen.scale))
+        # A number of transactions, because pgbench takes no time below a second.
+        lengths = {run: chosen.seconds * server_speed(ports["old"], *run, 2000) for run in PGBENCH_RUNS}
         for number in range(chosen.rounds):
             print(f"round {number + 1} of {chosen.rounds}", flush=True)
-            turn = list(builds) if number % 2 == 0 else list(reversed(builds))
-            for name in turn:
+            for name in random.sample(list(builds), len(builds)):
                 files = scratch / name.replace(" ", "_")
-                speeds = library_speeds(builds[name].resolve(), str(files), chosen.seconds)
-                speeds |= server_speeds(ports[name], chosen.seconds)
-                for what, speed in speeds.items():
+                for what, speed in library_speeds(builds[name].resolve(), str(files), chosen.seconds).items():
                     samples.setdefault(what, {}).setdefault(name, []).append(speed)
+            for run, transactions in lengths.items():
+                by_build = samples.setdefault("pgbench {}, {}, {} clients".format(*run), {})
+                for name in random.sample(list(builds), len(builds)):
+                    by_build.setdefault(name, []).append(server_speed(ports[name], *run, transactions))
     print(f"{'':60} new/old  old/old")
     for what, by_build in samples.items():
-        median = {name: statistics.median(of) for name, of in by_build.items()}
-        if len(median) == len(builds):
-            print(f"{what:60} {median['new'] / median['old']:7.3f}  {median['old again'] / median['old']:7.3f}")
+        if len(by_build) == len(builds):
+            new, again = (statistics.median(map(operator.truediv, by_build[name], by_build["old"])) for name in ("new", "old again"))
+            print(f"{what:60} {new:7.3f}  {again:7.3f}")
 
 
 if __name__ == "__main__":

@@ -90,7 +90,7 @@ def main() -> None:
     with tempfile.TemporaryDirectory() as scratch:
         folder = pathlib.Path(scratch)
         (folder / "phantomd").symlink_to(arguments.phantomd.resolve())
-        with server(folder, folder) as port, socket.create_connection(("127.0.0.1", port)) as wire:
+        with server(folder, folder) as (port, _), socket.create_connection(("127.0.0.1", port)) as wire:
             wire.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
             ask(wire, message(b"", struct.pack("!hh", 3, 0) + b"user\0postgres\0\0"))
             pgbench(port, "-i", "-q")
