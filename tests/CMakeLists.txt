@@ -110,6 +110,10 @@ foreach(folder IN LISTS folders)
     endforeach()
 endforeach()
 
+if(PHANTOMDB_LONG_TESTS AND TEST sql.scripts)
+    set_tests_properties(sql.scripts PROPERTIES ENVIRONMENT PHANTOMDB_LONG_TESTS=1 TIMEOUT 3600)
+endif()
+
 # A test that is the building of a target: a failure names what does not compile, and the rest is tested all the same.
 # These start first and run at the lowest priority, in the time for which other tests wait for servers, timeouts and elections.
 function(add_build_test name target)

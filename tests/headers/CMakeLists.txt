@@ -1,5 +1,6 @@
 # headers.alone       Each header compiles alone. What another file includes before anything else is alone there, and is not
 #                     compiled once more for it (who includes what first is read when this is configured).
+#                     Without PHANTOMDB_LONG_TESTS, only the headers at the top and up to 40 that have changed lately.
 # headers.clang       The library and the programs that instantiate it are free of warnings under clang as well, where it is at
 #                     hand: all headers and both libraries in one unit, then tools and examples; nothing is generated.
 # An edit makes ninja check again only what includes it.
@@ -70,13 +71,31 @@ foreach(base IN LISTS bases)
     endwhile()
 endforeach()
 
+if(NOT PHANTOMDB_LONG_TESTS)
+    # Who edits a header is who mostly forgets an include. Without git or a history, the list is empty.
+    execute_process(COMMAND git log -20 --format= --name-only --relative=include OUTPUT_VARIABLE committed ERROR_QUIET
+                    WORKING_DIRECTORY "${PROJECT_SOURCE_DIR}")
+    execute_process(COMMAND git status --porcelain --untracked-files=all include OUTPUT_VARIABLE edited ERROR_QUIET
+                    WORKING_DIRECTORY "${PROJECT_SOURCE_DIR}")
+    string(REGEX MATCHALL "phantomdb/[a-z0-9_/]+\\.hpp" changed_lately "${edited} ${committed}")
+    list(REMOVE_DUPLICATES changed_lately)
+    if(changed_lately)
+        list(SUBLIST changed_lately 0 40 changed_lately)  # in a shallow clone, all are
+    endif()
+    set(left_out ${headers})
+    list(FILTER left_out INCLUDE REGEX "^phantomdb/.+/")
+    list(REMOVE_ITEM left_out ${changed_lately})
+else()
+    set(left_out ${alone_already})
+endif()
+
 set(checked "")
 foreach(header IN LISTS headers)
     file(STRINGS "${PROJECT_SOURCE_DIR}/include/${header}" guard REGEX "^#pragma once$" LIMIT_COUNT 1)
     if(NOT guard)
         message(SEND_ERROR "include/${header} lacks #pragma once")
     endif()
-    if(header IN_LIST alone_already)
+    if(header IN_LIST left_out)
         continue()
     endif()
     string(MAKE_C_IDENTIFIER "${header}" name)

@@ -118,11 +118,15 @@ std::vector<sql_result> run_script(std::vector<script_statement> const& statemen
     return answers;
 }
 
-/// Runs a script without any rewrite, and without each single one, in the database `name`, which is made anew each time.
+/// Runs a script without any rewrite, and without each single one, in the database `name`, which is made anew each time. In the short
+/// form of the tests, the scripts share the single ones among them.
 void run_without_rewrites(std::vector<script_statement> const& statements, std::vector<sql_result> const& answers,
                           phantomd_server const& server, std::string const& name) {
     std::vector<std::string> settings{"all"};
-    for (std::string_view const rewrite : phantomdb::plan::rewrite_names) settings.emplace_back(rewrite);
+    auto const& rewrites = phantomdb::plan::rewrite_names;
+    if (std::getenv("PHANTOMDB_LONG_TESTS") != nullptr || std::getenv("PHANTOMDB_SCRIPTS") != nullptr)
+        settings.insert(settings.end(), std::begin(rewrites), std::end(rewrites));
+    else settings.emplace_back(rewrites[statements.size() % std::size(rewrites)]);
     sql_client owner(server.connection());
     for (std::string const& skipped : settings) {
         INFO("without " << skipped);
