@@ -2,8 +2,10 @@
 import contextlib
 import ctypes
 import ctypes.util
+import functools
 import json
 import pathlib
+import random
 import re
 import shutil
 import socket
@@ -175,6 +177,12 @@ def write_with_pgbench(pgbench, script, port, clients, seconds, on_follower="red
     return float(found.group(1)), float(latency.group(1))
 
 
+def write_to_etcd(loader, endpoints, clients, seconds):
+    told = json.loads(subprocess.run([loader, "-endpoints", endpoints, "-clients", str(clients), "-seconds", str(seconds)], text=True,
+                                     capture_output=True, check=True).stdout)
+    return told["writes_per_second"], clients * 1000 / told["writes_per_second"]
+
+
 def measure_writes(program, pgbench, loader, scratch, rounds, seconds, say, earlier=None):
     """{(system, clients): (writes a second, mean ms)} of a cluster's leader, a follower, one node alone, etcd, a cluster with shards
     and one of the program `earlier`, which take turns."""
@@ -205,17 +213,16 @@ def measure_writes(program, pgbench, loader, scratch, rounds, seconds, say, earl
         for port in ports.values():
             ask(port, "create table kv (k int primary key, v text)")
         shard_nodes.cut(f"postgresql://postgres@127.0.0.1:{ports['shards']}/postgres", "kv", (0, 333_333, 666_666), 3)
-        for number in range(rounds):
-            for clients in CLIENTS:
-                say(f"writes, round {number + 1} of {rounds}, {clients} clients")
-                for system, port in list(ports.items())[::1 if number % 2 else -1]:
-                    samples.setdefault((system, clients), []).append(write_with_pgbench(pgbench, script, port, clients, seconds))
-                samples.setdefault(("follower", clients), []).append(write_with_pgbench(pgbench, script, follower, clients, seconds, "serve"))
-                if endpoints:
-                    told = json.loads(subprocess.run([loader, "-endpoints", endpoints, "-clients", str(clients), "-seconds",
-                                                      str(seconds)], text=True, capture_output=True, check=True).stdout)
-                    per_second = told["writes_per_second"]
-                    samples.setdefault(("etcd", clients), []).append((per_second, clients * 1000 / per_second))
+        turns = {system: functools.partial(write_with_pgbench, pgbench, script, port) for system, port in ports.items()}
+        turns["follower"] = functools.partial(write_with_pgbench, pgbench, script, follower, on_follower="serve")
+        if endpoints:
+            turns["etcd"] = functools.partial(write_to_etcd, loader, endpoints)
+        # In random order, and few clients never behind many: a system goes on writing its files into the next one's turn.
+        for clients in CLIENTS:
+            for number in range(rounds):
+                say(f"writes, {clients} clients, round {number + 1} of {rounds}")
+                for system in random.sample(list(turns), len(turns)):
+                    samples.setdefault((system, clients), []).append(turns[system](clients, seconds))
     return {key: tuple(statistics.median(one[i] for one in values) for i in (0, 1)) for key, values in samples.items()}
 
 
