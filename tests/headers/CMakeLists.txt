@@ -80,7 +80,7 @@ if(NOT PHANTOMDB_LONG_TESTS)
     string(REGEX MATCHALL "phantomdb/[a-z0-9_/]+\\.hpp" changed_lately "${edited} ${committed}")
     list(REMOVE_DUPLICATES changed_lately)
     if(changed_lately)
-        list(SUBLIST changed_lately 0 40 changed_lately)  # in a shallow clone, all are
+        list(SUBLIST changed_lately 0 40 changed_lately)  # a shallow clone names all, and so gets just the first
     endif()
     set(left_out ${headers})
     list(FILTER left_out INCLUDE REGEX "^phantomdb/.+/")

@@ -119,12 +119,14 @@ std::vector<sql_result> run_script(std::vector<script_statement> const& statemen
 }
 
 /// Runs a script without any rewrite, and without each single one, in the database `name`, which is made anew each time. In the short
-/// form of the tests, the scripts share the single ones among them.
+/// form of the tests, scripts that are not about subqueries, joins or plans take just one of the single ones.
 void run_without_rewrites(std::vector<script_statement> const& statements, std::vector<sql_result> const& answers,
                           phantomd_server const& server, std::string const& name) {
     std::vector<std::string> settings{"all"};
     auto const& rewrites = phantomdb::plan::rewrite_names;
-    if (std::getenv("PHANTOMDB_LONG_TESTS") != nullptr || std::getenv("PHANTOMDB_SCRIPTS") != nullptr)
+    static std::regex const about_plans("subqueries|unnested|joined|common_tables|indexes|plans");
+    if (std::getenv("PHANTOMDB_LONG_TESTS") != nullptr || std::getenv("PHANTOMDB_SCRIPTS") != nullptr ||
+        std::regex_search(name, about_plans))
         settings.insert(settings.end(), std::begin(rewrites), std::end(rewrites));
     else settings.emplace_back(rewrites[statements.size() % std::size(rewrites)]);
     sql_client owner(server.connection());
