@@ -111,7 +111,7 @@ def main() -> None:
             ports[name], _ = running.enter_context(server(build.resolve(), folder))
             pgbench(ports[name], "-i", "-s", str(chosen.scale))
         # A number of transactions, because pgbench takes no time below a second.
-        lengths = {run: chosen.seconds * server_speed(ports["old"], *run, 2000) for run in PGBENCH_RUNS}
+        lengths = {run: chosen.seconds * max(server_speed(port, *run, 2000) for port in ports.values()) for run in PGBENCH_RUNS}
         for number in range(chosen.rounds):
             print(f"round {number + 1} of {chosen.rounds}", flush=True)
             for name in random.sample(list(builds), len(builds)):

@@ -3,7 +3,8 @@
 
     benchmarks/instructions.py OLD NEW         folders as for beside.py; needs valgrind
 
-The work is that of beside.py. What the kernel does, and what a program waits for, is not counted.
+The work is that of beside.py. What the kernel does, and what a program waits for, is not counted. For a benchmark of the library
+that starts threads, what these do before its loop is counted, too.
 """
 
 from __future__ import annotations
@@ -76,12 +77,12 @@ def main() -> None:
     if not shutil.which("valgrind"):
         raise SystemExit("valgrind is missing: apt-get install valgrind")
 
-    print(f"{'':40} {'old':>12} {'new':>12}  new/old")
+    print(f"{'':40} {'old':>12} {'new':>12}     more")
     with tempfile.TemporaryDirectory(dir=chosen.new.resolve()) as scratch:
         for count in library_counts, server_counts:
             old, new = (count(build.resolve(), pathlib.Path(scratch)) for build in (chosen.old, chosen.new))
             for what in (what for what in old if what in new):
-                print(f"{what:40} {old[what]:12,.0f} {new[what]:12,.0f}  {new[what] / old[what]:7.3f}", flush=True)
+                print(f"{what:40} {old[what]:12,.0f} {new[what]:12,.0f}  {new[what] / old[what] - 1:+7.1%}", flush=True)
 
 
 if __name__ == "__main__":
