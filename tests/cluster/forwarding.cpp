@@ -183,6 +183,7 @@ TEST_CASE("clients of any node work on the one that leads, where they are passed
         CHECK_THAT(std::string(bytes, static_cast<std::size_t>(got)), test::contains("57P01"));
     }
     SECTION("where nobody leads, that is said in time") {
+        REQUIRE(cluster.settled("select count(*) from t") == "0");  // followers hear of a commit after its client
         for (int node = 1; node <= 3; ++node) {
             if (node != other) cluster.stop(node, SIGKILL);
         }
