@@ -70,7 +70,7 @@ public:
             if constexpr (shard_type::in_files) {
                 if (next_tick_ <= around_.now) look_after_things();
             }
-            if (around_.now % 2 == 0) member_->core().announce_commit();
+            announce_commits();
             turn();
             while (is_lit() && !jobs_.empty() && jobs_.front().due <= around_.now) {
                 work_off(jobs_.front());
@@ -295,6 +295,11 @@ private:
             std::uint64_t const due = around_.merges_writes ? around_.now + 1 : before + writing_time();
             jobs_.push_back({std::move(work), due});
         }
+    }
+    /// By turns at once, as where there are calls, and a moment later.
+    void announce_commits() {
+        if (around_.now % 1000 < 600) member_->core().hurry_commit_notices();
+        else if (around_.now % 2 == 0) member_->core().announce_commit();
     }
     std::uint64_t writing_time() {
         if (!around_.is_chaos) return 1;
