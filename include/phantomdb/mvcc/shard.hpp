@@ -9,7 +9,7 @@
 /// 4. Row locks are released, the caller gets its answer.
 ///
 /// In the background (`background_work`): checkpoints, so that the log below them can go (`checkpointer`); what the store has to tidy
-/// up; and moving objects whose engine the store may choose (`engine_moves`).
+/// up (`store_maintenance`); and moving objects whose engine the store may choose (`engine_moves`).
 ///
 /// Where the log is a group's (`storage::any_log`), 3 is done by the log: it hands over what the group has agreed on, of this
 /// process and of others, in order (`apply_log`).
@@ -33,6 +33,7 @@
 #include <phantomdb/mvcc/feed_clock.hpp>
 #include <phantomdb/mvcc/held_transactions.hpp>
 #include <phantomdb/mvcc/shard_options.hpp>
+#include <phantomdb/mvcc/store_maintenance.hpp>
 #include <phantomdb/mvcc/store_services.hpp>
 #include <phantomdb/mvcc/transaction.hpp>
 #include <phantomdb/storage/any_log.hpp>
@@ -66,7 +67,7 @@ public:
     /// Whether the store keeps itself in files; otherwise the log is all there is of it.
     static constexpr bool in_files =
         std::constructible_from<Store, Environment&, std::string const&, storage::store_options const&>;
-    static constexpr bool has_engines = requires(Store const& store) { store.whereabouts(); };
+    static constexpr bool has_engines = store_maintenance<Store>::has_engines;
     /// Whether batches can be put into the store and made visible together.
     static constexpr bool applies_in_groups = applier<Store>::in_groups;
 
@@ -116,10 +117,8 @@ public:
     /// Lets the store tidy up, and moves what it would rather have elsewhere; returns when there is nothing left to do.
     void maintain() {
         if (options_.in_memory) return;
-        std::lock_guard const one(maintenance_mutex_);
-        if constexpr (in_files) {
-            if (tidy_up()) let_go_of_files();
-        }
+        auto const one = maintenance_.turn();
+        if constexpr (in_files) maintenance_.catch_up();
         if constexpr (has_engines) {
             if (moves_online())
                 moves_.follow_advice(environment_.steady_now(), [this] { return background_.is_stopping(); });
@@ -149,16 +148,8 @@ public:
     {
         checkpoint();
         if (options_.in_memory) return;
-        std::lock_guard const one(maintenance_mutex_);
-        if constexpr (has_engines) {
-            auto const step = [&] {
-                if (progress) progress(0, 0);
-            };
-            if (whole) store_.merge_fully(object, step);
-        }
-        tidy_up();
-        let_go_of_files();
-        if constexpr (has_engines) shorten_files(whole, progress);
+        auto const one = maintenance_.turn();
+        maintenance_.reclaim(object, whole, progress, [this] { checkpoint(); });
     }
 
     /// Puts in force what can change while the shard is open: when checkpoints are written, what the background may write, the
@@ -488,44 +479,6 @@ private:
         if (freed_much_.exchange(false, std::memory_order_relaxed)) env::trim_heap();
     }
 
-    /// Has the store do what there is to do; whether there was anything. With `maintenance_mutex_`.
-    bool tidy_up() {
-        bool any = false;
-        while (!background_.is_stopping() && store_.maintain()) any = true;
-        return any;
-    }
-    /// The last commit's readers use what merges have replaced since: they get what is there now, and the old files go.
-    void let_go_of_files() {
-        if constexpr (has_engines) {
-            {
-                auto const paused = applier_.pause();
-                store_.refresh();
-            }
-            tidy_up();
-        }
-    }
-
-    /// With `maintenance_mutex_`.
-    void shorten_files(bool whole, move_progress const& progress) {
-        auto const as_writer = [&](auto&& piece) {
-            if (progress) progress(0, 0);
-            auto const paused = applier_.pause();
-            piece();
-        };
-        // What was moved leaves its old place free with a checkpoint. Commits meanwhile, and inner nodes, may want another pass.
-        for (int passes = whole ? 8 : 1;; --passes) {
-            if (!store_.move_to_front(passes > 0 ? most_moved(whole) : 0, as_writer)) break;
-            checkpoint();
-        }
-        tidy_up();
-    }
-    /// Bytes. VACUUM writes no more than that, and only where it is worth it.
-    std::uint64_t most_moved(bool whole) const {
-        if (whole) return ~std::uint64_t{0};
-        storage::store_statistics const now = store_.statistics();
-        return now.free_bytes > now.file_bytes / 4 ? std::uint64_t{64} << 20 : 0;
-    }
-
     // ---- committing ----
 
     void announce_feed() {
@@ -595,11 +548,11 @@ private:
     applier<Store> applier_;
     checkpointer<Store> checkpoints_;
     engine_moves<Store> moves_;
-    std::mutex maintenance_mutex_;
 
     std::atomic<std::uint64_t> commits_{0}, rollbacks_{0};
     std::atomic<bool> freed_much_{false};
     std::uint64_t replayed_ = 0;
+    store_maintenance<Store> maintenance_{store_, applier_, background_};
     background_work background_;  // uses all of the above
 };
 
