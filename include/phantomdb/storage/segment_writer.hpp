@@ -15,7 +15,6 @@
 #include <cstdint>
 #include <exception>
 #include <optional>
-#include <string>
 #include <string_view>
 #include <utility>
 
@@ -38,10 +37,7 @@ public:
         std::uint64_t const end = offset + records.size();
         if (end > into_->bytes && records.size() < fill_ahead_bytes_) {
             std::uint64_t const whole = std::max(segment_bytes_, end);
-            std::uint64_t const filled = std::min(std::max(into_->bytes + fill_ahead_bytes_, end), whole);
-            std::string const zeros(filled - into_->bytes, '\0');
-            into_->file.write_at(into_->bytes, zeros);
-            into_->bytes = filled;
+            fill_up_to(std::min(std::max(into_->bytes + fill_ahead_bytes_, end), whole));
         }
         into_->file.write_at(offset, records);
         into_->bytes = std::max(into_->bytes, end);
@@ -81,6 +77,17 @@ public:
     }
 
 private:
+    /// In small pieces: Linux caches a file in units as large as the writes that made them, and each sync walks the whole unit it touches.
+    void fill_up_to(std::uint64_t size) {
+        static constexpr char zeros[16 << 10]{};
+        for (std::uint64_t at = into_->bytes; at < size;) {
+            std::uint64_t const next = std::min(size, (at / sizeof zeros + 1) * sizeof zeros);
+            into_->file.write_at(at, {zeros, static_cast<std::size_t>(next - at)});
+            at = next;
+        }
+        into_->bytes = size;
+    }
+
     std::uint64_t const segment_bytes_;
     std::uint64_t const fill_ahead_bytes_;
     std::optional<open_segment<File>> into_;
