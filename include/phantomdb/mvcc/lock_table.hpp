@@ -334,7 +334,7 @@ private:
             auto const grow = [](auto& list, std::size_t size) {
                 if (list.capacity() < size) list.reserve(std::max(size, 2 * list.capacity()));
             };
-            grow(owner.held_, owner.held_.size() + 1);
+            grow(owner.held_, std::max<std::size_t>(owner.held_.size() + 1, 8));
             grow(e.holders, e.holders.size() + e.queue.size() + 1);
             if (has_to_wait) grow(e.queue, e.queue.size() + 1);
             if (has_to_wait) grow(waiters_, waiters_.size() + 1);

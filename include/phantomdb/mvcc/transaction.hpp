@@ -293,6 +293,13 @@ public:
         return true;
     }
 
+    /// The same for rows that many change, where exceptions cost too much: it may return false in the place of `statement_restart`.
+    bool lock_unchanged_row(std::string_view key, lock_mode mode) {
+        if (options_.level != isolation::read_committed || is_late(key)) return lock_row(key, mode);
+        lock(key, mode);
+        return has_written(key) || fate_since_snapshot(key) == row_fate::unchanged;
+    }
+
     /// What `lock_row` throws for a row that has changed, or is gone.
     [[noreturn]] void refuse_changed_row(bool is_there) const {
         if (options_.level == isolation::read_committed) throw statement_restart();
@@ -461,13 +468,20 @@ private:
                collector_->defer_read(key);
     }
 
-    void require_unchanged(std::string_view key) const {
+    enum class row_fate : std::uint8_t { unchanged, changed, removed };
+    row_fate fate_since_snapshot(std::string_view key) const {
         auto const newest = host_->newest();
-        if (newest.lsn() == snapshot_.lsn()) return;
-        if (routed(newest) != nullptr && routed(newest)->is_unwritten_since(key, snapshot_.lsn())) return;
-        if (defers_read(newest, key)) return;
-        auto const now = newest.get(key);
-        if (now ? now->lsn > snapshot_.lsn() : snapshot_.get(key).has_value()) refuse_changed_row(now.has_value());
+        if (newest.lsn() == snapshot_.lsn()) return row_fate::unchanged;
+        if (routed(newest) != nullptr && routed(newest)->is_unwritten_since(key, snapshot_.lsn()))
+            return row_fate::unchanged;
+        if (defers_read(newest, key)) return row_fate::unchanged;
+        if (auto const now = newest.get(key))
+            return now->lsn > snapshot_.lsn() ? row_fate::changed : row_fate::unchanged;
+        return snapshot_.get(key).has_value() ? row_fate::removed : row_fate::unchanged;
+    }
+    void require_unchanged(std::string_view key) const {
+        if (row_fate const fate = fate_since_snapshot(key); fate != row_fate::unchanged)
+            refuse_changed_row(fate == row_fate::changed);
     }
 
     /// Whether others have written `key` since the snapshot.

@@ -9,6 +9,7 @@
 #include <phantomdb/exec/table/writer.hpp>
 #include <phantomdb/exec/vector/chunk_flow.hpp>
 
+#include <optional>
 #include <unordered_set>
 #include <utility>
 #include <vector>
@@ -78,6 +79,23 @@ struct row_copy {
     }
 };
 
+/// Where a change builds its new rows. Most statements change one row, and would spend more on whole columns than on that row. So the room
+/// for one is kept from run to run; whole columns last for one run.
+class new_rows {
+public:
+    /// Empty, for the rows that come of `unit`. `whole` belongs to the run.
+    chunk_builder& room_for(chunk const& unit, std::vector<sql_type> const& types,
+                            std::optional<chunk_builder>& whole) {
+        std::optional<chunk_builder>& room = unit.count <= 1 ? single_ : whole;
+        if (!room) room.emplace(types, unit.count <= 1 ? 1 : chunk_capacity);
+        room->clear();
+        return *room;
+    }
+
+private:
+    std::optional<chunk_builder> single_;
+};
+
 /// Shows BEFORE ROW triggers the new row in `out`, and puts there what they make of it. Returns false if they want it left out.
 inline bool passes_triggers(dynamic_context& context, schema::table_layout const& layout, std::string_view key,
                             row_copy const* before, row_copy& scratch, chunk_builder& out, std::size_t offset) {
@@ -106,20 +124,22 @@ struct insert_rows {
     expression_row values;  ///< one per column of the table
     row_rules rules;
     conflict_rule conflict;
-    bool marks_updates = false;  ///< rows end with one more column, which is NULL unless DO UPDATE made them
+    bool marks_updates = false;   ///< rows end with one more column, which is NULL unless DO UPDATE made them
+    std::vector<sql_type> types;  ///< of the rows it passes on
+    new_rows built{};
+    row_copy scratch{};
 
     template <class Sink>
     flow_signal run(dynamic_context& context, Sink&& sink) {
         table_writer& writer = context.shared.writer;
-        std::vector<sql_type> types = rules.types;
-        if (marks_updates) types.push_back({type_id::bytea});
-        chunk_builder out(std::move(types));
+        std::optional<chunk_builder> whole;
         std::size_t width = rules.types.size();
-        row_copy row;
+        row_copy& row = scratch;
         std::unordered_set<std::string> touched;
         flow_signal signal = child.run(context, [&](chunk& unit) {
             values.prepare(context, unit);
             if (takes_locks_in_batches(writer.transaction())) rehearse(writer, unit);
+            chunk_builder& out = built.room_for(unit, types, whole);
             for (std::size_t i = 0; i < unit.count; ++i) {
                 auto cells = values.get(unit.row(i));
                 for (std::size_t c = 0; c < width; ++c) out.put(c, cells[c]);
@@ -144,7 +164,7 @@ struct insert_rows {
                 finish_row(context, out);
             }
             // Rows in `out` borrow text from this unit.
-            return pass(out, sink);
+            return out.size() == 0 ? flow_signal::more : sink(out.take());
         });
         return signal;
     }
@@ -165,13 +185,6 @@ private:
     void finish_row(dynamic_context& context, chunk_builder& out) {
         ++context.shared.changed_rows;
         out.next_row();
-    }
-    template <class Sink>
-    static flow_signal pass(chunk_builder& out, Sink& sink) {
-        if (out.size() == 0) return flow_signal::more;
-        flow_signal signal = sink(out.take());
-        out.clear();
-        return signal;
     }
 
     /// DO UPDATE on the row in the way. False where its WHERE says no.
@@ -243,18 +256,20 @@ struct update_rows {
     claim_group group;
     bool merges = false;
     std::shared_ptr<worst_case const> reservable{};  ///< null unless it only adds to reservable columns
+    new_rows built{};
+    row_copy before{}, after{};
 
     template <class Sink>
     flow_signal run(dynamic_context& context, Sink&& sink) {
-        chunk_builder out(types);
+        std::optional<chunk_builder> whole;
         std::size_t width = rules.types.size();
-        row_copy before, after;
         auto& done = context.shared.changed;
         bool const reserves = reservable && context.shared.reservations && may_reserve(context.shared.writer, *layout);
         row_claim claim(context, group, !merges, reserves ? mvcc::lock_mode::share : mvcc::lock_mode::no_key_update);
         flow_signal const answer = child.run(context, [&](chunk& unit) {
             values.prepare(context, unit);
             if (claim.takes_batches()) rehearse(context.shared.writer, unit);
+            chunk_builder& out = built.room_for(unit, types, whole);
             for (std::size_t i = 0; i < unit.count; ++i) {
                 std::size_t row = unit.row(i);
                 std::string_view key = unit.at(offset + width, row).value.t;
@@ -279,17 +294,15 @@ struct update_rows {
                         rules.apply(context, *layout, out, offset);
                     }
                     claim.require_as_read(key, "updated");
-                    context.shared.writer.update(*layout, key, before.reference(), after.reference());
-                    return true;
+                    context.shared.writer.update(*layout, key, before.reference(), after.reference(),
+                                                 claim.outdated_flag());
+                    return !claim.is_outdated();
                 };
                 if (!claim.take(key, change)) continue;
                 ++context.shared.changed_rows;
                 out.next_row();
             }
-            if (out.size() == 0) return flow_signal::more;
-            flow_signal signal = sink(out.take());
-            out.clear();
-            return signal;
+            return out.size() == 0 ? flow_signal::more : sink(out.take());
         });
         claim.finish();
         return answer;
@@ -297,7 +310,6 @@ struct update_rows {
 
     [[gnu::noinline]] void rehearse(table_writer const& real, chunk const& unit) {
         std::size_t const width = rules.types.size();
-        row_copy before, after;
         rehearse_changes(real, *layout, unit.count, [&](table_writer& writer, std::size_t i) {
             before.take(unit, unit.row(i), offset, width);
             after = before;
@@ -314,11 +326,11 @@ struct erase_rows {
     std::size_t offset;
     claim_group group;
     bool merges = false;
+    row_copy before{};
 
     template <class Sink>
     flow_signal run(dynamic_context& context, Sink&& sink) {
         std::size_t width = layout->rows.size();
-        row_copy before;
         auto& done = context.shared.changed;
         row_claim claim(context, group, !merges, mvcc::lock_mode::no_key_update);
         flow_signal const answer = child.run(context, [&](chunk& unit) {

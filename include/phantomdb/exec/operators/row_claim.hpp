@@ -2,7 +2,7 @@
 ///
 /// Under READ COMMITTED a statement finds its rows in a snapshot. Some may have been changed, or have stopped matching, by the time it
 /// has their locks. As in PostgreSQL it looks at these rows again, and never takes rows that match only since then:
-///   1. Locking a row that has changed throws `statement_restart`. The operator goes on to lock what else it finds, and changes
+///   1. Locking a row that has changed throws `statement_restart`, or sets a flag. The operator goes on to lock what else it finds, and changes
 ///      nothing more.
 ///   2. The statement is undone and runs again on a newer snapshot. Nobody else can change the rows that it has locked.
 ///   3. This time the operator takes locked rows alone.
@@ -62,6 +62,10 @@ public:
         return false;
     }
 
+    /// For `change`, which may set it in the place of throwing `statement_restart`, once it has the lock. Null where it has to throw.
+    bool* outdated_flag() { return runs_once_ ? &outdated_ : nullptr; }
+    bool is_outdated() const { return outdated_; }
+
     /// For `change` to call. Statements of routines move the transaction's snapshot and write rows themselves, so a lock no longer shows
     /// that the row is as this statement has read it. 27000 with `verb`, unless that is null, where a routine has changed the row.
     void require_as_read(std::string_view key, char const* verb) const {
@@ -85,7 +89,8 @@ public:
         }
         if (group_.key < 0) shared_.claimed->erase(group_.outdated_key());
         shared_.claimed->insert(group_.key);
-        throw mvcc::statement_restart();
+        if (group_.key != shared_.last_operator) throw mvcc::statement_restart();
+        shared_.begins_again = true;  // on a row that many change, unwinding costs as much as the statement
     }
 
 private:

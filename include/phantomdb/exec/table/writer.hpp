@@ -150,8 +150,9 @@ public:
     }
 
     /// Changes the row under `key` from `before` to `after`; gives its key now. Locks it first: may throw statement_restart.
+    /// Where there is an `is_outdated`, it may set that instead, and change nothing.
     std::string_view update(schema::table_layout const& layout, std::string_view key, schema::row_reference before,
-                            schema::row_reference after) {
+                            schema::row_reference after, bool* is_outdated = nullptr) {
         request_meter const meter;
         refuse_nulls(layout, after);
         bool locks = !is_exclusive(layout);
@@ -169,8 +170,10 @@ public:
             unique_changes |= changed_[i] && schema::is_referable(*layout.table, layout.table->indexes[i]);
         }
         if (locks) {
-            with_.transaction.lock_row(old_key,
-                                       unique_changes ? mvcc::lock_mode::update : mvcc::lock_mode::no_key_update);
+            auto const mode = unique_changes ? mvcc::lock_mode::update : mvcc::lock_mode::no_key_update;
+            if (is_outdated == nullptr) with_.transaction.lock_row(old_key, mode);
+            else if (!with_.transaction.lock_unchanged_row(old_key, mode))
+                return *is_outdated = true, std::string_view();
             if (moves) with_.transaction.lock(row_key_);
         }
         if (moves && is_there(row_key_)) refuse_duplicate(layout, 0, after, row_key_);
@@ -288,7 +291,12 @@ public:
     /// Checks that a row's foreign key has its target; for a constraint that is added to a table with rows.
     void require_reference(schema::table_layout const& layout, schema::foreign_key_descriptor const& key,
                            schema::row_reference row) {
-        if (!has_target(layout, key, row, mvcc::lock_wait::block)) throw_no_target(layout, key, row);
+        if (!has_reference(layout, key, row)) throw_no_target(layout, key, row);
+    }
+    /// The same, but it returns false where that one throws 23503.
+    bool has_reference(schema::table_layout const& layout, schema::foreign_key_descriptor const& key,
+                       schema::row_reference row) {
+        return has_target(layout, key, row, mvcc::lock_wait::block);
     }
 
     /// Null where the table has no triggers to fire. 0A000 where it has some and this writer cannot fire them.

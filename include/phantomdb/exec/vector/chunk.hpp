@@ -40,6 +40,9 @@ struct chunk_row {
 /// Values and null bytes of one column, owned. Memory is taken at first use and kept.
 class column_buffer {
 public:
+    column_buffer() = default;
+    explicit column_buffer(std::size_t rows) : rows_(rows) {}
+
     datum* values() { return reserve(), values_.get(); }
     std::uint8_t* nulls() { return reserve(), nulls_.get(); }
     kernel_input view(sql_type type) { return {values(), nulls(), 1, type}; }
@@ -51,25 +54,30 @@ private:
     }
     [[gnu::noinline]] void allocate() {
         // Left uninitialised: rows that are not selected are never read.
-        values_.reset(static_cast<datum*>(::operator new(chunk_capacity * sizeof(datum), std::align_val_t{16})));
-        nulls_.reset(new std::uint8_t[chunk_capacity]);
+        std::unique_ptr<std::uint8_t[]> nulls(new std::uint8_t[rows_]);
+        values_.reset(static_cast<datum*>(::operator new(rows_ * sizeof(datum), std::align_val_t{16})));
+        nulls_ = std::move(nulls);
     }
     struct release {
         void operator()(datum* p) const { ::operator delete(p, std::align_val_t{16}); }
     };
     std::unique_ptr<datum[], release> values_;
     std::unique_ptr<std::uint8_t[]> nulls_;
+    std::size_t rows_ = chunk_capacity;
 };
 
 /// A chunk that owns its columns: what operators that make rows one by one fill and pass on.
 class chunk_builder {
 public:
-    explicit chunk_builder(std::vector<sql_type> types) : types_(std::move(types)), buffers_(types_.size()) {
+    explicit chunk_builder(std::vector<sql_type> types, std::size_t capacity = chunk_capacity)
+        : types_(std::move(types)), capacity_(capacity) {
+        buffers_.reserve(types_.size());
+        while (buffers_.size() < types_.size()) buffers_.emplace_back(capacity);
         rows_.columns.resize(types_.size());
     }
 
     std::size_t size() const { return size_; }
-    bool full() const { return size_ == chunk_capacity; }
+    bool full() const { return size_ == capacity_; }
     std::size_t width() const { return types_.size(); }
     type_id type(std::size_t column) const { return types_[column].id; }
 
@@ -94,7 +102,7 @@ private:
     std::vector<sql_type> types_;
     std::vector<column_buffer> buffers_;
     chunk rows_;
-    std::size_t size_ = 0;
+    std::size_t capacity_, size_ = 0;
 };
 
 /// Rows kept beyond their chunk: fixed-width tuples in an arena, text copied. Row numbers count from 0.

@@ -73,6 +73,9 @@ struct statement_state {
     usage_counters* usage = nullptr;                     ///< null: nobody asked
     /// Operators all of whose rows an earlier run of the statement has locked (exec/operators/row_claim.hpp).
     std::set<query::node>* claimed = nullptr;
+    /// The operator after which nothing runs. It sets `begins_again` where another would throw `statement_restart`.
+    query::node last_operator = query::none;
+    bool begins_again = false;
     operator_clock timing = operator_clock::exact;  ///< for `counters`
     operator_observer* observer = nullptr;          ///< needs `counters`
     reservation_ledger* reservations = nullptr;     ///< null: all updates lock their rows

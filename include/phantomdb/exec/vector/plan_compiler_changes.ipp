@@ -68,6 +68,8 @@ compiled plan_compiler::changing(node number) {
             auto const key_column = static_cast<node>(written.types.size());
             made.marks_updates = needed_[static_cast<std::size_t>(r.source)].contains(key_column);
             if (made.marks_updates) written.add(r.source, key_column, {type_id::bytea});
+            made.types = made.rules.types;
+            if (made.marks_updates) made.types.push_back({type_id::bytea});
             return {erase_type(std::move(made), number), std::move(written)};
         }
         case operator_kind::update: {

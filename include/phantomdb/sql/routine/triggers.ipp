@@ -238,7 +238,7 @@ void running_statement::as_owner(schema::table_descriptor const& table, function
 }
 
 void running_statement::begin_query(compiled_query const& query) {
-    if (query.changed_tables.empty()) return;
+    if (!query.has_triggers) return;
     using kind = query::relation_kind;
     query::query_view const q = query.bound.query.view();
     std::map<schema::object_id, std::vector<std::int16_t>> assigned;

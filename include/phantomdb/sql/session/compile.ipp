@@ -110,6 +110,8 @@ void list_written_tables(compiled_query& query) {
         using enum query::relation_kind;
         if (relation.kind == insert || relation.kind == update || relation.kind == erase) {
             query.changed_tables.push_back(query.bound.tables[static_cast<std::size_t>(relation.table)]->id);
+            query.has_triggers |=
+                !query.tables[static_cast<std::size_t>(relation.table)].layout->table->triggers.empty();
         }
         if (relation.kind != lock_rows) continue;
         auto const locked = std::ranges::find_if(bound_view.relations, [&](query::relation const& scan) {

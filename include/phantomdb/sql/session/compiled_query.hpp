@@ -26,6 +26,7 @@ struct compiled_query {
     std::vector<exec::table_binding> tables;
     mutable std::optional<exec::executable> executable;
     std::vector<schema::object_id> changed_tables;
+    bool has_triggers = false;                     ///< one of these has
     std::vector<schema::object_id> locked_tables;  ///< by FOR UPDATE and its kin
     bool locks_rows() const { return !locked_tables.empty(); }
     literal_slots literals;  ///< where the parameters come from, if the statement has its literals apart

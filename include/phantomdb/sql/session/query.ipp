@@ -102,11 +102,13 @@ struct keeping_sink final : result_sink {
     bool rows(row_block const& block) override { return rows_kept.append(block, columns), true; }
 };
 
-/// `watched` points to `query` where that may be the query of a client's statement.
-std::uint64_t run_once(session_core& session, compiled_query const& query, std::span<nullable_datum const> parameters,
-                       row_forwarder& rows, std::vector<exec::operator_counters>* counters,
-                       std::shared_ptr<compiled_query const> const& watched = nullptr,
-                       std::set<query::node>* claimed = nullptr) {
+/// `watched` points to `query` where that may be the query of a client's statement. Gives how many rows were changed. With `claimed` it gives
+/// nothing where the statement has to begin again.
+std::optional<std::uint64_t> run_once(session_core& session, compiled_query const& query,
+                                      std::span<nullable_datum const> parameters, row_forwarder& rows,
+                                      std::vector<exec::operator_counters>* counters,
+                                      std::shared_ptr<compiled_query const> const& watched = nullptr,
+                                      std::set<query::node>* claimed = nullptr) {
     arena memory;
     pl::running_statement triggers(session, query.changed_tables);
     exec::writer_surroundings around = triggers.writing();
@@ -118,6 +120,7 @@ std::uint64_t run_once(session_core& session, compiled_query const& query, std::
     state.counters = counters;
     state.usage = &session.usage;
     state.claimed = claimed;
+    state.last_operator = query.plan.root;
     state.reservations = &session.shared.reservations;
     auto sink = [&](exec::chunk& unit) {
         session.cancel.check();
@@ -133,6 +136,7 @@ std::uint64_t run_once(session_core& session, compiled_query const& query, std::
     exec::call_context const call = session.call(memory);
     std::uint64_t const changed =
         watched ? session.watch.run_plan(watched, state, call, sink) : query.run(state, call, sink);
+    if (state.begins_again) return std::nullopt;
     triggers.end_query(writer.turn());
     writer.finish();
     return changed;
@@ -308,14 +312,14 @@ std::string run_compiled(session_core& session, prepared_statement const& prepar
         // Rows are kept until nothing can make the statement run again.
         keeping_sink kept(query->bound.columns);
         row_forwarder rows(kept, query->bound.columns, session.spare_block);
-        std::uint64_t changed = 0;
+        std::optional<std::uint64_t> changed;
         bool again = false;
         auto const is_outdated = [&] {
             return std::exchange(how, assurance::given) == assurance::by_commit && !has_read_everything(session);
         };
         try {
             changed = run_once(session, *query, parameters, rows, counters, query, &claimed);
-            again = !session.transaction->has_writes() && is_outdated();
+            again = !changed || (!session.transaction->has_writes() && is_outdated());
         } catch (mvcc::statement_restart const&) {
             again = true;
         } catch (error const& wrong) {
@@ -343,9 +347,11 @@ std::string run_compiled(session_core& session, prepared_statement const& prepar
             sink.begin_rows(query->bound.columns);
             kept.rows_kept.hand_over(0, kept.rows_kept.rows(), sink);
         }
-        if (query->bound.tag == "SELECT") return "SELECT " + std::to_string(rows.count());
-        if (query->bound.tag == "INSERT") return "INSERT 0 " + std::to_string(changed);
-        return query->bound.tag + " " + std::to_string(changed);
+        std::string_view const command = query->bound.tag;
+        std::string tag(command);
+        tag += command == "INSERT" ? " 0 " : " ";
+        tag += std::to_string(command == "SELECT" ? rows.count() : *changed);
+        return tag;
     }
 }
 

@@ -138,12 +138,10 @@ namespace {
 
 /// Whether a statement sees the data of its transaction, so that the snapshot is taken and can't be had otherwise any more.
 bool reads(ast node) {
-    if (node.is("SelectStmt")) return true;  // most are
-    for (std::string_view kind : {"VariableSetStmt", "VariableShowStmt", "LockStmt", "ConstraintsSetStmt", "FetchStmt",
-                                  "ListenStmt", "NotifyStmt", "UnlistenStmt", "CheckPointStmt"}) {
-        if (node.is(kind)) return false;
-    }
-    return true;
+    static constexpr std::string_view others[] = {"VariableSetStmt",    "VariableShowStmt", "LockStmt",
+                                                  "ConstraintsSetStmt", "FetchStmt",        "ListenStmt",
+                                                  "NotifyStmt",         "UnlistenStmt",     "CheckPointStmt"};
+    return std::ranges::find(others, node.kind()) == std::end(others);
 }
 
 }  // namespace
@@ -184,14 +182,15 @@ std::string run_in_transaction(session_core& session, prepared_statement const& 
                                std::span<nullable_datum const> parameters, result_sink& sink) {
     ast const node = prepared.node();
     session.refuse_failed();
-    session.start_statement(reads(node));
+    bool const runs_query = is_query(node);
+    session.start_statement(runs_query || reads(node));
     auto const alarm = session.limit_time();
     struct merging {
         session_core& of;
         ~merging() { of.merge_usage(); }
     } const at_the_end{session};
     session.cancel.check();
-    if (is_query(node)) return run_query(session, prepared, parameters, sink);
+    if (runs_query) return run_query(session, prepared, parameters, sink);
     std::string tag = session.audit.utility(prepared, [&] { return run_utility(session, prepared, parameters, sink); });
     session.statement_ran |= reads(node);
     session.finish_edit();
