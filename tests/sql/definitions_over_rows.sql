@@ -87,3 +87,22 @@ create index on collated (a collate "nonsense");
 alter table collated alter a type text collate "nonsense";
 select 'a' < 'b' collate "nonsense";
 select 1 collate "C";
+
+-- A new type makes only the foreign keys over that column look for their rows again, so others do not wait for writers of their parents.
+create table retyped_parents (id int primary key, code int unique);
+create table retyped (id int primary key, parent int references retyped_parents, boss int references retyped, v int);
+insert into retyped_parents values (1, 1), (2, 2);
+insert into retyped values (1, 1, null, 1), (2, 2, 1, 2);
+alter table retyped alter id type bigint using id + 10;
+alter table retyped alter boss type bigint using boss + 10;
+alter table retyped alter parent type bigint using parent + 10;
+alter table retyped_parents alter id type bigint using id + 10;
+-- on writer
+begin;
+update retyped_parents set code = -1 where id = 1;
+-- on a
+set lock_timeout = '5s';
+alter table retyped alter v type bigint;
+reset lock_timeout;
+-- on writer
+rollback;

@@ -683,10 +683,7 @@ private:
         for (auto const& check : rewritten->checks) {
             if (check.validated) verify_check(session_, *rewritten, check);
         }
-        for (auto const& key : rewritten->foreign_keys) {
-            if (key.validated) verify_foreign_key(session_, *rewritten, key);
-        }
-        verify_references_to(session_, *rewritten);
+        verify_keys_over(session_, *rewritten, ordinal);
     }
 
     /// An index with a COLLATE of its own may compare otherwise than its changed column.

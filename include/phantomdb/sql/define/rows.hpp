@@ -15,8 +15,8 @@ void fill_index(session_core& session, schema::table_descriptor const& table, st
 void verify_check(session_core& session, schema::table_descriptor const& table, schema::check_descriptor const& check);
 void verify_foreign_key(session_core& session, schema::table_descriptor const& table,
                         schema::foreign_key_descriptor const& key);
-/// `verify_foreign_key` for every key that refers to the table.
-void verify_references_to(session_core& session, schema::table_descriptor const& table);
+/// `verify_foreign_key` for every valid key that has the column, or refers to it.
+void verify_keys_over(session_core& session, schema::table_descriptor const& table, std::size_t column);
 /// 23502 if a row has a null there.
 void verify_not_null(session_core& session, schema::table_descriptor const& table, std::size_t column);
 /// Removes every key that begins with this id, in one record of the log. For who has the lock for definitions on it.

@@ -1,3 +1,4 @@
+#include <phantomdb/exec/table/lock_batches.hpp>
 #include <phantomdb/sql/define/index_build.hpp>
 #include <phantomdb/sql/define/rows.hpp>
 #include <phantomdb/sql/index/definition.hpp>
@@ -14,16 +15,16 @@ std::string table_begin(schema::object_id table) {
     return key;
 }
 
-/// Shows every row of a table as this transaction sees it now: row key, stored row.
+/// Shows all rows of a table as this transaction sees them now, some at a time.
 template <class Visit>
-void each_stored_row(session_core& session, schema::object_id table, Visit const& visit) {
+void each_stored_batch(session_core& session, schema::object_id table, Visit const& visit) {
     std::string const from = table_begin(table), to = table_begin(table + 1);
     auto view = session.transaction->view();
     auto scan = view.scan(from, to);
     std::vector<storage::slice> rows(256);
     while (std::size_t n = scan.next_chunk(rows)) {
         session.cancel.check();
-        for (std::size_t i = 0; i < n; ++i) visit(rows[i].key, rows[i].value);
+        visit(std::span<storage::slice const>(rows).first(n));
     }
 }
 
@@ -64,10 +65,12 @@ void fill_index(session_core& session, schema::table_descriptor const& table, st
                   total = session.transaction->view().estimate(table_begin(table.id), table_begin(table.id + 1));
     report.at(0, total);
     index_build build(session, table.indexes[index], total, is_new);
-    each_stored_row(session, table.id, [&](std::string_view key, std::string_view row) {
-        if (++done % 1024 == 0) report.at(done, total);
-        layout->decode(row, values, nulls);
-        build.add(*layout, index, key, {values.data(), nulls.data()});
+    each_stored_batch(session, table.id, [&](std::span<storage::slice const> rows) {
+        for (storage::slice const& row : rows) {
+            if (++done % 1024 == 0) report.at(done, total);
+            layout->decode(row.value, values, nulls);
+            build.add(*layout, index, row.key, {values.data(), nulls.data()});
+        }
     });
     build.finish();
 }
@@ -93,18 +96,35 @@ void verify_foreign_key(session_core& session, schema::table_descriptor const& t
     exec::table_writer writer(session.writing());
     std::vector<datum> values;
     std::vector<std::uint8_t> nulls;
-    each_stored_row(session, table.id, [&](std::string_view, std::string_view row) {
-        layout->decode(row, values, nulls);
-        writer.require_reference(*layout, key, {values.data(), nulls.data()});
+    auto const decoded = [&](storage::slice const& row) {
+        layout->decode(row.value, values, nulls);
+        return schema::row_reference{values.data(), nulls.data()};
+    };
+    each_stored_batch(session, table.id, [&](std::span<storage::slice const> rows) {
+        if (exec::takes_locks_in_batches(*session.transaction)) {
+            exec::rehearse_changes(writer, *layout, rows.size(), [&](exec::table_writer& trial, std::size_t i) {
+                trial.has_reference(*layout, key, decoded(rows[i]));
+            });
+        }
+        for (storage::slice const& row : rows) writer.require_reference(*layout, key, decoded(row));
     });
 }
 
-void verify_references_to(session_core& session, schema::table_descriptor const& table) {
+void verify_keys_over(session_core& session, schema::table_descriptor const& table, std::size_t column) {
+    auto const is_among = [&](auto const& columns) {
+        return std::ranges::count(columns, static_cast<std::int16_t>(column)) > 0;
+    };
+    auto const refers_to_it = [&](auto const& key) {
+        return key.referenced_table == table.id && is_among(key.referenced_columns);
+    };
+    for (auto const& key : table.foreign_keys) {
+        if (key.validated && (is_among(key.columns) || refers_to_it(key))) verify_foreign_key(session, table, key);
+    }
     for (schema::object_id id : table.referenced_by) {
         auto const child = session.catalog().table(id);
         if (!child || id == table.id) continue;
         for (auto const& key : child->foreign_keys) {
-            if (key.referenced_table == table.id && key.validated) verify_foreign_key(session, *child, key);
+            if (key.validated && refers_to_it(key)) verify_foreign_key(session, *child, key);
         }
     }
 }
