@@ -88,6 +88,7 @@ class RemoteRows(Stage):
         kill(first)
         self.assertEqual(self.sql(reader, f"{local} table t"), ["1", "2"])
         kill(second)
+        self.refused(reader, f"{local} set statement_timeout = 100; select from t where a = 1", "57014")
         self.assertIn("57P03: no node that has shard 1 answers", psql(reader, f"{local} table t").stderr)
         self.assertEqual(self.sql(reader, f"{local} select relname from pg_class where relname = 't'"), ["t"])
         self.assertIn("pg_database_size_bytes", psql(reader, f"{local} select * from phantom.metrics").stdout)
@@ -98,6 +99,22 @@ class RemoteRows(Stage):
         self.assertFalse((self.folder / "backup").exists())
         checked = subprocess.run([PHANTOMD, "--check", reader.folder / "data"], capture_output=True, text=True, check=False)
         self.assertEqual(checked.returncode, 0, checked.stdout + checked.stderr)
+
+    def test_a_drained_node_is_not_removed_under_its_readers(self):
+        leader, reader, holder = self.found(1)
+        number = self.nodes.index(holder) + 1
+        self.move(1, holder)
+        self.sql(leader, "create table t (a int primary key); insert into t values (1), (2)")
+        with Client(reader) as old:
+            self.assertEqual(old("begin isolation level repeatable read; select a from t where a = 1"), ["1"])
+            self.sql(leader, f"select phantom.drain_node({number})")
+            self.eventually(leader, f"select bool_or({number} = any (nodes)) from phantom.shards; {SETTLED}", ["f", "t"])
+            self.refused(leader, f"set phantomdb.cluster_timeout = 1000; select phantom.remove_node({number})", "55006")
+            self.assertEqual(old("table t"), ["1", "2"])
+            self.sql(leader, f"select phantom.remove_node({number}, true)")
+            kill(holder)
+            self.assertEqual(old("table t"), ["40001"])
+        self.assertEqual(self.sql(reader, "table t"), ["1", "2"])
 
     def test_the_only_copy_is_waited_for_within_a_limit_and_not_replaced_by_an_empty_directory(self):
         leader, _, holder = self.found(1, "--set", "max_wal_size=2MB", "--set", "wal_keep_size=1MB")

@@ -84,6 +84,16 @@ QUERIES = [
     ("select id from orders where buyer = 7 order by 1", None),
     ("select note from orders where id = 1500", []),
 ]
+# Hundreds of lookups each: by a whole key and by a part of it, in the table and through indexes. Some find nothing.
+MANY = "(select i from generate_series(1, 3300) i where i % 7 = 1) many"  # the planner takes them for few
+LOOKUPS = [
+    f"select i, note from {MANY} left join orders on id = nullif(i, 8) order by 1",
+    f"select i, amount from {MANY} join lines on order_id = 3300 - i order by 1, 2",
+    f"select i, id from {MANY} join orders on token = md5(i::text)::uuid order by 1",
+    f"select i, id from {MANY} join orders on note = md5(i::text) order by 1",
+    f"select i, id, note from {MANY} join orders on buyer = i / 6 order by 1, 2",
+    f"select id, note from orders where buyer in {tuple(range(1, 500, 2))} order by 1",
+]
 SCRIPTS = [
     "set timezone = 'Asia/Tokyo'; select placed::date, count(*) from orders group by 1",
     "set time zone -3; set datestyle = german; set intervalstyle = iso_8601; set extra_float_digits = -5;"
@@ -185,6 +195,51 @@ class Spread(Stage):
 
         endless = "select count(*) from orders, areas a, areas b, areas c where md5(repeat(note || a.id || b.id || c.id, 100000)) = ''"
         self.assertEqual(clients[2](f"set statement_timeout = 200; {endless}; reset all; select count(*) from orders"), ["57014", str(ROWS)])
+
+    def test_lookups_share_their_calls(self):
+        unique = "create unique index on orders (token); create index on orders using hash (note)"
+        self.sql(self.nodes[0], unique)
+        self.cut(1)
+        single = self.client(self.start("single"))
+        single(TABLES + CONTENTS + unique)
+        calls = "select value from phantom.metrics where name = 'phantomdb_cluster_shard_calls_total'"
+        clients = [self.client(node) for node in self.nodes]
+        for client in clients:
+            client("set phantomdb.spread_queries = off")
+        for query in LOOKUPS:
+            with self.subTest(query):
+                wanted = single(query)
+                self.assertGreater(len(wanted), 150, wanted)
+                self.assertNotIn("Seq Scan", "".join(clients[0](f"explain {query}")))
+                made = []
+                for client in clients:
+                    [before] = client(calls)
+                    self.assertEqual(client(query), wanted)
+                    made.append(int(client(calls)[0]) - int(before))
+                self.assertIn(max(made), range(1, 100), made)  # most are the planner's, and those of the metrics
+        for client in clients:
+            [before] = client(calls)
+            self.assertEqual(client("begin; alter table lines add foreign key (order_id) references orders; rollback"), [])
+            self.assertLess(int(client(calls)[0]) - int(before), 200)
+
+
+        # Own changes show, and later ones of others do not: the holders have applied them, and must look back.
+        everything = "; ".join(LOOKUPS)
+        changes = "delete from lines where order_id % 18 = 0; update orders set buyer = buyer + 1, note = '' where id % 9 = 0"
+        before, after = single(everything), single(f"{changes}; {everything}")
+        self.assertNotEqual(after, before)
+        for client in clients:
+            self.assertEqual(client(f"begin; {changes}; {everything}; rollback"), after)
+        clients[0]("begin isolation level repeatable read; select from log")
+        clients[1](changes)
+        self.assertEqual(clients[0](f"{everything}; commit"), before)
+        self.assertEqual(clients[2](everything), after)
+
+        # Keys that would not fit into one request, and rows that would not fit into one answer.
+        self.sql(self.nodes[0], "update orders set details = to_jsonb(repeat('x', 200000)) where id % 70 = 1")
+        for client in clients:
+            self.assertEqual(client(f"select count(*) from {MANY} join orders on note = repeat(md5(i::text), 400)"), ["0"])
+            self.assertEqual(client(f"select count(*), count(*) filter (where length(details::text) > 32) from {MANY} join orders on id = i"), ["429|43"])
 
     def test_a_query_outlives_a_holder(self):
         self.cut(2)

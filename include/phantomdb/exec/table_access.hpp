@@ -174,17 +174,28 @@ public:
         return whole ? layout_->table->id : index_->id;
     }
 
+    bool is_through_index() const { return index_ != nullptr && !index_->primary; }
+    /// Whether `read` begins at the front of what `span_of` gives.
+    bool reads_one_span_forward() const {
+        return access_ != plan::access::full && !plan::enters_arrays(access_) && !reverse_;
+    }
+    /// The keys of the rows, or of their index entries.
+    key_span span_of(scan_bounds const& bounds) const {
+        key_span span = make_key_span(*layout_, *index_, bounds);
+        if (skips_nulls_) leave_out_nulls(span, *layout_, *index_, bounds);
+        return span;
+    }
+
     /// Calls `sink(std::span<storage::slice const>)` with rows (key, stored row) until it answers stop.
     /// What it passes is borrowed until the next batch.
     template <class View, class Sink>
     flow_signal read(View const& view, scan_bounds const& bounds, Sink&& sink) {
-        bool through_index = index_ != nullptr && !index_->primary;
+        bool through_index = is_through_index();
         if (access_ == plan::access::full && !through_index) {
             return walk(view, whole_table(*layout_), sink);
         }
         if (plan::enters_arrays(access_)) return read_paths(view, bounds, sink);
-        key_span span = make_key_span(*layout_, *index_, bounds);
-        if (skips_nulls_) leave_out_nulls(span, *layout_, *index_, bounds);
+        key_span const span = span_of(bounds);
         if (span.empty) return flow_signal::more;
         if (!through_index) {
             if (!span.exact) return walk(view, span, sink);

@@ -158,7 +158,7 @@ private:
             if (index.columns.size() > widest) widest = index.columns.size();
         }
         if (widest == 0) return prices;
-        double const call = tables[rel(target.relation).table].distance;
+        double const distance = tables[rel(target.relation).table].distance;
         double filtering = 0;
         for (node c : target.filters) filtering += cost_per_row(c);
         auto const price = [&](leaf_set known, leaf_set owner) {
@@ -175,6 +175,9 @@ private:
                 if (e != none) bound_by |= graph.leaves_of(e);
             }
             if (path.choice.any_of != none) bound_by |= graph.leaves_of(path.choice.any_of) & ~only(number);
+            // Plain lookups share their calls (exec/spread/read_ahead.hpp), but each still has to be sent and kept.
+            double const call =
+                path.choice.any_of == none && !enters_arrays(path.choice.kind) ? distance / 16 : distance;
             if (bound_by != 0)
                 prices.push_back({bound_by, path.cost + call + path.choice.visited * filtering, path.choice.visited});
         };

@@ -74,7 +74,7 @@ struct table_facts {
     bool takes_any_bound = false;
     index_expressions const* expressions = nullptr;  ///< if an index is partial or has a computed key
     growing_array<path_facts> paths{};
-    double distance = 0;  ///< nanoseconds that each scan and lookup waits for other nodes
+    double distance = 0;  ///< nanoseconds that a scan waits for other nodes
 };
 
 }  // namespace phantomdb::plan

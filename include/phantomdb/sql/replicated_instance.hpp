@@ -102,10 +102,11 @@ public:
         while ((verdict = shards().judge(draft)) == awaited) std::this_thread::sleep_for(std::chrono::milliseconds(20));
         if (verdict == refused) {
             std::string const late = std::to_string(cluster::number_of(shards().holding_up(draft)));
-            throw error(errc::object_not_in_prerequisite_state,
-                        "node " + late +
-                            " has shards, and is behind or silent; if it is gone for good, call phantom.remove_node(" +
-                            late + ", true)");
+            throw error(
+                errc::object_not_in_prerequisite_state,
+                "node " + late +
+                    " has shards, and is behind or silent; if it does not come back, call phantom.remove_node(" + late +
+                    ")");
         }
         storage::write_image(shard_.environment(), file, draft.content);
         return draft.index;

@@ -148,7 +148,7 @@ public:
         return {local.through(std::make_shared<routed const>(local, map_, access_, nullptr, shown_keys::common)), map_};
     }
 
-    /// Fills in `newest`, `snapshots` and `has_map`.
+    /// Fills in `newest`, `snapshots`, `former_holders` and `has_map`.
     void describe(shard_report& report) {
         std::vector<std::shared_ptr<placed_rows const>>
             open;  // the last owner may be this one, and must not be under the mutex
@@ -156,8 +156,19 @@ public:
         report.newest = store_->applied();
         report.has_map = !map_->empty();
         std::erase_if(open_snapshots_, [&](auto const& one) { return open.emplace_back(one.lock()) == nullptr; });
+        std::set<shard_map const*> older_maps;
         for (auto const& rows : open) {
-            if (rows != nullptr) report.snapshots.push_back(rows->lsn());
+            if (rows == nullptr) continue;
+            report.snapshots.push_back(rows->lsn());
+            if (&rows->map() != map_.get()) older_maps.insert(&rows->map());
+        }
+        if (older_maps.empty()) return;
+        auto const is_listed = [listed = map_->listed_nodes()](raft::node_id node) { return listed.contains(node); };
+        for (shard_map const* const older : older_maps) {
+            for (placed_shard const& shard : older->shards()) {
+                if (!shard.is_complete_on(self_) && std::ranges::none_of(shard.holders, is_listed))
+                    report.former_holders.insert(shard.holders.begin(), shard.holders.end());
+            }
         }
     }
     /// Also ends the last stretch, whose snapshot would keep old pages for as long as the node is idle.

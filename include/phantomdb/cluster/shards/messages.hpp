@@ -60,10 +60,11 @@ inline void send_about_shards(call_surroundings& around, raft::node_id to, shard
 
 /// After each kind: its answer.
 enum class request_kind : std::uint8_t {
-    keys,      ///< `found_keys`
-    page,      ///< `row_page`, of [from, to)
-    count,     ///< about how many keys [from, to) has
-    question,  ///< as the layers above mean it
+    keys,         ///< `found_keys`
+    page,         ///< `row_page`, of [from, to)
+    count,        ///< about how many keys [from, to) has
+    question,     ///< as the layers above mean it
+    first_pages,  ///< a `row_page` for each range, whose ends are in `keys` one behind the other
 };
 
 struct shard_request {
@@ -71,10 +72,11 @@ struct shard_request {
     storage::lsn_type lsn = 0;  ///< of the reader's snapshot
     /// What is asked for was not written between this position and `lsn`, so a holder that has applied so much need not wait.
     storage::lsn_type unchanged_since = 0;
-    std::vector<std::string> keys{};  ///< rising
+    std::vector<std::string> keys{};  ///< rising; of ranges, their beginnings rise
     std::string from{}, to{};
     bool is_backward = false;
-    std::uint64_t most_bytes = 0;         ///< a page ends with the row that reaches it
+    /// A `page` ends with the row that reaches it. An answer to `keys` or `first_pages` ends before what would exceed it, unless it is 0.
+    std::uint64_t most_bytes = 0;
     std::vector<std::uint64_t> shards{};  ///< that a question is about
     std::string question{};
 
@@ -120,6 +122,7 @@ struct shard_report {
     raft::log_index applied = 0;
     storage::lsn_type newest = 0;                         ///< no snapshot that the node opens from now on is older
     std::vector<storage::lsn_type> snapshots;             ///< that are open, rising
+    std::set<raft::node_id> former_holders;               ///< nodes off the map that these snapshots still need
     std::set<std::uint64_t> fills_done;                   ///< whole and durable, and not promoted yet
     std::map<std::uint64_t, std::uint64_t> bytes_filled;  ///< by fill
     fill_promise promise;
@@ -128,7 +131,7 @@ struct shard_report {
 
     template <class Archive>
     void serialize(Archive& a, unsigned) {
-        a & applied & newest & snapshots & fills_done & bytes_filled & promise & has_map & is_answer;
+        a & applied & newest & snapshots & fills_done & bytes_filled & promise & has_map & is_answer & former_holders;
     }
 };
 

@@ -69,21 +69,25 @@ found_key read_key(past_moment<Snapshot> const& moment, std::span<later_change c
 
 /// `keys` rise, and there is at least one.
 template <class Snapshot>
-std::vector<found_key> read_keys(past_moment<Snapshot> const& moment, std::span<std::string const> keys) {
+std::vector<found_key> read_keys(past_moment<Snapshot> const& moment, std::span<std::string const> keys,
+                                 std::uint64_t most_bytes) {
     auto const changes = last_changes(moment.later, storage::object_prefix(storage::object_of(keys.front())),
                                       storage::object_end(storage::object_of(keys.back())));
     std::vector<found_key> found;
-    for (std::string const& key : keys) found.push_back(read_key(moment, changes, key));
+    for (std::uint64_t bytes = 0; std::string const& key : keys) {
+        found_key one = read_key(moment, changes, key);
+        if (most_bytes != 0 && (bytes += one.value.size()) > most_bytes) break;
+        found.push_back(std::move(one));
+    }
     return found;
 }
 
+/// `changes`: those of [from, to), in the order of reading. The page ends with the row that reaches `most_bytes`.
 template <class Snapshot>
-row_page read_page(past_moment<Snapshot> const& moment, shard_request const& wanted) {
-    bool const is_backward = wanted.is_backward;
-    auto changes = last_changes(moment.later, wanted.from, wanted.to);
-    if (is_backward) std::ranges::reverse(changes);
-    auto cursor = moment.base.cursor();
-    is_backward ? cursor.seek_before(wanted.to) : cursor.seek(wanted.from);
+row_page read_page(Snapshot const& base, std::span<later_change const> changes, std::string_view from,
+                   std::string_view to, bool is_backward, std::uint64_t most_bytes) {
+    auto cursor = base.cursor();
+    is_backward ? cursor.seek_before(to) : cursor.seek(from);
 
     row_page page;
     auto const add = [&](std::string_view key, std::string_view value, storage::lsn_type lsn) {
@@ -93,9 +97,9 @@ row_page read_page(past_moment<Snapshot> const& moment, shard_request const& wan
     };
     for (auto change = changes.begin();;) {
         std::string_view const key = cursor.valid() ? cursor.key() : std::string_view();
-        bool const is_stored = cursor.valid() && key >= wanted.from && (wanted.to.empty() || key < wanted.to);
+        bool const is_stored = cursor.valid() && key >= from && (to.empty() || key < to);
         page.is_last = !is_stored && change == changes.end();
-        if (page.is_last || (!page.rows.empty() && page.rows.size() >= wanted.most_bytes)) return page;
+        if (page.is_last || (!page.rows.empty() && page.rows.size() >= most_bytes)) return page;
         if (change != changes.end() && (!is_stored || (is_backward ? change->key >= key : change->key <= key))) {
             if (change->value) add(change->key, *change->value, change->lsn);
             if (change++->key != key || !is_stored) continue;
@@ -104,6 +108,32 @@ row_page read_page(past_moment<Snapshot> const& moment, shard_request const& wan
         }
         is_backward ? cursor.prev() : cursor.next();
     }
+}
+
+template <class Snapshot>
+row_page read_page(past_moment<Snapshot> const& moment, shard_request const& wanted) {
+    auto changes = last_changes(moment.later, wanted.from, wanted.to);
+    if (wanted.is_backward) std::ranges::reverse(changes);
+    return read_page(moment.base, changes, wanted.from, wanted.to, wanted.is_backward, wanted.most_bytes);
+}
+
+/// `wanted` has at least one range.
+template <class Snapshot>
+std::vector<row_page> read_first_pages(past_moment<Snapshot> const& moment, shard_request const& wanted) {
+    std::uint64_t const share = wanted.most_bytes / wanted.keys.size();  // half of a range's, as a page may exceed it
+    auto const changes = last_changes(moment.later, wanted.keys.front(), {});
+    auto const first_from = [&](std::string_view key) {
+        return std::ranges::lower_bound(changes, key, {}, &later_change::key);
+    };
+    std::vector<row_page> pages;
+    for (std::size_t i = 0, bytes = 0; i + 1 < wanted.keys.size(); i += 2) {
+        std::string_view const from = wanted.keys[i], to = wanted.keys[i + 1];
+        auto const first = first_from(from), last = to.empty() ? changes.end() : std::max(first, first_from(to));
+        row_page page = read_page(moment.base, {first, last}, from, to, false, share);
+        if ((bytes += page.rows.size()) > wanted.most_bytes) break;
+        pages.push_back(std::move(page));
+    }
+    return pages;
 }
 
 /// The moment as queries read it.

@@ -3,16 +3,18 @@
 #pragma once
 
 #include <phantomdb/cluster/shards/count_cache.hpp>
+#include <phantomdb/cluster/shards/page_cache.hpp>
 #include <phantomdb/cluster/shards/row_cache.hpp>
 #include <phantomdb/cluster/shards/shard_caller.hpp>
-#include <phantomdb/codec/varint.hpp>
 #include <phantomdb/storage/routed_rows.hpp>
 
 #include <algorithm>
 #include <chrono>
 #include <map>
 #include <memory>
+#include <numeric>
 #include <optional>
+#include <set>
 #include <span>
 #include <string>
 #include <string_view>
@@ -34,14 +36,6 @@ struct shard_access {
         cache.note_write(key, lsn), counts.note_write(key, lsn);
     }
     void note_write_of_all(storage::lsn_type lsn) { cache.note_write_of_all(lsn), counts.note_write_of_all(lsn); }
-};
-
-/// Rows that a holder has sent, by rising keys: all that [from, to) has.
-struct fetched_page {
-    std::string from, to;
-    std::vector<storage::slice> rows;
-    std::vector<storage::lsn_type> lsns;
-    std::unique_ptr<std::string const> bytes;  ///< of `rows`
 };
 
 /// Thread-safe. Whatever asks a holder throws as `pending_call::wait`.
@@ -84,31 +78,63 @@ public:
     static constexpr std::size_t most_question_bytes = std::size_t{3} << 20;
 
     /// The first rows of [from, to), or the last. The range lies in one span of `shard`.
-    fetched_page fetch_page(placed_shard const& shard, std::string_view from, std::string_view to, bool is_backward,
-                            std::size_t most_bytes) const {
-        shard_request const request{request_kind::page, lsn_,        lsn_,      {}, std::string(from),
-                                    std::string(to),    is_backward, most_bytes};
-        auto answer = codec::unpack<row_page>(call(shard, request).wait());
-        fetched_page page{request.from, request.to, {}, {}, std::make_unique<std::string>(std::move(answer.rows))};
-        for (std::string_view rest = *page.bytes; !rest.empty();) {
-            storage::slice& row = page.rows.emplace_back();
-            if (!codec::take_bytes(rest, row.key) || !codec::take_bytes(rest, row.value) ||
-                !codec::take_varint(rest, page.lsns.emplace_back()))
-                throw_unreadable();
+    std::shared_ptr<fetched_page const> fetch_page(placed_shard const& shard, key_range range, bool is_backward,
+                                                   std::size_t most_bytes) const {
+        if (auto known = is_backward ? nullptr : first_pages_.find(range)) return known;
+        shard_request const request{request_kind::page, lsn_,         lsn_,        {},
+                                    range.first,        range.second, is_backward, most_bytes};
+        return std::make_shared<fetched_page>(std::move(range), codec::unpack<row_page>(call(shard, request).wait()),
+                                              is_backward);
+    }
+
+    /// Sees to it that these keys can soon be read without a call, as far as their values fit into a share of the cache. All shards are
+    /// asked at once.
+    void fetch_ahead(std::vector<std::string> const& keys) const {
+        std::vector<std::string_view> elsewhere;
+        for (std::string const& key : keys) {
+            if (!is_here(key)) elsewhere.push_back(key);
         }
-        if (!answer.is_last && page.rows.empty()) throw_unreadable();
-        if (!answer.is_last && is_backward) page.from = page.rows.back().key;
-        if (!answer.is_last && !is_backward) page.to = std::string(page.rows.back().key) + '\0';
-        if (is_backward) std::ranges::reverse(page.rows), std::ranges::reverse(page.lsns);
-        return page;
+        std::ranges::sort(elsewhere);
+        elsewhere.erase(std::ranges::unique(elsewhere).begin(), elsewhere.end());
+        std::vector<std::optional<storage::stored_value>> values(elsewhere.size());
+        std::vector<std::size_t> all(elsewhere.size());
+        std::iota(all.begin(), all.end(), std::size_t{0});
+        if (!all.empty()) fetch_keys(elsewhere, std::move(all), values, bytes_ahead(elsewhere.size()));
+    }
+    /// The same for the first rows of each range, in the span where it begins, for cursors of this snapshot that go forward. The ends of
+    /// all ranges have at most `shard_limits::part_bytes`.
+    void fetch_ahead(std::vector<key_range> const& ranges) const {
+        std::map<std::uint64_t, std::set<key_range>> by_shard;
+        for (auto const& [from, to] : ranges) {
+            map_span const& span = map_->span_of(from);
+            if (span.is_complete_on(self())) continue;
+            key_range first(from, nearer_end(span.to, to));
+            if (!first_pages_.find(first)) by_shard[span.shard->number].insert(std::move(first));
+        }
+        std::vector<std::pair<std::set<key_range> const*, pending_call>> calls;
+        for (auto const& [number, wanted] : by_shard) {
+            shard_request request{request_kind::first_pages, lsn_, lsn_};
+            request.most_bytes = wanted.size() * bytes_ahead(ranges.size());
+            for (auto const& [from, to] : wanted) request.keys.insert(request.keys.end(), {from, to});
+            calls.emplace_back(&wanted, call(*map_->find(number), request));
+        }
+        for (auto& [asked, pending] : calls) {
+            auto pages = codec::unpack<std::vector<row_page>>(pending.wait());
+            if (pages.size() > asked->size()) throw unreadable_answer();
+            for (auto range = asked->begin(); row_page & page : pages) {
+                first_pages_.keep(*range, std::make_shared<fetched_page>(*range, std::move(page), false));
+                ++range;
+            }
+        }
     }
 
 protected:
     bool is_here(std::string_view key) const { return map_->span_of(key).is_complete_on(self()); }
 
-    /// Puts the values of `keys[i]` into `out[i]`, for each `i` of `wanted`. All shards are asked at once.
+    /// Puts the values of `keys[i]` into `out[i]`, for each `i` of `wanted`. All shards are asked at once. With `bytes_a_key`,
+    /// values are left out once those of a call have more on average.
     void fetch_keys(std::span<std::string_view const> keys, std::vector<std::size_t> wanted,
-                    std::span<std::optional<storage::stored_value>> out) const {
+                    std::span<std::optional<storage::stored_value>> out, std::size_t bytes_a_key = 0) const {
         row_cache& cache = access_->cache;
         std::erase_if(wanted, [&](std::size_t i) { return cache.find(keys[i], lsn_, out[i]); });
         std::ranges::sort(wanted, {}, [&](std::size_t i) { return keys[i]; });
@@ -128,14 +154,16 @@ protected:
                 request.unchanged_since = std::max(request.unchanged_since, std::min(cache.last_write(key), lsn_));
                 bytes += key.size() + 1;
             }
+            request.most_bytes = count * bytes_a_key;
             pending_call pending = call(*span.shard, request);
             lookups.push_back({std::move(request), rest.first(count), std::move(pending)});
             rest = rest.subspan(count);
         }
         for (lookup& one : lookups) {
             auto found = codec::unpack<found_keys>(one.call.wait());
-            if (found.keys.size() != one.places.size()) throw_unreadable();
-            for (std::size_t i = 0; i < one.places.size(); ++i)
+            if (found.keys.size() > one.places.size() || (found.keys.size() < one.places.size() && bytes_a_key == 0))
+                throw unreadable_answer();
+            for (std::size_t i = 0; i < found.keys.size(); ++i)
                 out[one.places[i]] = cache.keep(one.request.keys[i], std::move(found.keys[i]), found.read_at);
         }
     }
@@ -164,13 +192,18 @@ protected:
                 auto const there = codec::unpack<std::uint64_t>(pending.wait());
                 if (is_whole_object) access_->counts.keep(first, there, lsn_);
                 count += there;
-            } catch (error const&) {
+            } catch (error const& wrong) {
+                if (wrong.code == errc::query_canceled) throw;
             }
         }
         return count;
     }
 
 private:
+    /// For each of `count` things that are fetched together before they are needed.
+    std::size_t bytes_ahead(std::size_t count) const {
+        return std::max<std::size_t>(limits().cache_bytes / 8 / count, 1);
+    }
     bool can_read(map_span const& span) const {
         auto const answers = [&](raft::node_id node) { return caller_ != nullptr && !caller_->is_suspect(node); };
         return span.is_complete_on(self()) || std::ranges::any_of(span.shard->holders, answers);
@@ -184,14 +217,12 @@ private:
     pending_call call(placed_shard const& shard, shard_request const& request) const {
         return caller().call(holders_by_preference(shard), shard.number, request);
     }
-    [[noreturn]] static void throw_unreadable() {
-        throw error(errc::data_corrupted, "the answer of another node cannot be read");
-    }
 
     storage::lsn_type const lsn_;
     std::shared_ptr<shard_map const> const map_;
     std::shared_ptr<shard_access> const access_;
     std::shared_ptr<shard_caller> const caller_;
+    mutable page_cache first_pages_{limits().cache_bytes / 2};
 };
 
 /// Null where there are no shards. Lives as long as the snapshot.

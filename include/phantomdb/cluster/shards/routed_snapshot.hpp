@@ -188,8 +188,7 @@ private:
         }
         /// Pages grow: a LIMIT needs little, and a long scan few calls.
         void enter_page(part& made, placed_shard const& shard) const {
-            made.page =
-                std::make_shared<fetched_page>(rows_.fetch_page(shard, made.from, made.to, !is_forward_, page_bytes_));
+            made.page = rows_.fetch_page(shard, {made.from, made.to}, !is_forward_, page_bytes_);
             page_bytes_ = std::min(4 * page_bytes_, rows_.limits().page_bytes);
             made.from = made.page->from, made.to = made.page->to;
             made.at = is_forward_ ? 0 : made.page->rows.size() - 1;

@@ -1,6 +1,7 @@
 /// @file Defines `shard_caller`: gets a node's requests to the holders of shards, and their answers back. The protocol is in messages.hpp.
 #pragma once
 
+#include <phantomdb/base/cancellation.hpp>
 #include <phantomdb/cluster/shards/messages.hpp>
 #include <phantomdb/cluster/shards/shard_map.hpp>
 #include <phantomdb/codec/hash64.hpp>
@@ -49,7 +50,7 @@ public:
         });
         return nodes;
     }
-    /// Any measure, smaller for nearer nodes.
+    /// Of all members. Any measure, smaller for nearer nodes.
     void set_distances(std::map<raft::node_id, unsigned> distances) {
         std::lock_guard const hold(mutex_);
         distances_ = std::move(distances);
@@ -64,6 +65,11 @@ public:
         return suspects_.contains(node);
     }
 
+    /// How many were begun; what is repeated counts once.
+    std::uint64_t calls() const {
+        std::lock_guard const hold(mutex_);
+        return last_number_;
+    }
     /// Asks the first of `nodes` at once, and the others if need be. `shard` is named in errors.
     pending_call call(std::vector<raft::node_id> nodes, std::uint64_t shard, shard_request const& request,
                       std::optional<milliseconds> patience = {});
@@ -98,7 +104,10 @@ public:
         for (auto const& [number, one] : calls_) {
             if (one->is_over) continue;
             if (now - one->progress_at > one->patience) {
-                fail(*one, unreachable(one->shard));
+                auto const has_left = [&](raft::node_id node) {
+                    return !distances_.empty() && !distances_.contains(node);
+                };
+                fail(*one, std::ranges::all_of(one->nodes, has_left) ? too_old(one->shard) : unreachable(one->shard));
             } else if (now - one->heard_at > one->silence && one->nodes.size() > 1) {
                 one->silence += one->silence / 2;  // all links may be slow
                 suspects_.insert(one->nodes.front());
@@ -143,7 +152,8 @@ private:
     static error too_old(std::uint64_t shard) {
         return error(errc::serialization_failure,
                      "shard " + std::to_string(shard) + " is no longer kept as of this snapshot")
-            .with_detail("Its nodes have started again, or have not heard from this one for a while.")
+            .with_detail(
+                "Its nodes have started again, have left the cluster, or have not heard from this one for a while.")
             .with_hint("Run the transaction again.");
     }
     /// Another holder may do better.
@@ -193,9 +203,10 @@ private:
     std::string wait(open_call& one, mvcc::interrupt const* cancel) {
         std::unique_lock hold(mutex_);
         while (!one.is_over) {
-            if (cancel != nullptr) cancel->check();
+            cancel != nullptr ? cancel->check() : check_cancelled();
+            bool const may_be_cancelled = cancel != nullptr || cancellable::is_possible();
             around_.wait(
-                hold, one.changed, [&] { return one.is_over; }, cancel != nullptr ? interrupt_poll : longest_wait);
+                hold, one.changed, [&] { return one.is_over; }, may_be_cancelled ? interrupt_poll : longest_wait);
         }
         if (one.failure) throw *one.failure;
         return std::move(one.answer);
@@ -225,7 +236,7 @@ private:
 /// A request on its way. Movable; its destructor gives it up. Used by one thread at a time.
 class pending_call {
 public:
-    /// The answer; once. Throws what the holder has thrown, what `cancel` says, 57P03 where no holder answers in time, and
+    /// The answer; once. Throws what the holder has thrown, what `cancel` says or else `check_cancelled`, 57P03 where no holder answers in time, and
     /// serialization_failure where none keeps the snapshot.
     std::string wait(mvcc::interrupt const* cancel = nullptr) { return state_->caller->wait(state_->call, cancel); }
 

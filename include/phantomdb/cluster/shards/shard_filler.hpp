@@ -132,11 +132,11 @@ private:
             std::string const from = std::max(fill.next, span->from);
             local_.watch(from, span->to);
             paused.unlock();
-            fetched_page const page = rows->fetch_page(*shard, from, span->to, false, local_.limits().page_bytes);
+            auto const page = rows->fetch_page(*shard, {from, span->to}, false, local_.limits().page_bytes);
             paused.lock();
-            if (!local_.insert(page.rows)) return true;
-            fill.bytes += page.bytes->size();
-            if (!page.to.empty()) return fill.next = page.to, true;
+            if (!local_.insert(page->rows)) return true;
+            fill.bytes += page->bytes.size();
+            if (!page->to.empty()) return fill.next = page->to, true;
         }
         fill.done_lsn = shard_.store().applied();
         paused.unlock();

@@ -119,6 +119,8 @@ public:
     // ---- for who decides, and who shows ----
 
     std::shared_ptr<shard_map const> map() const { return local_.map(); }
+    /// How often this node has asked others for rows.
+    std::uint64_t calls() const { return caller_->calls(); }
     /// The last one of each node, this one too. This one has none while its map is empty.
     std::map<raft::node_id, heard_report> reports() const {
         std::lock_guard const hold(mutex_);

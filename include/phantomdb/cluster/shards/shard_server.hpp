@@ -168,10 +168,11 @@ private:
         switch (request.kind) {
             case request_kind::keys: {
                 auto const read_at = moment->later.empty() ? moment->base.lsn() : moment->later.back().lsn;
-                return codec::pack(
-                    found_keys{std::max(read_at, request.unchanged_since), read_keys(*moment, request.keys)});
+                return codec::pack(found_keys{std::max(read_at, request.unchanged_since),
+                                              read_keys(*moment, request.keys, request.most_bytes)});
             }
             case request_kind::page: return codec::pack(read_page(*moment, request));
+            case request_kind::first_pages: return codec::pack(read_first_pages(*moment, request));
             case request_kind::count: return codec::pack(std::uint64_t{moment->base.count(request.from, request.to)});
             case request_kind::question:
                 if (services_) return services_(request.question, view_of<Store>(*moment), *moment->map, one.cancel);
@@ -184,6 +185,12 @@ private:
         if (request.kind == request_kind::keys) {
             auto const has_key = [&](std::string const& key) { return is_here(map.span_of(key)); };
             return !request.keys.empty() && std::ranges::all_of(request.keys, has_key);
+        }
+        if (request.kind == request_kind::first_pages) {
+            for (std::size_t i = 0; i + 1 < request.keys.size(); i += 2) {
+                if (!std::ranges::all_of(map.spans_in(request.keys[i], request.keys[i + 1]), is_here)) return false;
+            }
+            return !request.keys.empty();
         }
         if (request.kind != request_kind::question)
             return std::ranges::all_of(map.spans_in(request.from, request.to), is_here);

@@ -3,6 +3,7 @@
 
 #include <phantomdb/base/arena.hpp>
 #include <phantomdb/exec/operators/table_scan.hpp>
+#include <phantomdb/exec/spread/read_ahead.hpp>
 #include <phantomdb/exec/table_access.hpp>
 #include <phantomdb/exec/vector/plan_compiler.hpp>
 #include <phantomdb/value/array.hpp>
@@ -67,9 +68,15 @@ public:
         chunk row;
         row.count = 1;
         values_.prepare(context, row);
-        for (datum const& value : values_.at(0)) {
+        std::vector<datum> const& values = values_.at(0);
+        auto const bounds_of = [&](std::size_t i) {
+            scan_.bounds.one_of = nullable_datum{values[i]};
+            return scan_.bounds.evaluate(context);
+        };
+        for (std::size_t i = 0; i < values.size(); ++i) {
             context.call.check_cancelled();
-            scan_.bounds.one_of = nullable_datum{value};
+            ahead_.before(i, values.size(), context.shared.view, scan_.reader, bounds_of);
+            scan_.bounds.one_of = nullable_datum{values[i]};
             if (scan_.run(context, sink) == flow_signal::stop) return flow_signal::stop;
         }
         return flow_signal::more;
@@ -78,6 +85,7 @@ public:
 private:
     one_scan scan_;
     value_list values_;
+    read_ahead ahead_;
 };
 
 }  // namespace phantomdb::exec

@@ -6,6 +6,7 @@
 #include <phantomdb/exec/operators/hash_join.hpp>
 #include <phantomdb/exec/operators/lookup_join.hpp>
 #include <phantomdb/exec/operators/loop_join.hpp>
+#include <phantomdb/exec/spread/read_ahead.hpp>
 #include <phantomdb/exec/table/request_meter.hpp>
 #include <phantomdb/exec/vector/listed_scan.hpp>
 #include <phantomdb/exec/vector/plan_compiler.hpp>
@@ -33,6 +34,8 @@ struct chunk_lookup {
     node plan_node;
     std::optional<value_list> listed{};  ///< of the key column behind the equal ones
     usage_slot counted{};
+    read_ahead ahead{};
+    std::size_t visited = 0;  ///< rows of the unit
 
     /// The key lies in a buffer that the next lookup fills again, the row in a page that is pinned for as long as it is visited.
     struct match {
@@ -50,13 +53,23 @@ struct chunk_lookup {
     void prepare(dynamic_context& context, chunk const& unit) {
         bounds.prepare(context, unit);
         if (listed) listed->prepare(context, unit);
+        visited = 0;
     }
     template <class F>
     void visit(dynamic_context& context, chunk_row const& row, F&& f) {
-        if (!listed) return void(visit_span(context, row, f));
-        for (datum const& value : listed->at(row.number)) {
+        if (!listed) {
+            ahead.before(visited++, row.rows->count, context.shared.view, reader,
+                         [&](std::size_t i) { return bounds.at(row.rows->row(i)); });
+            return void(visit_span(context, row, f));
+        }
+        std::vector<datum> const& values = listed->at(row.number);
+        auto const bounds_of = [&](std::size_t i) {
+            return bounds.one_of = nullable_datum{values[i]}, bounds.at(row.number);
+        };
+        for (std::size_t i = 0; i < values.size(); ++i) {
             context.call.check_cancelled();
-            bounds.one_of = nullable_datum{value};
+            ahead.before(i, values.size(), context.shared.view, reader, bounds_of);
+            bounds.one_of = nullable_datum{values[i]};
             if (visit_span(context, row, f) == flow_signal::stop) return;
         }
     }

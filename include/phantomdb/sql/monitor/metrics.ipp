@@ -273,6 +273,8 @@ void add_cluster_metrics(metric_families& out, readings const& now) {
     out.gauge("phantomdb_cluster_term", "The term of Raft.", now.group->term);
     out.counter("phantomdb_cluster_leader_changes_total", "Changes of the leader that this node has seen.",
                 now.troubles.leader_changes);
+    out.counter("phantomdb_cluster_shard_calls_total", "Times that this node has asked another for rows.",
+                now.shard_calls);
     for (auto const& member : now.group->members) {
         metric_labels const labels{{"node", std::to_string(member.node)}};
         out.gauge("phantomdb_cluster_reachable", "1 while this node reaches that one.",

@@ -72,6 +72,7 @@ struct readings {
     std::map<schema::object_id, database_statistics> databases;
     std::optional<cluster::replica_status> group;
     std::vector<cluster::goal_verdict> unmet_goals;  ///< of those that were stated
+    std::uint64_t shard_calls = 0;
     saga_census open_sagas;
     std::optional<std::filesystem::space_info> disk;
     std::int64_t memory_bytes = 0, last_backup = 0;

@@ -79,6 +79,7 @@ readings::readings(instance::shared_state& shared)
     for (auto const& [id, database] : catalog->databases()) databases[id] = shared.usage.database(id);
     if (shared.replica) group = shared.replica->status();
     if (group) unmet_goals = cluster::judge_goals(group->picture, *shared.replicated->shards().map());
+    if (group) shard_calls = shared.replicated->shards().calls();
     std::erase_if(unmet_goals, [](auto const& goal) { return !goal.is_stated || goal.is_met(); });
     kept.change_troubles([&](trouble_counts& counts) {
         counts.all_deadlocks.see(shard.deadlocks, at);

@@ -182,11 +182,44 @@ void reset_lost_shard(session_core& session, std::uint64_t shard) {
     edit_map(session).reset_lost(shard, session.shared.replica->id());
 }
 
+namespace {
+
+/// A node that was drained still has its rows as they were, for snapshots from before. Waits a while for those to end.
+void await_last_readers(session_core& session, raft::node_id number) {
+    auto const& shards = session.shared.replicated->shards();
+    auto const is_leaving = [&](raft::node_id node) { return cluster::number_of(node) == number; };
+    storage::lsn_type const now = session.shared.shard->newest().lsn();
+    auto const until =
+        std::chrono::steady_clock::now() + std::chrono::milliseconds(session.settings.active().cluster_timeout_ms);
+    for (;; std::this_thread::sleep_for(std::chrono::milliseconds(10))) {
+        auto reports = shards.reports();
+        std::erase_if(reports, [](auto const& one) { return one.second.age > cluster::shard_limits{}.silence; });
+        if (std::erase_if(reports, [&](auto const& one) { return is_leaving(one.first); }) == 0) return;
+        auto const reader = std::ranges::find_if(
+            reports, [&](auto const& one) { return std::ranges::any_of(one.second.said.former_holders, is_leaving); });
+        auto const is_current = [&](auto const& one) { return one.second.said.newest >= now; };
+        bool const is_late = std::chrono::steady_clock::now() > until;
+        if (reader == reports.end() && (is_late || std::ranges::all_of(reports, is_current))) return;
+        if (is_late) {
+            throw error(errc::object_in_use, "transactions on " + node_name(cluster::number_of(reader->first)) +
+                                                 " may still read from " + node_name(number))
+                .with_detail("They began before its shards were moved.")
+                .with_hint("Wait until they have ended, or let them fail by phantom.remove_node(" +
+                           std::to_string(number) + ", true).");
+        }
+        session.cancel.check();
+    }
+}
+
+}  // namespace
+
 void require_removable(session_core& session, raft::node_id number, bool accepts_loss) {
-    if (session.shared.replicated->shards().map()->empty()) return;
+    auto const map = session.shared.replicated->shards().map();
+    if (map->empty()) return;
+    auto const is_leaving = [&](raft::node_id node) { return cluster::number_of(node) == number; };
+    if (!accepts_loss && std::ranges::none_of(map->listed_nodes(), is_leaving)) await_last_readers(session, number);
     session_map_editor editor(*session.transaction);
     cluster::group_picture const group = group_of(session);
-    auto const is_leaving = [&](raft::node_id node) { return cluster::number_of(node) == number; };
     auto const is_running = [&](raft::node_id node) {
         return is_leaving(node) && group.find(node) && group.find(node)->is_heard;
     };
