@@ -22,6 +22,17 @@ if(PROJECT_IS_TOP_LEVEL)  # Within another project, that one chooses.
         set(CMAKE_CXX_COMPILER_LAUNCHER ${CCACHE})
     endif()
 
+    # g++ looks for garbage from 128 MB on, and spends a tenth of its time on that. It may have a quarter of a core's share of the memory.
+    if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
+        cmake_host_system_information(RESULT megabytes QUERY TOTAL_PHYSICAL_MEMORY)
+        cmake_host_system_information(RESULT cores QUERY NUMBER_OF_LOGICAL_CORES)
+        math(EXPR gigabytes "${megabytes} / ${cores} / 4 / 1000")
+        if(gigabytes GREATER 0)
+            math(EXPR kilobytes "${gigabytes} << 20")
+            add_compile_options(--param=ggc-min-heapsize=${kilobytes})
+        endif()
+    endif()
+
     find_program(MOLD mold)
     find_program(LLD NAMES ld.lld ld.lld-19 ld.lld-18 ld.lld-17 ld.lld-16)
     if(MOLD)
