@@ -118,7 +118,8 @@ endif()
 # These start first and run at the lowest priority, in the time for which other tests wait for servers, timeouts and elections.
 function(add_build_test name target)
     add_test(NAME ${name} COMMAND nice -n 19 ${CMAKE_COMMAND} --build "${PROJECT_BINARY_DIR}" --target ${target} -- -k 0)
-    set_tests_properties(${name} PROPERTIES RESOURCE_LOCK build COST 1000 TIMEOUT 3600)
+    set_tests_properties(${name} PROPERTIES RESOURCE_LOCK build COST 1000 TIMEOUT 3600
+                         ENVIRONMENT GLIBC_TUNABLES=glibc.malloc.hugetlb=1)  # huge pages save clang a fifth of its time
 endfunction()
 file(GLOB_RECURSE headers CONFIGURE_DEPENDS RELATIVE "${PROJECT_SOURCE_DIR}/include"
      "${PROJECT_SOURCE_DIR}/include/phantomdb/*.hpp")

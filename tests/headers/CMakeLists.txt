@@ -2,7 +2,7 @@
 #                     compiled once more for it (who includes what first is read when this is configured).
 #                     Without PHANTOMDB_LONG_TESTS, only the headers at the top and up to 40 that have changed lately.
 # headers.clang       The library and the programs that instantiate it are free of warnings under clang as well, where it is at
-#                     hand: all headers and both libraries in one unit, then tools and examples; nothing is generated.
+#                     hand: all headers and both libraries in one unit, then each tool and example; nothing is generated.
 # An edit makes ninja check again only what includes it.
 
 include(precompiled)
@@ -118,12 +118,17 @@ if(Clang_FOUND)
     set(whole "#include <${whole}>\n")
     file(GLOB programs CONFIGURE_DEPENDS "${PROJECT_SOURCE_DIR}/examples/*.cpp")
     if(TARGET phantomdb_sql)
-        file(GLOB more CONFIGURE_DEPENDS "${PROJECT_SOURCE_DIR}/tools/*/*.cpp")
-        foreach(source IN LISTS more)
-            if(source MATCHES "/tools/(sql)?engine/")
-                string(APPEND whole "#include \"${source}\"\n")
+        file(GLOB tools CONFIGURE_DEPENDS RELATIVE "${PROJECT_SOURCE_DIR}/tools" "${PROJECT_SOURCE_DIR}/tools/*")
+        foreach(tool IN LISTS tools)
+            file(GLOB sources CONFIGURE_DEPENDS "${PROJECT_SOURCE_DIR}/tools/${tool}/*.cpp")
+            list(JOIN sources "\"\n#include \"" joined)
+            if(tool MATCHES "^(sql)?engine$")
+                string(APPEND whole "#include \"${joined}\"\n")
+            elseif(sources MATCHES ";")
+                file(CONFIGURE OUTPUT ${tool}.cpp CONTENT "#include \"${joined}\"\n")
+                list(APPEND programs "${CMAKE_CURRENT_BINARY_DIR}/${tool}.cpp")
             else()
-                list(APPEND programs "${source}")
+                list(APPEND programs ${sources})
             endif()
         endforeach()
     endif()
