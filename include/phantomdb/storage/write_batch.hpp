@@ -24,6 +24,7 @@ using lsn_type = std::uint64_t;
 class write_batch {
 public:
     void put(std::string_view key, std::string_view value) {
+        if (bytes_.empty()) bytes_.reserve(key.size() + value.size() + 8);  // many batches have no more
         bytes_.push_back(put_kind);
         codec::append_bytes(bytes_, key);
         codec::append_bytes(bytes_, value);

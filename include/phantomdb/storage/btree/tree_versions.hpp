@@ -151,10 +151,10 @@ public:
     }
 
 private:
-    /// Room for `size` elements, so that adding them takes no memory. Doubles.
+    /// Room for `size` elements, so that adding them takes no memory. Doubles, from what the tree of a short transaction needs.
     template <class T>
     static void make_capacity(std::vector<T>& list, std::size_t size) {
-        if (list.capacity() < size) list.reserve(std::max(size, 2 * list.capacity()));
+        if (list.capacity() < size) list.reserve(std::max({size, 2 * list.capacity(), std::size_t{4}}));
     }
     template <class T>
     static bool try_capacity(std::vector<T>& list, std::size_t size) {
