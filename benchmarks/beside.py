@@ -2,7 +2,7 @@
 """Measures two builds of PhantomDB beside each other: is the new one slower?
 
     benchmarks/beside.py OLD NEW               folders with phantomd and phantomdb_benchmarks, as build/release has them
-    taskset -c 0 benchmarks/beside.py OLD NEW --rounds 101 --seconds 0.1      many short turns on one core show smaller differences
+    taskset -c 0 benchmarks/beside.py OLD NEW --rounds 99 --seconds 0.1      many short turns on one core show smaller differences
 
 Builds take turns in random order, the old one twice in each round. A line for each figure: the median of the rounds' ratios of new to old
 (more than 1: faster), and of old to old, which is what the machine itself adds.
@@ -31,6 +31,10 @@ PGBENCH_RUNS = [
     for script, protocol in (("select-only", "simple"), ("select-only", "prepared"), ("tpcb-like", "prepared"))
     for clients in (1, 8)
 ]
+# Two servers of one build can differ by 4 % for as long as they run. More rounds do not even that out; more servers do.
+ROUNDS_A_SERVER = 11
+
+Samples = dict[str, dict[str, list[float]]]  # speeds, by what is measured and by build
 
 
 def library_speeds(build: pathlib.Path, scratch: str, seconds: float) -> dict[str, float]:
@@ -91,6 +95,29 @@ def server_speed(port: int, script: str, protocol: str, clients: int, transactio
     return float(found[1])
 
 
+def measure(builds: dict[str, pathlib.Path], rounds: range, seconds: float, scale: int, samples: Samples) -> None:
+    """Starts a server of each build, and adds what these rounds give to `samples`."""
+    with contextlib.ExitStack() as running:
+        scratch = pathlib.Path(running.enter_context(tempfile.TemporaryDirectory(dir=builds["new"])))
+        folders = {name: scratch / name.replace(" ", "_") for name in builds}
+        ports = {}
+        for name in random.sample(list(builds), len(builds)):
+            folders[name].mkdir()
+            ports[name], _ = running.enter_context(server(builds[name], folders[name]))
+            pgbench(ports[name], "-i", "-s", str(scale))
+        # A number of transactions, because pgbench takes no time below a second.
+        lengths = {run: seconds * max(server_speed(port, *run, 2000) for port in ports.values()) for run in PGBENCH_RUNS}
+        for number in rounds:
+            print(f"round {number + 1}", flush=True)
+            for name in random.sample(list(builds), len(builds)):
+                for what, speed in library_speeds(builds[name], str(folders[name]), seconds).items():
+                    samples.setdefault(what, {}).setdefault(name, []).append(speed)
+            for run, transactions in lengths.items():
+                by_build = samples.setdefault("pgbench {}, {}, {} clients".format(*run), {})
+                for name in random.sample(list(builds), len(builds)):
+                    by_build.setdefault(name, []).append(server_speed(ports[name], *run, transactions))
+
+
 def main() -> None:
     options = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     options.add_argument("old", type=pathlib.Path)
@@ -100,28 +127,10 @@ def main() -> None:
     options.add_argument("--scale", type=int, default=10, help="of pgbench's tables; at 1 they are all in the cache")
     chosen = options.parse_args()
 
-    builds = {"old": chosen.old, "new": chosen.new, "old again": chosen.old}
-    samples: dict[str, dict[str, list[float]]] = {}
-    with contextlib.ExitStack() as running:
-        scratch = pathlib.Path(running.enter_context(tempfile.TemporaryDirectory(dir=chosen.new)))
-        ports = {}
-        for name, build in builds.items():
-            folder = scratch / name.replace(" ", "_")
-            folder.mkdir()
-            ports[name], _ = running.enter_context(server(build.resolve(), folder))
-            pgbench(ports[name], "-i", "-s", str(chosen.scale))
-        # A number of transactions, because pgbench takes no time below a second.
-        lengths = {run: chosen.seconds * max(server_speed(port, *run, 2000) for port in ports.values()) for run in PGBENCH_RUNS}
-        for number in range(chosen.rounds):
-            print(f"round {number + 1} of {chosen.rounds}", flush=True)
-            for name in random.sample(list(builds), len(builds)):
-                files = scratch / name.replace(" ", "_")
-                for what, speed in library_speeds(builds[name].resolve(), str(files), chosen.seconds).items():
-                    samples.setdefault(what, {}).setdefault(name, []).append(speed)
-            for run, transactions in lengths.items():
-                by_build = samples.setdefault("pgbench {}, {}, {} clients".format(*run), {})
-                for name in random.sample(list(builds), len(builds)):
-                    by_build.setdefault(name, []).append(server_speed(ports[name], *run, transactions))
+    builds = {"old": chosen.old.resolve(), "new": chosen.new.resolve(), "old again": chosen.old.resolve()}
+    samples: Samples = {}
+    for first in range(0, chosen.rounds, ROUNDS_A_SERVER):
+        measure(builds, range(first, min(first + ROUNDS_A_SERVER, chosen.rounds)), chosen.seconds, chosen.scale, samples)
     print(f"{'':60} new/old  old/old")
     for what, by_build in samples.items():
         if len(by_build) == len(builds):
