@@ -3,6 +3,8 @@
 #include "../../tests/cluster/database_simulation.hpp"
 #include "../../tests/cluster/disk_storage.hpp"
 
+#include <phantomdb/base/error.ipp>  // all that it needs of the library
+
 #include <CLI/CLI.hpp>
 
 #include <unistd.h>
