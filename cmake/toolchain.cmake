@@ -22,15 +22,17 @@ if(PROJECT_IS_TOP_LEVEL)  # Within another project, that one chooses.
         set(CMAKE_CXX_COMPILER_LAUNCHER ${CCACHE})
     endif()
 
-    # g++ looks for garbage from 128 MB on, and spends a tenth of its time on that. It may have a quarter of a core's share of the memory.
+    # g++ looks for garbage from 128 MB on, and spends a tenth of its time on that. Where memory is plenty, it begins at 1 or 2 GB.
     if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
         cmake_host_system_information(RESULT megabytes QUERY TOTAL_PHYSICAL_MEMORY)
         cmake_host_system_information(RESULT cores QUERY NUMBER_OF_LOGICAL_CORES)
-        math(EXPR gigabytes "${megabytes} / ${cores} / 4 / 1000")
-        if(gigabytes GREATER 0)
-            math(EXPR kilobytes "${gigabytes} << 20")
-            add_compile_options(--param=ggc-min-heapsize=${kilobytes})
-        endif()
+        foreach(kilobytes 2000000 1000000)
+            math(EXPR needed "${kilobytes} / 1000 * 4 * ${cores}")
+            if(megabytes GREATER needed)
+                add_compile_options(--param=ggc-min-heapsize=${kilobytes})
+                break()
+            endif()
+        endforeach()
     endif()
 
     find_program(MOLD mold)

@@ -109,7 +109,7 @@ class RemoteRows(Stage):
             self.assertEqual(old("begin isolation level repeatable read; select a from t where a = 1"), ["1"])
             self.sql(leader, f"select phantom.drain_node({number})")
             self.eventually(leader, f"select bool_or({number} = any (nodes)) from phantom.shards; {SETTLED}", ["f", "t"])
-            self.refused(leader, f"set phantomdb.cluster_timeout = 1000; select phantom.remove_node({number})", "55006")
+            self.refused(leader, f"select phantom.remove_node({number})", "55006")
             self.assertEqual(old("table t"), ["1", "2"])
             self.sql(leader, f"select phantom.remove_node({number}, true)")
             kill(holder)

@@ -240,6 +240,7 @@ class Spread(Stage):
         for client in clients:
             self.assertEqual(client(f"select count(*) from {MANY} join orders on note = repeat(md5(i::text), 400)"), ["0"])
             self.assertEqual(client(f"select count(*), count(*) filter (where length(details::text) > 32) from {MANY} join orders on id = i"), ["429|43"])
+            self.assertEqual(client(f"select count(*) filter (where length(details::text) > 32) from {MANY} join orders on id between i and i + 1"), ["43"])
 
     def test_a_query_outlives_a_holder(self):
         self.cut(2)

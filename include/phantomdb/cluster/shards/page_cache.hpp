@@ -47,25 +47,25 @@ struct fetched_page {
     std::vector<storage::lsn_type> lsns;
 };
 
-/// The first pages of ranges, for one snapshot. Thread-safe.
+/// The first pages of ranges, each as of one position of the log. Thread-safe.
 class page_cache {
 public:
     explicit page_cache(std::size_t most_bytes) : most_bytes_(most_bytes) {}
 
-    /// Null unless just this range was kept.
-    std::shared_ptr<fetched_page const> find(key_range const& range) const {
+    /// Null unless just this range was kept, as of just this position.
+    std::shared_ptr<fetched_page const> find(storage::lsn_type lsn, key_range const& range) const {
         std::lock_guard const hold(mutex_);
-        auto const found = pages_.find(range);
+        auto const found = pages_.find({lsn, range});
         return found == pages_.end() ? nullptr : found->second;
     }
 
-    void keep(key_range range, std::shared_ptr<fetched_page const> page) {
+    void keep(storage::lsn_type lsn, key_range range, std::shared_ptr<fetched_page const> page) {
         std::size_t const bytes = page->bytes.size() + page->rows.size() * row_bytes +
                                   2 * (range.first.size() + range.second.size()) + entry_bytes;
         std::lock_guard const hold(mutex_);
         // A page is read soon after it was kept, so forgetting all at once costs few calls.
         if ((bytes_ += bytes) > most_bytes_) pages_.clear(), bytes_ = bytes;
-        pages_.insert_or_assign(std::move(range), std::move(page));
+        pages_.insert_or_assign({lsn, std::move(range)}, std::move(page));
     }
 
 private:
@@ -73,7 +73,7 @@ private:
 
     std::size_t const most_bytes_;
     mutable std::mutex mutex_;
-    std::map<key_range, std::shared_ptr<fetched_page const>> pages_;
+    std::map<std::pair<storage::lsn_type, key_range>, std::shared_ptr<fetched_page const>> pages_;
     std::size_t bytes_ = 0;  // added since it was last emptied
 };
 

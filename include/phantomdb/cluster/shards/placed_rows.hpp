@@ -30,6 +30,7 @@ struct shard_access {
     raft::node_id const self;
     shard_limits const limits;
     row_cache cache;
+    page_cache first_pages{limits.cache_bytes};
     count_cache counts;
 
     void note_write(std::string_view key, storage::lsn_type lsn) {
@@ -80,7 +81,7 @@ public:
     /// The first rows of [from, to), or the last. The range lies in one span of `shard`.
     std::shared_ptr<fetched_page const> fetch_page(placed_shard const& shard, key_range range, bool is_backward,
                                                    std::size_t most_bytes) const {
-        if (auto known = is_backward ? nullptr : first_pages_.find(range)) return known;
+        if (auto known = is_backward ? nullptr : access_->first_pages.find(lsn_, range)) return known;
         shard_request const request{request_kind::page, lsn_,         lsn_,        {},
                                     range.first,        range.second, is_backward, most_bytes};
         return std::make_shared<fetched_page>(std::move(range), codec::unpack<row_page>(call(shard, request).wait()),
@@ -92,7 +93,7 @@ public:
     void fetch_ahead(std::vector<std::string> const& keys) const {
         std::vector<std::string_view> elsewhere;
         for (std::string const& key : keys) {
-            if (!is_here(key)) elsewhere.push_back(key);
+            if (!is_here(key) && can_read(map_->span_of(key))) elsewhere.push_back(key);
         }
         std::ranges::sort(elsewhere);
         elsewhere.erase(std::ranges::unique(elsewhere).begin(), elsewhere.end());
@@ -101,7 +102,7 @@ public:
         std::iota(all.begin(), all.end(), std::size_t{0});
         if (!all.empty()) fetch_keys(elsewhere, std::move(all), values, bytes_ahead(elsewhere.size()));
     }
-    /// The same for the first rows of each range, in the span where it begins, for cursors of this snapshot that go forward. The ends of
+    /// The same for the first rows of each range, in the span where it begins, for cursors that go forward. The ends of
     /// all ranges have at most `shard_limits::part_bytes`.
     void fetch_ahead(std::vector<key_range> const& ranges) const {
         std::map<std::uint64_t, std::set<key_range>> by_shard;
@@ -109,12 +110,12 @@ public:
             map_span const& span = map_->span_of(from);
             if (span.is_complete_on(self())) continue;
             key_range first(from, nearer_end(span.to, to));
-            if (!first_pages_.find(first)) by_shard[span.shard->number].insert(std::move(first));
+            if (!access_->first_pages.find(lsn_, first)) by_shard[span.shard->number].insert(std::move(first));
         }
         std::vector<std::pair<std::set<key_range> const*, pending_call>> calls;
         for (auto const& [number, wanted] : by_shard) {
             shard_request request{request_kind::first_pages, lsn_, lsn_};
-            request.most_bytes = wanted.size() * bytes_ahead(ranges.size());
+            request.most_bytes = wanted.size() * std::min(bytes_ahead(ranges.size()), 2 * limits().first_page_bytes);
             for (auto const& [from, to] : wanted) request.keys.insert(request.keys.end(), {from, to});
             calls.emplace_back(&wanted, call(*map_->find(number), request));
         }
@@ -122,7 +123,7 @@ public:
             auto pages = codec::unpack<std::vector<row_page>>(pending.wait());
             if (pages.size() > asked->size()) throw unreadable_answer();
             for (auto range = asked->begin(); row_page & page : pages) {
-                first_pages_.keep(*range, std::make_shared<fetched_page>(*range, std::move(page), false));
+                access_->first_pages.keep(lsn_, *range, std::make_shared<fetched_page>(*range, std::move(page), false));
                 ++range;
             }
         }
@@ -222,7 +223,6 @@ private:
     std::shared_ptr<shard_map const> const map_;
     std::shared_ptr<shard_access> const access_;
     std::shared_ptr<shard_caller> const caller_;
-    mutable page_cache first_pages_{limits().cache_bytes / 2};
 };
 
 /// Null where there are no shards. Lives as long as the snapshot.

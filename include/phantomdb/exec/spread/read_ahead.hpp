@@ -1,6 +1,6 @@
 /// @file Defines `read_ahead`, which fetches what the next lookups in a table will ask other nodes for, in one call to each shard.
 ///
-/// It only fills the caches of the snapshot. The lookups then run as ever, so own writes, the order of rows and what SERIALIZABLE
+/// It only fills the caches of the node. The lookups then run as ever, so own writes, the order of rows and what SERIALIZABLE
 /// notes are not its concern.
 #pragma once
 
@@ -22,7 +22,7 @@ namespace phantomdb::exec {
 class read_ahead {
 public:
     /// Before each of `count` lookups, which are numbered from 0. `bounds_of(i)` gives the bounds of one, and may be called for this
-    /// one and for later ones. Throws what the lookups would.
+    /// one and for later ones. Throws what that throws, and 57014.
     template <class BoundsOf>
     void before(std::size_t number, std::size_t count, sql_view const& view, table_reader const& reader,
                 BoundsOf const& bounds_of) {
@@ -38,7 +38,15 @@ public:
             bytes += span.from.size() + span.to.size();
             if (!span.empty && bytes < 2 * most_key_bytes) spans.push_back(std::move(span));
         }
-        fetch(view, reader, spans);
+        // A lookup that is never reached must neither fail nor wait for a node that is down. The others meet their errors themselves.
+        std::erase_if(spans, [&](key_span const& span) {
+            return !view.is_reachable(span.from, span.exact ? span.from + '\0' : span.to);
+        });
+        try {
+            fetch(view, reader, spans);
+        } catch (error const& wrong) {
+            if (wrong.code == errc::query_canceled) throw;
+        }
     }
 
 private:

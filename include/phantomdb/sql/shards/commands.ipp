@@ -203,7 +203,7 @@ void await_last_readers(session_core& session, raft::node_id number) {
         if (is_late) {
             throw error(errc::object_in_use, "transactions on " + node_name(cluster::number_of(reader->first)) +
                                                  " may still read from " + node_name(number))
-                .with_detail("They began before its shards were moved.")
+                .with_detail("They began before its shards were moved; pg_stat_activity there shows them.")
                 .with_hint("Wait until they have ended, or let them fail by phantom.remove_node(" +
                            std::to_string(number) + ", true).");
         }
@@ -214,12 +214,10 @@ void await_last_readers(session_core& session, raft::node_id number) {
 }  // namespace
 
 void require_removable(session_core& session, raft::node_id number, bool accepts_loss) {
-    auto const map = session.shared.replicated->shards().map();
-    if (map->empty()) return;
-    auto const is_leaving = [&](raft::node_id node) { return cluster::number_of(node) == number; };
-    if (!accepts_loss && std::ranges::none_of(map->listed_nodes(), is_leaving)) await_last_readers(session, number);
+    if (session.shared.replicated->shards().map()->empty()) return;
     session_map_editor editor(*session.transaction);
     cluster::group_picture const group = group_of(session);
+    auto const is_leaving = [&](raft::node_id node) { return cluster::number_of(node) == number; };
     auto const is_running = [&](raft::node_id node) {
         return is_leaving(node) && group.find(node) && group.find(node)->is_heard;
     };
@@ -235,7 +233,8 @@ void require_removable(session_core& session, raft::node_id number, bool accepts
         return !shard.is_everywhere && std::ranges::any_of(shard.holders, is_leaving) &&
                std::ranges::none_of(shard.holders, stays);
     });
-    if (alone.empty() || accepts_loss) return;
+    if (accepts_loss) return;
+    if (alone.empty()) return await_last_readers(session, number);
     throw shard_refusal(node_name(number) + " has the only copy of " + alone,
                         "Start it, and call phantom.drain_node. If it is gone for good, phantom.remove_node(" +
                             std::to_string(number) + ", true) accepts the loss of these rows.");
