@@ -86,7 +86,13 @@ public:
     void go_on(int which) { node(which).server->kill(SIGCONT); }
     /// What the node writes and syncs waits until `answer_again`.
     void stall_disk(int which) { write_file(stall_of(which), ""); }
-    void answer_again(int which) { std::filesystem::remove(stall_of(which)); }
+    void stall_short_writes(int which) { write_file(stall_of(which) + ".short", ""); }
+    void answer_again(int which) {
+        std::filesystem::remove(stall_of(which));
+        std::filesystem::remove(stall_of(which) + ".short");
+    }
+    /// From now on every fourth write finds no room.
+    void tighten_disk(int which) { write_file(stall_of(which) + ".tight", ""); }
     void wipe(int which) { std::filesystem::remove_all(folder_of(which)); }
 
     /// The nodes whose ways can be broken.
@@ -229,7 +235,9 @@ private:
         options.errors = folder_ / ("log" + number);
         if (disks_ == disks::stalling) {
             options.environment = {std::string("LD_PRELOAD=") + PHANTOMDB_BINARY_FOLDER + "/tests/libstalling_disk.so",
-                                   "PHANTOMDB_STALL=" + stall_of(n.number)};
+                                   "PHANTOMDB_STALL=" + stall_of(n.number),
+                                   "PHANTOMDB_STALL_SHORT=" + stall_of(n.number) + ".short",
+                                   "PHANTOMDB_TIGHT_DISK=" + stall_of(n.number) + ".tight"};
         }
         n.server = std::make_unique<process>(std::move(command), options);
     }

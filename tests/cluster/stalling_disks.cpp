@@ -1,5 +1,6 @@
 /// @file Real nodes whose disks do not answer for a while: no reason for an election, unless it lasts.
 #include <chrono>
+#include <optional>
 #include <string>
 #include <thread>
 #include <vector>
@@ -70,4 +71,50 @@ TEST_CASE("a leader whose disk does not come back is replaced, and follows when 
     INFO(said.explanation);
     CHECK(said.outcome == testing::verdict::holds);
     CHECK_FALSE(cluster.settled("select string_agg(k || v, ',' order by k) from registers").empty());
+}
+
+TEST_CASE("a client that has the leader to itself gets an answer while the disk hangs") {
+    PHANTOMDB_NEEDS_PRELOADING();
+    test::real_cluster cluster(3, slow_elections, test::network::relayed, test::disks::stalling);
+    REQUIRE(cluster.on_leader("create table t (a int)").ok());
+    int const leader = cluster.leader();
+    test::sql_client client(cluster.connection(leader));
+    for (int row = 0; row < 10; ++row) REQUIRE(client.query("insert into t values (1)").ok());
+    cluster.stall_disk(leader);
+    auto const answer = client.query_within(60s, "insert into t values (2)");
+    cluster.answer_again(leader);
+    REQUIRE(answer.has_value());
+    CHECK(answer->sqlstate == "08007");
+    CHECK(cluster.settled("select count(*) from t where a = 1") == "10");
+}
+
+TEST_CASE("a definition that is given up while its own session notes the commit is applied all the same") {
+    PHANTOMDB_NEEDS_PRELOADING();
+    test::real_cluster cluster(3, slow_elections, test::network::relayed, test::disks::stalling);
+    REQUIRE(cluster.on_leader("create table t (a int)").ok());
+    int const leader = cluster.leader();
+    test::sql_client client(cluster.connection(leader));
+    for (int row = 0; row < 10; ++row) REQUIRE(client.query("insert into t values (1)").ok());
+    cluster.stall_short_writes(leader);
+    std::optional<test::sql_result> answer;
+    std::thread definer([&] { answer = client.query_within(100s, "alter table t add b int default 2"); });
+    CHECK(cluster.leader({leader % 3 + 1, (leader + 1) % 3 + 1}) != leader);
+    std::this_thread::sleep_for(6s);  // the fate of a commit is awaited for five
+    cluster.answer_again(leader);
+    definer.join();
+    CHECK(answer.has_value());
+    CHECK(cluster.settled("select sum(b) from t") == "20");
+}
+
+TEST_CASE("a client that has the leader to itself loses nothing to a disk that is full now and then") {
+    PHANTOMDB_NEEDS_PRELOADING();
+    test::real_cluster cluster(3, slow_elections, test::network::relayed, test::disks::stalling);
+    REQUIRE(cluster.on_leader("create table t (a int)").ok());
+    int const leader = cluster.leader();
+    test::sql_client client(cluster.connection(leader));
+    for (int row = 0; row < 20; ++row) {
+        if (row == 10) cluster.tighten_disk(leader);
+        REQUIRE(client.query("insert into t values (1)").ok());
+    }
+    CHECK(cluster.settled("select count(*) from t") == "20");
 }

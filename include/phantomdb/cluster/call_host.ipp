@@ -71,7 +71,9 @@ void call_host::deliver(node_id from, call_message message) {
 void call_host::send(node_id to, call_message const& message) noexcept {
     try {
         std::string bytes = codec::pack(message);
-        if (to != node_.id()) node_.send_call(to, std::move(bytes));
+        // A transaction on another node goes on to wait for commits that are not made yet.
+        auto const needed = message.kind == call_kind::about_shards ? message.applied : ~raft::log_index{0};
+        if (to != node_.id()) node_.send_call(to, std::move(bytes), needed);
         else run([this, to, own = std::move(bytes)] { hear(to, own); });
     } catch (std::exception const&) {  // as if it were lost
     }

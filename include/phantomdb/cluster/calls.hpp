@@ -59,7 +59,7 @@ enum class call_kind : std::uint8_t {
     elsewhere,  ///< this node does not take writes in that epoch
     roll_heard,
     // Between any two nodes.
-    about_shards,  ///< only the body counts: cluster/shards/messages.hpp
+    about_shards,  ///< only the body and `applied` count: cluster/shards/messages.hpp
 };
 
 constexpr bool is_from_leader(call_kind kind) { return kind >= call_kind::done && kind <= call_kind::roll_heard; }
@@ -71,9 +71,10 @@ struct call_message {
     std::uint64_t transaction = 0;  ///< counted by that process
     std::uint64_t ticket = 0;
     std::uint64_t serial = 0;
-    std::uint64_t owner = 0;        ///< in the lock table; 0: the leader chooses
-    bool is_lasting = false;        ///< it holds the lock of a session, whose end no hand-over waits for
-    storage::lsn_type applied = 0;  ///< by the leader, when it replied
+    std::uint64_t owner = 0;  ///< in the lock table; 0: the leader chooses
+    bool is_lasting = false;  ///< it holds the lock of a session, whose end no hand-over waits for
+    storage::lsn_type applied =
+        0;  ///< by the leader, when it replied; in `about_shards`, what the receiver needs of it
     std::string body{};
 
     template <class Archive>

@@ -124,6 +124,8 @@ public:
         return found != commits_.end() ? &found->second : nullptr;
     }
     void forget(raft::log_index index, std::uint64_t epoch) { commits_.erase({index, epoch}); }
+    /// How many were proposed and not forgotten.
+    std::size_t commits() const { return commits_.size(); }
     /// Takes no writes any more, leaves open commits to `fate`, and has who waits for a read look up.
     void give_up(commit_fate fate) {
         set_epoch(0);

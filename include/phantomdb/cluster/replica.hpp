@@ -45,7 +45,7 @@
 
 namespace phantomdb::cluster {
 
-/// What a replica has applied: a shard and what is kept in memory of it. Called on the replica's threads.
+/// What a replica has applied: a shard and what is kept in memory of it. Called on the replica's threads, or on one that waits for a commit.
 class state_machine {
 public:
     virtual ~state_machine() = default;
@@ -177,8 +177,8 @@ public:
 
     /// This node as `state_machine::follow` and calls name it: with its incarnation. Once the log is open.
     node_id id() const;
-    /// To `state_machine::hear_call` of another node. It may get lost.
-    void send_call(node_id to, std::string bytes);
+    /// To `state_machine::hear_call` of another node. It may get lost. `needed`: what that node waits to have applied because of it.
+    void send_call(node_id to, std::string bytes, raft::log_index needed);
     /// For the log of the server.
     void tell_trouble(std::string text) const;
     /// False where the node that leads is known to be of a version that takes no calls.

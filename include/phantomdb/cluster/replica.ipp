@@ -1,3 +1,4 @@
+#include <phantomdb/cluster/replica_lone_commit.ipp>
 #include <phantomdb/cluster/replica_loop.ipp>
 #include <phantomdb/cluster/replica_members.ipp>
 #include <phantomdb/cluster/replica_state.hpp>
@@ -348,7 +349,8 @@ storage::lsn_type replica::state::append(std::string_view payload, std::uint64_t
     }
     if (auto const place = member_->propose(std::move(command), epoch)) {
         ++records_;
-        hold.unlock();  // first, or the loop wakes up only to wait for it
+        if (count_lone_commit()) return *place;  // `wait` sends it
+        hold.unlock();                           // first, or the loop wakes up only to wait for it
         wake_.notify_all();
         return *place;
     }
@@ -361,7 +363,7 @@ void replica::state::wait(storage::lsn_type lsn, std::uint64_t epoch) {
     std::unique_lock hold(mutex_);
     auto* const commit = member_ ? member_->find(lsn, epoch) : nullptr;
     if (commit == nullptr) return;  // the store asks about what it was given to apply
-    commit->settled.wait(hold, [&] { return commit->fate != commit_fate::open; });
+    await_fate(hold, *commit, epoch);
     commit_fate const fate = commit->fate;
     member_->forget(lsn, epoch);
     switch (fate) {
@@ -523,12 +525,7 @@ replica::replica(replica_options options) : state_(std::make_shared<state>(std::
     };
     handlers.founds = [self] { return !self->awaited_founders().empty(); };
     handlers.met = [self](std::string const& address, hello_reply const& who) { self->meet(address, who); };
-    handlers.message = [self](raft::message m) {
-        std::unique_lock hold(self->mutex_);
-        self->inbox_.push_back(std::move(m));
-        hold.unlock();
-        self->wake_.notify_all();
-    };
+    handlers.message = [self](raft::message m) { self->receive(std::move(m)); };
     handlers.piece = [self](image_piece piece) { self->images_->take(std::move(piece)); };
     handlers.piece_reply = [self](image_piece_reply reply) { self->images_->take(std::move(reply)); };
     handlers.other = [self](node_message message) { self->hear(std::move(message)); };
@@ -563,7 +560,9 @@ std::chrono::microseconds replica::wait_for_reads(std::chrono::milliseconds limi
 bool replica::takes_writes() const { return state_->epoch() != 0; }
 error replica::not_the_leader() const { return state_->not_the_leader(); }
 node_id replica::id() const { return state_->options.cluster.node; }
-void replica::send_call(node_id to, std::string bytes) { state_->send_call(to, std::move(bytes)); }
+void replica::send_call(node_id to, std::string bytes, raft::log_index needed) {
+    state_->send_call(to, std::move(bytes), needed);
+}
 void replica::tell_trouble(std::string text) const {
     state_->tell(replica_event::kind::trouble, id(), std::move(text));
 }

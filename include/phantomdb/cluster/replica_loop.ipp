@@ -2,6 +2,7 @@
 //
 // The *loop* turns: time, messages and requests go into the member, and what it has to say goes out at once. What takes time (storing,
 // applying, images) is queued as jobs, which the same thread works off in order: so a commit wakes no more threads than it must.
+// One that is alone does a part of this itself: replica_lone_commit.ipp.
 // Where a job takes longer than a tick or two, the *stand-in* turns meanwhile: a disk that stalls for a second must not cost the
 // leadership, since an election would cost more. But a leader that cannot store cannot serve either: after `patience` it falls
 // silent, so that the others choose another one, and it hears of that.
@@ -17,10 +18,7 @@ void replica::state::run() {
     std::unique_lock hold(mutex_);
     try {
         while (!stopping_ && failed_.empty()) {
-            wake_.wait_until(hold, std::min(next_tick_, notice_due_.value_or(next_tick_)), [&] {
-                return stopping_ || !inbox_.empty() || !jobs_.empty() || member_->has_work() ||
-                       (notice_due_ && has_called_);
-            });
+            await_work(hold);
             while (!stopping_ && failed_.empty()) {
                 turn(hold);
                 if (!jobs_.empty()) {
@@ -29,12 +27,13 @@ void replica::state::run() {
                     std::uint64_t const bytes = raft::size_of(work.entries) + raft::size_of(work.committed);
                     busy_until_ = clock::now() + patience(bytes);
                     if (bytes > long_job_bytes) announce_commit(hold);  // so that followers apply meanwhile
-                    work_off(hold, std::move(work));
+                    store(hold, work);
+                    finish_job(hold, work);
                     busy_until_.reset();
                 }
                 look_after_things(hold);
                 announce_commit_if_due();
-                if (jobs_.empty() && inbox_.empty() && !member_->has_work()) break;
+                if (!has_work()) break;
             }
         }
         if (failed_.empty()) announce_commit(hold);  // no other leader may come to tell them
@@ -42,6 +41,42 @@ void replica::state::run() {
         if (!hold.owns_lock()) hold.lock();
         fail(e);
     }
+}
+
+/// May return without any.
+void replica::state::await_work(std::unique_lock<std::mutex>& hold) {
+    is_at_work_ = false;
+    loop_wakes_at_ = next_duty();
+    // Before the notice of that commit is due, so that it need not wake the loop to tell the time.
+    if (lone_waiter_ != nullptr) loop_wakes_at_ = std::min(loop_wakes_at_, clock::now() + notice_delay);
+    if (!stopping_ && !has_work() && !(notice_due_ && is_notice_needed_)) wake_.wait_until(hold, loop_wakes_at_);
+    loop_wakes_at_ = clock::time_point::max();
+    wake_.wait(hold, [&] { return !is_at_work_; });
+    is_at_work_ = true;
+}
+
+/// From the transport's thread.
+void replica::state::receive(raft::message m) {
+    std::unique_lock hold(mutex_);
+    if (!step_at_once(m)) inbox_.push_back(std::move(m));
+    else if (!member_->has_work() && (notice_due_ || !member_->core().owes_commit_notice())) return;
+    if (is_at_work_) return;
+    if (lone_waiter_ != nullptr) return lone_waiter_->notify_all();
+    hold.unlock();  // first, or the loop wakes up only to wait for it
+    wake_.notify_all();
+}
+
+/// The answers of followers beyond a majority mostly lead to nothing, so nobody is woken for them. Returns false, and leaves the message,
+/// unless it is such an answer and nothing is due before it.
+bool replica::state::step_at_once(raft::message& m) {
+    if (m.kind != raft::message_kind::append_reply || epoch() == 0 || !inbox_.empty() || clock::now() >= next_tick_)
+        return false;
+    try {
+        member_->step(std::move(m));
+    } catch (std::exception const& e) {
+        fail(e);
+    }
+    return true;
 }
 
 void replica::state::stand_in() {
@@ -92,15 +127,15 @@ void replica::state::catch_up_with_time() {
 }
 
 /// A notice of its own wakes as many threads as the entry did, so it waits a moment for the next entry to take it along. Not where
-/// there are calls: they name positions that the other node has to apply first.
+/// a call needs it.
 void replica::state::announce_commit_if_due() {
     auto& core = member_->core();
-    if (has_called_.exchange(false)) core.hurry_commit_notices();
+    if (is_notice_needed_.exchange(false)) core.hurry_commit_notices();
     if (notice_due_ && clock::now() >= *notice_due_) {
         core.announce_commit();
         notice_due_.reset();
     }
-    if (!core.owes_commit_notice()) notice_due_.reset();
+    if (!core.owes_commit_notice()) notice_due_.reset(), announced_ = core.log().committed();
     else if (!notice_due_) notice_due_ = clock::now() + notice_delay;
     owes_notice_ = notice_due_.has_value();
 }
@@ -112,9 +147,11 @@ void replica::state::announce_commit(std::unique_lock<std::mutex>& hold) {
 }
 
 /// From any thread, with or without the lock. So the loop may miss the signal; then the notice is late by its delay.
-void replica::state::send_call(node_id to, std::string bytes) {
-    has_called_ = true;
-    if (owes_notice_) wake_.notify_all();
+void replica::state::send_call(node_id to, std::string bytes, raft::log_index needed) {
+    if (needed > announced_) {
+        is_notice_needed_ = true;
+        if (owes_notice_) wake_.notify_all();
+    }
     network->send(node_message{options.cluster.node, to, message_topic::call, std::move(bytes)});
 }
 
@@ -144,8 +181,8 @@ void replica::state::send(std::vector<raft::message> messages) {
 
 // ---- jobs ----
 
-void replica::state::work_off(std::unique_lock<std::mutex>& hold, raft::ready work) {
-    store(hold, work);
+/// It is stored.
+void replica::state::finish_job(std::unique_lock<std::mutex>& hold, raft::ready& work) {
     std::vector<raft::message> messages = member_->stored(work);
     if (!messages.empty()) {
         hold.unlock();
@@ -158,23 +195,29 @@ void replica::state::work_off(std::unique_lock<std::mutex>& hold, raft::ready wo
 }
 
 void replica::state::store(std::unique_lock<std::mutex>& hold, raft::ready const& work) {
-    if (!work.state && work.image == nullptr && work.entries.empty()) return;
-    auto change = log_->change_of(work.state, work.image, work.entries);
-    for (bool told = false;;) {
-        hold.unlock();
-        try {
-            log_->put(change);
-            if (work.must_sync || work.image != nullptr) log_->sync(change.at);
-            hold.lock();
-            return log_->take(std::move(change));
-        } catch (error const& e) {
-            hold.lock();
-            if (e.code != errc::disk_full || stopping_) throw;
-            // Without room this node stores nothing; the others go on without it, and so does its store, whose checkpoints make room.
-            if (!std::exchange(told, true)) tell(replica_event::kind::trouble, options.cluster.node, e.message);
-            wait_for_room(hold);
-        }
+    for (bool told = false; auto const full = try_to_store(hold, work); wait_for_room(hold)) {
+        if (stopping_) throw *full;
+        // Without room this node stores nothing; the others go on without it, and so does its store, whose checkpoints make room.
+        if (!std::exchange(told, true)) tell(replica_event::kind::trouble, options.cluster.node, full->message);
     }
+}
+
+/// Returns the error where the disk is full; nothing has changed then.
+std::optional<error> replica::state::try_to_store(std::unique_lock<std::mutex>& hold, raft::ready const& work) {
+    if (!work.state && work.image == nullptr && work.entries.empty()) return std::nullopt;
+    auto change = log_->change_of(work.state, work.image, work.entries);
+    hold.unlock();
+    try {
+        log_->put(change);
+        if (work.must_sync || work.image != nullptr) log_->sync(change.at);
+    } catch (error const& e) {
+        hold.lock();
+        if (e.code != errc::disk_full) throw;
+        return e;
+    }
+    hold.lock();
+    log_->take(std::move(change));
+    return std::nullopt;
 }
 
 void replica::state::wait_for_room(std::unique_lock<std::mutex>& hold) {
@@ -226,12 +269,14 @@ void replica::state::note_members(raft::node_set const& before) {
 }
 
 void replica::state::begin_epoch_if_due(std::unique_lock<std::mutex>& hold) {
+    // A node that has given up may still lead for a moment; nobody would see to the commits that it took.
+    auto const takes_part = [&] { return !stopping_ && failed_.empty(); };
     auto const term = member_->epoch_to_begin();
-    if (!term) return;
+    if (!term || !takes_part()) return;
     hold.unlock();
     machine_->begin_epoch();
     hold.lock();
-    member_->epoch_begun(*term);
+    if (takes_part()) member_->epoch_begun(*term);
 }
 
 // ---- the server's log ----

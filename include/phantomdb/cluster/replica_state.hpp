@@ -10,6 +10,7 @@
 #include <phantomdb/cluster/steward.hpp>
 #include <phantomdb/env/posix.hpp>
 
+#include <algorithm>
 #include <atomic>
 #include <condition_variable>
 #include <deque>
@@ -131,18 +132,30 @@ private:
 
     static constexpr std::chrono::milliseconds notice_delay{2};
     static constexpr std::uint64_t long_job_bytes = 64u << 10;
+    static constexpr std::uint64_t least_lone_commits = 4;
 
     void run();
+    bool has_work() const { return !inbox_.empty() || !jobs_.empty() || member_->has_work(); }
+    clock::time_point next_duty() const { return std::min(next_tick_, notice_due_.value_or(next_tick_)); }
+    void await_work(std::unique_lock<std::mutex>& hold);
+    void receive(raft::message m);
+    bool step_at_once(raft::message& m);
     void stand_in();
     void turn(std::unique_lock<std::mutex>& hold);
     void catch_up_with_time();
     void announce_commit_if_due();
     void announce_commit(std::unique_lock<std::mutex>& hold);
-    void send_call(node_id to, std::string bytes);
+    void send_call(node_id to, std::string bytes, raft::log_index needed);
     void take_inbox();
     void send(std::vector<raft::message> messages);
-    void work_off(std::unique_lock<std::mutex>& hold, raft::ready work);
+    bool are_commits_alone() const { return lone_commits_ >= least_lone_commits; }
+    bool count_lone_commit();
+    void await_fate(std::unique_lock<std::mutex>& hold, member_type::commit& own, std::uint64_t epoch);
+    void help_loop(std::unique_lock<std::mutex>& hold, member_type::commit const& own, std::uint64_t epoch);
+    bool apply_short_job(std::unique_lock<std::mutex>& hold, member_type::commit const& own, std::uint64_t epoch);
     void store(std::unique_lock<std::mutex>& hold, raft::ready const& work);
+    std::optional<error> try_to_store(std::unique_lock<std::mutex>& hold, raft::ready const& work);
+    void finish_job(std::unique_lock<std::mutex>& hold, raft::ready& work);
     void wait_for_room(std::unique_lock<std::mutex>& hold);
     void install(std::unique_lock<std::mutex>& hold, raft::ready const& work);
     void apply(std::unique_lock<std::mutex>& hold, raft::ready const& work);
@@ -185,7 +198,12 @@ private:
     state_machine* machine_ = nullptr;
     std::deque<raft::message> inbox_;
     std::deque<raft::ready> jobs_;  // what takes time: to be stored, installed, applied, in this order
-    /// Set while the loop's thread is at a job, and not at the core: later than this, it is stuck.
+    /// The loop is awake, or a lone commit stands in its place. Nobody else takes jobs, and it looks for more before it rests.
+    bool is_at_work_ = false;
+    clock::time_point loop_wakes_at_{};               // by itself, while it rests
+    std::uint64_t lone_commits_ = 0;                  // in a row, up to the last one
+    std::condition_variable* lone_waiter_ = nullptr;  // is woken for messages, in place of the loop
+    /// Set while that thread is at a job, and not at the core: later than this, it is stuck.
     std::optional<clock::time_point> busy_until_;
     raft::log_index applied_ = 0;  // as of the start
     raft::log_index stored_ = 0;   // the store needs no entries up to here
@@ -193,7 +211,8 @@ private:
     std::optional<clock::time_point> fresh_at_;    // everything that was acknowledged anywhere before is applied
     std::optional<clock::time_point> notice_due_;  // followers are told of a commit then, or after the job at hand
     std::atomic<bool> owes_notice_{false};         // that there is such a time, for who has not the lock
-    std::atomic<bool> has_called_{false};          // since the loop last looked
+    std::atomic<raft::log_index> announced_{0};    // followers know that so much is committed, or will soon
+    std::atomic<bool> is_notice_needed_{false};    // by a call since the loop last looked
     std::atomic<raft::term_number> term_{0};
     std::atomic<node_id> followed_{raft::nobody};  // as the machine was told
     raft::log_index compacted_for_ = 0;

@@ -1,4 +1,5 @@
 // Preloaded into a server, a disk that does not answer: while the file $PHANTOMDB_STALL exists, what writes or syncs waits.
+// While $PHANTOMDB_STALL_SHORT exists, only writes of a few bytes wait, as that of a node's commit index.
 // While $PHANTOMDB_FAIL_SYNC exists, syncs fail, though what was written stays.
 // While $PHANTOMDB_TIGHT_DISK exists, writes are slow, and every fourth one finds no room.
 
@@ -15,6 +16,11 @@ namespace {
 void wait_for_the_disk() {
     static char const* const sign = std::getenv("PHANTOMDB_STALL");
     while (sign != nullptr && ::access(sign, F_OK) == 0) ::usleep(1000);
+}
+
+void wait_if_short(size_t size) {
+    static char const* const sign = std::getenv("PHANTOMDB_STALL_SHORT");
+    while (sign != nullptr && size <= 64 && ::access(sign, F_OK) == 0) ::usleep(1000);
 }
 
 bool sync_fails() {
@@ -53,11 +59,13 @@ int fdatasync(int file) {
 ssize_t pwrite(int file, void const* bytes, size_t size, off_t offset) {
     static auto* const real = next<ssize_t(int, void const*, size_t, off_t)>("pwrite");
     wait_for_the_disk();
+    wait_if_short(size);
     return lacks_room(size) ? -1 : real(file, bytes, size, offset);
 }
 ssize_t pwrite64(int file, void const* bytes, size_t size, off64_t offset) {
     static auto* const real = next<ssize_t(int, void const*, size_t, off64_t)>("pwrite64");
     wait_for_the_disk();
+    wait_if_short(size);
     return lacks_room(size) ? -1 : real(file, bytes, size, offset);
 }
 }

@@ -52,8 +52,11 @@ struct shard_message {
     }
 };
 
-inline void send_about_shards(call_surroundings& around, raft::node_id to, shard_message const& message) {
+/// `needed`: what the receiver has to apply before it can answer.
+inline void send_about_shards(call_surroundings& around, raft::node_id to, shard_message const& message,
+                              storage::lsn_type needed = 0) {
     call_message outer{call_kind::about_shards};
+    outer.applied = needed;
     outer.body = codec::pack(message);
     around.send(to, outer);
 }

@@ -138,6 +138,7 @@ private:
         std::uint64_t number = 0, shard = 0;
         std::vector<raft::node_id> nodes;  // that may still answer; the first is being asked
         std::string request, answer;
+        storage::lsn_type needed = 0;  // by a holder, to answer
         std::uint64_t edition = 0, attempt = 0;
         milliseconds patience{}, silence{}, sent_at{}, heard_at{}, progress_at{};
         std::optional<error> failure;
@@ -173,7 +174,7 @@ private:
         ++one.attempt;
         shard_message m{shard_message_kind::more, process_, one.number, one.edition, one.answer.size()};
         if (one.answer.empty()) m.kind = shard_message_kind::request, m.body = one.request;
-        send_about_shards(around_, one.nodes.front(), m);
+        send_about_shards(around_, one.nodes.front(), m, one.needed);
     }
     /// A late answer of a node that was asked earlier is as good as any.
     void take_part(open_call& one, std::vector<raft::node_id>::iterator from, shard_message m) {
@@ -262,6 +263,7 @@ inline pending_call shard_caller::call(std::vector<raft::node_id> nodes, std::ui
     one.shard = shard;
     one.nodes = std::move(nodes);
     one.request = codec::pack(request);
+    one.needed = request.unchanged_since;
     one.silence = limits_.next_holder_after;
     one.patience = patience.value_or(limits_.patience);
     std::lock_guard const hold(mutex_);
