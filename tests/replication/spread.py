@@ -8,6 +8,7 @@ import time
 from stage import PHANTOMD, Client, Stage, kill, main, psql, servers
 
 ROWS = 3000
+CALLS = "select value from phantom.metrics where name = 'phantomdb_cluster_shard_calls_total'"
 TABLES = """
 create type mood as enum ('sad', 'fine', 'glad');
 create table areas (id int primary key, name text) with (place = everywhere);
@@ -202,7 +203,6 @@ class Spread(Stage):
         self.cut(1)
         single = self.client(self.start("single"))
         single(TABLES + CONTENTS + unique)
-        calls = "select value from phantom.metrics where name = 'phantomdb_cluster_shard_calls_total'"
         clients = [self.client(node) for node in self.nodes]
         for client in clients:
             client("set phantomdb.spread_queries = off")
@@ -213,15 +213,14 @@ class Spread(Stage):
                 self.assertNotIn("Seq Scan", "".join(clients[0](f"explain {query}")))
                 made = []
                 for client in clients:
-                    [before] = client(calls)
+                    [before] = client(CALLS)
                     self.assertEqual(client(query), wanted)
-                    made.append(int(client(calls)[0]) - int(before))
+                    made.append(int(client(CALLS)[0]) - int(before))
                 self.assertIn(max(made), range(1, 100), made)  # most are the planner's, and those of the metrics
         for client in clients:
-            [before] = client(calls)
+            [before] = client(CALLS)
             self.assertEqual(client("begin; alter table lines add foreign key (order_id) references orders; rollback"), [])
-            self.assertLess(int(client(calls)[0]) - int(before), 200)
-
+            self.assertLess(int(client(CALLS)[0]) - int(before), 200)
 
         # Own changes show, and later ones of others do not: the holders have applied them, and must look back.
         everything = "; ".join(LOOKUPS)
@@ -241,6 +240,16 @@ class Spread(Stage):
             self.assertEqual(client(f"select count(*) from {MANY} join orders on note = repeat(md5(i::text), 400)"), ["0"])
             self.assertEqual(client(f"select count(*), count(*) filter (where length(details::text) > 32) from {MANY} join orders on id = i"), ["429|43"])
             self.assertEqual(client(f"select count(*) filter (where length(details::text) > 32) from {MANY} join orders on id between i and i + 1"), ["43"])
+
+    def test_a_row_that_is_updated_again_is_fetched_once(self):
+        self.cut(1)
+        clients = [self.client(node) for node in self.nodes]
+        add = "update orders set later = later + 1 where id = 7 returning later"
+        before = [int(client(CALLS)[0]) for client in clients]
+        for turn in range(180):
+            self.assertEqual(clients[turn % 3](add), [str(5 + turn)])
+        made = [int(client(CALLS)[0]) - first for client, first in zip(clients, before, strict=True)]
+        self.assertIn(max(made), range(1, 40), made)
 
     def test_a_query_outlives_a_holder(self):
         self.cut(2)

@@ -62,15 +62,14 @@ public:
         if (next_map_->empty() && !survey.changes_map) return store_->add(*batch, lsn);
         auto stored = std::make_shared<storage::write_batch>();
         if (survey.changes_map) change_map(*batch, *stored);
-        if (survey.changes_map || survey.erases_spans) access().note_write_of_all(lsn);
+        bool const writes_all = survey.changes_map || survey.erases_spans;
+        if (writes_all) access().note_write_of_all(lsn);
         if (watched_ && (survey.changes_map || survey.changes_engines)) watched_->is_spoilt = true;
-        copy_own_changes(*batch, lsn, *stored);
+        copy_own_changes(*batch, lsn, writes_all, *stored);
         store_->add(*stored, lsn);
 
         stretch_bytes_ += stored->bytes().size() + commit_bytes;
-        if (survey.changes_map || survey.erases_spans || survey.changes_engines ||
-            stretch_bytes_ > limits_.stretch_bytes)
-            publish_locked(lsn, true);
+        if (writes_all || survey.changes_engines || stretch_bytes_ > limits_.stretch_bytes) publish_locked(lsn, true);
         else unpublished_.push_back({lsn, std::move(stored)});
     }
 
@@ -128,6 +127,8 @@ public:
 
     // ---- what is visible ----
 
+    /// Does not wait for a commit that becomes visible; may be true while an image does.
+    bool may_have_shards() const { return has_shards_.load(); }
     std::shared_ptr<shard_map const> map() const {
         std::lock_guard const hold(mutex_);
         return map_;
@@ -135,9 +136,12 @@ public:
     /// The store's own keys at `lsn`, or as they are now where less is applied. Nothing where that is no longer kept.
     std::optional<past_moment<snapshot_type>> moment_at(storage::lsn_type lsn) const {
         std::lock_guard const hold(mutex_);
-        snapshot_type now = store_->snapshot();
-        if (now.lsn() > lsn) return past_.at(lsn);
-        return past_moment<snapshot_type>{std::move(now), map_};
+        return find_moment(lsn);
+    }
+    /// Nothing, too, while the mutex is taken: a commit that becomes visible may wait for the disk with it.
+    std::optional<past_moment<snapshot_type>> try_moment_at(storage::lsn_type lsn) const {
+        std::unique_lock const hold(mutex_, std::try_to_lock);
+        return hold.owns_lock() ? find_moment(lsn) : std::nullopt;
     }
     /// What an image holds, and its map.
     std::pair<snapshot_type, std::shared_ptr<shard_map const>> common_content() const {
@@ -248,24 +252,26 @@ private:
         }
     }
 
-    void copy_own_changes(storage::write_batch const& batch, storage::lsn_type lsn, storage::write_batch& stored) {
+    void copy_own_changes(storage::write_batch const& batch, storage::lsn_type lsn, bool writes_all,
+                          storage::write_batch& stored) {
         map_span const* span = &next_map_->spans().front();
         bool is_complete = true, is_kept = true;
-        auto const keeps = [&](std::string_view key) {
+        auto const keeps = [&](std::string_view key, std::optional<std::string_view> value) {
             if (!span->contains(key)) {
                 span = &next_map_->span_of(key);
                 is_complete = span->is_complete_on(self_), is_kept = span->is_applied_on(self_);
             }
             if (!is_complete) access_->note_write(key, lsn);
+            if (!is_complete && !writes_all) access_->cache.follow_write(key, value, lsn);
             if (watched_ && watched_->contains(key)) watched_->written.emplace(key);
             return is_kept;
         };
         batch.for_each(
             [&](std::string_view key, std::string_view value) {
-                if (keeps(key)) stored.put(key, value);
+                if (keeps(key, value)) stored.put(key, value);
             },
             [&](std::string_view key) {
-                if (keeps(key)) stored.erase(key);
+                if (keeps(key, std::nullopt)) stored.erase(key);
             },
             [&](std::string_view from, std::string_view to) {
                 stored.erase_span(from, to);
@@ -285,6 +291,11 @@ private:
 
     // ---- with the mutex ----
 
+    std::optional<past_moment<snapshot_type>> find_moment(storage::lsn_type lsn) const {
+        snapshot_type now = store_->snapshot();
+        if (now.lsn() > lsn) return past_.at(lsn);
+        return past_moment<snapshot_type>{std::move(now), map_};
+    }
     void read_map() {
         snapshot_type const local = store_->snapshot();
         next_map_ = std::make_shared<shard_map const>(shard_map::read(mvcc::read_view<Store>(local, {}, nullptr)));

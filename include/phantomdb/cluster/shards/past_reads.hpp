@@ -5,6 +5,7 @@
 #include <phantomdb/cluster/shards/past.hpp>
 #include <phantomdb/codec/varint.hpp>
 #include <phantomdb/mvcc/read_view.hpp>
+#include <phantomdb/storage/file_reads.hpp>
 
 #include <algorithm>
 #include <memory>
@@ -78,6 +79,35 @@ std::vector<found_key> read_keys(past_moment<Snapshot> const& moment, std::span<
         found_key one = read_key(moment, changes, key);
         if (most_bytes != 0 && (bytes += one.value.size()) > most_bytes) break;
         found.push_back(std::move(one));
+    }
+    return found;
+}
+
+/// As `read_keys`, where that takes no time worth a thread: all are in memory, and their values have at most `most_bytes` together. A key
+/// that is not there gives nothing as well: its neighbours may lie behind any number of erased keys.
+template <class Snapshot>
+std::optional<std::vector<found_key>> read_keys_at_once(past_moment<Snapshot> const& moment,
+                                                        std::span<std::string const> keys, std::size_t most_bytes) {
+    auto const changes = last_changes(moment.later, keys.front(), keys.back() + '\0');
+    std::vector<found_key> found;
+    auto const add = [&](std::string_view value, storage::lsn_type lsn) {
+        if (value.size() > most_bytes) return false;
+        most_bytes -= value.size();
+        found.push_back({true, std::string(value), lsn, {}, {}});
+        return true;
+    };
+    storage::memory_only const no_disk;
+    try {
+        for (std::string const& key : keys) {
+            auto const change = std::ranges::lower_bound(changes, key, {}, &later_change::key);
+            if (change != changes.end() && change->key == key) {
+                if (!change->value || !add(*change->value, change->lsn)) return std::nullopt;
+            } else if (auto const stored = moment.base.get(key); !stored || !add(stored->value, stored->lsn)) {
+                return std::nullopt;
+            }
+        }
+    } catch (storage::not_in_memory const&) {
+        return std::nullopt;
     }
     return found;
 }

@@ -2,6 +2,7 @@
 ///
 /// A node sees every commit, also those whose keys it does not keep, and notes the position of each write under a hash of the key. A
 /// value that was read at one position is right at another if the key's last write is below both. Keys that share a slot only cost calls.
+/// A value that is kept here is replaced by what a commit writes, so a row that is updated again and again is fetched once.
 #pragma once
 
 #include <phantomdb/cluster/shards/messages.hpp>
@@ -37,9 +38,22 @@ class row_cache {
 public:
     explicit row_cache(shard_limits const& limits) : most_bytes_(limits.cache_bytes), writes_(limits.write_slots) {}
 
-    // By the applier, before the commit becomes visible.
+    // These three by the applier, before the commit becomes visible.
     void note_write(std::string_view key, storage::lsn_type lsn) { slot_of(key).store(lsn, std::memory_order_relaxed); }
     void note_write_of_all(storage::lsn_type lsn) { all_written_.store(lsn, std::memory_order_relaxed); }
+    /// After `note_write`, for each change of a commit in its order. Nothing: erased. Not for a commit that writes all.
+    void follow_write(std::string_view key, std::optional<std::string_view> value, storage::lsn_type lsn) {
+        std::lock_guard const hold(mutex_);
+        auto const known = ranges_.find(key);
+        if (known == ranges_.end() || !known->second.value) return;
+        std::size_t const before = known->second.value->value.size();
+        std::size_t const growth = value ? std::max(value->size(), before) - before : 0;
+        if (!value || value->size() > most_bytes_ / 8 || bytes_ + growth > most_bytes_)
+            return void(ranges_.erase(known));
+        known->second.value = pinned_value(std::string(*value), lsn);
+        known->second.read_at = lsn;
+        bytes_ += growth;
+    }
 
     /// `key` has not changed between the result and the newest visible commit.
     storage::lsn_type last_write(std::string_view key) {
@@ -48,9 +62,9 @@ public:
 
     /// Returns true if it is known what `key` was at `lsn`, and puts that into `value`.
     bool find(std::string_view key, storage::lsn_type lsn, std::optional<storage::stored_value>& value) {
+        std::lock_guard const hold(mutex_);  // first, or a newer value could come in after the look at the last write
         storage::lsn_type const written = last_write(key);
         if (written > lsn) return false;
-        std::lock_guard const hold(mutex_);
         auto known = ranges_.upper_bound(key);
         if (known == ranges_.begin() || key >= (--known)->second.to || written > known->second.read_at) return false;
         value = known->second.value;

@@ -162,7 +162,7 @@ private:
     };
 
     bool reports_to(raft::node_id node) const {
-        if (local_.map()->empty()) return false;
+        if (!local_.may_have_shards()) return false;
         std::lock_guard const hold(mutex_);
         return members_.contains(node);
     }

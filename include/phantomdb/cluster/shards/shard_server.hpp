@@ -26,7 +26,7 @@ template <class Store>
 using shard_services = std::function<std::string(std::string_view question, mvcc::read_view<Store> const& view,
                                                  shard_map const& map, mvcc::interrupt const& cancel)>;
 
-/// Thread-safe. Nothing here waits: reads are tasks of the surroundings, which have to be over before this ends.
+/// Thread-safe. Nothing here waits: reads that might are tasks of the surroundings, which have to be over before this ends.
 template <class Store>
 class shard_server {
 public:
@@ -49,7 +49,9 @@ public:
             continue_with(known, m);
         } else if (m.kind == shard_message_kind::request) {
             auto const made = std::make_shared<job>(codec::unpack<shard_request>(m.body), around_.now());
-            start_if_due(*jobs_.emplace(id, made).first);
+            auto const at = jobs_.emplace(id, made).first;
+            if (auto answer = carry_out_at_once(made->request)) finish(at, *std::move(answer));
+            else start_if_due(*at);
         } else {
             reply(id, shard_message_kind::lacking);
         }
@@ -79,6 +81,8 @@ public:
     }
 
 private:
+    static constexpr std::size_t most_keys_at_once = 16;
+
     using moment_type = past_moment<typename Store::snapshot_type>;
     using job_id = std::tuple<raft::node_id, std::uint64_t, std::uint64_t>;  // node, process, number
     struct job {
@@ -119,6 +123,26 @@ private:
         else if (one.has_started) reply(at->first, shard_message_kind::working);
         else start_if_due(*at);
     }
+    /// A lookup of a few rows costs less than waking a thread for it. Nothing where it is left to a task, which also reports errors.
+    std::optional<std::string> carry_out_at_once(shard_request const& request) const try {
+        if (request.kind != request_kind::keys || request.keys.size() > most_keys_at_once ||
+            request.unchanged_since > applied_)
+            return std::nullopt;
+        auto const moment = local_.try_moment_at(request.lsn);
+        if (!moment || !has_all_of(*moment->map, request)) return std::nullopt;
+        std::size_t const room = local_.limits().first_page_bytes;
+        auto keys = read_keys_at_once(*moment, request.keys,
+                                      request.most_bytes != 0 ? std::min<std::size_t>(room, request.most_bytes) : room);
+        if (!keys) return std::nullopt;
+        return answer_with(*moment, request, *std::move(keys));
+    } catch (std::exception const&) {
+        return std::nullopt;
+    }
+    void finish(typename job_map::iterator at, std::string answer) {
+        at->second->answer = std::move(answer);
+        at->second->edition = ++last_edition_;
+        send_part(at, 0);
+    }
     /// An answer of one part is computed again if it gets lost. A longer one stays until it is cancelled, or nobody asks any more.
     void send_part(typename job_map::iterator at, std::uint64_t offset) {
         auto const& [node, process, number] = at->first;
@@ -146,11 +170,7 @@ private:
             std::lock_guard const hold(mutex_);
             auto const at = jobs_.find(id);
             if (at == jobs_.end() || at->second != one) return;
-            if (answer) {
-                one->answer = *std::move(answer);
-                one->edition = ++last_edition_;
-                return send_part(at, 0);
-            }
+            if (answer) return finish(at, *std::move(answer));
             jobs_.erase(at);
             if (failure) reply(id, shard_message_kind::failed, codec::pack(*failure));
             else reply(id, shard_message_kind::lacking);
@@ -166,11 +186,8 @@ private:
         auto const moment = local_.moment_at(request.lsn);
         if (!moment || !has_all_of(*moment->map, request)) return std::nullopt;
         switch (request.kind) {
-            case request_kind::keys: {
-                auto const read_at = moment->later.empty() ? moment->base.lsn() : moment->later.back().lsn;
-                return codec::pack(found_keys{std::max(read_at, request.unchanged_since),
-                                              read_keys(*moment, request.keys, request.most_bytes)});
-            }
+            case request_kind::keys:
+                return answer_with(*moment, request, read_keys(*moment, request.keys, request.most_bytes));
             case request_kind::page: return codec::pack(read_page(*moment, request));
             case request_kind::first_pages: return codec::pack(read_first_pages(*moment, request));
             case request_kind::count: return codec::pack(std::uint64_t{moment->base.count(request.from, request.to)});
@@ -178,6 +195,12 @@ private:
                 if (services_) return services_(request.question, view_of<Store>(*moment), *moment->map, one.cancel);
         }
         throw error(errc::feature_not_supported, "another node does not know this kind of request");
+    }
+
+    static std::string answer_with(moment_type const& moment, shard_request const& request,
+                                   std::vector<found_key> keys) {
+        auto const read_at = moment.later.empty() ? moment.base.lsn() : moment.later.back().lsn;
+        return codec::pack(found_keys{std::max(read_at, request.unchanged_since), std::move(keys)});
     }
 
     bool has_all_of(shard_map const& map, shard_request const& request) const {

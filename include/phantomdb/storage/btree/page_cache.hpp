@@ -70,6 +70,7 @@ public:
     /// The page that `word` means, pinned; read where it is not there. Not to be called inside of an epoch.
     /// Throws data_corrupted, io_error.
     frame* load(std::uint64_t word, unsigned level, std::uint8_t heat) {
+        memory_only::check();
         std::uint32_t const page = page_of(word);
         std::lock_guard const one_reader(loading_[page % loading_.size()]);
         if (frame* const found = pin(page)) return found;

@@ -91,6 +91,7 @@ public:
             std::lock_guard const lock(mutex_);
             if (value_buffer* const found = find(page)) return use(*found, hold);
         }
+        memory_only::check();
         byte_pin fresh = read(reference, page);
         std::lock_guard const lock(mutex_);
         if (value_buffer* const found = find(page)) return use(*found, hold);  // somebody was faster

@@ -79,6 +79,7 @@ public:
             part_of(slot).hits.fetch_add(1, std::memory_order_relaxed);
             return {byte_pin::adopt(&slot), &slot.content};
         }
+        memory_only::check();
         part& home = part_of(slot);
         {
             std::lock_guard const hold(home.loading);
