@@ -8,7 +8,8 @@
 # replication.reservations    reservable columns: competing clients, kills, a full disk, another leader.
 # replication.amounts         reservable columns add up between databases.
 # replication.remote_rows     reading and writing rows of other nodes, through moves and kills.
-foreach(part IN ITEMS feeds subscriptions nodes any_node regions shards remote_rows spread reservations amounts)
+# replication.pipelines       statements of one batch share their calls for such rows.
+foreach(part IN ITEMS feeds subscriptions nodes any_node regions shards remote_rows pipelines spread reservations amounts)
     add_test(NAME replication.${part} COMMAND Python3::Interpreter "${CMAKE_CURRENT_SOURCE_DIR}/${part}.py" "${PROJECT_BINARY_DIR}")
     set_tests_properties(replication.${part} PROPERTIES TIMEOUT 600 SKIP_RETURN_CODE 77)
 endforeach()

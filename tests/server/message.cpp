@@ -102,6 +102,21 @@ TEST_CASE("options of the start-up packet become settings") {
     CHECK(code_of([] { read_command_line_options("-c"); }).substr(0, 5) == "42601");
 }
 
+TEST_CASE("coming Binds end with their batch, and where a name may come to mean something else") {
+    auto const one = [](char type, char body) { return std::string{type, 0, 0, 0, 5, body}; };
+    auto const bodies = [](std::string const& input, std::size_t most = 10) {
+        std::string all;
+        for (std::string_view const body : coming_binds(input, most)) all += body;
+        return all;
+    };
+    std::string const two = one('E', '.') + one('B', 'a') + one('D', '.') + one('H', '.') + one('B', 'b');
+    CHECK(bodies(two + one('B', 'c')) == "abc");
+    CHECK(bodies(two + one('B', 'c'), 2) == "ab");
+    for (char const ends : {'S', 'P', 'C', 'Q', '?'}) CHECK(bodies(two + one(ends, '.') + one('B', 'c')) == "ab");
+    CHECK(bodies(two + one('B', 'c').substr(0, 5)) == "ab");
+    CHECK(bodies(two + "B\0\0\0\1"s) == "ab");
+}
+
 TEST_CASE("Parse, Bind and the rest are read field by field") {
     std::string const parse_body = "s1\0select $1\0\0\1\0\0\0\x17"s;
     auto const parse = read_parse(parse_body);

@@ -71,6 +71,8 @@ private:
     void query(std::string_view body);
     void parse(std::string_view body);
     void bind(std::string_view body);
+    /// Before a Bind: has the rows of other nodes fetched for it and for those that have arrived behind it.
+    void read_ahead(std::string_view body);
     void describe(std::string_view body);
     void execute(std::string_view body);
     void close(std::string_view body);
@@ -97,6 +99,7 @@ private:
     setting_values reported_, changed_;     ///< what the client was told, and what it has not been told yet
     std::shared_ptr<doorbell const> bell_;  ///< from the first LISTEN on; shared with the session, which lives longer
     bind_message bind_;
+    std::size_t binds_read_ahead_ = 0;  ///< that are still to come
     arena values_;
     std::string heard_;                      ///< what came in another encoding, as UTF-8
     std::string query_text_;                 ///< of a simple query: a COPY reads on, over the message it came in

@@ -211,7 +211,29 @@ std::string_view conversation::heard(std::string_view written) {
     return written;
 }
 
+void conversation::read_ahead(std::string_view body) {
+    constexpr std::size_t most_binds = 256;
+    if (binds_read_ahead_ > 0) return void(--binds_read_ahead_);
+    std::vector<std::string_view> const later = coming_binds(channel_.unread(), most_binds - 1);
+    if (later.empty() || !session_.lacks_rows()) return;
+    std::size_t taken = 0;
+    std::vector<sql_type> const* types = nullptr;
+    auto const next = [&]() -> sql::prepared_statement const* {
+        if (taken > later.size()) return nullptr;
+        read_bind(++taken == 1 ? body : later[taken - 2], bind_);
+        sql::prepared_statement const& statement = *find_statement(bind_.statement);
+        types = &session_.parameters(statement);
+        values_.reset();
+        return bind_.parameters.size() == types->size() ? &statement : nullptr;
+    };
+    session_.read_ahead(next,
+                        [&](std::size_t i) { return i < types->size() ? read_parameter(i, (*types)[i]) : value(); });
+    binds_read_ahead_ = std::max<std::size_t>(taken, 1) - 1;
+    deadline_.reset();  // the wait was for other statements, too
+}
+
 void conversation::bind(std::string_view body) {
+    read_ahead(body);
     read_bind(body, bind_);
     auto const& statement = find_statement(bind_.statement);
     std::vector<sql_type> const& types = session_.parameters(*statement);
@@ -342,6 +364,7 @@ void conversation::close(std::string_view body) {
 
 void conversation::sync() {
     skipping_ = false;
+    binds_read_ahead_ = 0;
     attempt([&] {
         wire_sink sink(channel_, session_, wire_sink::protocol::extended, all_text, changed_);
         session_.sync(sink);

@@ -136,6 +136,9 @@ struct bind_message {
     }
 };
 void read_bind(std::string_view body, bind_message& into);
+/// The bodies of the Binds at the front of `input`, as long as only Describe, Execute and Flush come between: so they are of one
+/// batch, and their names mean what they mean now. What is no message ends them as well.
+std::vector<std::string_view> coming_binds(std::string_view input, std::size_t most);
 
 /// A Describe or Close message: 'S' a prepared statement, 'P' a portal.
 struct named_object {

@@ -194,6 +194,21 @@ void read_bind(std::string_view body, bind_message& into) {
     reader.end();
 }
 
+std::vector<std::string_view> coming_binds(std::string_view input, std::size_t most) {
+    constexpr char passed[] = {frontend::bind, frontend::describe, frontend::execute, frontend::flush};
+    std::vector<std::string_view> bodies;
+    try {
+        while (bodies.size() < most && !input.empty() && std::ranges::count(passed, input.front()) > 0) {
+            auto const message = next_frame(input, true).found;
+            if (!message) break;
+            if (message->type == frontend::bind) bodies.push_back(message->body);
+            input.remove_prefix(message->size);
+        }
+    } catch (error const&) {  // it is reported when its turn comes
+    }
+    return bodies;
+}
+
 named_object read_describe(std::string_view body) { return read_named_object(body, "DESCRIBE"); }
 named_object read_close(std::string_view body) { return read_named_object(body, "CLOSE"); }
 

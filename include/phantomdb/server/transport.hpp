@@ -77,7 +77,9 @@ public:
     transport& wire() { return wire_; }
     /// Whether bytes came that no message was made of yet (they must not come from before TLS).
     bool has_unread() const { return begin_ != end_; }
-    /// Those bytes, for somebody else to read.
+    /// Those bytes; valid as long as the last message.
+    std::string_view unread() const { return {input_.get() + begin_, end_ - begin_}; }
+    /// The same, for somebody else to read.
     std::string take_unread() {
         std::string taken(unread());
         begin_ = end_;
@@ -90,7 +92,6 @@ private:
     template <class Find>
     std::optional<frame> next_by(Find find);
     bool fill(std::size_t needed);
-    std::string_view unread() const { return {input_.get() + begin_, end_ - begin_}; }
 
     transport& wire_;
     std::unique_ptr<char[]> input_;

@@ -170,6 +170,13 @@ public:
     std::shared_ptr<prepared_statement const> const& find_kept(std::string_view name) const;
     void forget(std::string_view name);
 
+    /// Whether this is a node of a cluster that has to ask others for some rows.
+    bool lacks_rows() const;
+    /// Fetches from other nodes what statements that are about to be bound will look up, in few calls. `next` gives one after the other,
+    /// and then null; it is not called again after one that is no query, or has not run yet. `parameter` reads one of the statement that
+    /// was given last. Throws only where the session is cancelled; after `statement_timeout` it just returns.
+    void read_ahead(function_ref<prepared_statement const*()> next, function_ref<value(std::size_t)> parameter);
+
     /// Makes a portal. It is valid until its transaction ends.
     std::shared_ptr<portal> bind(std::shared_ptr<prepared_statement const> statement, std::vector<value> parameters);
     std::vector<result_column> const& columns(portal const& bound);

@@ -117,7 +117,7 @@ public:
             shard_request request{request_kind::first_pages, lsn_, lsn_};
             request.most_bytes = wanted.size() * std::min(bytes_ahead(ranges.size()), 2 * limits().first_page_bytes);
             for (auto const& [from, to] : wanted) request.keys.insert(request.keys.end(), {from, to});
-            calls.emplace_back(&wanted, call(*map_->find(number), request));
+            calls.emplace_back(&wanted, call(*map_->find(number), request, short_patience()));
         }
         for (auto& [asked, pending] : calls) {
             auto pages = codec::unpack<std::vector<row_page>>(pending.wait());
@@ -156,7 +156,7 @@ protected:
                 bytes += key.size() + 1;
             }
             request.most_bytes = count * bytes_a_key;
-            pending_call pending = call(*span.shard, request);
+            pending_call pending = call(*span.shard, request, bytes_a_key != 0 ? short_patience() : limits().patience);
             lookups.push_back({std::move(request), rest.first(count), std::move(pending)});
             rest = rest.subspan(count);
         }
@@ -185,8 +185,7 @@ protected:
                 count += *known;
                 continue;
             }
-            calls.emplace_back(request.from, caller_->call(caller_->by_preference(*span.shard), span.shard->number,
-                                                           request, limits().patience / 5));
+            calls.emplace_back(request.from, call(*span.shard, request, short_patience()));
         }
         for (auto& [first, pending] : calls) {
             try {
@@ -215,8 +214,11 @@ private:
             .with_detail("This is the directory of a node whose cluster has shards.")
             .with_hint("Start phantomd on it, and ask that.");
     }
-    pending_call call(placed_shard const& shard, shard_request const& request) const {
-        return caller().call(holders_by_preference(shard), shard.number, request);
+    /// For what a statement can do without.
+    std::chrono::milliseconds short_patience() const { return limits().patience / 5; }
+    pending_call call(placed_shard const& shard, shard_request const& request,
+                      std::optional<std::chrono::milliseconds> patience = {}) const {
+        return caller().call(holders_by_preference(shard), shard.number, request, patience);
     }
 
     storage::lsn_type const lsn_;

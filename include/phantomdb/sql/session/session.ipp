@@ -3,6 +3,7 @@
 #include <phantomdb/sql/parse/escaped_strings.hpp>
 #include <phantomdb/sql/parse/statement_option.hpp>
 #include <phantomdb/sql/routine/lent_triggers.hpp>
+#include <phantomdb/sql/session/coming_lookups.hpp>
 #include <phantomdb/sql/session/compiled_query.hpp>
 #include <phantomdb/sql/session/core.hpp>
 #include <phantomdb/sql/session/portal_rows.hpp>
@@ -373,6 +374,38 @@ std::shared_ptr<prepared_statement const> const& session::find_kept(std::string_
 
 void session::forget(std::string_view name) {
     if (auto found = state_->prepared.find(name); found != state_->prepared.end()) state_->prepared.erase(found);
+}
+
+bool session::lacks_rows() const {
+    if (!state_->shared.replica) return false;
+    auto const newest = state_->shared.shard->newest();
+    cluster::placed_rows const* const holders = cluster::placed_rows_of(newest);
+    return holders != nullptr && !holders->has_all_here();
+}
+
+void session::read_ahead(function_ref<prepared_statement const*()> next, function_ref<value(std::size_t)> parameter) {
+    session_core& core = *state_;
+    if (status() == transaction_status::failed) return;
+    guarded(core, nullptr, [&] {
+        auto const alarm = core.limit_time();
+        try {
+            coming_lookups lookups;
+            while (prepared_statement const* const statement = next()) {
+                auto const& last_plan = (statement->uncommented ? *statement->uncommented : *statement).compiled;
+                // The time that a lookup takes tells whether its key exists: only for who may know that.
+                if (!last_plan || last_plan->allowed_to != core.role ||
+                    last_plan->bound.catalog_version != core.shared.catalog.version())
+                    break;
+                lookups.add(*last_plan, parameter);
+            }
+            // The cache serves older and newer snapshots, too, unless the row was written in between.
+            auto const newest = core.shared.shard->newest();
+            if (auto const* const holders = cluster::placed_rows_of(newest)) lookups.fetch(*holders);
+        } catch (error const& wrong) {
+            if (wrong.code == errc::query_canceled && !core.cancel.is_timeout()) throw;
+        } catch (std::bad_alloc const&) {  // each statement alone may need less
+        }
+    });
 }
 
 std::shared_ptr<portal> session::bind(std::shared_ptr<prepared_statement const> statement,
