@@ -79,7 +79,8 @@ private:
             value given = parameter(e.detail);
             return are_alike(given.type().id, wanted) ? std::optional(std::move(given)) : std::nullopt;
         }
-        if (e.kind != query::expression_kind::literal || !(is_integer(wanted) || is_string(wanted))) return std::nullopt;
+        if (e.kind != query::expression_kind::literal || !(is_integer(wanted) || is_string(wanted)))
+            return std::nullopt;
         query::literal const& constant = q.literals[e.detail];
         if (constant.null || !are_alike(constant.type.id, wanted)) return std::nullopt;
         return value(constant.type, query::datum_of(q, constant));
@@ -96,7 +97,8 @@ private:
     }
 
     std::vector<std::string> keys_;
-    std::vector<std::pair<std::size_t, schema::object_id>> entries_;  // those of `keys_` that are of indexes, with their tables
+    std::vector<std::pair<std::size_t, schema::object_id>>
+        entries_;  // those of `keys_` that are of indexes, with their tables
 };
 
 }  // namespace phantomdb::sql
