@@ -95,6 +95,7 @@ TEST_CASE("a definition that is given up while its own session notes the commit 
     int const leader = cluster.leader();
     test::sql_client client(cluster.connection(leader));
     for (int row = 0; row < 10; ++row) REQUIRE(client.query("insert into t values (1)").ok());
+    cluster.slow(leader, 200ms);  // so that the loop has synced, and rests, when the others agree
     cluster.stall_short_writes(leader);
     std::optional<test::sql_result> answer;
     std::thread definer([&] { answer = client.query_within(100s, "alter table t add b int default 2"); });

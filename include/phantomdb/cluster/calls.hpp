@@ -71,10 +71,9 @@ struct call_message {
     std::uint64_t transaction = 0;  ///< counted by that process
     std::uint64_t ticket = 0;
     std::uint64_t serial = 0;
-    std::uint64_t owner = 0;  ///< in the lock table; 0: the leader chooses
-    bool is_lasting = false;  ///< it holds the lock of a session, whose end no hand-over waits for
-    storage::lsn_type applied =
-        0;  ///< by the leader, when it replied; in `about_shards`, what the receiver needs of it
+    std::uint64_t owner = 0;        ///< in the lock table; 0: the leader chooses
+    bool is_lasting = false;        ///< it holds the lock of a session, whose end no hand-over waits for
+    storage::lsn_type applied = 0;  ///< by the leader, when it replied; `about_shards`: needed by the receiver
     std::string body{};
 
     template <class Archive>

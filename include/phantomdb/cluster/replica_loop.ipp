@@ -2,10 +2,11 @@
 //
 // The *loop* turns: time, messages and requests go into the member, and what it has to say goes out at once. What takes time (storing,
 // applying, images) is queued as jobs, which the same thread works off in order: so a commit wakes no more threads than it must.
-// One that is alone does a part of this itself: replica_lone_commit.ipp.
 // Where a job takes longer than a tick or two, the *stand-in* turns meanwhile: a disk that stalls for a second must not cost the
 // leadership, since an election would cost more. But a leader that cannot store cannot serve either: after `patience` it falls
 // silent, so that the others choose another one, and it hears of that.
+//
+// A commit that is alone does a part of the loop's work itself: replica_lone_commit.ipp.
 #pragma once
 
 #include <phantomdb/cluster/replica_state.hpp>
