@@ -28,6 +28,21 @@ std::string term_of(test::real_cluster& cluster, int node) {
         ->value();
 }
 
+/// A client that has had the leader to itself for so long that its commits count as alone.
+struct lone_client {
+    lone_client() {
+        REQUIRE(client.query("create table t (a int)").ok());
+        insert_ten_rows();
+    }
+    void insert_ten_rows() {
+        for (int row = 0; row < 10; ++row) REQUIRE(client.query("insert into t values (1)").ok());
+    }
+
+    test::real_cluster cluster{3, slow_elections, test::network::relayed, test::disks::stalling};
+    int const leader = cluster.leader();
+    test::sql_client client{cluster.connection(leader)};
+};
+
 }  // namespace
 
 TEST_CASE("a disk that stalls for longer than an election takes to begin costs no leadership") {
@@ -75,47 +90,34 @@ TEST_CASE("a leader whose disk does not come back is replaced, and follows when 
 
 TEST_CASE("a client that has the leader to itself gets an answer while the disk hangs") {
     PHANTOMDB_NEEDS_PRELOADING();
-    test::real_cluster cluster(3, slow_elections, test::network::relayed, test::disks::stalling);
-    REQUIRE(cluster.on_leader("create table t (a int)").ok());
-    int const leader = cluster.leader();
-    test::sql_client client(cluster.connection(leader));
-    for (int row = 0; row < 10; ++row) REQUIRE(client.query("insert into t values (1)").ok());
-    cluster.stall_disk(leader);
-    auto const answer = client.query_within(60s, "insert into t values (2)");
-    cluster.answer_again(leader);
+    lone_client stage;
+    stage.cluster.stall_disk(stage.leader);
+    auto const answer = stage.client.query_within(60s, "insert into t values (2)");
+    stage.cluster.answer_again(stage.leader);
     REQUIRE(answer.has_value());
     CHECK(answer->sqlstate == "08007");
-    CHECK(cluster.settled("select count(*) from t where a = 1") == "10");
+    CHECK(stage.cluster.settled("select count(*) from t where a = 1") == "10");
 }
 
 TEST_CASE("a definition that is given up while its own session notes the commit is applied all the same") {
     PHANTOMDB_NEEDS_PRELOADING();
-    test::real_cluster cluster(3, slow_elections, test::network::relayed, test::disks::stalling);
-    REQUIRE(cluster.on_leader("create table t (a int)").ok());
-    int const leader = cluster.leader();
-    test::sql_client client(cluster.connection(leader));
-    for (int row = 0; row < 10; ++row) REQUIRE(client.query("insert into t values (1)").ok());
-    cluster.slow(leader, 200ms);  // so that the loop has synced, and rests, when the others agree
-    cluster.stall_short_writes(leader);
+    lone_client stage;
+    stage.cluster.slow(stage.leader, 200ms);  // so that the loop has synced, and rests, when the others agree
+    stage.cluster.stall_short_writes(stage.leader);
     std::optional<test::sql_result> answer;
-    std::thread definer([&] { answer = client.query_within(100s, "alter table t add b int default 2"); });
-    CHECK(cluster.leader({leader % 3 + 1, (leader + 1) % 3 + 1}) != leader);
+    std::thread definer([&] { answer = stage.client.query_within(100s, "alter table t add b int default 2"); });
+    CHECK(stage.cluster.leader({stage.leader % 3 + 1, (stage.leader + 1) % 3 + 1}) != stage.leader);
     std::this_thread::sleep_for(6s);  // the fate of a commit is awaited for five
-    cluster.answer_again(leader);
+    stage.cluster.answer_again(stage.leader);
     definer.join();
     CHECK(answer.has_value());
-    CHECK(cluster.settled("select sum(b) from t") == "20");
+    CHECK(stage.cluster.settled("select sum(b) from t") == "20");
 }
 
 TEST_CASE("a client that has the leader to itself loses nothing to a disk that is full now and then") {
     PHANTOMDB_NEEDS_PRELOADING();
-    test::real_cluster cluster(3, slow_elections, test::network::relayed, test::disks::stalling);
-    REQUIRE(cluster.on_leader("create table t (a int)").ok());
-    int const leader = cluster.leader();
-    test::sql_client client(cluster.connection(leader));
-    for (int row = 0; row < 20; ++row) {
-        if (row == 10) cluster.tighten_disk(leader);
-        REQUIRE(client.query("insert into t values (1)").ok());
-    }
-    CHECK(cluster.settled("select count(*) from t") == "20");
+    lone_client stage;
+    stage.cluster.tighten_disk(stage.leader);
+    stage.insert_ten_rows();
+    CHECK(stage.cluster.settled("select count(*) from t") == "20");
 }
