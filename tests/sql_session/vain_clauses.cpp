@@ -45,15 +45,14 @@ TEST_CASE("a clause without an effect answers with a warning") {
              {"explain verbose select 1", "EXPLAIN option VERBOSE has no effect"},
              {"create database c lc_ctype 'tr_TR.UTF-8'",
               "letters change their case as Unicode says, not as locale \"tr_TR.UTF-8\" does"},
-             {"drop extension plpgsql", "extension \"plpgsql\" is built in, and stays"},
-             {"begin; lock table t; commit", "who reads table \"t\" does not wait for ACCESS EXCLUSIVE"}}) {
+             {"drop extension plpgsql", "extension \"plpgsql\" is built in, and stays"}}) {
         INFO(statement);
         CHECK(said(s, statement) == std::vector{warning});
     }
     for (std::string const statement :
          {"create table plain(a int, b timestamp(6), c numeric(35, 2))", "create sequence one cache 1",
           "alter table t set logged", "reindex table t", "explain (buffers, settings) select 1",
-          "begin; lock table t in share mode; commit", "create database lower lc_ctype 'de_DE.UTF-8'"}) {
+          "begin; lock table t; commit", "create database lower lc_ctype 'de_DE.UTF-8'"}) {
         INFO(statement);
         CHECK(said(s, statement).empty());
     }

@@ -13,6 +13,7 @@
 #include <phantomdb/env/environment.hpp>
 #include <phantomdb/mvcc/change_counts.hpp>
 #include <phantomdb/mvcc/commit_queue.hpp>
+#include <phantomdb/mvcc/row_history.hpp>
 #include <phantomdb/mvcc/shard_options.hpp>
 #include <phantomdb/mvcc/store_filter.hpp>
 #include <phantomdb/storage/any_log.hpp>
@@ -89,6 +90,7 @@ public:
         storage::image_reader<Environment> reader(environment, file);
         PHANTOMDB_ASSERT(lsn > store_.applied() && lsn >= reader.lsn());
         auto const install = [&] {
+            history_.forget_up_to(lsn);
             storage::write_batch batch;
             if constexpr (requires { store_.whereabouts(); }) {
                 auto const known = store_.whereabouts();
@@ -117,6 +119,8 @@ public:
 
     /// Nothing is applied while the caller keeps this: for what the store wants done in the place of `apply`.
     [[nodiscard]] std::unique_lock<std::mutex> pause() { return std::unique_lock(mutex_); }
+
+    row_history& history() { return history_; }
 
 private:
     void around(std::function<bool(std::string_view)> const& changes, std::function<void()> const& apply) {
@@ -153,6 +157,7 @@ private:
 
     /// Makes a group visible in one step where the store can.
     void apply(std::vector<queued_commit> const& group) {
+        for (queued_commit const& commit : group) history_.record(*commit.batch, commit.lsn);
         if (filter_ != nullptr) {
             for (queued_commit const& commit : group) filter_->add(commit.batch, commit.lsn);
             filter_->publish(group.back().lsn);
@@ -170,6 +175,7 @@ private:
     change_counts& changes_;
     foreign_listener const around_foreign_;
     std::mutex mutex_;
+    row_history history_;
 };
 
 }  // namespace phantomdb::mvcc

@@ -25,6 +25,9 @@ public:
         std::atomic<std::uint64_t> notices{0};  ///< see `notice_key`
     };
 
+    /// What `count_all_as_changed` adds to `writes`.
+    static constexpr std::uint64_t writes_of_image = std::uint64_t{1} << 48;
+
     /// A commit that erases this key tells the nodes that watch the object that it was analysed. Nothing is ever stored under it.
     static std::string notice_key(std::uint32_t object) {
         std::uint32_t const ids[] = {codec::to_big(notices_id), codec::to_big(object)};
@@ -74,7 +77,7 @@ public:
     /// For an image, which may have changed anything.
     void count_all_as_changed() {
         std::lock_guard const hold(mutex_);
-        for (auto const& entry : objects_) entry.second->writes += std::uint64_t{1} << 48;
+        for (auto const& entry : objects_) entry.second->writes += writes_of_image;
     }
 
 private:

@@ -3,7 +3,9 @@
 /// A notice is the erasure of a key under which nothing ever stands. It needs no new kind of change, so every version can apply it.
 ///
 ///     7 · u32 object                                                      a table was analysed: mvcc/change_counts.hpp
+///     7 · u32 3                                                           a table is locked: sql/session/reader_barriers.hpp
 ///     7 · 'c' · u64 process · u64 transaction                             cluster/calls.hpp
+///     7 · 'm' · …                                                         a row has a new key: mvcc/row_history.hpp
 ///     7 · 'n' · u32 database · u32 session · u32 number · channel · 0 · payload      NOTIFY: sql/session/notifications.hpp
 #pragma once
 
@@ -14,7 +16,7 @@ namespace phantomdb::mvcc {
 
 inline constexpr std::uint32_t notices_id = 7;
 
-enum class notice_kind : char { commit_mark = 'c', notification = 'n' };
+enum class notice_kind : char { commit_mark = 'c', row_move = 'm', notification = 'n' };
 
 inline std::string notice_prefix(notice_kind kind) {
     return {'\0', '\0', '\0', static_cast<char>(notices_id), static_cast<char>(kind)};

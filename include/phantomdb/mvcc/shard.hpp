@@ -223,6 +223,7 @@ public:
         return filter_ == nullptr ? store_.snapshot() : filter_->snapshot();
     }
     lock_table& locks() override { return locks_; }
+    row_history& history() override { return applier_.history(); }
     void rolled_back() override { rollbacks_.fetch_add(1, std::memory_order_relaxed); }
     void freed_much() override { freed_much_.store(true, std::memory_order_relaxed); }
     std::uint64_t epoch() const override {

@@ -29,6 +29,7 @@
 #include <phantomdb/mvcc/options.hpp>
 #include <phantomdb/mvcc/read_set.hpp>
 #include <phantomdb/mvcc/read_view.hpp>
+#include <phantomdb/mvcc/row_history.hpp>
 #include <phantomdb/storage/cow_tree.hpp>
 #include <phantomdb/storage/ordered_store.hpp>
 #include <phantomdb/storage/routed_rows.hpp>
@@ -96,6 +97,7 @@ public:
     /// Nothing where it needs a link.
     virtual std::optional<std::uint64_t> admit_writer() { return epoch(); }
     virtual void writer_ended() {}
+    virtual row_history& history() = 0;
 };
 
 /// One transaction. Movable; used by one thread at a time. Independent of the kind of log. Must not outlive its host.
@@ -220,6 +222,11 @@ public:
     bool has_written(std::string_view key) const {
         return writes_ != nullptr && (writes_->tree.get(key) || writes_->hides(key));
     }
+    /// Whether a commit since `seen` has changed or erased `key`. The caller has its lock.
+    bool has_changed_since(view_type const& seen, std::string_view key) const {
+        return fate_since(seen.base(), key) != row_fate::unchanged;
+    }
+    row_history& history() const { return host_->history(); }
     /// Whether some rows of its snapshot are on other nodes alone.
     bool reads_elsewhere() const { return routed(snapshot_) != nullptr && !routed(snapshot_)->has_all_here(); }
 
@@ -262,6 +269,21 @@ public:
         writes_->erased = std::make_shared<storage::lsm::span_set const>(storage::lsm::span_set::of(std::move(spans)));
     }
 
+    /// Returns false if `latest` has `key`. Otherwise the caller puts a row there, which is new or has had `old_key`. Statements
+    /// that have found a row under one of these keys learn from mvcc/row_history.hpp what became of it.
+    bool claim_row_key(std::string_view key, std::string_view old_key = {}) {
+        bool is_erased = false;
+        if (writes_ != nullptr) {
+            auto const mine = writes_->tree.get(key);
+            if (mine && mine->lsn != erased_mark) return false;
+            is_erased = mine || writes_->hides(key);
+        }
+        if (!is_erased && is_committed(key)) return false;
+        if (is_erased || !old_key.empty()) [[unlikely]]
+            erase(row_history::move_notice(writes().size(), old_key, key));
+        return true;
+    }
+
     /// Numbers what the transaction writes to change feeds.
     std::uint32_t next_change_number() { return changes_++; }
     commit_time wall_time() const { return host_->wall_time(); }
@@ -297,7 +319,7 @@ public:
     bool lock_unchanged_row(std::string_view key, lock_mode mode) {
         if (options_.level != isolation::read_committed || is_late(key)) return lock_row(key, mode);
         lock(key, mode);
-        return has_written(key) || fate_since_snapshot(key) == row_fate::unchanged;
+        return has_written(key) || fate_since(snapshot_, key) == row_fate::unchanged;
     }
 
     /// What `lock_row` throws for a row that has changed, or is gone.
@@ -469,18 +491,17 @@ private:
     }
 
     enum class row_fate : std::uint8_t { unchanged, changed, removed };
-    row_fate fate_since_snapshot(std::string_view key) const {
+    row_fate fate_since(typename Store::snapshot_type const& seen, std::string_view key) const {
         auto const newest = host_->newest();
-        if (newest.lsn() == snapshot_.lsn()) return row_fate::unchanged;
-        if (routed(newest) != nullptr && routed(newest)->is_unwritten_since(key, snapshot_.lsn()))
+        if (newest.lsn() == seen.lsn()) return row_fate::unchanged;
+        if (routed(newest) != nullptr && routed(newest)->is_unwritten_since(key, seen.lsn()))
             return row_fate::unchanged;
         if (defers_read(newest, key)) return row_fate::unchanged;
-        if (auto const now = newest.get(key))
-            return now->lsn > snapshot_.lsn() ? row_fate::changed : row_fate::unchanged;
-        return snapshot_.get(key).has_value() ? row_fate::removed : row_fate::unchanged;
+        if (auto const now = newest.get(key)) return now->lsn > seen.lsn() ? row_fate::changed : row_fate::unchanged;
+        return seen.get(key).has_value() ? row_fate::removed : row_fate::unchanged;
     }
     void require_unchanged(std::string_view key) const {
-        if (row_fate const fate = fate_since_snapshot(key); fate != row_fate::unchanged)
+        if (row_fate const fate = fate_since(snapshot_, key); fate != row_fate::unchanged)
             refuse_changed_row(fate == row_fate::changed);
     }
 

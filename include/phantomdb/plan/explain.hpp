@@ -263,7 +263,7 @@ private:
         for (slice keys : {p.left_keys, p.right_keys}) {
             for (node e : plan_.list(keys)) subplans_in(e, to);
         }
-        if (p.right == none) for_each_expression(q_, r, [&](node e) { subplans_in(e, to); });
+        if (p.right == none) for_each_expression(q_, query::without_recheck(r), [&](node e) { subplans_in(e, to); });
     }
 
     std::string join_label(plan_node const& p, char const* method) const {

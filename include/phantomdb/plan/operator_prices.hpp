@@ -83,7 +83,7 @@ protected:
             return priced(out.add(p), rows, startup, cost);
         }
         relation const& r = rel(p.relation);
-        for_each_expression(q, r, [&](node e) {
+        for_each_expression(q, query::without_recheck(r), [&](node e) {
             if (r.kind != relation_kind::limit) cost += input * costs::condition + subquery_cost(e, larger(input, 1));
         });
         switch (r.kind) {

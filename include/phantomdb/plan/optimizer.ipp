@@ -8,6 +8,7 @@
 #include <phantomdb/base/error.hpp>
 #include <phantomdb/plan/cost_planner.hpp>
 #include <phantomdb/plan/optimizer.hpp>
+#include <phantomdb/plan/recheck.hpp>
 #include <phantomdb/plan/rewrite/compact.hpp>
 #include <phantomdb/plan/rewrite/copied_common_tables.hpp>
 #include <phantomdb/plan/rewrite/folded_projects.hpp>
@@ -217,6 +218,7 @@ private:
 }  // namespace
 
 plan optimize(query::query_builder& query, array_view<table_facts> tables, optimizer_options const& options) {
+    add_rechecks(query);
     return query_optimizer(query, tables, options).run();
 }
 

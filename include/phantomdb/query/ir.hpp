@@ -207,6 +207,21 @@ struct relation {
     friend constexpr bool operator==(relation const&, relation const&) = default;
 };
 
+/// Whether `r` changes or locks rows that it has found, and so tests them again when others have changed them (plan/recheck.hpp).
+/// A `lock_rows` does so for the `width` topmost of its stack.
+constexpr bool has_recheck(relation const& r) {
+    return r.kind == relation_kind::lock_rows || r.kind == relation_kind::update || r.kind == relation_kind::erase;
+}
+/// The conjuncts that the newest version of a row has to satisfy. Such a relation has no other use for `partition`.
+constexpr auto& recheck_predicates(auto& r) { return r.partition; }
+/// The columns whose change restarts the statement. Such a relation has no other use for `aggregates`.
+constexpr auto& recheck_fixed_columns(auto& r) { return r.aggregates; }
+/// Returns `r` with only the expressions that it computes for every row.
+constexpr relation without_recheck(relation r) {
+    if (has_recheck(r)) r.partition = r.aggregates = {};
+    return r;
+}
+
 /// A constant. Text lies in `text`; other payloads in two words, see `literal_of` and `datum_of`.
 struct literal {
     sql_type type{};

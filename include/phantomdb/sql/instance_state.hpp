@@ -10,6 +10,7 @@
 #include <phantomdb/mvcc/local_shard.hpp>
 #include <phantomdb/sql/instance.hpp>
 #include <phantomdb/sql/session/notifications.hpp>
+#include <phantomdb/sql/session/reader_barriers.hpp>
 #include <phantomdb/sql/statement_timer.hpp>
 #include <phantomdb/sql/statistics/table_statistics.hpp>
 #include <phantomdb/sql/usage_statistics.hpp>
@@ -100,6 +101,7 @@ struct instance::shared_state {
     std::multimap<std::string, std::unique_ptr<session>> idle_sessions;
     std::mutex backup_mutex;     ///< held by the session that writes a backup
     std::int64_t opened_at = 0;  ///< µs since 2000-01-01 UTC
+    reader_barriers barriers{shard->changes()};
 
     /// Reads the configuration again, and tells the shard. Sessions take it over at their next transaction.
     bool reload();

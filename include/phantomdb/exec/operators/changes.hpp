@@ -1,4 +1,4 @@
-/// @file Defines the operators that change tables: insert, update, erase, and the one that locks rows.
+/// @file Defines the operators that change tables: insert, update and erase.
 ///
 /// They pass on the rows they changed, for RETURNING. What the statement reads is its view, which its own writes do not
 /// touch: an update never meets rows it has made.
@@ -147,7 +147,7 @@ struct insert_rows {
                 rules.apply(context, *layout, out, 0);
                 row.take(out, 0, width);
                 if (conflict.action != query::conflict_action::fail) {
-                    if (auto rival = writer.find_conflict(*layout, row.reference(), conflict.index)) {
+                    if (auto rival = find_conflict(writer, row)) {
                         if (conflict.action == query::conflict_action::update) {
                             if (!resolve(context, *rival, row, out, touched)) continue;
                             if (marks_updates) out.put(width, datum{std::string_view()});
@@ -182,6 +182,15 @@ private:
             else if (conflict.action == query::conflict_action::update) writer.transaction().lock(rival->row_key);
         });
     }
+    /// For DO UPDATE it locks the conflicting row, whose newest version counts under READ COMMITTED.
+    std::optional<table_writer::conflict> find_conflict(table_writer& writer, row_copy const& row) const {
+        for (sql_transaction& transaction = writer.transaction();; transaction.refresh_snapshot()) {
+            auto rival = writer.find_conflict(*layout, row.reference(), conflict.index);
+            if (!rival || conflict.action != query::conflict_action::update ||
+                transaction.lock_unchanged_row(rival->row_key, mvcc::lock_mode::update))
+                return rival;
+        }
+    }
     void finish_row(dynamic_context& context, chunk_builder& out) {
         ++context.shared.changed_rows;
         out.next_row();
@@ -197,7 +206,6 @@ private:
                     "values.");
         }
         table_writer& writer = context.shared.writer;
-        writer.transaction().lock_row(rival.row_key);
         auto stored = writer.transaction().latest(rival.row_key);
         if (!stored) throw error(errc::serialization_failure, "could not serialize access due to concurrent delete");
         std::string_view bytes = context.call.memory.copy(*stored);
@@ -253,8 +261,9 @@ struct update_rows {
     expression_row values;  ///< over the child's columns
     row_rules rules;
     std::vector<sql_type> types;  ///< of the child's columns
-    claim_group group;
+    row_recheck recheck;
     bool merges = false;
+    bool moves_rows = false;                         ///< It assigns to the primary key.
     std::shared_ptr<worst_case const> reservable{};  ///< null unless it only adds to reservable columns
     new_rows built{};
     row_copy before{}, after{};
@@ -262,43 +271,35 @@ struct update_rows {
     template <class Sink>
     flow_signal run(dynamic_context& context, Sink&& sink) {
         std::optional<chunk_builder> whole;
-        std::size_t width = rules.types.size();
         auto& done = context.shared.changed;
         bool const reserves = reservable && context.shared.reservations && may_reserve(context.shared.writer, *layout);
-        row_claim claim(context, group, !merges, reserves ? mvcc::lock_mode::share : mvcc::lock_mode::no_key_update);
+        row_claim claim(context, recheck, "updated");
+        std::vector<nullable_datum> saved;  // the new values of a chunk's rows, once `values` was used for a newer row
         flow_signal const answer = child.run(context, [&](chunk& unit) {
             values.prepare(context, unit);
+            saved.clear();
             if (claim.takes_batches()) rehearse(context.shared.writer, unit);
             chunk_builder& out = built.room_for(unit, types, whole);
             for (std::size_t i = 0; i < unit.count; ++i) {
-                std::size_t row = unit.row(i);
-                std::string_view key = unit.at(offset + width, row).value.t;
-                if (!is_first_change(done, key, merges)) continue;
-                before.take(unit, row, offset, width);
-                for (std::size_t c = 0; c < types.size(); ++c) out.put(c, unit.at(c, row));
-                auto cells = values.get(row);
-                for (std::size_t k = 0; k < assigned.size(); ++k) out.put(offset + assigned[k], cells[k]);
-                auto const passes = [&] {
-                    claim.require_as_read(key, "updated");
-                    return passes_triggers(context, *layout, key, &before, after, out, offset);
-                };
-                if (!reserves && !layout->table->triggers.empty() && !claim.take(key, passes)) continue;
-                if (!reserves) rules.apply(context, *layout, out, offset);
-                after.take(out, offset, width);
-                auto const change = [&] {
-                    if (reserves) {
-                        if (reserve(*context.shared.reservations, context.shared.writer, context.call, *reservable, key,
-                                    before.reference(), after.reference()))
-                            return true;
-                        context.shared.transaction.lock_row(key, mvcc::lock_mode::no_key_update);
-                        rules.apply(context, *layout, out, offset);
+                chunk_row const row{&unit, unit.row(i)};
+                if (!is_first_change(done, key_of(row), merges)) continue;
+                stage(row, saved.empty() ? values.get(row.number) : std::span(saved).subspan(i * values.size()), out);
+                bool is_checked = false;
+                if (!(reserves ? reserve_row(context, claim, row, out)
+                               : write_directly(context, claim, row, out, is_checked))) {
+                    std::optional<chunk_row> const newest = claim.take(row);
+                    if (!newest) {
+                        done.erase(std::string(key_of(row)));
+                        continue;
                     }
-                    claim.require_as_read(key, "updated");
-                    context.shared.writer.update(*layout, key, before.reference(), after.reference(),
-                                                 claim.outdated_flag());
-                    return !claim.is_outdated();
-                };
-                if (!claim.take(key, change)) continue;
+                    if (newest->rows != &unit) {
+                        if (saved.empty()) save_values(unit, saved);
+                        values.prepare(context, *newest->rows);
+                        stage(*newest, values.get(0), out);
+                        is_checked = false;
+                    }
+                    if (!write(context, *newest, out, is_checked)) continue;
+                }
                 ++context.shared.changed_rows;
                 out.next_row();
             }
@@ -306,6 +307,55 @@ struct update_rows {
         });
         claim.finish();
         return answer;
+    }
+
+private:
+    std::string_view key_of(chunk_row row) const { return row.at(offset + rules.types.size()).value.t; }
+
+    /// Puts the old row into `before`, and the new one at the current place of `out`.
+    void stage(chunk_row row, std::span<nullable_datum const> cells, chunk_builder& out) {
+        before.take(*row.rows, row.number, offset, rules.types.size());
+        for (std::size_t c = 0; c < types.size(); ++c) out.put(c, row.at(c));
+        for (std::size_t k = 0; k < assigned.size(); ++k) out.put(offset + assigned[k], cells[k]);
+    }
+
+    void save_values(chunk const& unit, std::vector<nullable_datum>& saved) {
+        for (std::size_t i = 0; i < unit.count; ++i) {
+            auto const cells = values.get(unit.row(i));
+            saved.insert(saved.end(), cells.begin(), cells.end());
+        }
+    }
+
+    /// Returns false if the row has to be locked first.
+    bool reserve_row(dynamic_context& context, row_claim const& claim, chunk_row row, chunk_builder& out) {
+        if (!claim.is_on_snapshot() && !context.shared.writer.has_nested_statements()) return false;
+        after.take(out, offset, rules.types.size());
+        return reserve(*context.shared.reservations, context.shared.writer, context.call, *reservable, key_of(row),
+                       before.reference(), after.reference());
+    }
+
+    /// Returns false if the row has to be claimed first. As in PostgreSQL, constraints are checked before the statement waits for
+    /// the row, unless triggers may still change it.
+    bool write_directly(dynamic_context& context, row_claim const& claim, chunk_row row, chunk_builder& out,
+                        bool& is_checked) {
+        if (!layout->table->triggers.empty()) return false;
+        rules.apply(context, *layout, out, offset);
+        is_checked = true;
+        // A row that this statement has moved may have the key of a later one that others have deleted.
+        if (moves_rows || !claim.can_write_directly()) return false;
+        after.take(out, offset, rules.types.size());
+        bool is_outdated = false;
+        context.shared.writer.update(*layout, key_of(row), before.reference(), after.reference(), &is_outdated);
+        return !is_outdated;
+    }
+
+    /// Writes a row that was claimed. Returns false if a trigger skips it.
+    bool write(dynamic_context& context, chunk_row row, chunk_builder& out, bool is_checked) {
+        if (!passes_triggers(context, *layout, key_of(row), &before, after, out, offset)) return false;
+        if (!is_checked) rules.apply(context, *layout, out, offset);
+        after.take(out, offset, rules.types.size());
+        context.shared.writer.update(*layout, key_of(row), before.reference(), after.reference());
+        return true;
     }
 
     [[gnu::noinline]] void rehearse(table_writer const& real, chunk const& unit) {
@@ -324,79 +374,49 @@ struct erase_rows {
     any_operator child;
     std::shared_ptr<schema::table_layout const> layout;
     std::size_t offset;
-    claim_group group;
+    row_recheck recheck;
     bool merges = false;
     row_copy before{};
 
     template <class Sink>
     flow_signal run(dynamic_context& context, Sink&& sink) {
-        std::size_t width = layout->rows.size();
+        std::size_t const width = layout->rows.size();
+        table_writer& writer = context.shared.writer;
         auto& done = context.shared.changed;
-        row_claim claim(context, group, !merges, mvcc::lock_mode::no_key_update);
+        row_claim claim(context, recheck, "deleted");
+        auto const erase = [&](chunk_row row) -> std::optional<chunk_row> {
+            std::string_view const key = row.at(offset + width).value.t;
+            if (!is_first_change(done, key, merges)) return std::nullopt;
+            trigger_events* const events = writer.triggers_of(*layout);
+            if (events == nullptr && claim.can_write_directly()) {
+                before.take(*row.rows, row.number, offset, width);
+                if (writer.try_erase(*layout, key, before.reference())) {
+                    ++context.shared.changed_rows;
+                    return row;
+                }
+            }
+            std::optional<chunk_row> const newest = claim.take(row);
+            if (!newest) {
+                done.erase(std::string(key));
+                return std::nullopt;
+            }
+            std::string_view const newest_key = newest->at(offset + width).value.t;
+            before.take(*newest->rows, newest->number, offset, width);
+            schema::row_reference const old_row = before.reference();
+            if (events && !events->before_row(*layout, newest_key, &old_row, nullptr)) return std::nullopt;
+            writer.erase(*layout, newest_key, old_row);
+            ++context.shared.changed_rows;
+            return newest;
+        };
+        claimed_rows passed;
         flow_signal const answer = child.run(context, [&](chunk& unit) {
             if (claim.takes_batches()) {
-                rehearse_changes(context.shared.writer, *layout, unit.count, [&](table_writer& writer, std::size_t i) {
+                rehearse_changes(writer, *layout, unit.count, [&](table_writer& trial, std::size_t i) {
                     before.take(unit, unit.row(i), offset, width);
-                    writer.erase(*layout, unit.at(offset + width, unit.row(i)).value.t, before.reference());
+                    trial.erase(*layout, unit.at(offset + width, unit.row(i)).value.t, before.reference());
                 });
             }
-            auto fresh = [&](chunk_row const& row) {
-                std::string_view key = row.at(offset + width).value.t;
-                if (!is_first_change(done, key, merges)) return false;
-                before.take(unit, row.number, offset, width);
-                auto const change = [&] {
-                    claim.require_as_read(key, "deleted");
-                    schema::row_reference const old_row = before.reference();
-                    trigger_events* const events = context.shared.writer.triggers_of(*layout);
-                    if (events && !events->before_row(*layout, key, &old_row, nullptr)) return false;
-                    return context.shared.writer.erase(*layout, key, old_row), true;
-                };
-                if (!claim.take(key, change)) return false;
-                ++context.shared.changed_rows;
-                return true;
-            };
-            return chunk_flow::keep_rows(unit, fresh, sink);
-        });
-        claim.finish();
-        return answer;
-    }
-};
-
-/// FOR UPDATE and its kin. With SKIP LOCKED, rows somebody else holds are left out.
-struct lock_rows {
-    any_operator child;
-    std::size_t key_position;
-    mvcc::lock_mode mode;
-    mvcc::lock_wait wait;
-    query::node number;  ///< in the plan
-    bool runs_once;
-    bool one_by_one;  ///< rows may not all be wanted: each is passed on before the next one is locked
-
-    template <class Sink>
-    flow_signal run(dynamic_context& context, Sink&& sink) {
-        row_claim claim(context, {number}, runs_once, mode, wait);
-        auto const held = [&](chunk_row const& row) {
-            nullable_datum key = row.at(key_position);
-            return key.null || claim.take(key.value.t, [&] {
-                if (!context.shared.transaction.lock_row(key.value.t, mode, wait)) return false;
-                return claim.require_as_read(key.value.t, nullptr), true;
-            });
-        };
-        flow_signal const answer = child.run(context, [&](chunk& unit) {
-            if (!one_by_one && claim.takes_batches()) {
-                rehearsal run(context.shared.transaction);
-                for (std::size_t i = 0; i < unit.count; ++i) {
-                    nullable_datum const key = unit.at(key_position, unit.row(i));
-                    if (!key.null) context.shared.transaction.lock(key.value.t, mode);
-                }
-                run.take_locks();
-            }
-            if (!one_by_one) return chunk_flow::keep_rows(unit, held, sink);
-            for (std::size_t i = 0; i < unit.count; ++i) {
-                if (!held({&unit, unit.row(i)})) continue;
-                if (chunk_flow::cut(unit, i, 1, sink) == flow_signal::stop) return flow_signal::stop;
-            }
-            return flow_signal::more;
+            return passed.pass(unit, recheck, false, erase, sink);
         });
         claim.finish();
         return answer;

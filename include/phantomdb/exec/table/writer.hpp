@@ -95,7 +95,7 @@ public:
         bool locks = !is_exclusive(layout);
         if (!layout.is_numbered()) {
             if (locks) with_.transaction.lock(row_key_);
-            if (is_there(row_key_)) refuse_duplicate(layout, 0, row, row_key_);
+            if (!claim_row_key(locks, {})) refuse_duplicate(layout, 0, row, row_key_);
         }
         for (std::size_t i = 0; i < layout.indexes.size(); ++i) {
             if (!layout.indexes[i].primary) add_entry(layout, i, row, locks);
@@ -176,7 +176,7 @@ public:
                 return *is_outdated = true, std::string_view();
             if (moves) with_.transaction.lock(row_key_);
         }
-        if (moves && is_there(row_key_)) refuse_duplicate(layout, 0, after, row_key_);
+        if (moves && !claim_row_key(locks, old_key)) refuse_duplicate(layout, 0, after, row_key_);
         for (std::size_t i = 0; i < layout.indexes.size(); ++i) {
             if (!layout.indexes[i].paths.empty()) {
                 update_path_entries(layout, i, before, old_key, after, locks);
@@ -214,10 +214,14 @@ public:
 
     /// Removes the row under `key`. Locks it first: may throw statement_restart.
     void erase(schema::table_layout const& layout, std::string_view key, schema::row_reference before) {
+        if (!try_erase(layout, key, before)) throw mvcc::statement_restart();
+    }
+    /// The same, but it returns false and changes nothing in the place of throwing statement_restart.
+    bool try_erase(schema::table_layout const& layout, std::string_view key, schema::row_reference before) {
         request_meter const meter;
         bool locks = !is_exclusive(layout);
         std::string const old_key(key);
-        if (locks) with_.transaction.lock_row(old_key, mvcc::lock_mode::update);
+        if (locks && !with_.transaction.lock_unchanged_row(old_key, mvcc::lock_mode::update)) return false;
         for (std::size_t i = 0; i < layout.indexes.size(); ++i) {
             if (!layout.indexes[i].primary) remove_entry(layout, i, before, old_key, locks);
         }
@@ -226,6 +230,7 @@ public:
         note_parent_change(layout, before, nullptr);
         if (with_.usage) ++counted(layout, meter).deleted;
         if (auto* const events = triggers_of(layout)) events->after_row(layout, &before, nullptr, turn());
+        return true;
     }
 
     /// Adds the entry of a new index for a row that is there; gives its size. 23505.
@@ -342,6 +347,11 @@ private:
     }
 
     bool is_there(std::string_view key) const { return with_.transaction.latest(key).has_value(); }
+
+    /// Returns false if `row_key_` is taken. Without row locks no other statement is changing the table, so none has to be told.
+    bool claim_row_key(bool locks, std::string_view old_key) const {
+        return locks ? with_.transaction.claim_row_key(row_key_, old_key) : !is_there(row_key_);
+    }
 
     void refuse_nulls(schema::table_layout const& layout, schema::row_reference row) const {
         auto const& columns = layout.table->columns;

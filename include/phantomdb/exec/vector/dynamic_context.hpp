@@ -13,7 +13,6 @@
 #include <cstdint>
 #include <map>
 #include <memory>
-#include <set>
 #include <span>
 #include <string>
 #include <type_traits>
@@ -71,17 +70,12 @@ struct statement_state {
     std::unordered_set<std::string> changed{};
     std::vector<operator_counters>* counters = nullptr;  ///< by plan node; null: nobody asked
     usage_counters* usage = nullptr;                     ///< null: nobody asked
-    /// Operators all of whose rows an earlier run of the statement has locked (exec/operators/row_claim.hpp).
-    std::set<query::node>* claimed = nullptr;
-    /// The operator after which nothing runs. It sets `begins_again` where another would throw `statement_restart`.
-    query::node last_operator = query::none;
-    bool begins_again = false;
-    operator_clock timing = operator_clock::exact;  ///< for `counters`
-    operator_observer* observer = nullptr;          ///< needs `counters`
-    reservation_ledger* reservations = nullptr;     ///< null: all updates lock their rows
-    cluster::placed_rows const* holders = nullptr;  ///< of `view`; null: all operators run on this node
-    mvcc::interrupt const* cancel = nullptr;        ///< ends waits for `holders`
-    bool wants_first_rows = false;                  ///< it may never be read to its end
+    operator_clock timing = operator_clock::exact;       ///< for `counters`
+    operator_observer* observer = nullptr;               ///< needs `counters`
+    reservation_ledger* reservations = nullptr;          ///< null: all updates lock their rows
+    cluster::placed_rows const* holders = nullptr;       ///< of `view`; null: all operators run on this node
+    mvcc::interrupt const* cancel = nullptr;             ///< ends waits for `holders`
+    bool wants_first_rows = false;                       ///< it may never be read to its end
 };
 
 /// What is handed down a run. A subquery gets a copy with scratch memory of its own, so that making its rows does not free

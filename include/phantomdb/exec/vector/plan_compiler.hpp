@@ -101,7 +101,9 @@ private:
     std::vector<nullable_datum> prefix_;
 };
 
+struct claimed_table;
 struct fragment_operators;
+class row_recheck;
 
 /// Walks a plan once and builds what runs it.
 class plan_compiler {
@@ -162,6 +164,8 @@ private:
     compiled input_of(node number);  ///< of an operator that may be the root of a fragment
     compiled aggregated(node number);
     compiled changing(node number);
+    claimed_table claimed_by(query::relation const& change, output_layout const& in) const;
+    row_recheck recheck_of(query::relation const& change, output_layout const& in);
     compiled windowed(node number);
     compiled filtered(compiled child, slice conjuncts, node number);
     bool calls_volatile_routine(array_view<node> computed) const;

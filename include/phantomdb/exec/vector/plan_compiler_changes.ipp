@@ -2,9 +2,58 @@
 #pragma once
 
 #include <phantomdb/exec/operators/changes.hpp>
+#include <phantomdb/exec/operators/lock_rows.hpp>
 #include <phantomdb/exec/vector/plan_compiler.hpp>
 
 namespace phantomdb::exec {
+
+claimed_table plan_compiler::claimed_by(query::relation const& r, output_layout const& in) const {
+    constexpr mvcc::lock_mode modes[] = {mvcc::lock_mode::key_share, mvcc::lock_mode::share,
+                                         mvcc::lock_mode::no_key_update, mvcc::lock_mode::update};
+    constexpr mvcc::lock_wait waits[] = {mvcc::lock_wait::block, mvcc::lock_wait::skip, mvcc::lock_wait::nowait};
+    claimed_table table;
+    table.has_descendants = r.kind == query::relation_kind::lock_rows && r.inherited;
+    auto const columns = q_.columns_of(r.target);
+    std::size_t width = columns.size() - table.has_descendants;
+    if (r.all) width = tables_[static_cast<std::size_t>(r.table)].layout->rows.size();  // MERGE has more columns
+    int const key_position = in.position(r.target, static_cast<node>(width));
+    require_compilable(key_position >= 0, "the rows to lock have no keys");
+    table.key_position = static_cast<std::size_t>(key_position);
+    for (std::size_t i = 0; i < width; ++i) {
+        if (int const position = in.position(r.target, static_cast<node>(i)); position >= 0)
+            table.columns.push_back({static_cast<std::size_t>(position), i, q_.name(columns[i].name)});
+    }
+    if (r.kind == query::relation_kind::update) table.mode = mvcc::lock_mode::no_key_update;
+    if (r.kind != query::relation_kind::lock_rows) return table;
+    table.mode = modes[static_cast<std::size_t>(r.lock)];
+    table.wait = waits[static_cast<std::size_t>(r.wait)];
+    // Reservations hold `share` locks, and change the row all the same.
+    auto const is_reservable = [&](query::relation const& scan) {
+        return scan.kind == query::relation_kind::table && (scan.source == r.target || r.inherited) &&
+               !tables_[static_cast<std::size_t>(scan.table)].layout->table->reservable.empty();
+    };
+    if (table.mode == mvcc::lock_mode::share && std::ranges::any_of(q_.relations, is_reservable))
+        table.mode = mvcc::lock_mode::no_key_update;
+    return table;
+}
+
+row_recheck plan_compiler::recheck_of(query::relation const& r, output_layout const& in) {
+    row_recheck recheck;
+    recheck.bindings = &tables_;
+    query::relation const* member = &r;
+    for (node count = r.kind == query::relation_kind::lock_rows ? r.width : 1; count > 0; --count) {
+        require_compilable(query::has_recheck(*member), "a stack of row locks is interrupted");
+        recheck.tables.insert(recheck.tables.begin(), claimed_by(*member, in));
+        member = &q_.relations[static_cast<std::size_t>(member->left)];
+    }
+    if (r.all) return recheck;  // MERGE has chosen its action by the old row
+    recheck.fixed_positions = positions_read(q_.list(query::recheck_fixed_columns(r)), in);
+    auto const predicates = q_.list(query::recheck_predicates(r));
+    recheck.compile_predicates = [this, predicates, in] { return condition(predicates, in); };
+    // The outer slots of subqueries have to be known before a run starts.
+    if (std::ranges::any_of(predicates, [&](node e) { return plan::has_subquery(q_, e); })) recheck.compile();
+    return recheck;
+}
 
 compiled plan_compiler::changing(node number) {
     using plan::operator_kind;
@@ -43,9 +92,6 @@ compiled plan_compiler::changing(node number) {
         return layout;
     };
     auto target_offset = [&] { return static_cast<std::size_t>(child.layout.position(r.target, 0)); };
-    // See `change_with_descendants` in sql/bind/inheritance.ipp.
-    claim_group const group =
-        r.detail == none ? claim_group{number} : claim_group::of_hierarchy(r.detail, r.width == 0);
 
     switch (p.kind) {
         case operator_kind::insert: {
@@ -80,7 +126,11 @@ compiled plan_compiler::changing(node number) {
             made.values = row_of(q_.list(r.expressions), child.layout);
             made.rules = rules_over(r.source != none ? r.source : r.target);
             made.types = child.layout.types;
-            made.group = group;
+            made.recheck = recheck_of(r, child.layout);
+            made.moves_rows = std::ranges::any_of(made.layout->row_key, [&](schema::key_part const& part) {
+                return std::ranges::count(made.assigned, static_cast<std::size_t>(part.column)) != 0 ||
+                       !made.rules.generated.empty();
+            });
             made.merges = r.all;
             if (r.reserves) made.reservable = reservation_rules(made.layout);
             made.child = std::move(child.run);
@@ -88,32 +138,14 @@ compiled plan_compiler::changing(node number) {
         }
         case operator_kind::erase: {
             std::size_t offset = target_offset();
-            return {erase_type(erase_rows{std::move(child.run), layout_of_table(), offset, group, r.all}, number),
+            return {erase_type(
+                        erase_rows{std::move(child.run), layout_of_table(), offset, recheck_of(r, child.layout), r.all},
+                        number),
                     changed_layout()};
         }
         default: {
-            constexpr mvcc::lock_mode modes[] = {mvcc::lock_mode::key_share, mvcc::lock_mode::share,
-                                                 mvcc::lock_mode::no_key_update, mvcc::lock_mode::update};
-            constexpr mvcc::lock_wait waits[] = {mvcc::lock_wait::block, mvcc::lock_wait::skip,
-                                                 mvcc::lock_wait::nowait};
-            node const width = q_.sources[static_cast<std::size_t>(r.target)].columns.count;
-            int position = child.layout.position(r.target, r.inherited ? width - 1 : width);
-            require_compilable(position >= 0, "the rows to lock have no keys");
-            // Reservations hold `share` locks, and change the row all the same.
-            auto const is_reservable = [&](query::relation const& scan) {
-                return scan.kind == query::relation_kind::table && (scan.source == r.target || r.inherited) &&
-                       !tables_[static_cast<std::size_t>(scan.table)].layout->table->reservable.empty();
-            };
-            mvcc::lock_mode mode = modes[static_cast<std::size_t>(r.lock)];
-            if (mode == mvcc::lock_mode::share && std::any_of(q_.relations.begin(), q_.relations.end(), is_reservable))
-                mode = mvcc::lock_mode::no_key_update;
-            lock_rows made{std::move(child.run),
-                           static_cast<std::size_t>(position),
-                           mode,
-                           waits[static_cast<std::size_t>(r.wait)],
-                           number,
-                           !above.limited && !above.repeated,
-                           above.limited};
+            lock_rows made{std::move(child.run), claimed_by(r, child.layout), recheck_of(r, child.layout),
+                           !above.limited && !above.repeated, above.limited};
             return {erase_type(std::move(made), number), child.layout};
         }
     }

@@ -10,6 +10,7 @@
 /// A subquery that runs for each row can be the cheaper way, where an index leads to its rows. So the caller says which ones are joined.
 #pragma once
 
+#include <phantomdb/plan/recheck.hpp>
 #include <phantomdb/plan/rewrite/domain_joins.hpp>
 #include <phantomdb/plan/rewrite/split_full_joins.hpp>
 
@@ -70,6 +71,7 @@ private:
             rel(number).right =
                 visit(r.right, {true, around.is_repeated || r.kind == relation_kind::recursive, around.may_stop});
         }
+        if (query::has_recheck(r)) return visit_change(number, around);
         nodes per_row = list(r.expressions);
         append(per_row, list(r.aggregates));
         append(per_row, list(r.partition));
@@ -77,6 +79,23 @@ private:
         node input = around.is_positional ? none : rel(number).left;
         for (node e : per_row) visit_expression(e, input, {}, around);
         if (input != none) rel(number).left = input;
+        return number;
+    }
+
+    /// A subquery that has become a join is not computed again for a newer version of its row, so what it reads must not change.
+    node visit_change(node number, surroundings around) {
+        relation const r = rel(number);
+        nodes fixed = list(query::recheck_fixed_columns(r));
+        for (node e : list(r.expressions)) {
+            nodes columns;
+            for (node subquery : subqueries_over(e, source_set(r.target)))
+                append_columns_read(view(), subquery, source_set(r.target), columns);
+            for (node& column : columns) column = copied(column);
+            node input = rel(number).left;
+            visit_expression(e, input, {}, around);
+            if (std::exchange(rel(number).left, input) != input) append(fixed, columns);
+        }
+        query::recheck_fixed_columns(rel(number)) = q.add_list(fixed);
         return number;
     }
 

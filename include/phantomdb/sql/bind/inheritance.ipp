@@ -128,8 +128,7 @@ scope_item binding::as_named_table(scope_item row) const {
     return row;
 }
 
-/// `change_of` binds the statement for one table. The changes claim their rows together (exec/operators/row_claim.hpp): they have the
-/// same `detail`, and `width` says how many follow.
+/// `change_of` binds the statement for one table.
 bound_rows binding::change_with_descendants(ast statement, shared_table const& table,
                                             bound_rows (binding::*change_of)(ast, shared_table const&)) {
     if (!changes_descendants(statement["relation"], *table)) return (this->*change_of)(statement, table);
@@ -165,11 +164,6 @@ bound_rows binding::change_with_descendants(ast statement, shared_table const& t
             q_.sources[static_cast<std::size_t>(source)].name = q_.add_text(descendant->name);
     }
     made_.names.resize(noted_names);
-    node const group = recursions_++;  // no recursion may have the same `detail`
-    for (std::size_t i = 0; i < branches.size(); ++i) {
-        rel(change_in(branches[i])).detail = group;
-        rel(change_in(branches[i])).width = static_cast<node>(branches.size() - 1 - i);
-    }
     if (branches.front().source != none) return union_of(branches);
     for (bound_rows& branch : branches) branch = projected(branch.relation, {}, "");
     bound_rows without_columns;

@@ -67,6 +67,10 @@ std::shared_ptr<compiled_query const> plan_for_portal(session_core& session,
                                                       std::shared_ptr<compiled_query const> query,
                                                       parameter_values parameters);
 
+/// Waits while another session holds one of the tables of `query` by LOCK TABLE in ACCESS EXCLUSIVE mode. Under READ COMMITTED the
+/// statement then has a new snapshot. Returns true if the catalog has changed, so that the caller has to compile again.
+bool await_locked_tables(session_core& session, compiled_query const& query);
+
 /// For `statement_state::holders`. Null where this node has all rows of `view`, where SERIALIZABLE has to know what is read, and
 /// where the session says so.
 cluster::placed_rows const* holders_of(session_core const& session, exec::sql_view const& view);

@@ -65,6 +65,7 @@ std::shared_ptr<compiled_query const> start_large_query(session_core& session, p
     auto const alarm = session.limit_time();
     bool const keeps_snapshot = session.level != mvcc::isolation::read_committed;
     if (keeps_snapshot ? !session.statement_ran : !query->tables.empty()) session.see_group();
+    await_locked_tables(session, *query);
     query = compile(session, prepared);  // the snapshot may have brought a newer catalog
     return lazy_query::is_possible(*query) ? query : nullptr;
 }
@@ -139,7 +140,8 @@ std::string run_declare(session_core& session, prepared_statement const& outer,
     }
     auto made = std::make_shared<portal>();
     made->statement = query_of_cursor(outer);
-    auto const query = compile(session, *made->statement);
+    auto query = compile(session, *made->statement);
+    while (await_locked_tables(session, *query)) query = compile(session, *made->statement);
     if (!query->changed_tables.empty()) {
         throw error(errc::feature_not_supported, "DECLARE CURSOR must not contain data-modifying statements in WITH");
     }

@@ -102,13 +102,10 @@ struct keeping_sink final : result_sink {
     bool rows(row_block const& block) override { return rows_kept.append(block, columns), true; }
 };
 
-/// `watched` points to `query` where that may be the query of a client's statement. Gives how many rows were changed. With `claimed` it gives
-/// nothing where the statement has to begin again.
-std::optional<std::uint64_t> run_once(session_core& session, compiled_query const& query,
-                                      std::span<nullable_datum const> parameters, row_forwarder& rows,
-                                      std::vector<exec::operator_counters>* counters,
-                                      std::shared_ptr<compiled_query const> const& watched = nullptr,
-                                      std::set<query::node>* claimed = nullptr) {
+/// `watched` points to `query` where that may be the query of a client's statement. Gives how many rows were changed.
+std::uint64_t run_once(session_core& session, compiled_query const& query, std::span<nullable_datum const> parameters,
+                       row_forwarder& rows, std::vector<exec::operator_counters>* counters,
+                       std::shared_ptr<compiled_query const> const& watched = nullptr) {
     arena memory;
     pl::running_statement triggers(session, query.changed_tables);
     exec::writer_surroundings around = triggers.writing();
@@ -119,8 +116,6 @@ std::optional<std::uint64_t> run_once(session_core& session, compiled_query cons
         *session.transaction, fixed ? *fixed : session.transaction->view(), writer, parameters, {}, {}, {}};
     state.counters = counters;
     state.usage = &session.usage;
-    state.claimed = claimed;
-    state.last_operator = query.plan.root;
     state.reservations = &session.shared.reservations;
     auto sink = [&](exec::chunk& unit) {
         session.cancel.check();
@@ -136,7 +131,6 @@ std::optional<std::uint64_t> run_once(session_core& session, compiled_query cons
     exec::call_context const call = session.call(memory);
     std::uint64_t const changed =
         watched ? session.watch.run_plan(watched, state, call, sink) : query.run(state, call, sink);
-    if (state.begins_again) return std::nullopt;
     triggers.end_query(writer.turn());
     writer.finish();
     return changed;
@@ -218,9 +212,33 @@ std::shared_ptr<compiled_query const> compile_for_group(session_core& session, p
 
 /// Asks the group, and whether what a statement has read is still all there is. Who has led until then is not enough: another node may
 /// lead since, or may have applied sooner, and shown, what is agreed on.
-bool has_read_everything(session_core& session) {
+/// A statement that has advanced the transaction's snapshot from `snapshot` has waited for newer rows itself, as one that writes does.
+bool has_read_everything(session_core& session, storage::lsn_type snapshot) {
     session.await_group();
+    if (session.transaction->snapshot_lsn() != snapshot)
+        return session.shared.shard->epoch() == session.transaction->epoch();
     return session.shared.shard->newest().lsn() == session.transaction->snapshot_lsn();
+}
+
+/// Takes a new snapshot under READ COMMITTED, for a statement that has just got a table lock. Returns true if the catalog has changed.
+bool renew_snapshot(session_core& session) {
+    if (session.level != mvcc::isolation::read_committed || session.routines.fixed_view != nullptr) return false;
+    std::uint64_t const version = session.catalog().version();
+    auto const started = session.statement_time;
+    session.start_statement();
+    session.statement_time = started;
+    return session.catalog().version() != version;
+}
+
+/// Takes the locks of the tables that `query` writes. Returns true if the catalog has changed meanwhile.
+bool lock_written_tables(session_core& session, compiled_query const& query) {
+    std::size_t const held = session.written.size();
+    for (schema::object_id table : query.changed_tables) session.lock_for_writing(table);
+    for (schema::object_id table : query.locked_tables) session.lock_for_writing(table);
+    // The snapshot must not be older than a lock, or it would miss what the lock's previous holder has written.
+    bool const is_outdated =
+        session.written.size() != held && session.shared.shard->newest().lsn() != session.transaction->snapshot_lsn();
+    return (is_outdated && renew_snapshot(session)) || session.catch_up_with_definitions(query.bound.tables);
 }
 
 std::string run_compiled(session_core& session, prepared_statement const& prepared,
@@ -230,6 +248,12 @@ std::string run_compiled(session_core& session, prepared_statement const& prepar
 
 }  // namespace
 
+bool await_locked_tables(session_core& session, compiled_query const& query) {
+    if (!session.shared.barriers.may_exist() || session.transaction->has_collector()) return false;
+    session.shared.barriers.await(session, query.bound.tables);
+    return renew_snapshot(session);
+}
+
 std::string run_query(session_core& session, prepared_statement const& prepared,
                       std::span<nullable_datum const> parameters, result_sink& sink,
                       std::vector<exec::operator_counters>* counters) {
@@ -237,6 +261,7 @@ std::string run_query(session_core& session, prepared_statement const& prepared,
     ++prepared.runs;
     auto query = compile_for_group(session, prepared, how);
     session.statement_ran = true;
+    while (query && await_locked_tables(session, *query)) query = compile(session, prepared);
     return run_compiled(session, prepared, parameters, sink, counters, std::move(query), how);
 }
 
@@ -293,12 +318,9 @@ std::string run_compiled(session_core& session, prepared_statement const& prepar
         return "SELECT " + std::to_string(rows.count());
     }
     temporary_writes const permit(session);
-    std::set<query::node> claimed;
     for (;;) {
         // Tables first: a definition that others commit while we wait makes this statement begin again.
-        for (schema::object_id table : query->changed_tables) session.lock_for_writing(table);
-        for (schema::object_id table : query->locked_tables) session.lock_for_writing(table);
-        if (session.catch_up_with_definitions(query->bound.tables)) {
+        if (lock_written_tables(session, *query)) {
             query = compile(session, prepared);
             if (!query) return run_query(session, *session.parse_again(prepared, true), {}, sink, counters);
             fit_to_parameters();
@@ -312,14 +334,16 @@ std::string run_compiled(session_core& session, prepared_statement const& prepar
         // Rows are kept until nothing can make the statement run again.
         keeping_sink kept(query->bound.columns);
         row_forwarder rows(kept, query->bound.columns, session.spare_block);
-        std::optional<std::uint64_t> changed;
+        std::uint64_t changed = 0;
+        storage::lsn_type const snapshot = session.transaction->snapshot_lsn();
         bool again = false;
         auto const is_outdated = [&] {
-            return std::exchange(how, assurance::given) == assurance::by_commit && !has_read_everything(session);
+            return std::exchange(how, assurance::given) == assurance::by_commit &&
+                   !has_read_everything(session, snapshot);
         };
         try {
-            changed = run_once(session, *query, parameters, rows, counters, query, &claimed);
-            again = !changed || (!session.transaction->has_writes() && is_outdated());
+            changed = run_once(session, *query, parameters, rows, counters, query);
+            again = !session.transaction->has_writes() && is_outdated();
         } catch (mvcc::statement_restart const&) {
             again = true;
         } catch (error const& wrong) {
@@ -335,10 +359,9 @@ std::string run_compiled(session_core& session, prepared_statement const& prepar
             session.transaction->rollback_to(mark);
             session.transaction->release(mark);
             session.start_statement();
-            auto const before = std::exchange(query, compile(session, prepared));
+            query = compile(session, prepared);
             if (!query) return run_query(session, *session.parse_again(prepared, true), {}, sink, counters);
             fit_to_parameters();
-            if (query != before) claimed.clear();  // they are operators of the plan before
             require_rights(session, *query);
             continue;
         }
@@ -350,7 +373,7 @@ std::string run_compiled(session_core& session, prepared_statement const& prepar
         std::string_view const command = query->bound.tag;
         std::string tag(command);
         tag += command == "INSERT" ? " 0 " : " ";
-        tag += std::to_string(command == "SELECT" ? rows.count() : *changed);
+        tag += std::to_string(command == "SELECT" ? rows.count() : changed);
         return tag;
     }
 }

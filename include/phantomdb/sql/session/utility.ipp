@@ -344,10 +344,9 @@ std::string run_lock(session_core& session, ast node, std::string_view text) {
                           : node.number("mode") == row_exclusive ? writing | rights::insert
                                                                  : writing);
         constexpr std::int64_t access_exclusive = 8;
-        if (node.number("mode") == access_exclusive) {
-            session.note(severity::warning, errc::warning,
-                         "who reads table \"" + table->name + "\" does not wait for ACCESS EXCLUSIVE");
-        }
+        auto const block_readers = [&](schema::object_id id) {
+            if (node.number("mode") == access_exclusive) session.shared.barriers.raise(session, id);
+        };
         auto const refuse_waiting = [&](schema::table_descriptor const& wanted) {
             if (node.flag("nowait") && !session.lock_at_once(wanted.id, is_strong))
                 throw error(errc::lock_not_available, "could not obtain lock on relation \"" + wanted.name + "\"");
@@ -355,10 +354,12 @@ std::string run_lock(session_core& session, ast node, std::string_view text) {
         auto const lock = is_strong ? &session_core::lock_for_definition : &session_core::lock_for_writing;
         refuse_waiting(*table);
         auto const locked = ddl::lock_table(session, ddl::name_of(relation), text, lock);
+        block_readers(locked->id);
         if (!relation.flag("inh")) continue;
         for (auto const& descendant : schema::descendants_of(session.catalog(), *locked)) {
             refuse_waiting(*descendant);
             (session.*lock)(descendant->id);
+            block_readers(descendant->id);
         }
     }
     return "LOCK TABLE";
