@@ -191,6 +191,12 @@ private:
                 return rival;
         }
     }
+    /// Whether another INSERT or UPDATE of this statement has written the row under `key`.
+    static bool is_written_by_other_part(statement_state const& statement, std::string_view key) {
+        if (!statement.writer.surroundings().several_changes || !statement.transaction.has_written(key)) return false;
+        return statement.changed.contains(std::string(key)) ||
+               (!statement.writer.has_nested_statements() && !statement.view.get(key));
+    }
     void finish_row(dynamic_context& context, chunk_builder& out) {
         ++context.shared.changed_rows;
         out.next_row();
@@ -199,7 +205,7 @@ private:
     /// DO UPDATE on the row in the way. False where its WHERE says no.
     bool resolve(dynamic_context& context, table_writer::conflict const& rival, row_copy const& proposed,
                  chunk_builder& out, std::unordered_set<std::string>& touched) {
-        if (touched.contains(rival.row_key)) {
+        if (touched.contains(rival.row_key) || is_written_by_other_part(context.shared, rival.row_key)) {
             throw error(errc::cardinality_violation, "ON CONFLICT DO UPDATE command cannot affect row a second time")
                 .with_hint(
                     "Ensure that no rows proposed for insertion within the same command have duplicate constrained "
@@ -239,6 +245,7 @@ private:
             throw changed_by_routine("updated");
         after.take(out, 0, width);
         touched.emplace(writer.update(*layout, rival.row_key, before.reference(), after.reference()));
+        if (writer.surroundings().several_changes) context.shared.changed.insert(rival.row_key);
         return true;
     }
 };
