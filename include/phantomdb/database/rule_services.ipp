@@ -30,6 +30,8 @@ public:
 
             case function_id::pg_advisory_lock: return lock(mvcc::lock_wait::block), made("");
             case function_id::pg_try_advisory_lock: return boolean(lock(mvcc::lock_wait::skip));
+            case function_id::pg_advisory_xact_lock:
+            case function_id::pg_try_advisory_xact_lock: return share_lock(), common_answer(which);
             case function_id::pg_advisory_unlock: return boolean(unlock());
             case function_id::pg_advisory_unlock_all: return services_.release_advisory_locks(), made("");
 
@@ -138,10 +140,18 @@ private:
         auto& entry =
             services_.advisory_locks_.try_emplace(integer(0), of_rules | caller_.transaction().id()).first->second;
         std::chrono::milliseconds const timeout(caller_.settings().active().lock_timeout_ms);
-        if (!shard().locks().acquire(entry.owner, advisory_key(integer(0)), mvcc::lock_mode::update, wait, timeout))
-            return false;
+        std::string const key = advisory_key(integer(0));
+        if (entry.count == 0 && caller_.transaction().holds(key, mvcc::lock_mode::update))
+            shard().locks().impose(entry.owner, key, mvcc::lock_mode::update);
+        else if (!shard().locks().acquire(entry.owner, key, mvcc::lock_mode::update, wait, timeout)) return false;
         ++entry.count;
         return true;
+    }
+    /// Where the caller holds the key until it unlocks it, gives it to the transaction as well.
+    void share_lock() {
+        auto const entry = services_.advisory_locks_.find(integer(0));
+        if (entry != services_.advisory_locks_.end() && entry->second.count > 0)
+            caller_.transaction().share_lock(advisory_key(integer(0)));
     }
     bool unlock() {
         auto const entry = services_.advisory_locks_.find(integer(0));

@@ -302,6 +302,13 @@ public:
                                       options_.cancel);
     }
 
+    /// Takes a lock beside its holder, which has to be the transaction's own session. Not for a remote transaction.
+    void share_lock(std::string_view key) {
+        require_own_epoch();
+        if (owner_ == nullptr) owner_ = std::make_unique<lock_owner>(id_);
+        if (!holds(key, lock_mode::update)) host_->locks().impose(*owner_, key, lock_mode::update);
+    }
+
     /// Locks a row that the statement has seen, and makes sure that it is still the row it saw: if somebody changed or
     /// removed it since the snapshot, throws `statement_restart` under READ COMMITTED and serialization_failure above.
     bool lock_row(std::string_view key, lock_mode mode = lock_mode::update, lock_wait wait = lock_wait::block) {

@@ -94,7 +94,8 @@ public:
 
             case function_id::pg_advisory_lock: return advisory_lock(mvcc::lock_wait::block), made("");
             case function_id::pg_try_advisory_lock: return boolean(advisory_lock(mvcc::lock_wait::skip));
-            case function_id::pg_advisory_xact_lock: return refuse_own_advisory_lock(), common_answer(which);
+            case function_id::pg_advisory_xact_lock:
+            case function_id::pg_try_advisory_xact_lock: return share_advisory_lock(), common_answer(which);
             case function_id::pg_advisory_unlock: return advisory_unlock();
             case function_id::pg_advisory_unlock_all: return session_.release_advisory(), made("");
             case function_id::pg_postmaster_start_time: return number(session_.shared.opened_at);
@@ -271,6 +272,10 @@ private:
             held.owner = std::make_unique<mvcc::lock_owner>(monitor::session_lock_owner(session_.number, serial));
         }
         if (session_.serves) return advisory_lock_at_leader(held, wait);
+        if (session_.transaction->holds(advisory_key(integer(0)), mvcc::lock_mode::update)) {
+            session_.shared.shard->locks().impose(*held.owner, advisory_key(integer(0)), mvcc::lock_mode::update);
+            return ++held.count, true;
+        }
         bool got = session_.shared.shard->locks().acquire(
             *held.owner, advisory_key(integer(0)), mvcc::lock_mode::update, wait,
             std::chrono::milliseconds(session_.settings.active().lock_timeout_ms), &session_.cancel);
@@ -280,8 +285,7 @@ private:
     /// Also on the node that leads: only a link tells the session when the lock is lost.
     bool advisory_lock_at_leader(session_core::advisory_lock& held, mvcc::lock_wait wait) {
         std::string const key = advisory_key(integer(0));
-        if (wait == mvcc::lock_wait::block && session_.transaction->holds(key, mvcc::lock_mode::update))
-            throw own_advisory_lock();
+        if (session_.transaction->holds(key, mvcc::lock_mode::update)) throw own_advisory_lock();
         auto link = session_.shared.shard->link_to_leader();
         link->patience = std::chrono::milliseconds(session_.settings.active().cluster_timeout_ms);
         link->watch(session_.advisory_loss, held.owner->id());
@@ -296,9 +300,13 @@ private:
         return error(errc::lock_not_available, "could not obtain lock on advisory lock: this session itself keeps it")
             .with_hint("Take a key either for the session or for its transaction.");
     }
-    void refuse_own_advisory_lock() const {
+    /// Where the session holds the key, gives it to the transaction as well.
+    void share_advisory_lock() const {
         auto const found = session_.advisory.find(integer(0));
-        if (found != session_.advisory.end() && found->second.link) throw own_advisory_lock();
+        if (found == session_.advisory.end() || found->second.count == 0) return;
+        if (session_.transaction->choose_leader() != nullptr) throw own_advisory_lock();
+        if (found->second.link) found->second.link->require_locks();
+        session_.transaction->share_lock(advisory_key(integer(0)));
     }
     nullable_datum advisory_unlock() {
         auto found = session_.advisory.find(integer(0));
