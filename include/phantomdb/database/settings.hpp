@@ -118,6 +118,8 @@ public:
     /// A place to roll back to; only inside a transaction.
     std::size_t mark() const { return undo_.size(); }
     void rollback_to(std::size_t mark);
+    /// Whether a SET or RESET without LOCAL has changed the setting since `mark`.
+    bool was_set_since(std::size_t mark, std::string_view name) const;
 
     /// Changes whenever statements may have to be bound anew: names or literals could mean something else.
     std::uint64_t binding_version() const { return binding_version_; }

@@ -534,6 +534,18 @@ void session_settings::rollback_to(std::size_t mark) {
     }
 }
 
+bool session_settings::was_set_since(std::size_t mark, std::string_view name) const {
+    std::string const key = lower(name);
+    // Only SET LOCAL leaves a local value. What a step has left is what the next step for that setting has found.
+    held const* after = lookup(name);
+    for (std::size_t i = undo_.size(); after != nullptr && i-- > mark;) {
+        if (undo_[i].key != key) continue;
+        if (!after->has_local) return true;
+        after = &undo_[i].before;
+    }
+    return false;
+}
+
 void session_settings::rollback() { rollback_to(0); }
 
 void session_settings::commit() {

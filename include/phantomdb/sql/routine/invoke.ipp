@@ -54,8 +54,10 @@ void routine_surroundings::restore() noexcept {
         if (!settings_before_.empty() && session_.settings.mark() == mark_after_) {
             session_.settings.rollback_to(mark_before_);
         } else {  // what else the body has set stays
-            for (auto const& [name, text] : settings_before_)
-                session_.settings.set(name, text, session_settings::scope::transaction);
+            for (auto const& [name, text] : settings_before_) {
+                if (!session_.settings.was_set_since(mark_after_, name))
+                    session_.settings.set(name, text, session_settings::scope::transaction);
+            }
         }
     } catch (std::exception const&) {  // then they end with the transaction
     }
