@@ -99,19 +99,37 @@ TEST_CASE("each execution of a portal has a time limit, and a paused portal may 
     session.reset();
 }
 
-TEST_CASE("a cursor that gets no thread is computed whole") {
+TEST_CASE("a cursor that gets no thread is computed whole, unless it has side effects") {
     stage s;
     s.run("create sequence s; begin");
+    // Rows that are computed at the first fetch are older than a time taken just after it.
     auto const is_lazy = [&](std::string const& name) {
-        s.run("select setval('s', 1, false)");
-        s.run("declare " + name + " cursor for select nextval('s') from generate_series(1, 5000)");
-        CHECK(s.rows("fetch " + name) == "1");
-        return s.rows("select currval('s')") != "5000";
+        s.run("declare " + name + " cursor for select clock_timestamp() from generate_series(1, 5000)");
+        CHECK(s.run("fetch " + name).ok());
+        std::string const between = s.rows("select clock_timestamp()");
+        s.run("select pg_sleep(0.001)");
+        std::string const last = s.rows("fetch absolute 5000 from " + name);
+        return s.rows("select timestamptz '" + last + "' > '" + between + "'") == "t";
     };
-    for (std::size_t i = 0; i < sql::lazy_query::threads_per_session_max; ++i) CHECK(is_lazy("c" + std::to_string(i)));
+    for (std::size_t i = 0; i < sql::lazy_query::threads_per_session_max; ++i) {
+        std::string const name = "c" + std::to_string(i);
+        s.run("declare " + name + " cursor for select i, random() from generate_series(1, 5000) i");
+        CHECK(s.run("fetch " + name).ok());
+    }
     CHECK_FALSE(is_lazy("beyond"));
-    s.run("close c0");
+    s.run("declare numbered cursor for select nextval('s') from generate_series(1, 5000)");
+    CHECK(s.rows("fetch numbered") == "1");
+    CHECK(s.rows("select currval('s')") == "1");
+    s.run("close numbered; close c0");
     CHECK(is_lazy("within"));
+}
+
+TEST_CASE("a CASE is refused where its volatile subject cannot be computed just once") {
+    stage s;
+    s.run("create sequence s");
+    CHECK(s.run("select case array[nextval('s')] when '{2}' then 2 when '{1}' then 1 end").sqlstate == "0A000");
+    CHECK(s.run("select case nextval('s') when 1 then 1 when nextval('s') then 2 end").sqlstate == "0A000");
+    CHECK(s.rows("select case nextval('s') when 2 then 'two' when 1 then 'one' end") == "one");
 }
 
 TEST_CASE("a paused cursor keeps its rows whatever becomes of its table") {

@@ -5,6 +5,7 @@
 #include <phantomdb/sql/bind/join.ipp>
 #include <phantomdb/sql/bind/locking.ipp>
 #include <phantomdb/sql/bind/names.ipp>
+#include <phantomdb/sql/bind/postponed_targets.ipp>
 #include <phantomdb/sql/bind/select.ipp>
 #include <phantomdb/sql/bind/set.ipp>
 #include <phantomdb/sql/bind/target.ipp>

@@ -288,7 +288,7 @@ private:
         step parts;
         // With one left row nothing is gained by keeping the right side, and a cursor may never ask for all of it.
         bool const is_alone = rel(left).kind == relation_kind::nothing && !has_domain && !is_full;
-        if (r.lateral && (is_alone || uses_of_relation(q, right).touches(left_sources))) {
+        if (r.lateral && (is_alone || r.all || uses_of_relation(q, right).touches(left_sources))) {
             join.kind = operator_kind::apply_join;
             join.relation = right;
             parts.rest = conditions;

@@ -38,6 +38,9 @@ public:
           most_nodes_(16 * (query.expressions.size() + query.relations.size()) + 10'000) {}
 
     plan run() {
+        // Which rows a subquery locks is part of the result, so this does not depend on the setting.
+        if ((is_skipped("all") || is_skipped("push_conditions")) && locks_in_subquery() && compact(q_, most_nodes_))
+            condition_pusher(q_, tables_).run(), compact(q_, most_nodes_);
         if (is_wide_union() && !is_skipped("all")) {
             is_tree_ = compact(q_, most_nodes_);
             apply<condition_pusher>("push_conditions");
@@ -82,6 +85,12 @@ private:
 
     bool has_subqueries() const {
         return std::ranges::any_of(q_.expressions, [](expression const& e) { return e.relation != none; });
+    }
+
+    bool locks_in_subquery() const {
+        auto const count = [&](relation_kind kind) { return std::ranges::count(q_.relations, kind, &relation::kind); };
+        return count(relation_kind::lock_rows) > 0 && count(relation_kind::project) > 1 &&
+               q_.relations.size() <= most_relations;
     }
 
     /// Too large for all rewrites, but shallow, as a table with a thousand children is. Conditions still have to reach their indexes.

@@ -74,11 +74,12 @@ enum class expression_kind : std::uint8_t {
     in_list,          ///< arguments[0] `function`-equals any of the rest; `flag` set for NOT IN
     array_test,       ///< arguments[0] `function` ANY (`flag` unset) or ALL (`flag` set) of the array arguments[1]
     scalar_subquery,  ///< `relation`'s single column and row, null if no row, 21000 if several
-    exists,           ///< `relation` has a row; `flag` set for NOT EXISTS
-    quantified,       ///< arguments[0] `function` ANY (`flag` unset) or ALL (`flag` set) of `relation`'s single column
-    aggregate,        ///< `aggregate` over `arguments`; only in `relation.aggregates`. `flag` set for DISTINCT;
-                      ///< `filter` may be a condition; `order` sorts the input
-    window_call,      ///< only in `relation.expressions` of a window
+    ///< `flag`: a column of `SET (a, b) = (SELECT …)`; `relation` projects a CTE that the columns share
+    exists,       ///< `relation` has a row; `flag` set for NOT EXISTS
+    quantified,   ///< arguments[0] `function` ANY (`flag` unset) or ALL (`flag` set) of `relation`'s single column
+    aggregate,    ///< `aggregate` over `arguments`; only in `relation.aggregates`. `flag` set for DISTINCT;
+                  ///< `filter` may be a condition; `order` sorts the input
+    window_call,  ///< only in `relation.expressions` of a window
 };
 
 enum class truth_test : std::uint8_t { is_true, is_not_true, is_false, is_not_false, is_unknown, is_not_unknown };
@@ -176,8 +177,9 @@ struct relation {
     lock_strength lock = lock_strength::update;
     lock_wait wait = lock_wait::wait;
     conflict_action conflict = conflict_action::fail;
-    bool all = false;        ///< set operations, recursive; update, erase: part of a MERGE
-    bool lateral = false;    ///< join: the right side may use the left side's sources
+    bool all = false;  ///< set operations, recursive; update, erase: part of a MERGE; lateral join: see `lateral`
+    bool lateral =
+        false;  ///< join: the right side may use the left side's sources; with `all` it runs for each row anyway
     bool with_ties = false;  ///< limit: FETCH FIRST … WITH TIES
     bool inherited = false;  ///< update, erase: the statement names an ancestor of `table`
     bool reserves = false;   ///< update: it only adds to reservable columns, and the statement does not read them

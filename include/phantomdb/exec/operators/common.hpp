@@ -46,6 +46,16 @@ struct common_rows {
     }
 };
 
+/// The only use of a CTE with side effects, in a place that runs once. Its rows need not be kept.
+struct streamed_common_rows {
+    any_operator child;
+
+    template <class Sink>
+    flow_signal run(dynamic_context& context, Sink&& sink) {
+        return child.run(context, sink);
+    }
+};
+
 /// WITH RECURSIVE: `left`, then `right` over the rows of the round before until a round brings nothing new.
 struct recursive_union {
     any_operator left, right;
@@ -53,6 +63,7 @@ struct recursive_union {
     bool all;
     std::vector<sql_type> types;
     std::vector<query::node> renewed;  ///< CTEs inside of `right` that read the round before: computed in each round
+    bool streams = false;  ///< rows are passed on as they come, not after their round: computing them has side effects
 
     template <class Sink>
     flow_signal run(dynamic_context& context, Sink&& sink) {
@@ -60,27 +71,30 @@ struct recursive_union {
         std::vector<nullable_datum> cells(types.size());
         auto previous = std::make_unique<tuple_store>(types), next = std::make_unique<tuple_store>(types);
         arena scratch;
+        auto const add = [&](chunk_row const& row) {
+            if (!all) {
+                for (std::size_t i = 0; i < cells.size(); ++i) cells[i] = row.at(i);
+                if (!seen.insert(std::span<nullable_datum const>(cells)).second) return false;
+            }
+            return next->push(row), true;
+        };
         auto collect = [&](chunk& unit) {
-            chunk_flow::for_each(unit, [&](chunk_row const& row) {
-                if (!all) {
-                    for (std::size_t i = 0; i < cells.size(); ++i) cells[i] = row.at(i);
-                    if (!seen.insert(std::span<nullable_datum const>(cells)).second) return;
-                }
-                next->push(row);
-            });
-            return flow_signal::more;
+            if (!streams) return chunk_flow::for_each(unit, add), flow_signal::more;
+            flow_signal const signal = chunk_flow::keep_rows(unit, add, sink);
+            context.call.memory.reset();
+            return signal;
         };
         dynamic_context inner = context.with_memory(scratch);
-        left.run(inner, collect);
+        if (left.run(inner, collect) == flow_signal::stop) return flow_signal::stop;
         tuple_store* outside = context.shared.working[number];
         while (next->size() != 0) {
             context.call.check_cancelled();
             std::swap(previous, next);
             next->clear();
-            if (pass_rows(context, *previous, types, sink) == flow_signal::stop) return flow_signal::stop;
+            if (!streams && pass_rows(context, *previous, types, sink) == flow_signal::stop) return flow_signal::stop;
             context.shared.working[number] = previous.get();
             for (query::node table : renewed) context.shared.common.erase(table);
-            right.run(inner, collect);
+            if (right.run(inner, collect) == flow_signal::stop) return flow_signal::stop;
         }
         context.shared.working[number] = outside;
         return flow_signal::more;

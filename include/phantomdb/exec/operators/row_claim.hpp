@@ -31,11 +31,11 @@ public:
     /// `verb` is "updated" or "deleted", and null for an operator that only locks. `reads_all` is false if the operator may be stopped
     /// before the end of its input; it then restarts at once.
     row_claim(dynamic_context& context, row_recheck& recheck, char const* verb, bool reads_all = true)
-        : context_(context),
-          transaction_(context.shared.transaction),
-          recheck_(recheck),
-          verb_(verb),
-          reads_all_(reads_all) {}
+        : row_claim(context, context.shared.transaction, recheck, verb, reads_all) {}
+    /// For a cursor, whose transaction may have moved since its plan started.
+    row_claim(dynamic_context& context, sql_transaction& transaction, row_recheck& recheck, char const* verb,
+              bool reads_all)
+        : context_(context), transaction_(transaction), recheck_(recheck), verb_(verb), reads_all_(reads_all) {}
 
     /// Whether the locks of the next rows are to be taken together beforehand: exec/table/lock_batches.hpp.
     bool takes_batches() const { return takes_locks_in_batches(transaction_); }

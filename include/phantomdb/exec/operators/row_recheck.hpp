@@ -7,6 +7,7 @@
 #include <phantomdb/exec/vector/dynamic_expression.hpp>
 #include <phantomdb/exec/vector/executable.hpp>
 #include <phantomdb/mvcc/options.hpp>
+#include <phantomdb/schema/target_index.hpp>
 #include <phantomdb/value/compare.hpp>
 
 #include <algorithm>

@@ -1,6 +1,6 @@
 /// @file Defines `single_rows`, which passes rows on in chunks of one.
 ///
-/// It stands below calls of volatile routines. They may read and write tables, so a row has to be done with before the next call.
+/// It stands below side effects, for which one row has to be finished before the next is begun: exec/vector/row_pacing.hpp.
 #pragma once
 
 #include <phantomdb/exec/vector/any_operator.hpp>

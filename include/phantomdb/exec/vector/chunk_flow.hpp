@@ -35,7 +35,7 @@ struct chunk_flow {
         try {
             predicate.narrow(c, unit);
         } catch (error const& wrong) {
-            if (predicate.is_volatile || !is_of_one_row(wrong)) throw;
+            if (predicate.is_volatile || count == 1 || !is_of_one_row(wrong)) throw;
             unit.selection = selection;
             unit.count = count;
             return pass_until_failure(unit, [&](chunk part) {
@@ -59,7 +59,7 @@ struct chunk_flow {
         try {
             projection.prepare(c, unit);
         } catch (error const& wrong) {
-            if (projection.is_volatile || !is_of_one_row(wrong)) throw;
+            if (projection.is_volatile || unit.count == 1 || !is_of_one_row(wrong)) throw;
             return pass_until_failure(unit, [&](chunk const& part) {
                 projection.prepare(c, part);
                 return [&pass, &part] { return pass(part); };
@@ -70,7 +70,9 @@ struct chunk_flow {
 
     /// Whether an error comes from the values of a row, and not from what the statement is run in.
     static bool is_of_one_row(error const& wrong) {
-        return wrong.code.view().starts_with("22") || wrong.code.view().starts_with("21");
+        std::string_view const code = wrong.code.view();
+        // Classes 23 and P0 are those of domains and of RAISE.
+        return code.starts_with("22") || code.starts_with("21") || code.starts_with("23") || code.starts_with("P0");
     }
 
     /// For a unit with a row that fails: passes on what comes of the rows before it, as if rows went one by one, and raises the

@@ -25,6 +25,7 @@ struct join_recipe {
     std::vector<std::size_t> left_columns;  ///< the positions of those that are passed on or tested
     std::vector<sql_type> columns;          ///< these, then all of the right side
     conjunction condition;                  ///< over `columns`
+    bool one_by_one = false;                ///< each pair is judged and passed on at once: exec/vector/row_pacing.hpp
 };
 
 /// For each unit: `begin`, then for its rows in their order any number of `candidate`s, then `end`. Right rows have `at(column)`; their number
@@ -146,7 +147,7 @@ private:
         pairs_.push_back({static_cast<std::uint32_t>(left), right});
         out_.next_row();
         if (out_.size() < batch_ && text_bytes_ < most_text_bytes) return flow_signal::more;
-        if (!tests_) batch_ = std::min(batch_ * 2, chunk_capacity);
+        if (!tests_ && !recipe_.one_by_one) batch_ = std::min(batch_ * 2, chunk_capacity);
         return settle(c, sink);
     }
 
@@ -214,7 +215,8 @@ private:
     join_recipe& recipe_;
     std::size_t left_width_;
     bool tests_, pads_, marks_right_;
-    std::size_t batch_ = 64;  ///< small at first, for a LIMIT above; and for tests, which the first partner ends
+    /// Small at first, for a LIMIT above; and for tests, which the first partner ends.
+    std::size_t batch_ = recipe_.one_by_one ? 1 : 64;
     chunk_builder out_;
     std::vector<row_pair> pairs_;  ///< in `out_`
     arena texts_;                  ///< of these, `text_bytes_` in all

@@ -25,11 +25,17 @@ struct table_binding {
     std::function<void(dynamic_context&, tuple_store&)> produce;
 };
 
+/// Returns the transaction of a cursor. A transaction that a program lends to its session may move between two fetches.
+using transaction_source = std::function<sql_transaction&()>;
+
 /// Operators of a run-time plan. Made once per plan, run as often as wanted, by one statement at a time.
 /// Keeps references into `query`, `plan` and `tables`: whoever owns it keeps those alive.
 class executable {
 public:
     executable(query::query_view query, plan::plan_view plan, std::vector<table_binding> tables);
+    /// Operators for a cursor: they lock no row and cause no side effect before the sink has asked for the row that needs it.
+    executable(query::query_view query, plan::plan_view plan, std::vector<table_binding> tables,
+               transaction_source of_cursor);
     ~executable();
     executable(executable&&) noexcept;
     executable& operator=(executable&&) noexcept;

@@ -13,7 +13,7 @@ struct executable::content {
         spread_plan(content const& plain, std::vector<plan::fragment> parts)
             : fragments(std::move(parts)), compiler(plain.query, plain.plan, plain.tables) {
             compiler.spread(fragments);
-            root = compiler.compile(plain.plan.root);
+            root = plain.compile_with(compiler);
         }
 
         std::vector<plan::fragment> fragments;
@@ -21,13 +21,20 @@ struct executable::content {
         compiled root;
     };
 
-    content(query::query_view of_query, plan::plan_view of_plan, std::vector<table_binding> bindings)
+    content(query::query_view of_query, plan::plan_view of_plan, std::vector<table_binding> bindings,
+            transaction_source of_cursor)
         : query(of_query),
           plan(of_plan),
           tables(std::move(bindings)),
+          cursor_transaction(std::move(of_cursor)),
           compiler(query, plan, tables),
-          root(compiler.compile(plan.root)),
+          root(compile_with(compiler)),
           constants(compiler.constant_parts()) {}
+
+    compiled compile_with(plan_compiler& fresh) const {
+        if (cursor_transaction) fresh.read_by_cursor(cursor_transaction);
+        return fresh.compile(plan.root);
+    }
 
     /// Each snapshot has its own map, so each run asks again.
     compiled& spread_root(statement_state& statement) {
@@ -42,6 +49,7 @@ struct executable::content {
     query::query_view query;
     plan::plan_view plan;
     std::vector<table_binding> tables;
+    transaction_source cursor_transaction;
     plan_compiler compiler;
     compiled root;
     std::vector<constant_part> constants;
@@ -51,7 +59,10 @@ struct executable::content {
 };
 
 executable::executable(query::query_view query, plan::plan_view plan, std::vector<table_binding> tables)
-    : content_(std::make_unique<content>(query, plan, std::move(tables))) {}
+    : executable(query, plan, std::move(tables), nullptr) {}
+executable::executable(query::query_view query, plan::plan_view plan, std::vector<table_binding> tables,
+                       transaction_source of_cursor)
+    : content_(std::make_unique<content>(query, plan, std::move(tables), std::move(of_cursor))) {}
 executable::~executable() = default;
 executable::executable(executable&&) noexcept = default;
 executable& executable::operator=(executable&&) noexcept = default;
@@ -60,6 +71,13 @@ std::uint64_t executable::run(statement_state& statement, call_context const& ca
     statement.execution = ++content_->executions;
     statement.outer.assign(content_->compiler.outer_slots(), {});
     statement.common.clear();
+    // A CTE may still be paused in its operators (exec/operators/paused_common.hpp).
+    struct ending {
+        statement_state& of;
+        ~ending() {
+            if (!of.common.empty()) of.common.clear();
+        }
+    } const at_the_end{statement};
     statement.working.clear();
     statement.changed_rows = 0;
     content_->memory.reset();

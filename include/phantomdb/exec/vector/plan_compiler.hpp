@@ -7,6 +7,7 @@
 #include <phantomdb/exec/vector/dynamic_expressions.hpp>
 #include <phantomdb/exec/vector/executable.hpp>
 #include <phantomdb/exec/vector/output_layout.hpp>
+#include <phantomdb/exec/vector/row_pacing.hpp>
 #include <phantomdb/exec/vector/stored_chunks.hpp>
 #include <phantomdb/plan/expression_facts.hpp>
 #include <phantomdb/plan/fragments.hpp>
@@ -120,6 +121,8 @@ public:
     void note_layouts(operator_layouts& into) { noted_ = &into; }
     /// From now on `compile` has these run where their rows are. They rise by their roots, and are borrowed.
     void spread(array_view<plan::fragment> fragments);
+    /// From now on `compile` makes operators for a cursor, whose reader may stop after any row.
+    void read_by_cursor(transaction_source transaction);
     /// What runs on a piece, and gives `columns` (source, column); null: those that the operators being compiled read.
     fragment_operators operators_of(plan::fragment const& fragment, std::vector<std::pair<node, node>> const* columns);
 
@@ -143,6 +146,11 @@ private:
     /// Whether `relation` reads the rounds of a recursive query that it is part of.
     bool reads_round_outside(node relation) const;
     value constant(query::literal const& l) const;
+    /// Whether an expression must not be computed twice for a row.
+    bool is_volatile(node number) const {
+        return plan::is_volatile(q_, number) ||
+               (pacing_.has_side_effects() && plan::expression_has_side_effects(q_, number));
+    }
 
     // constants (plan_compiler_constants.ipp)
     enum class known : std::uint8_t { no_answer, no, yes };
@@ -168,9 +176,9 @@ private:
     row_recheck recheck_of(query::relation const& change, output_layout const& in);
     compiled windowed(node number);
     compiled filtered(compiled child, slice conjuncts, node number);
-    bool calls_volatile_routine(array_view<node> computed) const;
-    /// Has `child` give its rows one by one where what is computed of them needs that (exec/operators/single_rows.hpp).
-    void pace_for(array_view<node> computed, compiled& child) const;
+    compiled filtered_by(compiled child, std::span<node const> conjuncts, node number);
+    compiled sorted(compiled child, std::span<query::sort_key const> sort_keys, chunk_flow::row_bound bound,
+                    node number);
     output_layout columns_of_source(node source) const;
     output_layout table_columns(node source) const;
     dynamic_bounds bounds_of(plan::plan_node const& p, output_layout const& in);
@@ -178,7 +186,22 @@ private:
     stored_chunks chunks_of(output_layout const& layout, node source) const;
     void find_needed_columns();
 
+    // side effects (plan_compiler_effects.ipp)
+    /// Makes `child` give its rows one by one.
+    static void pace(compiled& child);
+    bool needs_pacing(std::span<node const> computed) { return pacing_.is_needed(computed, above_.limited); }
+    bool needs_pacing(query::relation const& r);  ///< for the expressions of `r` itself
+    bool shares_subqueries(query::relation const& r) const;
+    /// Returns the number of conjuncts without side effects, which are then in front.
+    std::size_t move_side_effects_last(std::vector<node>& conjuncts) const;
+    /// Returns the ordinals of the assigned columns, and their values.
+    std::pair<std::vector<std::size_t>, expression_row> assignments(slice columns, slice values,
+                                                                    output_layout const& in);
+    compiled common_use(node number);
+    compiled locked_by_cursor(node number, compiled child);
+
     // joins (plan_compiler_joins.ipp)
+    bool pairs_one_by_one(plan::plan_node const& join);
     compiled joined(node number);
     compiled looked_up(node number, compiled left);
     compiled paired(node number, compiled left, compiled right);
@@ -226,12 +249,17 @@ private:
 
     // What the operator being compiled has to know of those above it.
     struct surroundings {
-        bool limited = false;   ///< its rows may not all be wanted: there is a LIMIT above
+        bool limited = false;   ///< its rows may not all be wanted: there is a LIMIT, an EXISTS or a cursor above
         bool repeated = false;  ///< it may run any number of times
+        bool reruns = false;    ///< the same, where a subquery without outer columns counts as run once
+        bool observed = false;  ///< side effects are computed for its rows, and may see what it has changed so far
     };
     surroundings above_;
     std::set<std::pair<node, node>> read_above_;  // kept where `trims_columns_`
     bool trims_columns_ = false;
+    row_pacing pacing_{q_, tables_};
+    transaction_source cursor_transaction_;  // null unless a cursor reads the plan
+    std::set<node> shared_subqueries_;       // CTEs of `SET (a, b) = (SELECT …)` whose first column has been compiled
     compiled compile(node plan_node, surroundings above);
 };
 

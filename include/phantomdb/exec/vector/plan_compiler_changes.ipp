@@ -5,6 +5,8 @@
 #include <phantomdb/exec/operators/lock_rows.hpp>
 #include <phantomdb/exec/vector/plan_compiler.hpp>
 
+#include <tuple>
+
 namespace phantomdb::exec {
 
 claimed_table plan_compiler::claimed_by(query::relation const& r, output_layout const& in) const {
@@ -60,15 +62,11 @@ compiled plan_compiler::changing(node number) {
     plan::plan_node const& p = plan_.nodes[static_cast<std::size_t>(number)];
     query::relation const& r = q_.relations[static_cast<std::size_t>(p.relation)];
     surroundings const above = above_;
-    compiled child = compile(p.left, {above.limited && p.kind == operator_kind::lock_rows, above.repeated});
-    pace_for(q_.list(r.expressions), child);
+    compiled child =
+        compile(p.left, {above.limited && p.kind == operator_kind::lock_rows, above.repeated, above.reruns});
+    if (p.kind != operator_kind::lock_rows && (above.observed || needs_pacing(r))) pace(child);
     auto erase_type = []<class Operator>(Operator made, node at) {
         return any_operator(std::make_unique<Operator>(std::move(made)), at);
-    };
-    auto ordinals = [&](slice s) {
-        std::vector<std::size_t> made;
-        for (node n : q_.list(s)) made.push_back(static_cast<std::size_t>(n));
-        return made;
     };
     auto rules_over = [&](node source) {
         row_rules rules;
@@ -103,8 +101,8 @@ compiled plan_compiler::changing(node number) {
             if (r.conflict_index != none) made.conflict.index = static_cast<std::size_t>(r.conflict_index);
             if (r.conflict == query::conflict_action::update) {
                 output_layout both = columns_of_source(r.target) + columns_of_source(r.excluded);
-                made.conflict.assigned = ordinals(r.conflict_assigned);
-                made.conflict.values = row_of(q_.list(r.conflict_expressions), both);
+                std::tie(made.conflict.assigned, made.conflict.values) =
+                    assignments(r.conflict_assigned, r.conflict_expressions, both);
                 if (r.conflict_filter != none) {
                     made.conflict.filter = condition(std::span<node const>(&r.conflict_filter, 1), both);
                 }
@@ -122,8 +120,7 @@ compiled plan_compiler::changing(node number) {
             update_rows made;
             made.layout = layout_of_table();
             made.offset = target_offset();
-            made.assigned = ordinals(r.assigned);
-            made.values = row_of(q_.list(r.expressions), child.layout);
+            std::tie(made.assigned, made.values) = assignments(r.assigned, r.expressions, child.layout);
             made.rules = rules_over(r.source != none ? r.source : r.target);
             made.types = child.layout.types;
             made.recheck = recheck_of(r, child.layout);
@@ -144,6 +141,7 @@ compiled plan_compiler::changing(node number) {
                     changed_layout()};
         }
         default: {
+            if (cursor_transaction_) return locked_by_cursor(number, std::move(child));
             lock_rows made{std::move(child.run), claimed_by(r, child.layout), recheck_of(r, child.layout),
                            !above.limited && !above.repeated, above.limited};
             return {erase_type(std::move(made), number), child.layout};

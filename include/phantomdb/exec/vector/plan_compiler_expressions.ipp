@@ -78,8 +78,10 @@ expression_row plan_compiler::row_of(std::span<node const> numbers, output_layou
 }
 
 conjunction plan_compiler::condition(std::span<node const> conjuncts, output_layout const& in) {
-    conjunction made(expressions(constants_first(conjuncts), in));
-    for (node n : conjuncts) made.is_volatile |= plan::is_volatile(q_, n);
+    std::vector<node> ordered = constants_first(conjuncts);
+    move_side_effects_last(ordered);
+    conjunction made(expressions(ordered, in));
+    for (node n : conjuncts) made.is_volatile |= is_volatile(n);
     return made;
 }
 
@@ -238,7 +240,14 @@ any_expression plan_compiler::subquery(query::expression const& e, output_layout
     }
     bindings.renewed = tables_reading(e.relation, bound, none);
     bool independent = outside.empty() && !reads_round_outside(e.relation);
-    compiled inner = compile(plan_.subplan_of(e.relation), {.repeated = true});
+    if (e.kind == query::expression_kind::scalar_subquery && e.flag) {
+        // Of the columns of `SET (a, b) = (SELECT …)`, only the first one has the subquery computed again.
+        node const shared = q_.relations[q_.relations[e.relation].left].left;
+        if (!shared_subqueries_.insert(shared).second) bindings.renewed.clear();
+    }
+    compiled inner =
+        compile(plan_.subplan_of(e.relation),
+                {.limited = e.kind == query::expression_kind::exists, .repeated = true, .reruns = !independent});
     switch (e.kind) {
         case query::expression_kind::exists:
             return std::make_unique<exists_subquery>(std::move(inner.run), std::move(bindings), independent, e.flag);

@@ -177,6 +177,16 @@ std::vector<std::size_t> plan_compiler::keep_read_columns(output_layout& layout)
     return positions;
 }
 
+/// Whether each pair of rows has to be judged and passed on before the next one is made.
+bool plan_compiler::pairs_one_by_one(plan::plan_node const& join) {
+    if (!pacing_.has_side_effects()) return false;
+    bool const may_stop = above_.limited || join.join == query::join_kind::semi || join.join == query::join_kind::anti;
+    if (pacing_.is_needed(plan_.list(join.filter), may_stop)) return true;
+    if (join.kind == plan::operator_kind::apply_join) return pacing_.is_needed_below(join.relation, may_stop);
+    return join.kind == plan::operator_kind::lookup_join &&
+           pacing_.is_needed(plan_.list(plan_.nodes[join.right].filter), may_stop);
+}
+
 compiled plan_compiler::joined(node number) {
     check_cancelled();
     plan::plan_node const &p = plan_.nodes[number], &inner = plan_.nodes[p.right];
@@ -194,7 +204,17 @@ compiled plan_compiler::joined(node number) {
             inputs.add(std::array{inner.lower.expression, inner.upper.expression, inner.any_of});
         }
         left = compile(p.left);
-        if (!is_lookup) right = compile(p.right, {.repeated = above_.repeated || is_apply});
+        bool const may_stop_right = is_apply && (above_.limited || detail::passes_left_units(p));
+        if (!is_lookup) {
+            right = compile(p.right, {.limited = may_stop_right,
+                                      .repeated = above_.repeated || is_apply,
+                                      .reruns = above_.reruns || (is_apply && plan_.nodes[p.left].kind !=
+                                                                                  plan::operator_kind::one_row)});
+        }
+    }
+    if (pacing_.has_side_effects()) {
+        if (pairs_one_by_one(p) || needs_pacing(plan_.list(p.left_keys))) pace(left);
+        if (needs_pacing(plan_.list(p.right_keys))) pace(right);
     }
     if (is_lookup) return looked_up(number, std::move(left));
     if (has_domain) return over_domain(number, std::move(left), std::move(right));
@@ -217,7 +237,8 @@ compiled plan_compiler::looked_up(node number, compiled left) {
         auto const [list, column] = plan::listed_values(q_, inner.any_of, table.source);
         lookup.listed.emplace(row_of(list.values, left.layout), list.in_array, column);
     }
-    chunk_flow::joiners pairs{{p.join, false, std::move(left_columns), both.types, condition(conjuncts, both)}};
+    chunk_flow::joiners pairs{
+        {p.join, false, std::move(left_columns), both.types, condition(conjuncts, both), pairs_one_by_one(p)}};
     using operation = lookup_join<any_operator, detail::chunk_lookup, chunk_flow::joiners>;
     return {detail::erased<operation>(number, std::move(left.run), std::move(lookup), std::move(pairs)),
             detail::passes_left_units(p) ? left.layout : both};
@@ -231,8 +252,8 @@ compiled plan_compiler::paired(node number, compiled left, compiled right) {
     if (p.kind != operator_kind::apply_join) right_columns = keep_read_columns(kept);
     both = both + kept;
     output_layout const out = detail::passes_left_units(p) ? left.layout : both;
-    chunk_flow::joiners pairs{
-        {p.join, p.mirrored, std::move(left_columns), both.types, condition(plan_.list(p.filter), both)}};
+    chunk_flow::joiners pairs{{p.join, p.mirrored, std::move(left_columns), both.types,
+                               condition(plan_.list(p.filter), both), pairs_one_by_one(p)}};
     chunk_flow::row_stores rows{kept.types, std::move(right_columns)};
     bool const full = p.mirrored || p.join == query::join_kind::full_outer;
     if (p.kind == operator_kind::hash_join) {

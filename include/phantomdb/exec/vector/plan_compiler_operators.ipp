@@ -9,7 +9,6 @@
 #include <phantomdb/exec/operators/limit.hpp>
 #include <phantomdb/exec/operators/project.hpp>
 #include <phantomdb/exec/operators/set_operation.hpp>
-#include <phantomdb/exec/operators/single_rows.hpp>
 #include <phantomdb/exec/operators/sort.hpp>
 #include <phantomdb/exec/operators/sources.hpp>
 #include <phantomdb/exec/operators/table_scan.hpp>
@@ -79,30 +78,24 @@ dynamic_bounds plan_compiler::bounds_of(plan::plan_node const& p, output_layout 
     return made;
 }
 
-bool plan_compiler::calls_volatile_routine(array_view<node> computed) const {
-    return std::ranges::any_of(computed, [&](node e) {
-        if (e == none) return false;
-        query::expression const& x = q_.expressions[static_cast<std::size_t>(e)];
-        return (x.kind == query::expression_kind::call && x.function == function_id::call_volatile_routine) ||
-               calls_volatile_routine(q_.list(x.arguments));
-    });
-}
-
-void plan_compiler::pace_for(array_view<node> computed, compiled& child) const {
-    if (!calls_volatile_routine(computed)) return;
-    child.run = detail::erased<single_rows>(none, std::move(child.run));
-    child.scan = nullptr;
-}
-
+/// Conditions without side effects keep their chunks, and come first.
 compiled plan_compiler::filtered(compiled child, slice conjuncts, node number) {
     if (conjuncts.count == 0) return child;
-    using made = filter<any_operator, conjunction>;
-    conjunction predicate = condition(plan_.list(conjuncts), child.layout);
     child.run.feed_filter(number);
-    pace_for(plan_.list(conjuncts), child);
+    if (!needs_pacing(plan_.list(conjuncts))) return filtered_by(std::move(child), plan_.list(conjuncts), number);
+    std::vector<node> ordered(plan_.list(conjuncts).begin(), plan_.list(conjuncts).end());
+    std::size_t const plain = move_side_effects_last(ordered);
+    if (plain != 0) child = filtered_by(std::move(child), std::span(ordered).first(plain), none);
+    pace(child);
+    return filtered_by(std::move(child), std::span(ordered).subspan(plain), number);
+}
+
+compiled plan_compiler::filtered_by(compiled child, std::span<node const> conjuncts, node number) {
+    using made = filter<any_operator, conjunction>;
+    conjunction predicate = condition(conjuncts, child.layout);
     if (child.scan != nullptr && !predicate.is_volatile) {
         std::vector<std::vector<std::size_t>> read_by;
-        for (node c : constants_first(plan_.list(conjuncts))) read_by.push_back(positions_read({&c, 1}, child.layout));
+        for (node c : constants_first(conjuncts)) read_by.push_back(positions_read({&c, 1}, child.layout));
         return {detail::erased<scan_filter>(number, std::move(child.run), std::move(predicate), std::move(read_by),
                                             late_columns(child.scan)),
                 child.layout, child.scan};
@@ -157,6 +150,7 @@ compiled plan_compiler::aggregated(node number) {
     plan::plan_node const& p = plan_.nodes[static_cast<std::size_t>(number)];
     auto const& r = q_.relations[static_cast<std::size_t>(p.relation)];
     compiled child = compile(p.left);
+    if (needs_pacing(r)) pace(child);
     auto key_numbers = q_.list(r.expressions);
     chunk_aggregates states;
     states.key_types = types_of(key_numbers);
@@ -169,6 +163,17 @@ compiled plan_compiler::aggregated(node number) {
             layout};
 }
 
+compiled plan_compiler::sorted(compiled child, std::span<query::sort_key const> sort_keys, chunk_flow::row_bound bound,
+                               node number) {
+    using operation = sort<any_operator, chunk_flow::order_reader, chunk_flow::row_stores, chunk_flow::row_bound,
+                           chunk_flow::emitters>;
+    auto keys_in_order = order(sort_keys, child.layout);
+    return {detail::erased<operation>(number, std::move(child.run), std::move(keys_in_order),
+                                      chunk_flow::row_stores{child.layout.types}, std::move(bound),
+                                      chunk_flow::emitters{child.layout.types}),
+            child.layout};
+}
+
 compiled plan_compiler::simple(node number) {
     using plan::operator_kind;
     plan::plan_node const& p = plan_.nodes[static_cast<std::size_t>(number)];
@@ -177,36 +182,34 @@ compiled plan_compiler::simple(node number) {
     auto optional = [&](node e) { return e == none ? any_expression() : expression(e, {}); };
     switch (p.kind) {
         case operator_kind::project: {
-            compiled child = compile(p.left);
-            pace_for(q_.list(r.expressions), child);
+            bool const is_paced = needs_pacing(r);
+            surroundings below = above_;
+            below.observed |= is_paced;
+            compiled child = compile(p.left, below);
+            if (is_paced) pace(child);
             chunk_flow::projection columns(expressions(q_.list(r.expressions), child.layout));
-            for (node e : q_.list(r.expressions)) columns.is_volatile |= plan::is_volatile(q_, e);
+            for (node e : q_.list(r.expressions)) columns.is_volatile |= is_volatile(e);
             using operation = project<any_operator, chunk_flow::projection>;
             return {detail::erased<operation>(number, std::move(child.run), std::move(columns)),
                     columns_of_source(r.source)};
         }
         case operator_kind::sort: {
             compiled child = input_of(number);
-            using operation = sort<any_operator, chunk_flow::order_reader, chunk_flow::row_stores,
-                                   chunk_flow::row_bound, chunk_flow::emitters>;
-            chunk_flow::row_bound bound{{optional(p.bound), false}, {optional(p.bound_offset), true}};
-            auto keys_in_order = order(q_.keys(r.sort), child.layout);
-            return {detail::erased<operation>(number, std::move(child.run), std::move(keys_in_order),
-                                              chunk_flow::row_stores{child.layout.types}, std::move(bound),
-                                              chunk_flow::emitters{child.layout.types}),
-                    child.layout};
+            if (needs_pacing(r)) pace(child);
+            return sorted(std::move(child), q_.keys(r.sort),
+                          {{optional(p.bound), false}, {optional(p.bound_offset), true}}, number);
         }
         case operator_kind::limit: {
-            compiled child = compile(p.left, {.limited = true, .repeated = above_.repeated});
+            compiled child = compile(p.left, {.limited = true, .repeated = above_.repeated, .reruns = above_.reruns});
             chunk_flow::row_count skip{optional(r.offset), true}, take{optional(r.limit), false};
             if (r.with_ties) {
                 // Ties are told by the keys of the sort below.
-                node sorted = r.left;
-                while (q_.relations[static_cast<std::size_t>(sorted)].kind != query::relation_kind::sort) {
-                    sorted = q_.relations[static_cast<std::size_t>(sorted)].left;
-                    require_compilable(sorted != none, "ties without an order");
+                node below = r.left;
+                while (q_.relations[static_cast<std::size_t>(below)].kind != query::relation_kind::sort) {
+                    below = q_.relations[static_cast<std::size_t>(below)].left;
+                    require_compilable(below != none, "ties without an order");
                 }
-                auto keys_in_order = order(q_.keys(q_.relations[static_cast<std::size_t>(sorted)].sort), child.layout);
+                auto keys_in_order = order(q_.keys(q_.relations[static_cast<std::size_t>(below)].sort), child.layout);
                 return {detail::erased<limit_with_ties>(number, std::move(child.run), std::move(skip), std::move(take),
                                                         std::move(keys_in_order)),
                         child.layout};
@@ -239,8 +242,7 @@ compiled plan_compiler::simple(node number) {
                 rows.push_back(expressions(items.subspan(i, static_cast<std::size_t>(r.width)), {}));
             }
             output_layout layout = columns_of_source(r.source);
-            return {detail::erased<value_rows>(number, std::move(rows), layout.types, calls_volatile_routine(items)),
-                    layout};
+            return {detail::erased<value_rows>(number, std::move(rows), layout.types, needs_pacing(items)), layout};
         }
         case operator_kind::function_scan: {
             output_layout layout = columns_of_source(r.source);
@@ -261,17 +263,14 @@ compiled plan_compiler::simple(node number) {
                                                   layout.types),
                     layout};
         }
-        case operator_kind::common: {
-            auto& child = common_tables_[r.left];
-            if (!child) child = std::make_shared<any_operator>(compile(plan_.subplan_of(r.left), {}).run);
-            output_layout layout = columns_of_source(r.source);
-            return {detail::erased<common_rows>(number, child, r.left, layout.types), layout};
-        }
+        case operator_kind::common: return common_use(number);
         case operator_kind::recursive: {
-            compiled left = compile(p.left), right = compile(p.right, {.repeated = true});
+            bool const streams = pacing_.is_needed_below(p.relation, above_.limited);
+            compiled left = compile(p.left),
+                     right = compile(p.right, {.limited = streams && above_.limited, .repeated = true, .reruns = true});
             output_layout layout = columns_of_source(r.source);
             return {detail::erased<recursive_union>(number, std::move(left.run), std::move(right.run), r.detail, r.all,
-                                                    layout.types, tables_reading(r.right, {}, r.detail)),
+                                                    layout.types, tables_reading(r.right, {}, r.detail), streams),
                     layout};
         }
         case operator_kind::working: {

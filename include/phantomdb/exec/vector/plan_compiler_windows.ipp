@@ -12,6 +12,16 @@ compiled plan_compiler::windowed(node number) {
     compiled child = compile(p.left);
     std::vector<query::sort_key> parts;
     for (node e : q_.list(r.partition)) parts.push_back({e, false, false});
+    std::vector<node> computed;
+    if (pacing_.has_side_effects()) plan::for_each_expression(q_, r, [&](node e) { computed.push_back(e); });
+    if (pacing_.is_needed(computed, true)) {
+        // PostgreSQL computes the arguments of window functions in the order of the window, which even `nextval` alone shows.
+        std::vector<query::sort_key> all = parts;
+        all.insert(all.end(), q_.keys(r.sort).begin(), q_.keys(r.sort).end());
+        if (!all.empty() && std::ranges::none_of(all, [&](auto const& key) { return is_volatile(key.expression); }))
+            child = sorted(std::move(child), all, {}, none);
+        pace(child);
+    }
     auto bound = [&](node offset) {
         window_bound made;
         if (offset == none) return made;
@@ -40,12 +50,12 @@ compiled plan_compiler::windowed(node number) {
     }
     output_layout layout = child.layout + columns_of_source(r.source);
     auto partition = order(parts, child.layout);
-    auto sorted = order(q_.keys(r.sort), child.layout);
+    auto in_order = order(q_.keys(r.sort), child.layout);
     window_rows made{std::move(child.run),
                      child.layout.types,
                      layout.types,
                      std::move(partition),
-                     std::move(sorted),
+                     std::move(in_order),
                      r.window_frame,
                      bound(r.window_frame.start_offset),
                      bound(r.window_frame.end_offset),

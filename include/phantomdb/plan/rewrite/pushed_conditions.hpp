@@ -1,7 +1,7 @@
 /// @file Defines the rewrite `push_conditions`, which takes conditions to where their rows come from.
 ///
 /// `select * from (select customer, sum(total) from orders group by customer) t where customer = 5` groups all orders, and keeps one group. Below
-/// the grouping the same condition finds the orders of one customer, by an index where there is one. Conditions pass joins, projects, orders and
+/// the grouping the same condition finds the orders of one customer, by an index where there is one. Conditions pass joins, projects, orders, locks and
 /// set operations; groups, windows and DISTINCT where they ask about the keys alone. They stop at a LIMIT.
 #pragma once
 
@@ -45,6 +45,7 @@ private:
         }
         if (r.kind == relation_kind::common || r.left == none) return filtered(number, conditions);
         if (r.kind == relation_kind::join) return push_into_join(number, conditions);
+        if (r.kind == relation_kind::lock_rows) return push_below_locks(number, conditions);
         nodes left, right, staying, left_columns, right_columns;
         if (r.kind == relation_kind::set_operation && !conditions.empty()) {
             left_columns = columns(result_source(view(), r.left));
@@ -65,6 +66,21 @@ private:
         rel(number).left = push(r.left, left);
         if (r.right != none) rel(number).right = push(r.right, right);
         return filtered(number, staying);
+    }
+
+    /// The conditions decide which rows are locked. They also stay above, because a lock may return a newer version of its row.
+    node push_below_locks(node number, nodes const& conditions) {
+        node lowest = number;
+        while (rel(rel(lowest).left).kind == relation_kind::lock_rows) lowest = rel(lowest).left;
+        nodes below;
+        bool is_guarded = false;
+        for (node c : conditions) {
+            if (passes(rel(number), c) && (!is_guarded || cannot_fail(view(), c))) below.push_back(copied(c));
+            else is_guarded = true;
+        }
+        node const input = push(rel(lowest).left, below);
+        rel(lowest).left = input;
+        return filtered(number, conditions);
     }
 
     node push_into_join(node number, nodes const& conditions) {
@@ -88,9 +104,11 @@ private:
     }
 
     bool passes(relation const& r, node condition) const {
-        if (!is_movable(view(), condition) || uses(view(), condition).empty()) return false;
+        if (!is_movable(view(), condition) && !(leads_to_lock(r) && has_constant_subqueries(condition))) return false;
+        if (uses(view(), condition).empty()) return false;
         switch (r.kind) {
-            case relation_kind::sort: return true;
+            case relation_kind::sort:
+            case relation_kind::lock_rows: return true;
             case relation_kind::project: return has_definitions(r, condition);
             case relation_kind::aggregate:
                 return r.expressions.count != 0 && has_definitions(r, condition) && treats_equals_alike(condition);
@@ -107,6 +125,26 @@ private:
                                                         : cannot_fail(view(), condition);
             default: return false;
         }
+    }
+
+    /// Whether only sorts, projects and filters lie between `r` and a lock below it.
+    bool leads_to_lock(relation const& r) const {
+        if (r.kind == relation_kind::lock_rows) return true;
+        bool const keeps_rows =
+            r.kind == relation_kind::sort || r.kind == relation_kind::project || r.kind == relation_kind::filter;
+        return keeps_rows && leads_to_lock(view().relations[r.left]);
+    }
+
+    /// Whether an expression would be movable but for scalar subqueries that have one value for the whole statement. A copy shares
+    /// these until `compact` separates them.
+    bool has_constant_subqueries(node number) const {
+        expression const& e = view().expressions[number];
+        if (is_volatile(view(), number)) return false;
+        if (e.relation != none) {
+            return e.kind == expression_kind::scalar_subquery && uses_of_relation(view(), e.relation).empty() &&
+                   !has_effects(view(), e.relation);
+        }
+        return std::ranges::all_of(arguments(number), [&](node part) { return has_constant_subqueries(part); });
     }
 
     /// Whether the columns of `r` in a condition can be computed below it, and there is room for that.

@@ -4,6 +4,7 @@
 ///
 ///     statement.ipp         statements, parameters, what comes out
 ///     select.ipp            SELECT: its clauses, LIMIT
+///     postponed_targets.ipp entries of a select list that are computed after ORDER BY and DISTINCT ON
 ///     locking.ipp           FOR UPDATE and its kin, also of views and subqueries
 ///     target.ipp            select lists, and what ORDER BY, GROUP BY and DISTINCT ON mean by them
 ///     grouping.ipp          what may stand above an aggregate, and its rewriting to the aggregate's source
@@ -184,6 +185,13 @@ private:
     node limited(node relation, node count, node offset, bool with_ties);
     node limit_expression(ast value, clause where);
     static std::string figure_name(ast value);
+
+    // postponed_targets.ipp
+    void carry_inputs(node relation, std::vector<target>& targets, std::vector<std::size_t> const& postponed);
+    node over_carried(bound_rows const& rows, std::vector<target> const& carried, std::vector<target>& targets,
+                      std::vector<std::size_t> const& postponed);
+    bound_rows limited_output(node relation, std::vector<target> const& targets, node count, node offset,
+                              bool with_ties);
 
     // bind_locking
     std::vector<lock_clause> locks_of(ast select);
@@ -398,7 +406,7 @@ private:
     node window_call(ast e, std::string_view name, std::vector<node> arguments);
     std::size_t find_window(ast definition);
     void define_window(window& made, ast definition);
-    node range_boundary(window& of, node distance, query::frame_bound bound, ast definition);
+    node range_boundary(window& of, node distance, query::frame_bound bound, bool is_start, ast definition);
 
     // bind_coerce
     node add_literal(sql_type type, datum raw, std::int64_t location);
@@ -433,8 +441,10 @@ private:
     bound_rows erase_of(ast statement, shared_table const& table);
     bound_rows merge(ast statement);
     node merge_action(ast statement, ast when);
+    bool merges_row_by_row(schema::table_descriptor const& table, node joined, node chooser,
+                           std::vector<node> const& actions) const;
     bound_rows merge_changes(node joined, std::vector<target> carried, std::vector<node> const& actions,
-                             std::string const& name);
+                             std::string const& name, bool row_by_row);
     bound_rows changed(node change, shared_table const& table, std::string name, std::vector<scope_item> others,
                        ast_list returning);
     shared_table changed_table(ast range, std::string_view verb);
@@ -449,6 +459,7 @@ private:
     node conflict_index(ast infer, node change, shared_table const& table, std::string const& alias);
     void assignments(ast_list items, schema::table_descriptor const& table, std::vector<node>& columns,
                      std::vector<node>& values);
+    bound_rows assigned_subquery(ast subquery, std::size_t column);
     node assignment_value(ast value, schema::table_descriptor const& table, std::size_t column);
     std::size_t assigned_column(ast item, schema::table_descriptor const& table) const;
     node stored_expression(std::string_view sql, clause where, scope_item const* row);

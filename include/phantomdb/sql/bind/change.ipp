@@ -202,11 +202,12 @@ node binding::assignment_value(ast value, schema::table_descriptor const& table,
                  given);
     }
     clause_entry entered(*this, clause::update_source);
-    bound_rows rows = query_of(given["subselect"]);
+    bound_rows rows = assigned_subquery(given, number);
     if (rows.columns.size() != count)
         throw at(error(errc::syntax_error, "number of columns does not match number of values"), given);
-    rows = projected(rows.relation, {{"", column_of(rows.source, static_cast<int>(number))}}, "");
     query::expression made;
+    made.flag = rel(rows.relation).kind == query::relation_kind::common;
+    rows = projected(rows.relation, {{"", column_of(rows.source, static_cast<int>(number))}}, "");
     made.kind = query::expression_kind::scalar_subquery;
     made.type = rows.columns[0].type;
     made.relation = rows.relation;

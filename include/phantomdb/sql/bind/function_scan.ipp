@@ -5,6 +5,7 @@
 /// others before them.
 #pragma once
 
+#include <phantomdb/plan/side_effects.hpp>
 #include <phantomdb/sql/bind/binding.hpp>
 #include <phantomdb/sql/parse/types.hpp>
 
@@ -170,6 +171,8 @@ node binding::with_set_calls(node relation, std::vector<node> const& values) {
         joined.left = relation;
         joined.right = scan;
         joined.lateral = true;
+        joined.all = std::ranges::any_of(q_.view().list(rel(scan).expressions),
+                                         [&](node call) { return plan::calls_volatile_function(q_.view(), call); });
         relation = q_.add(joined);
         waiting = std::move(later);
     }

@@ -10,6 +10,7 @@
 #pragma once
 
 #include <phantomdb/base/cancellation.hpp>
+#include <phantomdb/plan/side_effects.hpp>
 #include <phantomdb/sql/bind/binding.hpp>
 #include <phantomdb/value/compare.hpp>
 
@@ -229,11 +230,16 @@ node binding::grouped(node relation, std::vector<target>& targets, std::vector<s
         expr(first).type = type;
         return first;
     };
+    // Equal calls share their state, unless their arguments are volatile.
+    auto const is_same_call = [&](node a, node b) {
+        return a == b || (equal(a, b) && !plan::calls_volatile_function(q_.view(), a));
+    };
     bool in_subquery = false;
     replacement replace = [&](node e) -> node {
         for (std::size_t i = 0; i < calls.size(); ++i) {
             if (calls[i] == e) {
-                auto same = std::find_if(calls.begin(), calls.end(), [&](node other) { return equal(other, e); });
+                auto same =
+                    std::find_if(calls.begin(), calls.end(), [&](node other) { return is_same_call(other, e); });
                 node column = reference(e, call_base + static_cast<node>(same - calls.begin()));
                 references.push_back(column);
                 return column;
@@ -305,8 +311,12 @@ node binding::grouped(node relation, std::vector<target>& targets, std::vector<s
     // Each different call once.
     std::vector<node> distinct_calls, numbers(calls.size());
     for (std::size_t i = 0; i < calls.size(); ++i) {
-        auto same = std::find_if(distinct_calls.begin(), distinct_calls.end(),
-                                 [&](node other) { return equal(other, calls[i]); });
+        // An ORDER BY that repeats an entry of the select list leaves a call that nothing reads.
+        auto const reads_it = [&](node column) { return expr(column).column == call_base + static_cast<node>(i); };
+        auto same = std::find_if(distinct_calls.begin(), distinct_calls.end(), [&](node other) {
+            return is_same_call(other, calls[i]) ||
+                   (equal(other, calls[i]) && std::ranges::none_of(references, reads_it));
+        });
         numbers[i] = static_cast<node>(same - distinct_calls.begin());
         if (same == distinct_calls.end()) distinct_calls.push_back(calls[i]);
     }

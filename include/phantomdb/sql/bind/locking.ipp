@@ -2,15 +2,18 @@
 ///
 /// Said of a view or subquery, the clause holds for the tables below. Where that is a plain query it is flattened: its tables are
 /// joined and locked with those of the query around it, so that a LIMIT there decides which rows are locked. Any other locks its own
-/// rows inside.
+/// rows inside, after the conditions that `push_conditions` brings there from the query around it.
 #pragma once
 
+#include <phantomdb/database/catalog/routine_text.hpp>
 #include <phantomdb/schema/inheritance.hpp>
 #include <phantomdb/schema/materialized.hpp>
 #include <phantomdb/sql/bind/binding.hpp>
 #include <phantomdb/sql/parse/ast_walk.hpp>
 
 #include <algorithm>
+#include <set>
+#include <string>
 
 namespace phantomdb::sql {
 
@@ -32,23 +35,35 @@ error not_allowed_with(lock_clause const& clause, std::string_view what) {
                  std::string(words_of(clause)) + " is not allowed with " + std::string(what));
 }
 
-/// Whether a call gives one value for a row, the same however often it is asked.
-bool is_plain_call(ast call) {
-    std::string_view const name = call.names("funcname").back();
-    if (call.has("over") || !query::detail::aggregates_named(name).empty()) return false;
-    if (!packed_aggregates_named(name).empty()) return false;
+/// Whether a call gives one value for a row, the same however often it is asked. In a subquery it only has to be repeatable.
+bool is_plain_call(name_space const& names, ast call, bool is_in_subquery) {
+    auto const parts = call.names("funcname");
+    std::string const name(parts.back()), home(parts.size() > 1 ? parts[parts.size() - 2] : "");
+    bool const folds_rows =
+        call.has("over") || !query::detail::aggregates_named(name).empty() || !packed_aggregates_named(name).empty();
+    if (folds_rows) return is_in_subquery;
+    auto const is_plain_routine = [&](auto const& routine) {
+        return routine->is_aggregate() ? is_in_subquery
+                                       : routine->changes != 'v' && (is_in_subquery || !routine->returns_set);
+    };
+    auto const routines = routines_named(names, home, name);
+    if (!std::ranges::all_of(routines, is_plain_routine)) return false;
     auto const listed = query::detail::functions_named(name);
-    if (listed.empty() && packed_functions_named(name).empty() && !find_type(name))
-        return false;  // a routine of the catalog
-    return std::ranges::all_of(listed.empty() ? packed_functions_named(name) : listed, [](function_id id) {
-        return signature_of(id).changes() != volatility::volatile_ && !signature_of(id).is_set_returning();
+    if (listed.empty() && packed_functions_named(name).empty() && !find_type(name)) return !routines.empty();
+    return std::ranges::all_of(listed.empty() ? packed_functions_named(name) : listed, [&](function_id id) {
+        return signature_of(id).changes() != volatility::volatile_ &&
+               (is_in_subquery || !signature_of(id).is_set_returning());
     });
 }
 
-bool has_plain_calls(ast expression) {
+bool has_plain_calls(name_space const& names, ast expression) {
+    std::set<void const*> in_subqueries;
     bool plain = true;
     walk(expression, [&](std::string_view kind, boost::json::value const& fields) {
-        if (kind == "SubLink" || (kind == "FuncCall" && !is_plain_call(ast(&fields)))) plain = false;
+        if (kind == "subselect")
+            walk(fields, [&](std::string_view, boost::json::value const& part) { in_subqueries.insert(&part); });
+        if (kind == "lockingClause") plain = false;
+        if (kind == "FuncCall" && !is_plain_call(names, ast(&fields), in_subqueries.contains(&fields))) plain = false;
     });
     return plain;
 }
@@ -100,7 +115,8 @@ bool binding::is_flat(ast select) const {
                                   "windowClause", "sortClause", "limitCount", "limitOffset", "lockingClause"}) {
         if (select.has(more)) return false;
     }
-    return std::ranges::all_of(select.list("targetList"), has_plain_calls);
+    return std::ranges::all_of(select.list("targetList"),
+                               [&](ast item) { return has_plain_calls(context_.names, item); });
 }
 
 /// An item for a flat query, followed by the items that it consists of, which nobody can name.
@@ -111,6 +127,7 @@ binding::from_item binding::flattened(ast select, std::vector<lock_clause> locks
     made.relation = from(select.list("fromClause"));
     scope_item whole;
     std::vector<target> const targets = target_list(select.list("targetList"), clause::select_list);
+    refuse_locks_of_groups(select);  // an aggregate in a subquery may belong to this query
     for (target const& each : targets) {
         scope_column column;
         column.name = each.name;

@@ -4,8 +4,12 @@
 ///      that holds, and the columns of the source that actions read.
 ///   2. Each WHEN is a change over the rows with its number. `relation::all` makes it refuse to meet a row twice.
 ///   3. Deletes run first and inserts last, so that unique keys are free before they are taken.
+///
+/// Where triggers or side effects could tell in which order the rows are changed, the common table holds one row of the join, and the
+/// changes run for each row in turn.
 #pragma once
 
+#include <phantomdb/plan/side_effects.hpp>
 #include <phantomdb/sql/bind/binding.hpp>
 
 #include <algorithm>
@@ -111,12 +115,35 @@ bound_rows binding::merge(ast statement) {
     carried.push_back(
         {"action",
          q_.add(query::expression{.kind = kind::case_when, .type = {type_id::int4}, .arguments = q_.add_list(cases)})});
-    return merge_changes(joined, std::move(carried), actions, name);
+    bool const row_by_row = merges_row_by_row(*table, joined, carried.back().value, actions);
+    return merge_changes(joined, std::move(carried), actions, name, row_by_row);
+}
+
+/// Whether triggers or side effects can tell the source's order from that of the clauses. `chooser` holds the WHEN conditions.
+bool binding::merges_row_by_row(schema::table_descriptor const& table, node joined, node chooser,
+                                std::vector<node> const& actions) const {
+    query::query_view const q = q_.view();
+    bool const choice_has_effects =
+        plan::expression_has_side_effects(q, chooser) || plan::relation_has_side_effects(q, joined);
+    auto const actions_with_effects = std::ranges::count_if(actions, [&](node change) {
+        bool found = false;
+        plan::for_each_expression(q, rel(change),
+                                  [&](node e) { found = found || plan::expression_has_side_effects(q, e); });
+        return found;
+    });
+    // Triggers and volatile routines can read the table, and so they see the work of every clause.
+    bool const is_watched = std::ranges::any_of(table.triggers, &schema::trigger_descriptor::each_row) ||
+                            std::ranges::any_of(q.expressions, [](query::expression const& e) {
+                                return plan::is_side_effect(e) && (e.function == function_id::call_volatile_routine ||
+                                                                   e.function == function_id::routine_rows);
+                            });
+    if (is_watched) return actions.size() > 1 || choice_has_effects;
+    return actions_with_effects + choice_has_effects > 1;
 }
 
 /// Gives each action its rows. The last of `carried` says which action takes a row.
 bound_rows binding::merge_changes(node joined, std::vector<target> carried, std::vector<node> const& actions,
-                                  std::string const& name) {
+                                  std::string const& name, bool row_by_row) {
     using kind = query::relation_kind;
     int const chooser = static_cast<int>(carried.size()) - 1;
     auto const carry = [&](node e) -> int {
@@ -133,7 +160,11 @@ bound_rows binding::merge_changes(node joined, std::vector<target> carried, std:
         return static_cast<int>(place);
     };
     for (node change : actions) rewrite_list(rel(change).expressions, [&](node e) { return carry(e), none; });
-    bound_rows const rows = projected(joined, carried, name);
+    bound_rows const all_rows = projected(joined, carried, name);
+    std::vector<target> one_row;
+    for (std::size_t i = 0; row_by_row && i < carried.size(); ++i)
+        one_row.push_back({carried[i].name, column_of(all_rows.source, static_cast<int>(i))});
+    bound_rows const rows = row_by_row ? projected(unary(kind::nothing, none), one_row, name) : all_rows;
     node whole = unary(kind::nothing, none);
     for (kind turn : {kind::erase, kind::update, kind::insert}) {
         for (node change : actions) {
@@ -155,6 +186,9 @@ bound_rows binding::merge_changes(node joined, std::vector<target> carried, std:
             whole = q_.add(query::relation{.kind = kind::join, .lateral = true, .left = counted, .right = whole});
         }
     }
+    if (row_by_row)
+        whole = q_.add(query::relation{
+            .kind = kind::join, .all = true, .lateral = true, .left = all_rows.relation, .right = whole});
     return projected(whole, {}, "");
 }
 

@@ -1,6 +1,7 @@
 /// @file Implements TABLESAMPLE as a condition on each row: by chance, or under REPEATABLE by a hash of its key and the seed.
 #pragma once
 
+#include <phantomdb/plan/side_effects.hpp>
 #include <phantomdb/sql/bind/binding.hpp>
 
 namespace phantomdb::sql {
@@ -30,7 +31,9 @@ binding::from_item binding::from_sample(ast item) {
                  item);
     }
     auto const number = [&](ast e) {
-        return must_coerce(expression(e, clause::where), {type_id::float8}, coercion::assignment);
+        node const value = must_coerce(expression(e, clause::where), {type_id::float8}, coercion::assignment);
+        // A subquery is computed once for a scan, not for each row.
+        return plan::is_volatile(q_.view(), value) ? inline_expression("(SELECT arg1)", {value}) : value;
     };
     node const percent = number(item.list("args").front());
     node const seed = item.has("repeatable") ? number(item["repeatable"]) : call("random", {}, -1);

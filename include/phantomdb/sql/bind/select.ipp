@@ -5,9 +5,11 @@
 ///       DISTINCT:     project → distinct → sort → limit
 ///       DISTINCT ON:  project with its keys → sort → distinct → limit → project without them
 ///
-/// Where ORDER BY names a result that would differ if computed twice, the project comes first there, too.
+/// Where ORDER BY names a result that would differ if computed twice, the project comes first there, too. Some entries of the
+/// select list then wait until after the sort: postponed_targets.ipp.
 #pragma once
 
+#include <phantomdb/plan/side_effects.hpp>
 #include <phantomdb/sql/bind/binding.hpp>
 #include <phantomdb/sql/parse/types.hpp>
 
@@ -149,7 +151,20 @@ bound_rows binding::simple_select(ast statement, bool keep_unknown) {
     }
     relation = windowed(with_set_calls(relation, window_keys));
     for (auto const& each : targets) values.push_back(each.value);
-    relation = with_set_calls(relation, values);
+    bool const order_picks_rows = distinct_on && statement.has("sortClause");
+    auto const is_key = [&](std::size_t i) {
+        return std::ranges::count(order, i, &target_order::target) != 0 || std::ranges::count(distinct_keys, i) != 0;
+    };
+    auto const returns_set = [&](std::size_t i) { return !pending_set_calls({values[i]}).empty(); };
+    bool postpones_sets = order_picks_rows;
+    for (std::size_t i = 0; postpones_sets && i < targets.size(); ++i) postpones_sets = !is_key(i) || !returns_set(i);
+    std::vector<std::size_t> postponed;
+    for (std::size_t i = 0; statement.has("sortClause") && (distinct_on || !distinct) && i < targets.size(); ++i) {
+        if (is_key(i) || targets[i].hidden) continue;
+        if (returns_set(i) ? postpones_sets : plan::calls_volatile_function(q_.view(), values[i]))
+            postponed.push_back(i);
+    }
+    if (!postpones_sets) relation = with_set_calls(relation, values);
 
     auto keys_over = [&](auto const& value_of) {
         std::vector<query::sort_key> keys;
@@ -172,7 +187,7 @@ bound_rows binding::simple_select(ast statement, bool keep_unknown) {
     if (!distinct && std::none_of(order.begin(), order.end(), computed_once)) {
         relation = sorted(relation, keys_over([&](std::size_t i) { return targets[i].value; }));
         relation = locked(relation);
-        return projected(limited(relation, count, offset, with_ties), targets, "");
+        return limited_output(relation, targets, count, offset, with_ties);
     }
     relation = locked(relation);
 
@@ -183,6 +198,7 @@ bound_rows binding::simple_select(ast statement, bool keep_unknown) {
     if (hidden) {
         for (auto& each : all) each.hidden = false;
     }
+    if (!postponed.empty()) carry_inputs(relation, all, postponed);
     std::vector<int> places;  // column of each target
     for (auto const& each : all) places.push_back(each.hidden ? -1 : static_cast<int>(places.size()));
     bound_rows rows = projected(relation, all, "");
@@ -193,10 +209,13 @@ bound_rows binding::simple_select(ast statement, bool keep_unknown) {
         for (std::size_t number : distinct_keys) on.push_back(column(number));
         rel(rows.relation).expressions = q_.add_list(on);
     };
-    bool const order_picks_rows = distinct_on && statement.has("sortClause");
     if (distinct && !order_picks_rows) add_distinct();
     rows.relation = sorted(rows.relation, keys_over(column));
     if (order_picks_rows) add_distinct();
+    if (!postponed.empty()) {
+        relation = over_carried(rows, all, targets, postponed);
+        return limited_output(relation, targets, count, offset, with_ties);
+    }
     rows.relation = limited(rows.relation, count, offset, with_ties);
     if (!hidden) return rows;
     std::vector<target> shown;

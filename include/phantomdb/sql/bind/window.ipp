@@ -267,7 +267,8 @@ void binding::define_window(window& made, ast definition) {
                            "argument of " + std::string(unit) + " must not contain variables"),
                      expr(part).position - 1);
         });
-        if (made.frame.unit == query::frame_unit::range) return range_boundary(made, value, bound, definition);
+        if (made.frame.unit == query::frame_unit::range)
+            return range_boundary(made, value, bound, field == "startOffset", definition);
         type_id given = type(value);
         node typed = coerce(value, {type_id::int8}, coercion::implicit);
         if (typed == none) {
@@ -288,7 +289,7 @@ void binding::define_window(window& made, ast definition) {
 
 /// What a row at the very end of a RANGE frame would have in the window's ORDER BY column, `distance` from the current row's value. That
 /// column is compared in a type that has room for every such sum.
-node binding::range_boundary(window& of, node distance, query::frame_bound bound, ast definition) {
+node binding::range_boundary(window& of, node distance, query::frame_bound bound, bool is_start, ast definition) {
     if (of.order.size() != 1) {
         throw at(
             error(errc::windowing_error, "RANGE with offset PRECEDING/FOLLOWING requires exactly one ORDER BY column"),
@@ -323,7 +324,13 @@ node binding::range_boundary(window& of, node distance, query::frame_bound bound
     key.expression = must_coerce(key.expression, {compared, -1}, coercion::implicit);
     bool const is_less = (bound == query::frame_bound::preceding) != key.descending;
     node const added = offset == type_id::int8 ? must_coerce(typed, {compared, -1}, coercion::implicit) : typed;
-    return operation(is_less ? "-" : "+", key.expression, added, location_of(distance));
+    node const edge = operation(is_less ? "-" : "+", key.expression, added, location_of(distance));
+    if (compared != type_id::float8 && given != type_id::numeric) return edge;
+    // Infinity less infinity is no number. PostgreSQL lets such a frame reach all numbers.
+    std::string const farthest = is_start != key.descending ? "'-Infinity'" : "'Infinity'";
+    std::string const own = is_less ? "'Infinity'" : "'-Infinity'";
+    return inline_expression("case when arg2 = 'Infinity' and arg1 = " + own + " then " + farthest + " else arg3 end",
+                             {key.expression, added, edge});
 }
 
 }  // namespace phantomdb::sql

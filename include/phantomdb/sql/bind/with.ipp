@@ -1,10 +1,11 @@
 /// @file Implements WITH: each item is bound once; every use of it is a `common` relation with a source of its own.
 ///
-/// When the statement is bound, an item used once becomes a plain project in its place, unless it is MATERIALIZED or
-/// changes rows. Items that change rows run whether they are used or not: the statement's rows are joined with the
+/// When the statement is bound, an item used once becomes a plain project in its place, unless it is MATERIALIZED, is volatile,
+/// or locks or changes rows. Items that change rows run whether they are used or not: the statement's rows are joined with the
 /// single row of a count over each of them, which the join asks for when it has all of the statement's rows.
 #pragma once
 
+#include <phantomdb/plan/side_effects.hpp>
 #include <phantomdb/sql/bind/binding.hpp>
 #include <phantomdb/sql/parse/types.hpp>
 
@@ -231,10 +232,48 @@ scope_item binding::common_use(std::shared_ptr<common_table> const& table, std::
     return item_of_source(source, std::string(alias), relation);
 }
 
+/// The rows of the subquery of `SET (a, b) = (SELECT …)` for one of its columns. Each column has a subquery of its own, unless that could
+/// give each of them another row: then they are uses of one common table.
+bound_rows binding::assigned_subquery(ast subquery, std::size_t column) {
+    bound_rows rows = query_of(subquery["subselect"]);
+    if (rows.columns.size() < 2 || !plan::has_effects(q_.view(), rows.relation)) return rows;
+    node body = rows.relation;
+    for (std::size_t e = q_.expressions.size(); column > 0 && body == rows.relation && e-- > 0;) {
+        query::expression const& earlier = q_.expressions[e];
+        if (earlier.kind == expression_kind::scalar_subquery && earlier.flag)
+            body = rel(rel(earlier.relation).left).left;
+    }
+    rows.relation = unary(relation_kind::common, body);
+    rows.source = add_source("", rows.columns, rows.relation);
+    rel(rows.relation).source = rows.source;
+    return rows;
+}
+
 /// Items that are used once need not be kept: they become projects in place.
 void binding::settle_common_tables() {
+    if (common_tables_.empty()) return;
+    bool const has_volatile_routines = std::ranges::any_of(made_.calls, [&](bound_call const& call) {
+        auto const routine = context_.names.catalog->get<schema::routine_descriptor>(call.routine);
+        return !routine || routine->changes == 'v';
+    });
+    auto const is_volatile = [&](query::expression const& e) {
+        return e.kind == expression_kind::call && signature_of(e.function).changes() == volatility::volatile_ &&
+               (e.function != function_id::routine_rows || has_volatile_routines);
+    };
+    bool const has_effects =
+        std::ranges::any_of(q_.expressions, is_volatile) || std::ranges::any_of(q_.relations, plan::is_row_lock);
+    // As in PostgreSQL, such an item is computed once, and no condition of its reader decides for which rows.
+    auto const is_kept_apart = [&](node body) {
+        bool found = false;
+        auto const on_relation = [&](query::relation const& r) { found = found || plan::is_row_lock(r); };
+        plan::deep_walk(q_.view(), on_relation, [&](node e) {
+            found = found || is_volatile(expr(e));
+        }).from_relation(body);
+        return found;
+    };
     for (auto const& table : common_tables_) {
         if (table->uses.size() != 1 || table->materialized || table->changes_rows) continue;
+        if (has_effects && is_kept_apart(table->rows.relation)) continue;
         query::relation& use = rel(table->uses[0]);
         use.kind = relation_kind::project;
         node count = static_cast<node>(table->rows.columns.size());

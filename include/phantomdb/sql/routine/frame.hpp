@@ -2,7 +2,7 @@
 ///
 ///     frame_values.ipp     variables, and the conversions of assignment
 ///     frame_queries.ipp    expressions and statements of SQL
-///     frame_cursors.ipp    OPEN, FETCH, MOVE
+///     frame_cursors.ipp    OPEN, FETCH, MOVE, and loops over queries
 ///     frame_steps.ipp      branches, loops, RETURN, COMMIT
 ///     frame_errors.ipp     RAISE, handlers, diagnostics, CONTEXT
 #pragma once
@@ -47,6 +47,20 @@ struct query_result {
     row_shape columns;  ///< null: it returns no rows
     exec::tuple_store rows;
     std::int64_t count = 0;  ///< of its tag
+    // For loops and cursors.
+    std::shared_ptr<portal_rows> pending;  ///< in the place of `rows`, where computing them has side effects
+    std::shared_ptr<error const> failure;  ///< of the row after the last one in `rows`
+};
+
+/// How the rows of a statement are read.
+struct row_demand {
+    enum class reader : std::uint8_t { statement, loop, cursor };
+
+    row_demand(std::size_t rows) : most(rows) {}  // NOLINT: most callers have only a number to give
+    explicit row_demand(reader lazy) : most(SIZE_MAX), by(lazy) {}
+
+    std::size_t most;  ///< how many rows are kept; a SELECT stops there, unless it is 0
+    reader by = reader::statement;
 };
 
 /// Used by the session's thread. Serves one call after another.
@@ -128,16 +142,17 @@ private:
     void assign_evaluated(destination const& to, sql_text& text);
     bool holds(sql_text& condition);
     void begin_statement();
-    /// Keeps `most` rows. A query that only reads stops there, unless `most` is 0.
     query_result run_prepared(prepared_statement const& prepared, std::span<nullable_datum const> parameters,
-                              std::size_t most, bound_text* known);
-    query_result run_text(sql_text& text, std::size_t most);
-    query_result run_dynamic(step const& now, std::size_t most);
-    query_result run_subject(step const& now, std::size_t most) {
-        return now.is_dynamic ? run_dynamic(now, most) : run_text(*now.subject, most);
+                              row_demand demand, bound_text* known);
+    query_result run_text(sql_text& text, row_demand demand);
+    query_result run_dynamic(step const& now, row_demand demand);
+    query_result run_subject(step const& now, row_demand demand) {
+        return now.is_dynamic ? run_dynamic(now, demand) : run_text(*now.subject, demand);
     }
     /// 42P11 for a statement without rows.
-    query_result all_rows(step const& now);
+    query_result all_rows(step const& now, row_demand demand);
+    query_result open_query(prepared_statement const& prepared, std::span<nullable_datum const> parameters,
+                            row_demand demand, bound_text* known);
     void execute(step const& now);
     std::vector<destination> outputs_of_call(sql_text& text);
     /// Whether the last statement of a body in SQL gives the result as one composite value.
@@ -146,10 +161,15 @@ private:
 
     // frame_cursors
     std::string cursor_name(step const& now) const;
+    std::string unnamed_cursor();
+    std::shared_ptr<portal> portal_of(step const& now, query_result const& answer);
     void open(step const& now);
     void fetch(step const& now);
     query_result fetch_from(std::string const& name, std::string const& command);
     outcome for_cursor(step const& now);
+    outcome for_query(step const& now);
+    /// Runs a loop over an open cursor, and closes that.
+    outcome fetch_loop(step const& now, std::string const& name, bool reads_ahead);
 
     // frame_steps
     outcome run_steps(std::vector<step> const& steps);
@@ -159,7 +179,6 @@ private:
     /// Runs the body of a loop as long as `advance` says.
     outcome iterate(step const& now, function_ref<bool()> advance);
     outcome for_range(step const& now);
-    outcome for_query(step const& now);
     outcome for_array(step const& now);
     void set_result(sql_text* text);
     void return_query(step const& now);

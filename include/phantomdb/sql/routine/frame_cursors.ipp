@@ -1,4 +1,4 @@
-/// @file Implements the cursors of PL/pgSQL. They are portals of the session, whose rows are computed when they are opened.
+/// @file Implements the cursors of PL/pgSQL. They are portals of the session. See `frame::open_query` for when their rows are computed.
 #pragma once
 
 #include <phantomdb/database/catalog/quoting.hpp>
@@ -26,29 +26,21 @@ std::string frame::cursor_name(step const& now) const {
     return name;
 }
 
-void frame::open(step const& now) {
-    value& held = slots_[now.variables[0]].scalar;
-    std::string const name = held.is_null()
-                                 ? "<unnamed portal " + std::to_string(++session_.routines.unnamed_cursors) + ">"
-                                 : std::string(held.raw().t);
-    if (session_.portals.contains(name)) throw error(errc::duplicate_cursor, "cursor \"" + name + "\" already in use");
-    if (variable const& meant = code_.variables[now.variables[0]]; meant.is_constant && held.is_null())
-        throw error(error_in_assignment, "variable \"" + meant.name + "\" is declared CONSTANT");
-    auto const& parameters = code_.variables[now.variables[0]].cursor_parameters;
-    for (std::size_t i = 0; i < parameters.size(); ++i) assign_expression({parameters[i]}, *now.arguments[i]);
-    now.subject->is_cursor = !now.is_dynamic && now.subject->parsed.node.is("SelectStmt");
-    query_result const answer = all_rows(now);
+std::string frame::unnamed_cursor() {
+    return "<unnamed portal " + std::to_string(++session_.routines.unnamed_cursors) + ">";
+}
 
+std::shared_ptr<portal> frame::portal_of(step const& now, query_result const& answer) {
     auto shown = std::make_shared<prepared_statement>();
     shown->script = now.subject->script;
     shown->parsed = now.subject->parsed;
     auto cursor = std::make_shared<portal>();
     cursor->statement = std::move(shown);
     cursor->columns = answer.columns;
-    cursor->rows = std::make_shared<portal_rows>(answer.columns);
+    cursor->rows = answer.pending ? answer.pending : std::make_shared<portal_rows>(answer.columns);
     cursor->returns_rows = cursor->has_begun = true;
     cursor->tag = "SELECT 0";
-    cursor->scrollable = !now.flag;
+    cursor->scrollable = now.what != step::kind::for_query && !now.flag;
     cursor->depth = session_.savepoints.size();
     std::vector<datum> values(answer.columns->size());
     std::vector<std::uint8_t> nulls(values.size());
@@ -60,6 +52,21 @@ void frame::open(step const& now) {
             values[c] = answer.rows.at(r, c).value, nulls[c] = answer.rows.at(r, c).null;
         cursor->rows->append(row);
     }
+    if (answer.failure) cursor->rows->end_with(*answer.failure);
+    return cursor;
+}
+
+void frame::open(step const& now) {
+    value& held = slots_[now.variables[0]].scalar;
+    std::string const name = held.is_null() ? unnamed_cursor() : std::string(held.raw().t);
+    if (session_.portals.contains(name)) throw error(errc::duplicate_cursor, "cursor \"" + name + "\" already in use");
+    if (variable const& meant = code_.variables[now.variables[0]]; meant.is_constant && held.is_null())
+        throw error(error_in_assignment, "variable \"" + meant.name + "\" is declared CONSTANT");
+    auto const& parameters = code_.variables[now.variables[0]].cursor_parameters;
+    for (std::size_t i = 0; i < parameters.size(); ++i) assign_expression({parameters[i]}, *now.arguments[i]);
+    now.subject->is_cursor = !now.is_dynamic && now.subject->parsed.node.is("SelectStmt");
+    query_result const answer = all_rows(now, row_demand(row_demand::reader::cursor));
+    auto cursor = portal_of(now, answer);
     if (now.subject->is_cursor) cursor->row_keys = compile(session_, bound(*now.subject)->prepared)->bound.row_keys;
     if (!cursor->row_keys.empty()) {
         std::vector<result_column> visible = *answer.columns;
@@ -92,18 +99,49 @@ void frame::fetch(step const& now) {
     set_found((row_count_ = answer.count) > 0);
 }
 
-frame::outcome frame::for_cursor(step const& now) {
-    open(now);
+namespace {
+
+/// PostgreSQL reads the rows of a FOR loop over a query ahead, in batches of these sizes, unless the loop could commit.
+constexpr std::size_t first_loop_batch = 10, later_loop_batch = 50;
+
+}  // namespace
+
+frame::outcome frame::fetch_loop(step const& now, std::string const& name, bool reads_ahead) {
     struct closing {
         frame& of;
         std::string name;
         ~closing() { of.session_.portals.erase(name), of.loop_cursors_.pop_back(); }
-    } const cursor{*this, loop_cursors_.emplace_back(cursor_name(now))};
+    } const cursor{*this, loop_cursors_.emplace_back(name)};
+    query_result batch;
+    std::size_t row = 0;
     return iterate(now, [&] {
-        query_result const answer = fetch_from(cursor.name, "FETCH");
-        if (answer.count > 0) assign_row(now.into, answer, 0);
-        return answer.count > 0;
+        if (row == batch.rows.size()) {
+            bool const is_first = !batch.columns;
+            std::size_t const wanted = !reads_ahead ? 1 : is_first ? first_loop_batch : later_loop_batch;
+            batch = fetch_from(cursor.name, "FETCH " + std::to_string(wanted));
+            row = 0;
+            if (batch.rows.size() == 0 && is_first) assign_row(now.into, batch, 0);
+            if (batch.rows.size() == 0) return false;
+        }
+        return assign_row(now.into, batch, row++), true;
     });
+}
+
+frame::outcome frame::for_cursor(step const& now) {
+    open(now);
+    return fetch_loop(now, cursor_name(now), false);
+}
+
+frame::outcome frame::for_query(step const& now) {
+    query_result const answer = all_rows(now, row_demand(row_demand::reader::loop));
+    if (answer.pending || answer.failure) {
+        std::string const name = unnamed_cursor();
+        session_.portals.emplace(name, portal_of(now, answer));
+        return fetch_loop(now, name, !may_commit);
+    }
+    if (answer.rows.size() == 0) assign_row(now.into, answer, 0);
+    std::size_t row = 0;
+    return iterate(now, [&] { return row < answer.rows.size() && (assign_row(now.into, answer, row++), true); });
 }
 
 }  // namespace phantomdb::sql::pl

@@ -2,12 +2,14 @@
 #pragma once
 
 #include <phantomdb/database/catalog/routine_text.hpp>
+#include <phantomdb/exec/vector/chunk_flow.hpp>
 #include <phantomdb/sql/define/expression_code.hpp>
 #include <phantomdb/sql/instance_state.hpp>
 #include <phantomdb/sql/parse/escaped_strings.hpp>
 #include <phantomdb/sql/routine/frame.hpp>
 #include <phantomdb/sql/routine/triggers.hpp>
 #include <phantomdb/sql/session/compiled_query.hpp>
+#include <phantomdb/sql/session/portal_rows.hpp>
 
 #include <boost/container/small_vector.hpp>
 
@@ -312,7 +314,7 @@ void frame::begin_statement() {
 }
 
 query_result frame::run_prepared(prepared_statement const& prepared, std::span<nullable_datum const> parameters,
-                                 std::size_t most, bound_text* known) {
+                                 row_demand demand, bound_text* known) {
     ast const node = prepared.node();
     if (code_.routine->changes != 'v' && !node.is("FetchStmt")) {
         auto const query = is_query(node) ? compile(session_, prepared) : nullptr;
@@ -323,6 +325,8 @@ query_result frame::run_prepared(prepared_statement const& prepared, std::span<n
             throw error(errc::feature_not_supported, tag + " is not allowed in a non-volatile function");
         }
     }
+    if (demand.by != row_demand::reader::statement && node.is("SelectStmt"))
+        return open_query(prepared, parameters, demand, known);
     query_result answer;
     if (auto const count =
             known && known->is_plain_insert ? run_plain_insert(session_, prepared, parameters) : std::nullopt) {
@@ -335,27 +339,63 @@ query_result frame::run_prepared(prepared_statement const& prepared, std::span<n
         ~restoring() { flag = before; }
     } const commits{may_commit, may_commit};
     may_commit = may_commit && known != nullptr && guarded_blocks_ == 0;  // what a CALL or DO inherits
-    query_result_sink sink(answer, most, known);
+    query_result_sink sink(answer, demand.most, known);
     std::string const tag = is_query(node) ? run_query(session_, prepared, parameters, sink)
                                            : run_nested_utility(session_, prepared, parameters, sink);
     std::from_chars(tag.data() + (tag.rfind(' ') + 1), tag.data() + tag.size(), answer.count);
     return answer;
 }
 
-query_result frame::run_text(sql_text& text, std::size_t most) {
+/// A query with side effects is only opened. Any other is computed at once, which nobody can tell as long as the error of a row waits
+/// until that row is fetched.
+query_result frame::open_query(prepared_statement const& prepared, std::span<nullable_datum const> parameters,
+                               row_demand demand, bound_text* known) {
+    query_result answer;
+    // A node of a cluster may have to catch up before it knows the names of a query, which `run_query` does.
+    if (session_.shared.replica && !prepared.compiled && session_.routines.fixed_view == nullptr &&
+        session_.kept_notices == nullptr) {
+        try {
+            compile(session_, prepared);
+        } catch (error const&) {
+            session_.see_group();
+        }
+    }
+    auto const query = compile(session_, prepared);
+    bool const is_loop = demand.by == row_demand::reader::loop;
+    if (is_loop ? lazy_query::has_side_effects_by_row(*query) : lazy_query::has_side_effects(*query)) {
+        using way_back = portal_rows::way_back;
+        answer.pending =
+            open_with_side_effects(session_, prepared, parameters, is_loop ? way_back::never : way_back::kept);
+    }
+    if (answer.pending) {
+        answer.columns = answer.pending->columns();
+        return answer;
+    }
+    query_result_sink sink(answer, demand.most, known);
+    try {
+        run_query(session_, prepared, parameters, sink);
+    } catch (error const& wrong) {
+        if (!answer.columns || !exec::chunk_flow::is_of_one_row(wrong) || lazy_query::has_side_effects(*query)) throw;
+        answer.failure = std::make_shared<error const>(wrong);
+    }
+    return answer;
+}
+
+query_result frame::run_text(sql_text& text, row_demand demand) {
     begin_statement();
     auto const known = bound(text);
+    known->prepared.rows_read = demand.most <= 2 ? static_cast<std::uint8_t>(demand.most) : 0;
     boost::container::small_vector<nullable_datum, 8> parameters;
     for (auto const source : known->sources) parameters.push_back(parameter(source));
     try {
-        return run_prepared(known->prepared, {parameters.data(), parameters.size()}, most, known.get());
+        return run_prepared(known->prepared, {parameters.data(), parameters.size()}, demand, known.get());
     } catch (error& wrong) {
         add_statement_context(wrong, text.context);
         throw;
     }
 }
 
-query_result frame::run_dynamic(step const& now, std::size_t most) {
+query_result frame::run_dynamic(step const& now, row_demand demand) {
     auto const text = text_of(*now.subject);
     if (!text) throw error(errc::null_value_not_allowed, "query string argument of EXECUTE is null");
     std::vector<value> values;
@@ -396,7 +436,8 @@ query_result frame::run_dynamic(step const& now, std::size_t most) {
                 prepared.inner = std::move(inner);
             }
             begin_statement();
-            answer = run_prepared(prepared, parameters, most, nullptr);
+            answer =
+                run_prepared(prepared, parameters, script.statements().size() == 1 ? demand : demand.most, nullptr);
         }
     } catch (error& wrong) {
         add_statement_context(wrong, "SQL statement \"" + *text + "\"");
@@ -405,8 +446,8 @@ query_result frame::run_dynamic(step const& now, std::size_t most) {
     return answer;
 }
 
-query_result frame::all_rows(step const& now) {
-    query_result answer = run_subject(now, SIZE_MAX);
+query_result frame::all_rows(step const& now, row_demand demand) {
+    query_result answer = run_subject(now, demand);
     if (!answer.columns) throw error(sqlstate{"42P11"}, "cannot open a query that returns no rows as cursor");
     return answer;
 }

@@ -3,6 +3,7 @@
 
 #include <phantomdb/base/stack_left.hpp>
 #include <phantomdb/sql/routine/frame.hpp>
+#include <phantomdb/sql/session/portal_rows.hpp>
 #include <phantomdb/value/array.hpp>
 
 #include <cstdint>
@@ -73,7 +74,7 @@ frame::outcome frame::run_step(step const& now) {
         case kind::diagnostics: diagnostics(now); break;
         case kind::open: open(now); break;
         case kind::fetch: fetch(now); break;
-        case kind::close: session_.portals.erase(cursor_name(now)); break;
+        case kind::close: close_cursor(session_, cursor_name(now)); break;
         case kind::end_transaction: end_transaction(now); break;
     }
     return outcome::next;
@@ -139,13 +140,6 @@ frame::outcome frame::for_range(step const& now) {
     });
 }
 
-frame::outcome frame::for_query(step const& now) {
-    query_result const answer = all_rows(now);
-    if (answer.rows.size() == 0) assign_row(now.into, answer, 0);
-    std::size_t row = 0;
-    return iterate(now, [&] { return row < answer.rows.size() && (assign_row(now.into, answer, row++), true); });
-}
-
 frame::outcome frame::for_array(step const& now) {
     typed_datum const given = evaluate(*now.subject);
     if (given.cell.null) throw error(errc::null_value_not_allowed, "FOREACH expression must not be null");
@@ -195,7 +189,7 @@ void frame::set_result(sql_text* text) {
 }
 
 void frame::return_query(step const& now) {
-    query_result const answer = all_rows(now);
+    query_result const answer = all_rows(now, SIZE_MAX);
     require_result_shape(*answer.columns);
     std::vector<destination> const result{{program::result}};
     for (std::size_t row = 0; row < answer.rows.size(); ++row) assign_row(result, answer, row), on_row();
@@ -225,8 +219,11 @@ void frame::end_transaction(step const& now) {
                     std::string(now.flag ? "cannot commit" : "cannot roll back") + " while a subtransaction is active");
     for (frame const* running = this; running != nullptr; running = running->caller) {
         for (std::string const& name : running->loop_cursors_) {  // their loops go on
-            auto const cursor = session_.portals.find(name);
-            if (cursor != session_.portals.end()) cursor->second->hold = cursor->second->committed = true;
+            auto const named = session_.portals.find(name);
+            if (named == session_.portals.end()) continue;
+            auto const cursor = named->second;
+            cursor->rows->complete();
+            cursor->hold = cursor->committed = true;
         }
     }
     auto modes = std::tie(session_.level, session_.level_name, session_.read_only, session_.deferrable);

@@ -7,7 +7,10 @@
 #include <phantomdb/sql/routine/transition_table.hpp>
 #include <phantomdb/sql/routine/triggers.hpp>
 #include <phantomdb/sql/session/compiled_query.hpp>
+#include <phantomdb/sql/session/lazy_query.hpp>
 #include <phantomdb/value/array.hpp>
+
+#include <boost/container/small_vector.hpp>
 
 #include <algorithm>
 #include <cstdint>
@@ -174,6 +177,27 @@ trigger_event event_of_rows(bool has_before, bool has_after) {
     return !has_before ? trigger_event::insert : has_after ? trigger_event::update : trigger_event::erase;
 }
 
+/// Returns the changes of a statement, its own before those of its WITH. A MERGE has its inserts first and its deletes last.
+boost::container::small_vector<query::relation const*, 4> changes_in_trigger_order(query::query_view const& q,
+                                                                                   bool is_merge) {
+    using kind = query::relation_kind;
+    boost::container::small_vector<query::relation const*, 4> changes;
+    for (std::size_t i = q.relations.size(); i-- > 0;) {
+        query::relation const& part = q.relations[i];
+        if (part.kind == kind::insert || part.kind == kind::update || part.kind == kind::erase)
+            changes.push_back(&part);
+    }
+    if (!is_merge || changes.empty()) return changes;
+    query::node const target = changes.front()->table;
+    std::ranges::sort(changes, [&](query::relation const* a, query::relation const* b) {
+        auto const rank = [&](query::relation const* part) {
+            return part->table != target ? 3 : part->kind == kind::insert ? 0 : part->kind == kind::update ? 1 : 2;
+        };
+        return rank(a) != rank(b) ? rank(a) < rank(b) : a > b;
+    });
+    return changes;
+}
+
 }  // namespace
 
 struct running_statement::queue {
@@ -242,9 +266,8 @@ void running_statement::begin_query(compiled_query const& query) {
     using kind = query::relation_kind;
     query::query_view const q = query.bound.query.view();
     std::map<schema::object_id, std::vector<std::int16_t>> assigned;
-    for (std::size_t i = q.relations.size(); i-- > 0;) {  // the statement itself before its WITH
-        query::relation const& part = q.relations[i];
-        if (part.kind != kind::insert && part.kind != kind::update && part.kind != kind::erase) continue;
+    for (query::relation const* const change : changes_in_trigger_order(q, query.bound.tag == "MERGE")) {
+        query::relation const& part = *change;
         schema::table_layout const& layout = *query.tables[static_cast<std::size_t>(part.table)].layout;
         if (layout.table->triggers.empty()) continue;
         if (part.kind != kind::update)
@@ -384,6 +407,13 @@ void running_statement::refuse_use(std::string const& command, function_ref<bool
 void refuse_table_in_use(session_core& session, std::string const& command,
                          function_ref<bool(schema::object_id)> is_meant) {
     if (session.routines.running) session.routines.running->refuse_use(command, is_meant);
+    for (lazy_query const* const cursor : session.lazy_queries()) {
+        for (schema::object_id const id : cursor->locked_tables()) {
+            if (auto const table = session.catalog().table(id); table && is_meant(id))
+                throw error(errc::object_in_use, "cannot " + command + " \"" + table->name +
+                                                     "\" because it is being used by active queries in this session");
+        }
+    }
     for (deferred_trigger const& waiting : session.routines.deferred) {
         if (waiting.fired_at == 0 && is_meant(waiting.layout->table->id))
             throw error(errc::object_in_use, "cannot " + command + " \"" + waiting.layout->table->name +

@@ -1,6 +1,7 @@
 /// @file Defines `compile` and `fit_plan`: how a statement gets its plan, and how long it keeps it.
 #include <phantomdb/cluster/shards/placed_rows.hpp>
 #include <phantomdb/plan/optimizer.hpp>
+#include <phantomdb/plan/side_effects.hpp>
 #include <phantomdb/schema/materialized.hpp>
 #include <phantomdb/sql/bind/amount_uses.hpp>
 #include <phantomdb/sql/define/temporary.hpp>
@@ -225,6 +226,18 @@ void prepared_statement::promise(compiled_query const& made) {
 
 namespace {
 
+/// Puts a LIMIT on a SELECT with side effects, so that it locks and computes no more rows than its caller reads.
+void limit_side_effects(bound_statement& bound, std::int64_t rows) {
+    query::query_builder& q = bound.query;
+    if (bound.tag != "SELECT" || !plan::has_side_effects(q.view()) ||
+        std::ranges::any_of(q.relations, plan::changes_rows))
+        return;
+    sql_type const type{type_id::int8};
+    query::node const count = q.add(
+        query::expression{.nullable = false, .type = type, .detail = q.add(query::literal_of(type, datum{rows}))});
+    q.root = q.add(query::relation{.kind = query::relation_kind::limit, .left = q.root, .limit = count});
+}
+
 std::shared_ptr<compiled_query const> compile_anew(session_core& session, prepared_statement const& prepared,
                                                    parameter_values parameters) {
     auto made = std::make_shared<compiled_query>();
@@ -256,6 +269,7 @@ std::shared_ptr<compiled_query const> compile_anew(session_core& session, prepar
             constants.clear();
     }
     made->is_cursor = prepared.is_cursor;
+    if (prepared.rows_read != 0) limit_side_effects(made->bound, prepared.rows_read);
     add_plan(session, *made, prepared.literals_apart ? constants : parameters);
     prepared.compiled = made;
     return made;

@@ -92,7 +92,8 @@ public:
     std::shared_ptr<prepared_statement const> inner;
     /// The query of a DECLARE that was not prepared, once that has run.
     mutable std::shared_ptr<prepared_statement const> cursor_query;
-    bool has_row_keys = false;  ///< bind_context::keyed_select
+    bool has_row_keys = false;   ///< bind_context::keyed_select
+    std::uint8_t rows_read = 0;  ///< the caller reads only so many rows, as SELECT INTO does; 0: all
     // For pg_prepared_statements.
     bool is_from_sql = false;
     mutable std::int64_t named_at = 0, runs = 0;

@@ -44,30 +44,41 @@ void run_portal(portal& into, result_sink& sink, std::function<std::string(resul
     into.has_begun = true;
 }
 
-/// Opens `query` for a portal without computing a row.
-void open_lazily(session_core& session, portal& into, std::shared_ptr<compiled_query const> query,
-                 std::span<nullable_datum const> parameters, portal_rows::way_back way) {
-    query = plan_for_portal(session, fit_plan(session, *into.statement, std::move(query), parameters), parameters);
-    into.columns = {query, &query->bound.columns};
-    into.rows =
-        std::make_shared<portal_rows>(into.columns, std::make_unique<lazy_query>(session, query, parameters), way);
+/// Gives a portal rows that are computed as they are fetched. Returns false if `rows` is null.
+bool attach_rows(portal& into, std::shared_ptr<portal_rows> rows) {
+    if (!rows) return false;
+    into.columns = rows->columns();
+    into.rows = std::move(rows);
     into.tag = "SELECT 0";
-    into.has_begun = true;
+    return into.has_begun = true;
 }
 
-/// Starts the statement and gives its query, if that is large and can be computed lazily. Null otherwise.
-std::shared_ptr<compiled_query const> start_large_query(session_core& session, prepared_statement const& prepared) {
+/// Opens `query` without computing a row.
+std::shared_ptr<portal_rows> open_lazily(session_core& session, prepared_statement const& prepared,
+                                         std::shared_ptr<compiled_query const> query,
+                                         std::span<nullable_datum const> parameters, portal_rows::way_back way) {
+    query = plan_for_portal(session, fit_plan(session, prepared, std::move(query), parameters), parameters);
+    return std::make_shared<portal_rows>(portal_rows::column_list(query, &query->bound.columns),
+                                         std::make_unique<lazy_query>(session, query, parameters), way);
+}
+
+/// Starts the statement and opens its query, if that is large or has side effects for each row. Returns null otherwise.
+std::shared_ptr<portal_rows> start_lazy_query(session_core& session, prepared_statement const& prepared,
+                                              std::span<nullable_datum const> parameters) {
+    constexpr auto way = portal_rows::way_back::never;
     if (!is_query(prepared.node())) return nullptr;
     session.refuse_failed();
     auto query = compile(session, prepared);
-    if (!lazy_query::is_possible(*query) || lazy_query::is_small(*query)) return nullptr;
+    bool const has_effects = lazy_query::has_side_effects_by_row(*query);
+    if (!has_effects && (!lazy_query::is_possible(*query) || lazy_query::is_small(*query))) return nullptr;
     session.start_statement();
     auto const alarm = session.limit_time();
+    if (has_effects) return open_with_side_effects(session, prepared, parameters, way);
     bool const keeps_snapshot = session.level != mvcc::isolation::read_committed;
     if (keeps_snapshot ? !session.statement_ran : !query->tables.empty()) session.see_group();
     await_locked_tables(session, *query);
     query = compile(session, prepared);  // the snapshot may have brought a newer catalog
-    return lazy_query::is_possible(*query) ? query : nullptr;
+    return lazy_query::is_possible(*query) ? open_lazily(session, prepared, query, parameters, way) : nullptr;
 }
 
 std::shared_ptr<prepared_statement const> query_of_cursor(prepared_statement const& declare) {
@@ -106,11 +117,42 @@ std::string lock_words(ast query) {
 
 }  // namespace
 
+std::shared_ptr<portal_rows> open_with_side_effects(session_core& session, prepared_statement const& prepared,
+                                                    std::span<nullable_datum const> parameters,
+                                                    portal_rows::way_back way) {
+    // A schema change that calls a routine keeps its snapshot, and no cursor of that routine outlives it.
+    if (session.kept_notices != nullptr) return nullptr;
+    bool const takes_snapshot = session.routines.fixed_view == nullptr &&
+                                (session.level == mvcc::isolation::read_committed || !session.statement_ran);
+    if (takes_snapshot)
+        session.see_group(session.serves && !session.read_only && compile(session, prepared)->locks_rows());
+    for (;;) {
+        auto query = compile(session, prepared);
+        if (!lazy_query::has_side_effects(*query)) return nullptr;
+        if (await_locked_tables(session, *query)) continue;
+        if (query->locks_rows()) {
+            if (session.read_only) return nullptr;  // running it reports the error, unless its tables are temporary
+            require_rights(session, *query);
+            for (schema::object_id const table : query->locked_tables) session.lock_for_writing(table);
+            if (session.catch_up_with_definitions(query->bound.tables)) continue;
+            if (takes_snapshot) session.start_statement();  // the locks may have been waited for
+            if (session.catalog().version() != query->bound.catalog_version) continue;
+        }
+        return open_lazily(session, prepared, std::move(query), parameters, way);
+    }
+}
+
+void close_cursor(session_core& session, std::string_view name) {
+    auto const cursor = cursor_named(session, name);
+    if (cursor->rows && cursor->rows->is_running())
+        throw error(errc::invalid_cursor_state, "cannot drop active portal \"" + std::string(name) + "\"");
+    session.portals.erase(session.portals.find(name));
+}
+
 void begin_portal(session_core& session, portal& bound, result_sink& sink) {
     std::vector<nullable_datum> parameters;
     for (value const& one : bound.parameters) parameters.push_back(one.get());
-    if (auto const query = start_large_query(session, *bound.statement))
-        return open_lazily(session, bound, query, parameters, portal_rows::way_back::never);
+    if (attach_rows(bound, start_lazy_query(session, *bound.statement, parameters))) return;
     run_portal(bound, sink,
                [&](result_sink& into) { return run_statement(session, *bound.statement, parameters, into); });
 }
@@ -167,11 +209,15 @@ std::string run_declare(session_core& session, prepared_statement const& outer,
     made->hold = options & hold;
     made->binary = options & binary;
     made->depth = session.savepoints.size();
-    if (lazy_query::is_possible(*query)) {
-        using way_back = portal_rows::way_back;
-        way_back const way = (options & (scroll | hold)) ? way_back::kept : way_back::recomputed;
-        open_lazily(session, *made, query, parameters, made->scrollable ? way : way_back::never);
-    } else {
+    using way_back = portal_rows::way_back;
+    way_back const way = !made->scrollable             ? way_back::never
+                         : (options & (scroll | hold)) ? way_back::kept
+                                                       : way_back::recomputed;
+    std::shared_ptr<portal_rows> rows;
+    if (lazy_query::is_possible(*query)) rows = open_lazily(session, *made->statement, query, parameters, way);
+    else if (lazy_query::has_side_effects(*query))
+        rows = open_with_side_effects(session, *made->statement, parameters, way);
+    if (!attach_rows(*made, std::move(rows))) {
         run_portal(*made, sink,
                    [&](result_sink& into) { return run_query(session, *made->statement, parameters, into); });
     }
@@ -191,7 +237,7 @@ std::string run_fetch(session_core& session, ast node, result_sink& sink) {
         from->rows->forward(1, nullptr);
     }
     portal_rows& rows = *from->rows;
-    if (rows.has_failed()) throw cannot_be_run(session, *from);
+    if (rows.has_failed() || rows.is_running()) throw cannot_be_run(session, *from);
     constexpr std::int64_t all = INT64_MAX;
     bool const moves = node.flag("ismove");
     std::string_view const direction = node.text("direction");
@@ -274,11 +320,11 @@ std::vector<value> key_under_cursor(session_core& session, std::string_view name
 std::string run_close(session_core& session, ast node) {
     std::string_view const name = node.text("portalname");
     if (name.empty()) {
-        session.portals.clear();
+        std::erase_if(session.portals,
+                      [](auto const& named) { return !named.second->rows || !named.second->rows->is_running(); });
         return "CLOSE CURSOR ALL";
     }
-    cursor_named(session, name);
-    session.portals.erase(session.portals.find(name));
+    close_cursor(session, name);
     return "CLOSE CURSOR";
 }
 

@@ -1,4 +1,4 @@
-/// @file Defines `lazy_query`: a read-only query that computes its rows when they are asked for.
+/// @file Defines `lazy_query`: a SELECT that computes its rows when they are asked for.
 ///
 /// 1. Opening it copies what later statements could change: the view of the rows, parameters, formats, the current user.
 /// 2. If the first `advance` asks for a few rows that are expected at once, the plan runs on the session's thread and is stopped when it
@@ -8,10 +8,13 @@
 /// 4. When there are enough rows, that thread pauses inside the plan's sink, and the session's thread goes on.
 /// 5. A small plan, or one that gets no thread, runs to its end on the session's thread instead.
 ///
+/// A query with side effects (plan/side_effects.hpp) takes neither shortcut, because it must not compute a row twice or too early.
+///
 /// docs/design/sessions.md has the reasons.
 #pragma once
 
 #include <phantomdb/base/function_ref.hpp>
+#include <phantomdb/schema/descriptor.hpp>
 #include <phantomdb/sql/session.hpp>
 
 #include <cstddef>
@@ -32,6 +35,10 @@ public:
 
     /// Whether a query gives the same rows later: it writes nothing, locks nothing and reads no system table.
     static bool is_possible(compiled_query const& query);
+    /// Whether a query is a SELECT that locks rows or has other side effects. Such a query can always be opened.
+    static bool has_side_effects(compiled_query const& query);
+    /// Whether it also matters how many of its rows are read, and not only whether the first one is.
+    static bool has_side_effects_by_row(compiled_query const& query);
     /// Whether the whole result is expected to cost so little that a thread does not pay.
     static bool is_small(compiled_query const& query);
 
@@ -46,10 +53,13 @@ public:
     using consumer = function_ref<bool(row_block const&)>;
     /// Gives the next rows to `take`, until the plan pauses (true) or ends (false). `wanted` says about how many will be
     /// taken; `all_rows` promises that no pause will be asked for.
-    /// Throws what the plan throws, and 34000 once closed. After the end, the next call begins at the first row again.
+    /// Throws what the plan throws, 34000 once closed, and 53400 where side effects need a thread and get none.
+    /// After the end, the next call begins at the first row again.
     bool advance(consumer take, std::int64_t wanted);
     /// Whether a second run gives the same rows and has no effects: the query calls no volatile function.
     bool is_repeatable() const;
+    /// The tables whose rows it locks.
+    std::span<schema::object_id const> locked_tables() const;
     /// Makes the next `advance` begin at the first row.
     void rewind() noexcept;
     /// Stops the plan, and gives back its thread and its snapshot.

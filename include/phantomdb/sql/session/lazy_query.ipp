@@ -1,12 +1,14 @@
 #include <phantomdb/base/cancellation.hpp>
 #include <phantomdb/env/memory_gauge.hpp>
 #include <phantomdb/env/pausable_thread.hpp>
+#include <phantomdb/plan/side_effects.hpp>
 #include <phantomdb/sql/session/compiled_query.hpp>
 #include <phantomdb/sql/session/core.hpp>
 #include <phantomdb/sql/session/lazy_query.hpp>
 
 #include <algorithm>
 #include <atomic>
+#include <utility>
 
 namespace phantomdb::sql {
 
@@ -20,8 +22,7 @@ bool calls_function(compiled_query const& query, Predicate is_meant) {
     });
 }
 
-/// Whether an expression asks the session or the catalog, whose answers may change between two fetches. A sequence counts as rows are
-/// fetched, as in PostgreSQL.
+/// Whether an expression asks the session or the catalog, whose answers may change between two fetches.
 bool asks_session(query::query_view const& q, query::expression const& e) {
     if (e.function >= first_packed_function && signature_of(e.function).changes() != volatility::immutable) return true;
 #define X(enumerator, ...) function_id::enumerator,
@@ -29,7 +30,6 @@ bool asks_session(query::query_view const& q, query::expression const& e) {
 #undef X
     if (e.kind == query::expression_kind::call) {
         function_signature const& function = signature_of(e.function);
-        if (function.name == "nextval" || function.name == "pg_sleep") return false;
         if (std::ranges::count(system_functions, e.function) != 0) return true;
         if (function.is_operator() && e.type.id == type_id::boolean) return false;
     } else if (e.kind != query::expression_kind::cast) {
@@ -70,11 +70,51 @@ bool has_rows_at_once(compiled_query const& query, std::int64_t wanted) {
            !has_guessed_length(query);
 }
 
+/// Whether a plan is sure to give one row at most.
+bool gives_single_row(compiled_query const& query, query::node number) {
+    using enum plan::operator_kind;
+    plan::plan_node const& step = query.plan.nodes[number];
+    query::query_view const q = query.bound.query.view();
+    switch (step.kind) {
+        case one_row: return true;
+        case table_scan:
+            return step.any_of == query::none &&
+                   (step.access == plan::access::primary_equal || step.access == plan::access::index_equal);
+        case aggregate: return q.relations[step.relation].expressions.count == 0;
+        case limit:
+            if (auto const& r = q.relations[step.relation]; plan::literal_count(q, r.limit) == 1 && !r.with_ties)
+                return true;
+            [[fallthrough]];
+        case filter:
+        case project:
+        case sort:
+        case lock_rows: return gives_single_row(query, step.left);
+        default: return false;
+    }
+}
+
 }  // namespace
+
+bool lazy_query::has_side_effects(compiled_query const& query) {
+    return query.bound.tag == "SELECT" && query.changed_tables.empty() &&
+           plan::has_side_effects(query.bound.query.view());
+}
+
+bool lazy_query::has_side_effects_by_row(compiled_query const& query) {
+    if (!has_side_effects(query) || gives_single_row(query, query.plan.root)) return false;
+    // A function in FROM computes all of its rows for the first one, unless it is called again for each row of something else.
+    query::query_view const q = query.bound.query.view();
+    bool const repeats =
+        !query.plan.subplans.empty() ||
+        std::ranges::count(query.plan.nodes, plan::operator_kind::apply_join, &plan::plan_node::kind) != 0;
+    return repeats || query.locks_rows() || std::ranges::any_of(q.expressions, [](query::expression const& e) {
+               return plan::is_side_effect(e) && !signature_of(e.function).is_set_returning();
+           });
+}
 
 bool lazy_query::is_possible(compiled_query const& query) {
     auto const q = query.bound.query.view();
-    return query.bound.read_only && query.bound.calls.empty() &&
+    return query.bound.read_only && query.bound.calls.empty() && !plan::has_side_effects(q) &&
            std::ranges::none_of(q.expressions, [&](auto const& e) { return asks_session(q, e); }) &&
            std::ranges::none_of(query.tables, [](exec::table_binding const& table) { return bool(table.produce); });
 }
@@ -113,7 +153,7 @@ struct lazy_query::state final : result_sink {
     void run(exec::executable& operators) {
         std::vector<nullable_datum> cells;
         for (value const& one : parameters) cells.push_back(one.get());
-        // A read-only plan uses neither the writer nor the transaction. It must not: a lent transaction moves between two fetches.
+        // The plan uses neither this writer nor this transaction. It must not: a lent transaction moves between two fetches.
         exec::table_writer writer(session.writing());
         exec::statement_state running{*session.transaction, view, writer, cells, {}, {}, {}};
         running.usage = &session.usage;
@@ -135,7 +175,11 @@ struct lazy_query::state final : result_sink {
     void run_on_thread() {
         env::memory_gauge::begin_statement();  // once: the memory of all fetches counts together
         cancellable const here(&session.cancelled);
-        exec::executable operators(query->bound.query.view(), query->plan.view(), query->tables);
+        run_own_operators();
+    }
+    void run_own_operators() {
+        exec::executable operators(query->bound.query.view(), query->plan.view(), query->tables,
+                                   [this]() -> exec::sql_transaction& { return *session.transaction; });
         run(operators);
     }
 
@@ -153,7 +197,9 @@ struct lazy_query::state final : result_sink {
     std::shared_ptr<compiled_query const> const query;
     std::shared_ptr<schema::catalog const> const catalog =
         session.current_catalog;  // keeps what the query was bound to
-    exec::sql_view const view = session.transaction->view();
+    exec::sql_view const view =
+        session.routines.fixed_view ? *session.routines.fixed_view : session.transaction->view();
+    bool const has_effects = has_side_effects(*query), has_effects_by_row = has_side_effects_by_row(*query);
     cluster::placed_rows const* const holders = holders_of(session, view);
     arena memory;
     // Copies, because rows inside the paused plan may point into them.
@@ -174,21 +220,25 @@ lazy_query::lazy_query(session_core& session, std::shared_ptr<compiled_query con
     : state_(std::make_unique<state>(session, query)) {
     session.statement_ran = true;
     require_rights(session, *query);
-    for (std::size_t i = 0; i < parameters.size(); ++i) {
-        sql_type const type = query->bound.parameters.at(i);
-        state_->parameters.push_back(parameters[i].null ? value(type) : value(type, parameters[i].value));
+    // A routine passes variables that the query does not read, and whose types it therefore does not know.
+    state_->parameters.resize(parameters.size());
+    for (query::expression const& e : query->bound.query.view().expressions) {
+        auto const i = static_cast<std::size_t>(e.detail);
+        if (e.kind != query::expression_kind::parameter || i >= parameters.size() || parameters[i].null) continue;
+        if (state_->parameters[i].is_null())
+            state_->parameters[i] = value(query->bound.parameters.at(i), parameters[i].value);
     }
     session.lazy_queries().insert(this);
 }
 
 lazy_query::~lazy_query() { close(); }
 
-/// Does nothing where no thread is to be had.
+/// Does nothing where no thread is to be had, unless the query would then have too many side effects.
 void lazy_query::start_thread() {
     constexpr std::size_t stack_bytes = std::size_t{8} << 20;  // as a client's thread in the server
     std::size_t in_session = 0;
     for (lazy_query const* other : state_->session.lazy_queries()) {
-        if (other->state_->thread && ++in_session == threads_per_session_max) return;
+        if (other->state_->thread && ++in_session == threads_per_session_max && !state_->has_effects_by_row) return;
     }
     try {
         if (++state::threads_in_process <= threads_per_process_max) {
@@ -197,21 +247,34 @@ void lazy_query::start_thread() {
         }
     } catch (std::exception const&) {  // the system's limit is lower than ours
     }
-    if (!state_->thread) --state::threads_in_process;
+    if (state_->thread) return;
+    --state::threads_in_process;
+    if (!state_->has_effects_by_row) return;
+    throw error(sqlstate{"53400"}, "too many cursors that lock rows or call volatile functions are open")
+        .with_hint("Close cursors that are no longer needed.");
 }
 
 bool lazy_query::advance(consumer take, std::int64_t wanted) {
     if (!state_) throw error(errc::invalid_cursor_name, "the portal has ended with its transaction");
     if (!state_->thread) {
-        bool const may_pause = wanted != all_rows && !is_small(*state_->query);
+        bool const may_pause =
+            wanted != all_rows && (state_->has_effects ? state_->has_effects_by_row : !is_small(*state_->query));
         state_->to_skip = state_->given;
         state_->is_first_rows_run = may_pause && state_->given == 0 && has_rows_at_once(*state_->query, wanted) &&
                                     has_fixed_order(*state_->query) && is_repeatable();
         if (may_pause && !state_->is_first_rows_run) start_thread();
     }
     state_->take = &take;
+    // Stable routines read what the cursor reads.
+    struct restoring {
+        exec::sql_view const*& view;
+        exec::sql_view const* before;
+        ~restoring() { view = before; }
+    } const caller{state_->session.routines.caller_view,
+                   std::exchange(state_->session.routines.caller_view, &state_->view)};
     try {
-        if (!state_->thread) state_->run(*state_->query->executable);
+        if (!state_->thread && state_->has_effects) state_->run_own_operators();
+        else if (!state_->thread) state_->run(*state_->query->executable);
         bool const has_paused = state_->thread ? state_->thread->resume() : state_->take == nullptr;
         if (has_paused) return state_->take = nullptr, true;
     } catch (...) {
@@ -223,9 +286,14 @@ bool lazy_query::advance(consumer take, std::int64_t wanted) {
 }
 
 bool lazy_query::is_repeatable() const {
-    return state_ && !calls_function(*state_->query, [](function_signature const& function) {
+    return state_ && !state_->has_effects && !calls_function(*state_->query, [](function_signature const& function) {
                return function.changes() == volatility::volatile_;
            });
+}
+
+std::span<schema::object_id const> lazy_query::locked_tables() const {
+    if (!state_) return {};
+    return state_->query->locked_tables;
 }
 
 void lazy_query::rewind() noexcept {

@@ -7,6 +7,8 @@
 #include <cstdint>
 #include <memory>
 #include <optional>
+#include <span>
+#include <string_view>
 #include <vector>
 
 namespace phantomdb::sql {
@@ -28,6 +30,8 @@ public:
     explicit portal_rows(column_list columns) : columns_(std::move(columns)) {}
     portal_rows(column_list columns, std::unique_ptr<lazy_query> query, way_back way);
 
+    column_list const& columns() const { return columns_; }
+
     void append(row_block const& block) { kept_.append(block, *columns_); }
     /// Sets the error that is raised when the position passes the last row.
     void end_with(error const& failure) { failure_ = failure; }
@@ -39,6 +43,8 @@ public:
     bool is_complete() const { return is_complete_; }
     /// Whether an error of the query was raised. The position must not be moved after that.
     bool has_failed() const { return has_failed_; }
+    /// Whether rows are being computed. A routine that the query calls must neither move nor close the portal.
+    bool is_running() const { return is_running_; }
 
     /// From now on, sinks get only so many of the columns.
     void show_columns(std::size_t count) { shown_columns_ = count; }
@@ -67,8 +73,16 @@ private:
     std::int64_t dropped_ = 0, position_ = 0;
     std::optional<error> failure_;
     way_back way_ = way_back::kept;
-    bool is_complete_ = true, has_failed_ = false;
+    bool is_complete_ = true, has_failed_ = false, is_running_ = false;
     std::unique_ptr<lazy_query> query_;
 };
+
+/// Opens a query for which `lazy_query::has_side_effects` holds, within the running statement. No row is computed or locked yet.
+/// Returns null where the query has to be run at once instead. Defined in cursor.ipp.
+std::shared_ptr<portal_rows> open_with_side_effects(session_core& session, prepared_statement const& prepared,
+                                                    std::span<nullable_datum const> parameters,
+                                                    portal_rows::way_back way);
+/// Closes a cursor. Throws `invalid_cursor_state` if its own query asks for that.
+void close_cursor(session_core& session, std::string_view name);
 
 }  // namespace phantomdb::sql

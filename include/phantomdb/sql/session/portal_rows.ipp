@@ -97,6 +97,10 @@ void portal_rows::compute(std::int64_t wanted) {
         return computed() - before < wanted && (keeps || kept_.bytes() < batch_bytes_max);
     };
     try {
+        struct running {
+            bool& flag;
+            ~running() { flag = false; }
+        } const until_the_end{is_running_ = true};
         is_complete_ = !query_->advance(take, wanted);
     } catch (error const& wrong) {
         is_complete_ = true;

@@ -160,12 +160,14 @@ void session_core::start_statement(bool reads) {
 
 /// A cursor that outlives its transaction needs all of its rows before the commit.
 void session_core::complete_held_cursors() {
-    for (auto const& [name, one] : portals) {
+    if (portals.empty()) return;
+    for (auto const& [name, one] : decltype(portals)(portals)) {  // a copy: their routines may open and close cursors
         if (!one->hold || one->committed) continue;
         one->hold = !one->rows->has_failed();
         if (!one->hold) continue;
         auto const alarm = limit_time();
         one->rows->complete();
+        if (!routines.deferred.empty()) pl::fire_deferred(*this, true);
     }
 }
 
