@@ -514,13 +514,13 @@ std::string run_transaction_statement(session_core& session, ast node, std::stri
         require_own();
         bool committing = kind == "TRANS_STMT_COMMIT";
         if (!in_block) {
+            if (node.flag("chain")) throw no_block(committing ? "COMMIT AND CHAIN" : "ROLLBACK AND CHAIN");
             session.note(severity::warning, errc::no_active_sql_transaction, "there is no transaction in progress");
         }
         bool committed = false;
         if (committing) committed = session.commit();
         else session.rollback();
         if (node.flag("chain")) {
-            if (!in_block) throw no_block(committing ? "COMMIT AND CHAIN" : "ROLLBACK AND CHAIN");
             auto const level = session.level;
             auto const level_name = session.level_name;
             bool const read_only = session.read_only, deferrable = session.deferrable;
