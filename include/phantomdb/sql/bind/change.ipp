@@ -22,13 +22,6 @@ constexpr sqlstate generated_always{"428C9"};
 
 binding::shared_table binding::changed_table(ast range, std::string_view verb) {
     std::string name(range.text("relname"));
-    if (!range.has("schemaname")) {
-        if (auto common = find_common_table(name)) {
-            throw at(
-                error(errc::undefined_table, "relation \"" + name + "\" cannot be the target of a modifying statement"),
-                range);
-        }
-    }
     schema::relation_reference found = find_relation(range);
     if (found.type == schema::relation_type::view) found = below_views(found, verb);
     if (found.type != schema::relation_type::table) {
