@@ -67,8 +67,7 @@ TEST_CASE("what a clause asks for is not silently left out") {
     CHECK(said("create database d connection limit -1 allow_connections true is_template false locale 'C'").empty());
     CHECK(said("create database e locale 'German_Germany.1252'") ==
           std::vector<std::string>{"text is ordered by its bytes, not as locale \"German_Germany.1252\" says"});
-    CHECK(said("alter table u disable trigger all") ==
-          std::vector<std::string>{"foreign keys of table \"u\" are checked all the same"});
+    CHECK(said("alter table u disable trigger all").empty());
     s.run("create table alone(a int)");
     CHECK(said("alter table alone disable trigger all").empty());
 }

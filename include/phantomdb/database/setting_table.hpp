@@ -180,7 +180,7 @@ inline std::vector<setting_definition> const& setting_definitions() {
         {"server_version_num", integer, internal, "150008", empty, empty, false, 0, INT32_MAX, "Preset Options", "Shows the server version as an integer."},
         {"role", text, internal, "none", empty, empty, false, 0, 0, "Client Connection Defaults / Statement Behavior", "Sets the current role."},
         {"session_authorization", text, internal, "postgres", empty, empty, true, 0, 0, "Client Connection Defaults / Statement Behavior", "Shows the session user name."},
-        {"session_replication_role", choice, superuser, "origin", empty, "origin,replica,local", false, 0, 0, "Client Connection Defaults / Statement Behavior", "Which triggers fire. Foreign keys are checked all the same."},
+        {"session_replication_role", choice, superuser, "origin", empty, "origin,replica,local", false, 0, 0, "Client Connection Defaults / Statement Behavior", "Which triggers fire. Under replica, foreign keys are not checked and take no action."},
         {"shared_buffers", integer, postmaster, "32768", "8kB", empty, false, 16, 1073741823, "Resource Usage / Memory", "Sets the memory for pages and blocks read from files."},
         {"shared_preload_libraries", text, internal, "", empty, empty, false, 0, 0, "Client Connection Defaults / Shared Library Preloading", "Always empty: there are no libraries to load."},
         {"standard_conforming_strings", boolean, user, "on", empty, empty, true, 0, 0, "Version and Platform Compatibility / Previous PostgreSQL Versions", "Causes '...' strings to treat backslashes literally."},

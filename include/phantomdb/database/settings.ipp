@@ -622,6 +622,8 @@ void session_settings::apply(std::string const& key, held const& what) {
                                                : logged_statements::nothing;
     } else if (key == "lock_timeout") {
         active_.lock_timeout_ms = std::stoll(now);
+    } else if (key == "session_replication_role") {
+        active_.as_replica = now == "replica";
     } else if (key == "synchronous_commit") {
         active_.synchronous_commit = now != "off";
     } else if (key == "phantomdb.read_consistency") {

@@ -156,6 +156,9 @@ void serialize(Archive& a, schema::table_descriptor& t, unsigned version) {
     if (version >= 4) a & t.feed & t.parents & t.children;
     if (version >= 5) a & t.reservable;
     if (version >= 6) a & t.shard_by & t.place;
+    if (version >= 7) {
+        for (schema::foreign_key_descriptor& key : t.foreign_keys) a & key.disabled_in_child & key.disabled_in_parent;
+    }
 }
 template <class Archive>
 void serialize(Archive& a, schema::view_descriptor& v, unsigned version) {
@@ -249,7 +252,7 @@ BOOST_CLASS_VERSION(phantomdb::schema::index_descriptor, 2)
 BOOST_CLASS_VERSION(phantomdb::schema::index_key, 1)
 BOOST_CLASS_VERSION(phantomdb::schema::check_descriptor, 5)
 BOOST_CLASS_VERSION(phantomdb::schema::foreign_key_descriptor, 2)
-BOOST_CLASS_VERSION(phantomdb::schema::table_descriptor, 6)
+BOOST_CLASS_VERSION(phantomdb::schema::table_descriptor, 7)
 BOOST_CLASS_VERSION(phantomdb::schema::type_descriptor, 5)
 BOOST_CLASS_VERSION(phantomdb::schema::view_descriptor, 2)
 BOOST_CLASS_VERSION(phantomdb::schema::sequence_descriptor, 2)

@@ -192,7 +192,9 @@ struct foreign_key_descriptor {
     bool initially_deferred = false;
     bool validated = true;  ///< as check_descriptor's
     std::string comment{};
-    bool match_full = false;                      ///< the columns are all null, or none is
+    bool match_full = false;          ///< the columns are all null, or none is
+    bool disabled_in_child = false;   ///< DISABLE TRIGGER ALL on the referencing table: its rows are not checked.
+    bool disabled_in_parent = false;  ///< The same on the referenced table: changes of its rows have no consequences.
     std::vector<std::int16_t> cleared_columns{};  ///< those that ON DELETE SET NULL or SET DEFAULT lists; empty: all
 };
 
@@ -242,6 +244,9 @@ struct table_descriptor {
 
     /// A table is stored in the oldest form that holds what it uses, so that older nodes read it.
     unsigned archive_version() const {
+        for (foreign_key_descriptor const& key : foreign_keys) {
+            if (key.disabled_in_child || key.disabled_in_parent) return 7;
+        }
         return !shard_by.empty() || place != table_place::anywhere ? 6 : reservable.empty() ? 4 : 5;
     }
 

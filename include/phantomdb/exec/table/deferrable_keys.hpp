@@ -26,8 +26,7 @@ inline void table_writer::check_deferrable(schema::table_layout const& layout, s
         is_exclusive(layout) || with_.transaction.lock(*key, mvcc::lock_mode::update, mvcc::lock_wait::skip);
     if (is_locked && !entry_with(*key, 0)) return;
     bool const deferred = with_.checks.is_deferred(layout.table->id, layout.table->indexes[i]);
-    auto& queue = deferred ? with_.checks.waiting : now_;
-    queue.push_back({pending_check::kind::unique_key, layout.table->id, {}, *std::move(key), false, {}});
+    enqueue({pending_check::kind::unique_key, layout.table->id, {}, *std::move(key)}, deferred);
 }
 
 inline schema::index_descriptor const* table_writer::index_of(pending_check const& check) const {

@@ -38,13 +38,12 @@ inline bool table_writer::has_target(schema::table_layout const& layout, schema:
 
 inline void table_writer::check_reference(schema::table_layout const& layout, schema::foreign_key_descriptor const& key,
                                           schema::row_reference row, std::string_view row_key, bool later) {
-    if (detail::refers_to_nothing(key, row)) return;
+    if (with_.as_replica || key.disabled_in_child || detail::refers_to_nothing(key, row)) return;
     // What is checked at the commit locks no target before then. Nor does a statement wait for a target before all of its rows
     // are written: one of them may be refused for its own sake.
     bool const deferred = with_.checks.is_deferred(layout.table->id, key);
     if (!deferred && !later && has_target(layout, key, row, mvcc::lock_wait::skip)) return;
-    auto& queue = deferred ? with_.checks.waiting : now_;
-    queue.push_back({pending_check::kind::child_row, layout.table->id, key.name, std::string(row_key), false, {}});
+    enqueue({pending_check::kind::child_row, layout.table->id, key.name, std::string(row_key)}, deferred);
 }
 
 inline void table_writer::note_parent_change(schema::table_layout const& layout, schema::row_reference before,
@@ -56,13 +55,14 @@ inline void table_writer::note_parent_change(schema::table_layout const& layout,
             if (key.referenced_table != layout.table->id || detail::has_null(key.referenced_columns, before)) continue;
             if (after && !differs(layout, key.referenced_columns, before, *after)) continue;
             seen_targets_.clear();
-            pending_check check{pending_check::kind::parent_row, referring_id, key.name, {}, after == nullptr, {}};
+            if (with_.as_replica || key.disabled_in_parent) continue;
+            pending_check check{pending_check::kind::parent_row, referring_id, key.name, {}, after == nullptr};
             layout.rows.encode(check.bytes, before.values, before.nulls);
             if (after) layout.rows.encode(check.next, after->values, after->nulls);
             auto action = after ? key.on_update : key.on_delete;
             bool defers =
                 action == schema::referential_action::no_action && with_.checks.is_deferred(referring_id, key);
-            (defers ? with_.checks.waiting : now_).push_back(std::move(check));
+            enqueue(std::move(check), defers);
         }
     }
 }

@@ -75,6 +75,7 @@ struct writer_surroundings {
         apply_rules{};
     /// The statement changes tables in several places: a row that one refers to may be removed by another one.
     bool several_changes = false;
+    bool as_replica = false;  ///< `session_replication_role` is `replica`: foreign keys neither check nor act.
     trigger_events* triggers = nullptr;  ///< null: tables with triggers are refused
     /// Locks a table that a foreign key's action is about to write, and throws where its definition has changed. May be empty.
     std::function<void(schema::table_descriptor const&)> lock_table{};
@@ -278,17 +279,14 @@ public:
 
     /// Runs the waiting checks of keys that are not deferred any more, after SET CONSTRAINTS … IMMEDIATE. 23503.
     void run_undeferred() {
-        std::list<pending_check> due;
-        auto& waiting = with_.checks.waiting;
-        for (auto at = waiting.begin(); at != waiting.end();) {
-            auto const one = at++;
-            if (!is_deferred(*one)) due.splice(due.end(), waiting, one);
-        }
-        if (due.empty()) return;
-        auto at = due.begin();
-        with_.checks.run.splice(with_.checks.run.end(), due);
-        for (; at != with_.checks.run.end(); ++at) {
-            run(*at);
+        run_early([&](pending_check const& check) { return !is_deferred(check); });
+    }
+
+    /// Runs the waiting checks that `is_due` selects. Throws `foreign_key_violation` or `unique_violation`.
+    template <class Predicate>
+    void run_early(Predicate const& is_due) {
+        for (pending_check const& check : with_.checks.take(is_due)) {
+            run(check);
             finish();
         }
     }
@@ -344,6 +342,11 @@ private:
                                        std::string_view key) const {
         with_.transaction.refuse_taken_since_read(key);
         throw_duplicate(*layout.table, index, row, with_.settings);
+    }
+
+    void enqueue(pending_check check, bool until_commit) {
+        if (until_commit) with_.checks.defer(std::move(check));
+        else now_.push_back(std::move(check));
     }
 
     bool is_there(std::string_view key) const { return with_.transaction.latest(key).has_value(); }

@@ -2,6 +2,7 @@
 #include <phantomdb/schema/access_methods.hpp>
 #include <phantomdb/schema/target_index.hpp>
 #include <phantomdb/sql/bind/collations.hpp>
+#include <phantomdb/sql/define/alter_passes.hpp>
 #include <phantomdb/sql/define/composite.hpp>
 #include <phantomdb/sql/define/ddl.hpp>
 #include <phantomdb/sql/define/domain.hpp>
@@ -21,20 +22,51 @@
 #include <phantomdb/value/castable.hpp>
 
 #include <algorithm>
+#include <iterator>
+#include <map>
+#include <optional>
+#include <set>
 #include <utility>
+#include <vector>
 
 namespace phantomdb::sql::ddl {
 
 namespace {
 
-/// The commands of one ALTER TABLE, one after the other; each finishes its edit, so that the next sees it.
+/// Runs the subcommands of one ALTER TABLE. Each finishes its edit, so that the next sees it.
 class table_alteration {
 public:
     /// `only`: the statement says ONLY.
     table_alteration(session_core& session, std::string_view text, schema::object_id table, bool only = false)
         : session_(session), text_(text), id_(table), only_(only) {}
 
-    void run(ast command) {
+    void run(ast_list commands) {
+        auto passes = commands_by_pass(commands);
+        std::vector<ast> const& type_changes = passes[alter_pass::change_type];
+        std::vector<ast> postponed_drops;
+        for (ast command : passes[alter_pass::drop]) {
+            if (!is_drop_of_using_input(command, type_changes)) {
+                run_command(command);
+                continue;
+            }
+            refuse_breaking_inheritance(session_, id_, command, only_);
+            drop_dependents_of_column(std::string(command.text("name")), command.text("behavior") == "DROP_CASCADE");
+            session_.finish_edit();
+            postponed_drops.push_back(command);
+        }
+        run_type_changes(type_changes);
+        for (ast command : postponed_drops) run_command(command);
+        for (auto pass = passes.upper_bound(alter_pass::change_type); pass != passes.end(); ++pass) {
+            for (ast command : pass->second) run_command(command);
+            fill_new_columns();
+        }
+    }
+
+    /// Drops a column with all that depends on it.
+    void remove(std::string const& name) { drop_column(name, true, true); }
+
+private:
+    void run_command(ast command) {
         refuse_breaking_inheritance(session_, id_, command, only_);
         std::vector<schema::object_id> const descendants = only_ || !is_repeated_for_descendants(*now(), command)
                                                                ? std::vector<schema::object_id>()
@@ -43,10 +75,27 @@ public:
         for (schema::object_id const id : descendants) table_alteration(session_, text_, id).apply(command);
     }
 
-    /// Drops a column with all that depends on it.
-    void remove(std::string const& name) { drop_column(name, true, true); }
+    void run_type_changes(std::vector<ast> const& commands) {
+        if (commands.empty()) return;
+        for (ast command : commands) refuse_breaking_inheritance(session_, id_, command, only_);
+        auto const descendants = only_ ? std::vector<schema::object_id>() : lock_descendants(session_, id_);
+        change_types(commands);
+        for (schema::object_id const id : descendants) table_alteration(session_, text_, id).change_types(commands);
+    }
 
-private:
+    /// Whether the command drops a column that a USING clause of the same statement still has to read.
+    bool is_drop_of_using_input(ast command, std::vector<ast> const& type_changes) {
+        std::string_view const name = command.text("name");
+        if (command.text("subtype") != "AT_DropColumn" || now()->find_column(name) < 0) return false;
+        bool is_read = false;
+        for (ast change : type_changes) {
+            if (change.text("name") == name) return false;
+            auto const inputs = referenced_columns(change["def"]["raw_default"]);
+            is_read |= std::ranges::count(inputs, name) > 0 || std::ranges::count(inputs, now()->name) > 0;
+        }
+        return is_read;
+    }
+
     void apply(ast command) {
         std::string_view what = command.text("subtype");
         std::string name(command.text("name"));
@@ -60,7 +109,6 @@ private:
         else if (what == "AT_DropNotNull") set_not_null(name, false);
         else if (what == "AT_AddConstraint") add_constraint(command["def"]);
         else if (what == "AT_DropConstraint") drop_constraint(name, cascade, missing_ok);
-        else if (what == "AT_AlterColumnType") change_type(name, command["def"]);
         else if (what == "AT_ValidateConstraint") validate(name);
         else if (what == "AT_AlterConstraint") set_deferral(command["def"]);
         else if (what == "AT_AddIdentity") add_identity(name, command["def"]);
@@ -87,9 +135,8 @@ private:
             note_no_effect(session_, "REPLICA IDENTITY");
         } else if (what == "AT_SetUnLogged") note_logged(session_, "table", now()->name);
         else if (switch_triggers(session_, id_, command)) {
-            if (what == "AT_DisableTrigAll" && !(now()->foreign_keys.empty() && now()->referenced_by.empty()))
-                session_.note(severity::warning, errc::warning,
-                              "foreign keys of table \"" + now()->name + "\" are checked all the same");
+            if (what == "AT_DisableTrigAll" || what == "AT_EnableTrigAll")
+                switch_foreign_keys(what == "AT_DisableTrigAll");
         } else if (what == "AT_ChangeOwner") change_owner(session_, id_, command["newowner"]);
         else if (what == "AT_DropCluster" || what == "AT_SetLogged") {
             return;  // settings of what PhantomDB does not have
@@ -105,6 +152,34 @@ private:
     schema::column_descriptor column(std::string const& name) {
         auto const table = now();
         return table->columns[static_cast<std::size_t>(column_named(*table, name))];
+    }
+
+    /// In PostgreSQL, ALL includes the internal triggers that check this table's foreign keys and that run the actions
+    /// of foreign keys to it. Only a superuser may disable those.
+    void switch_foreign_keys(bool disables) {
+        auto const table = now();
+        if (table->foreign_keys.empty() && table->referenced_by.empty()) return;
+        if (disables && !session_.is_superuser()) {
+            return session_.note(severity::warning, errc::warning,
+                                 "foreign keys of table \"" + table->name + "\" are still enforced", {},
+                                 "Only a superuser can disable the triggers of foreign keys.");
+        }
+        std::set<schema::object_id> owners(table->referenced_by.begin(), table->referenced_by.end());
+        owners.insert(id_);
+        for (schema::object_id const id : owners) {
+            auto const owner = session_.edit().now().table(id);
+            if (!owner) continue;
+            schema::table_descriptor next = *owner;
+            bool is_changed = false;
+            for (auto& key : next.foreign_keys) {
+                if (id == id_) is_changed |= std::exchange(key.disabled_in_child, disables) != disables;
+                if (key.referenced_table == id_)
+                    is_changed |= std::exchange(key.disabled_in_parent, disables) != disables;
+            }
+            if (!is_changed) continue;
+            session_.lock_for_definition(id);
+            session_.edit().put(std::move(next));
+        }
     }
 
     void set_options(ast_list options, bool resets) {
@@ -198,9 +273,15 @@ private:
                           "column \"" + name + "\" of relation \"" + before.name + "\" already exists, skipping");
             return;
         }
+        auto const is_generated = [](ast constraint) { return constraint.text("contype") == "CONSTR_GENERATED"; };
+        if (std::ranges::any_of(definition.list("constraints"), is_generated)) {
+            fill_new_columns();  // The expression may read them.
+            before = *now();
+        }
         table_builder builder(session_, text_, before, false);
         builder.add_column(definition);
         finish_new_column(builder, before);
+        if (!before.children.empty()) fill_new_columns();  // The rows of a parent get their values first.
         std::vector<schema::object_id> givers{id_};
         for (std::size_t i = 0; i < givers.size(); ++i) {
             for (schema::object_id const child : lock_children(session_, givers[i])) {
@@ -222,6 +303,7 @@ private:
         table_builder builder(session_, text_, before, false);
         builder.add_inherited_column(of_parent);
         finish_new_column(builder, before);
+        fill_new_columns();
         return true;
     }
 
@@ -240,7 +322,7 @@ private:
         check_views_over(session_, id_, "add column \"" + name + "\"");
     }
 
-    /// Gives the rows that are there a value for the builder's last column.
+    /// Gives the existing rows a value for the builder's last column, or leaves that to `fill_new_columns`.
     void fill_new_column(table_builder& builder, schema::table_descriptor const& before) {
         bool const filled = has_rows();
         std::string const name = builder.table.columns.back().name;
@@ -259,22 +341,26 @@ private:
                 .on_table(before.schema_name, before.name)
                 .on_column(name);
         }
-        std::size_t added = builder.table.columns.size() - 1;
-        if (needs_rewrite) {
-            // Bound and put in place first; then every row is written with its value.
-            auto new_keys = builder.new_foreign_keys;
-            builder.finish();
-            session_.finish_edit();
-            schema::table_descriptor after = *session_.catalog().table(id_);
-            expression = after.columns[added].default_expression;  // settled by now
-            rewrite(session_, before, after,
-                    reading(after, [&](std::size_t i) { return i == added ? "(" + expression + ")" : std::string(); }),
-                    {}, true);
-            for (auto const& check : builder.new_checks) verify_check(session_, after, check);
-            for (auto const& key : new_keys) verify_foreign_key(session_, after, key);
-            return;
-        }
-        finish(builder, filled);
+        if (!needs_rewrite && !unfilled_) return finish(builder, filled);
+        if (!unfilled_) unfilled_ = unfilled_columns{before, {}, {}, {}};
+        if (needs_rewrite) unfilled_->computed.insert(builder.table.columns.size() - 1);
+        builder.finish();
+        session_.finish_edit();
+        std::ranges::copy(builder.new_checks, std::back_inserter(unfilled_->checks));
+        std::ranges::copy(builder.new_foreign_keys, std::back_inserter(unfilled_->foreign_keys));
+    }
+
+    /// Computes the values of all added columns in one rewrite, so that volatile defaults run row by row.
+    void fill_new_columns() {
+        if (!unfilled_) return;
+        unfilled_columns const added = *std::exchange(unfilled_, std::nullopt);
+        schema::table_descriptor const after = *now();
+        auto const value_of = [&](std::size_t i) {
+            return added.computed.contains(i) ? "(" + after.columns[i].default_expression + ")" : std::string();
+        };
+        rewrite(session_, added.before, after, reading(after, value_of), {}, true);
+        for (auto const& check : added.checks) verify_check(session_, after, check);
+        for (auto const& key : added.foreign_keys) verify_foreign_key(session_, after, key);
     }
 
     void set_default(std::string const& name, ast expression) {
@@ -367,6 +453,7 @@ private:
             throw error(errc::wrong_object_type, "constraint \"" + name + "\" of relation \"" + table.name +
                                                      "\" is not a foreign key constraint");
         }
+        run_pending_checks(session_, table);
         key->deferrable = constraint.flag("deferrable");
         key->initially_deferred = constraint.flag("initdeferred");
         session_.edit().put(std::move(table));
@@ -462,14 +549,9 @@ private:
         }
     }
 
-    void drop_column(std::string const& name, bool cascade, bool missing_ok) {
-        auto start = now();
-        if (missing_ok && start->find_column(name) < 0) {
-            session_.note(severity::notice, sqlstate{"00000"},
-                          "column \"" + name + "\" of relation \"" + start->name + "\" does not exist, skipping");
-            return;
-        }
-        std::int16_t ordinal = column_named(*start, name);
+    /// Drops the views, triggers, generated columns, indexes and constraints that use the column.
+    void drop_dependents_of_column(std::string const& name, bool cascade) {
+        std::int16_t const ordinal = column_named(*now(), name);
         require_movable_fields(session_, schema::row_type_id(id_));
         auto uses = [&](std::vector<std::int16_t> const& columns) {
             return std::find(columns.begin(), columns.end(), ordinal) != columns.end();
@@ -477,7 +559,6 @@ private:
         std::string const what = dropping(session_).description({object_kind::column, id_, name});
         drop_views_using(ordinal, what, cascade);
         drop_triggers_on_column(session_, id_, name, cascade);
-        forget_column_in_views(session_, *now(), ordinal);
         drop_columns_computed_from(name, what, cascade);
         // Everything of the table's own that has the column in it goes with it.
         for (std::size_t i = now()->indexes.size(); i-- > 0;) {
@@ -498,12 +579,25 @@ private:
             auto columns = referenced_columns(parse_expression(check.expression).root);
             return std::find(columns.begin(), columns.end(), name) != columns.end();
         });
+        std::erase_if(table.statistics, [&](auto const& object) { return uses(object.columns); });
+        session_.edit().put(std::move(table));
+    }
+
+    void drop_column(std::string const& name, bool cascade, bool missing_ok) {
+        if (missing_ok && now()->find_column(name) < 0) {
+            session_.note(severity::notice, sqlstate{"00000"},
+                          "column \"" + name + "\" of relation \"" + now()->name + "\" does not exist, skipping");
+            return;
+        }
+        drop_dependents_of_column(name, cascade);
+        std::int16_t const ordinal = column_named(*now(), name);
+        forget_column_in_views(session_, *now(), ordinal);
+        schema::table_descriptor table = *now();
         auto& column = table.columns[static_cast<std::size_t>(ordinal)];
         std::vector<schema::object_id> owned;
         for (auto const& [id, sequence] : session_.edit().now().sequences()) {
             if (sequence->owner_table == id_ && sequence->owner_column == ordinal) owned.push_back(id);
         }
-        std::erase_if(table.statistics, [&](auto const& object) { return uses(object.columns); });
         std::erase(table.reservable, ordinal);
         column.dropped = true;
         column.not_null = false;
@@ -589,9 +683,38 @@ private:
         plan.execute(true);
     }
 
-    void change_type(std::string const& name, ast definition) {
-        schema::table_descriptor before = *now(), after = before;
-        auto ordinal = static_cast<std::size_t>(column_named(before, name));
+    /// Changes all types in one rewrite, in which every USING clause reads the row as it was before the statement.
+    void change_types(std::vector<ast> const& commands) {
+        schema::table_descriptor const before = *now();
+        schema::table_descriptor after = before;
+        std::map<std::size_t, std::string> values;
+        for (ast command : commands) {
+            std::string const name(command.text("name"));
+            auto const ordinal = static_cast<std::size_t>(column_named(before, name));
+            if (!has_same_type(before.columns[ordinal], after.columns[ordinal]))
+                throw error(errc::feature_not_supported, "cannot alter type of column \"" + name + "\" twice");
+            if (auto value = change_type(before, after, ordinal, command["def"])) values[ordinal] = "(" + *value + ")";
+            else values.erase(ordinal);
+        }
+        if (values.empty()) {
+            session_.edit().put(std::move(after));
+            return session_.finish_edit();
+        }
+        require_comparable_references(session_, after);
+        rewrite(session_, before, after,
+                reading(before, [&](std::size_t i) { return values.contains(i) ? values.at(i) : std::string(); }));
+        auto const rewritten = session_.catalog().table(id_);
+        require_referable(*rewritten);
+        for (auto const& check : rewritten->checks) {
+            if (check.validated) verify_check(session_, *rewritten, check);
+        }
+        for (auto const& entry : values) verify_keys_over(session_, *rewritten, entry.first);
+    }
+
+    /// Changes one column of `after`. Returns the expression of its new value, or nothing if the stored bytes can stay.
+    std::optional<std::string> change_type(schema::table_descriptor const& before, schema::table_descriptor& after,
+                                           std::size_t ordinal, ast definition) {
+        std::string const& name = before.columns[ordinal].name;
         name_space const names = session_.names();
         sql_type from = before.columns[ordinal].type, to = type_of(definition["typeName"], text_, &names);
         refuse_triggers_on_column(before, name);
@@ -657,8 +780,7 @@ private:
                           (to.modifier < 0 || (from.modifier >= 0 && to.modifier >= from.modifier));
         if (same_bytes && column.collation.id == before.columns[ordinal].collation.id) {
             column.missing = before.columns[ordinal].missing;
-            session_.edit().put(std::move(after));
-            return;
+            return std::nullopt;
         }
         if (!column.default_expression.empty() && column.sequence == 0) {
             std::string& expression = column.default_expression;
@@ -675,15 +797,7 @@ private:
                                 "\" cannot be cast automatically to type " + format_type(names, to));
             }
         }
-        require_comparable_references(session_, after);
-        rewrite(session_, before, after,
-                reading(before, [&](std::size_t i) { return i == ordinal ? "(" + value + ")" : std::string(); }));
-        auto rewritten = session_.catalog().table(id_);
-        require_referable(*rewritten);
-        for (auto const& check : rewritten->checks) {
-            if (check.validated) verify_check(session_, *rewritten, check);
-        }
-        verify_keys_over(session_, *rewritten, ordinal);
+        return value;
     }
 
     /// An index with a COLLATE of its own may compare otherwise than its changed column.
@@ -802,6 +916,15 @@ private:
     std::string_view text_;
     schema::object_id id_;
     bool only_;
+
+    /// Columns that are in the catalog, while the rows are still stored as `before` describes them.
+    struct unfilled_columns {
+        schema::table_descriptor before;
+        std::set<std::size_t> computed;  ///< The ordinals of those whose default is evaluated for each row.
+        std::vector<schema::check_descriptor> checks;
+        std::vector<schema::foreign_key_descriptor> foreign_keys;
+    };
+    std::optional<unfilled_columns> unfilled_;
 };
 
 /// Where the store moves objects online, it does so before anything is locked: readers and writers go on. The catalog
@@ -940,8 +1063,7 @@ std::string alter_table(session_core& session, ast node, std::string_view text) 
     if (!session.catalog().table(moved)) forget_engine(session, moved);
     auto table = table_named(session, name, text);  // others may have dropped it meanwhile, and made another
     session.lock_for_definition(table->id);
-    table_alteration alteration(session, text, table->id, !node["relation"].flag("inh"));
-    for (ast command : node.list("cmds")) alteration.run(command);
+    table_alteration(session, text, table->id, !node["relation"].flag("inh")).run(node.list("cmds"));
     return tag;
 }
 

@@ -338,6 +338,7 @@ void remove_foreign_key(session_core& session, schema::object_id table_id, std::
     schema::catalog_edit& edit = session.edit();
     if (!edit.now().table(table_id)) return;
     session.lock_for_definition(table_id);
+    session.checks->drop_constraint(table_id, std::string(name));
     schema::table_descriptor table = *edit.now().table(table_id);
     std::vector<schema::object_id> targets;
     std::erase_if(table.foreign_keys, [&](schema::foreign_key_descriptor const& key) {

@@ -96,7 +96,8 @@ std::vector<schema::object_id> renamed_together(session_core& session, ast range
 void rename_constraint(session_core& session, schema::object_id id, std::string const& from, std::string const& to) {
     session.lock_for_definition(id);
     schema::table_descriptor table = *session.edit().now().table(id);
-    if (schema::find_check(table, to) != nullptr) {
+    if (schema::find_check(table, to) != nullptr ||
+        std::ranges::count(table.foreign_keys, to, &schema::foreign_key_descriptor::name) > 0) {
         throw error(errc::duplicate_object,
                     "constraint \"" + to + "\" for relation \"" + table.name + "\" already exists");
     }
@@ -117,6 +118,7 @@ void rename_constraint(session_core& session, schema::object_id id, std::string 
         throw error(errc::undefined_object,
                     "constraint \"" + from + "\" for table \"" + table.name + "\" does not exist");
     }
+    session.checks->rename_constraint(id, from, to);
     session.edit().put(std::move(table));
 }
 

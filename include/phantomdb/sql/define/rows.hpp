@@ -21,6 +21,9 @@ void verify_keys_over(session_core& session, schema::table_descriptor const& tab
 void verify_not_null(session_core& session, schema::table_descriptor const& table, std::size_t column);
 /// Removes every key that begins with this id, in one record of the log. For who has the lock for definitions on it.
 void erase_all(session_core& session, schema::object_id id);
+/// Runs the deferred constraint checks that refer to stored rows of the table. Throws `object_in_use` if one of them does
+/// not pass yet, or if a deferred trigger of the table is pending.
+void run_pending_checks(session_core& session, schema::table_descriptor const& table);
 /// Gives what is written in place of a value; new bytes go to the arena.
 using value_change = std::function<nullable_datum(sql_type, nullable_datum const&, arena&)>;
 /// Writes every row and index entry anew from what `query`, run over the table as it was, gives for each of its columns, converted

@@ -3,7 +3,10 @@
 #include <phantomdb/sql/define/rows.hpp>
 #include <phantomdb/sql/index/definition.hpp>
 #include <phantomdb/sql/parse/source_text.hpp>
+#include <phantomdb/sql/routine/triggers.hpp>
 #include <phantomdb/sql/session/maintenance_work.hpp>
+
+#include <algorithm>
 
 namespace phantomdb::sql::ddl {
 
@@ -146,6 +149,25 @@ void erase_all(session_core& session, schema::object_id id) {
     session.transaction->erase_span(table_begin(id), table_begin(id + 1));
 }
 
+void run_pending_checks(session_core& session, schema::table_descriptor const& table) {
+    pl::refuse_table_in_use(session, "ALTER TABLE", [&](schema::object_id id) { return id == table.id; });
+    auto const holds_row_of_table = [&](exec::pending_check const& check) {
+        if (check.what != exec::pending_check::kind::parent_row) return check.table == table.id;
+        auto const child = session.catalog().table(check.table);
+        return child && std::ranges::any_of(child->foreign_keys, [&](schema::foreign_key_descriptor const& key) {
+                   return key.name == check.foreign_key && key.referenced_table == table.id;
+               });
+    };
+    try {
+        exec::table_writer(session.writing()).run_early(holds_row_of_table);
+    } catch (error const& violation) {
+        if (violation.code != errc::foreign_key_violation && violation.code != errc::unique_violation) throw;
+        throw error(errc::object_in_use,
+                    "cannot ALTER TABLE \"" + table.name + "\" because it has pending trigger events")
+            .with_hint("Satisfy the deferred constraint \"" + violation.constraint_name + "\" first.");
+    }
+}
+
 void write_again(session_core& session, schema::object_id id, mvcc::move_progress const& progress) {
     require_newest_rows(session, id);
     std::string const from = table_begin(id), to = table_begin(id + 1);
@@ -209,6 +231,7 @@ void each_row_of(session_core& session, prepared_statement const& source, std::s
 void rewrite(session_core& session, schema::table_descriptor const& before, schema::table_descriptor const& after,
              std::string const& query, value_change const& change, bool is_definition) {
     require_newest_rows(session, before.id);
+    run_pending_checks(session, before);
     // The new rows are made first: writing them while reading would mix the two.
     exec::tuple_store rows([&] {
         std::vector<sql_type> types;

@@ -305,6 +305,7 @@ exec::writer_surroundings session_core::writing(exec::sql_transaction& in) {
         &usage,
         [this](schema::table_layout const& layout, std::vector<datum>& values, std::vector<std::uint8_t>& nulls,
                arena& memory) { apply_rules(layout, values, nulls, memory); }};
+    around.as_replica = settings.active().as_replica;
     around.lock_table = [this](schema::table_descriptor const& table) {
         if (exclusive.contains(table.id)) return;
         lock_for_writing(table.id);

@@ -1,0 +1,42 @@
+-- Under session_replication_role = replica and DISABLE TRIGGER ALL, foreign keys neither check nor act.
+create table p (id int primary key);
+create table c (id int primary key, p int references p on delete cascade on update set null);
+insert into p values (1), (2);
+insert into c values (1, 1), (2, 2);
+set session_replication_role = replica;
+delete from p where id = 1;
+update p set id = 3;
+insert into c values (3, 9);
+select * from c order by id;
+insert into p values (1), (2), (9);
+reset session_replication_role;
+insert into c values (4, 4);
+begin;
+set local session_replication_role = replica;
+delete from p where id = 9;
+commit;
+delete from p where id = 2;
+select * from c order by id;
+
+alter table p disable trigger all;
+delete from p where id = 1;
+insert into c values (4, 4);
+select * from c order by id;
+-- A key that is added later is enabled.
+create table later (p int references p on delete cascade);
+insert into later values (3);
+insert into c values (5, 3);
+delete from p;
+select (select count(*) from later), (select count(*) from c);
+alter table p enable trigger all;
+alter table c disable trigger all;
+insert into c values (6, 6);
+insert into p values (6);
+delete from p;
+select * from c order by id;
+alter table c enable trigger user;
+insert into c values (7, 7);
+alter table c enable trigger all;
+insert into c values (8, 8);
+alter table c disable trigger user;
+insert into c values (8, 8);
