@@ -286,7 +286,7 @@ struct untyped_work::engine {
     }
 
     value default_of(schema::table_descriptor const& table, std::size_t column) {
-        if (auto plain = exec::plain_default(table.columns[column], *catalog, *from->parts().sequences)) {
+        if (auto plain = exec::plain_default(table.columns[column], *catalog, *from->parts().sequences, &transaction)) {
             if (schema::object_id const counted = table.columns[column].sequence; counted != 0 && !plain->is_null())
                 numbers.note(counted, plain->get().value.i);
             return *plain;

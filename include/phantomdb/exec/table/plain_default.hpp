@@ -47,13 +47,13 @@ inline std::optional<std::string> constant_text(std::string_view expression, typ
 /// What a column gets whose value was not given: NULL without a default, a constant, the next number of its sequence. Nothing where
 /// only SQL can compute it.
 inline std::optional<value> plain_default(schema::column_descriptor const& column, schema::catalog const& catalog,
-                                          sequence_states& sequences) {
+                                          sequence_states& sequences, sql_transaction* caller) {
     std::string const& expression = column.default_expression;
     if (expression.empty() || expression == "NULL") return value(column.type);
     if (column.sequence != 0 && expression.starts_with("nextval(")) {
         auto const sequence = catalog.sequence(column.sequence);
         if (!sequence) return std::nullopt;
-        return value(column.type, datum{sequences.next(*sequence)});
+        return value(column.type, datum{sequences.next(*sequence, caller)});
     }
     auto const text = detail::constant_text(expression, column.type.id);
     if (!text) return std::nullopt;

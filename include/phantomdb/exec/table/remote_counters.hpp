@@ -7,11 +7,13 @@
 #include <phantomdb/exec/table/leader_questions.hpp>
 #include <phantomdb/exec/table/row_numbers.hpp>
 #include <phantomdb/exec/table/sequences.hpp>
+#include <phantomdb/exec/table/table_locks.hpp>
 
 #include <algorithm>
 #include <cstdint>
 #include <map>
 #include <memory>
+#include <vector>
 
 namespace phantomdb::exec {
 
@@ -42,13 +44,19 @@ public:
     /// A sequence that the transaction makes or restarts is counted here, and nobody else sees that before the commit.
     void begin_own(schema::object_id sequence, std::int64_t value) {
         give_back(sequence);
-        own_[sequence] = {value, false};
+        own_[sequence].push_back({value, false});
     }
-    sequence_state const& own(schema::object_id sequence) const { return own_.at(sequence); }
+    /// Undoes the last `begin_own` of the sequence.
+    void forget_own(schema::object_id sequence) {
+        auto& states = own_.at(sequence);
+        states.pop_back();
+        if (states.empty()) own_.erase(sequence);
+    }
+    sequence_state const& own(schema::object_id sequence) const { return own_.at(sequence).back(); }
 
     std::int64_t next(schema::sequence_descriptor const& sequence) {
         if (auto const own = own_.find(sequence.id); own != own_.end())
-            return (own->second = sequence_states::after(sequence, own->second)).last_value;
+            return (own->second.back() = sequence_states::after(sequence, own->second.back())).last_value;
         sequence_use& use = sequences_[sequence.id];
         if (!use.is_for(sequence)) give_back(sequence.id);
         if (use.block.count == 0) {
@@ -62,13 +70,14 @@ public:
     }
     void set(schema::sequence_descriptor const& sequence, std::int64_t value, bool is_called) {
         sequence_states::require_within(sequence, value);
-        if (auto const own = own_.find(sequence.id); own != own_.end()) return void(own->second = {value, is_called});
+        if (auto const own = own_.find(sequence.id); own != own_.end())
+            return void(own->second.back() = {value, is_called});
         give_back(sequence.id);
         link_.open();  // or the next leader might be asked again, and set the sequence back
         ask_leader(link_, set_sequence{{sequence}, value, is_called});
     }
     sequence_state now(schema::sequence_descriptor const& sequence) {
-        if (auto const own = own_.find(sequence.id); own != own_.end()) return own->second;
+        if (auto const own = own_.find(sequence.id); own != own_.end()) return own->second.back();
         give_back(sequence.id);
         return codec::unpack<sequence_state>(ask_leader(link_, read_sequence{{sequence}}));
     }
@@ -108,7 +117,7 @@ private:
     mvcc::leader_link& link_;
     std::map<schema::object_id, row_block> rows_;
     std::map<schema::object_id, sequence_use> sequences_;
-    std::map<schema::object_id, sequence_state> own_;
+    std::map<schema::object_id, std::vector<sequence_state>> own_;  // One state for each `begin_own`.
 };
 
 /// The sequences as one transaction uses them: this node's counters, or the leader's. Functions as of `sequence_states`.
@@ -123,17 +132,18 @@ public:
         remote_ ? remote_->begin_own(sequence.id, sequence.start) : local_.create(sequence);
     }
     void restart(schema::sequence_descriptor const& sequence, std::int64_t value) const {
-        remote_ ? remote_->begin_own(sequence.id, value) : local_.restart(sequence, value);
+        transaction_.lock(table_lock_key(sequence.id));
+        remote_ ? remote_->begin_own(sequence.id, value) : local_.restart(sequence, value, transaction_);
     }
     void make_durable(schema::object_id id) const {
         remote_ ? sequence_states::begin_with(transaction_, id, remote_->own(id))
                 : local_.make_durable(transaction_, id);
     }
     std::int64_t next(schema::sequence_descriptor const& sequence) const {
-        return remote_ ? remote_->next(sequence) : local_.next(sequence);
+        return remote_ ? remote_->next(sequence) : local_.next(sequence, &transaction_);
     }
     void set(schema::sequence_descriptor const& sequence, std::int64_t value, bool is_called) const {
-        remote_ ? remote_->set(sequence, value, is_called) : local_.set(sequence, value, is_called);
+        remote_ ? remote_->set(sequence, value, is_called) : local_.set(sequence, value, is_called, &transaction_);
     }
     sequence_state now(schema::sequence_descriptor const& sequence) const {
         return remote_ ? remote_->now(sequence) : local_.now(sequence);

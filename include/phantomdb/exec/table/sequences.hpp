@@ -6,7 +6,9 @@
 /// are skipped, never given twice.
 #pragma once
 
+#include <phantomdb/base/cancellation.hpp>
 #include <phantomdb/exec/table/row_numbers.hpp>
+#include <phantomdb/exec/table/table_locks.hpp>
 #include <phantomdb/schema/catalog_archive.hpp>
 #include <phantomdb/schema/descriptor.hpp>
 
@@ -18,6 +20,7 @@
 #include <mutex>
 #include <optional>
 #include <string>
+#include <thread>
 #include <utility>
 #include <vector>
 
@@ -83,22 +86,18 @@ public:
         std::lock_guard hold(mutex_);
         counters_[sequence.id] = std::move(made);
     }
-    /// Has a sequence go on at `value`, which lies within its bounds. The store learns of it as of a new sequence: `make_durable`
-    /// before the commit; `forget` after a rollback takes it back. Others see it at once.
-    void restart(schema::sequence_descriptor const& sequence, std::int64_t value) {
-        auto before = of(sequence.id, &sequence);
-        {
-            std::lock_guard hold(before->mutex);
-            if (before->uncommitted) {
-                before->state = {value, false};
-                return;
-            }
-        }
-        create(sequence);
-        auto now = of(sequence.id, &sequence);
-        std::lock_guard hold(now->mutex);
-        now->state = {value, false};
-        now->before = std::move(before);
+    /// Makes a sequence continue at `value`, which lies within its bounds. The store learns of it as of a new sequence:
+    /// `make_durable` before the commit. Each call of `forget` undoes one restart. Until then, other transactions that
+    /// use the sequence wait for `transaction`, which must hold the sequence's `table_lock_key`.
+    void restart(schema::sequence_descriptor const& sequence, std::int64_t value, sql_transaction const& transaction) {
+        auto restarted = std::make_shared<counter>();
+        restarted->state = {value, false};
+        restarted->uncommitted = true;
+        restarted->epoch = begin_({.read_only = true}).epoch();
+        restarted->before = of(sequence.id, &sequence);
+        restarted->restarted_by = transaction.id();
+        std::lock_guard hold(mutex_);
+        counters_[sequence.id] = std::move(restarted);
     }
     /// Has a sequence that `transaction` adds go on behind `last`.
     static void begin_behind(sql_transaction& transaction, schema::object_id id, std::int64_t last) {
@@ -117,7 +116,9 @@ public:
         std::lock_guard hold(found->mutex);
         found->uncommitted = false;
         found->reserved = 0;
-        found->before.reset();
+        found->restarted_by = 0;
+        // A loop, because the destructors of a long chain would recurse.
+        for (auto older = std::move(found->before); older;) older = std::move(older->before);
     }
     void forget(schema::object_id id) {
         std::lock_guard hold(mutex_);
@@ -154,12 +155,17 @@ public:
     }
 
     /// The next number. Throws as `after`.
-    std::int64_t next(schema::sequence_descriptor const& sequence) { return take(sequence, 1).first; }
+    std::int64_t next(schema::sequence_descriptor const& sequence, sql_transaction* caller = nullptr) {
+        return take(sequence, 1, caller).first;
+    }
 
     /// The next numbers: one or more, up to `most` and to the sequence's bound.
-    number_block take(schema::sequence_descriptor const& sequence, std::int64_t most) {
+    number_block take(schema::sequence_descriptor const& sequence, std::int64_t most,
+                      sql_transaction* caller = nullptr) {
         auto found = of(sequence.id, &sequence);
-        std::lock_guard hold(found->mutex);
+        std::unique_lock hold(found->mutex);
+        if (found->restarted_by != 0) [[unlikely]]
+            await_restart(sequence, caller, found, hold);
         number_block block{after(sequence, found->state).last_value, sequence.increment, 1, 0};
         if (most > 1) {
             int128 const bound = block.step > 0 ? sequence.maximum : sequence.minimum;
@@ -191,10 +197,12 @@ public:
     }
 
     /// setval. Throws as `require_within`.
-    void set(schema::sequence_descriptor const& sequence, std::int64_t value, bool is_called) {
+    void set(schema::sequence_descriptor const& sequence, std::int64_t value, bool is_called,
+             sql_transaction* caller = nullptr) {
         require_within(sequence, value);
         auto found = of(sequence.id, &sequence);
-        std::lock_guard hold(found->mutex);
+        std::unique_lock hold(found->mutex);
+        await_restart(sequence, caller, found, hold);
         found->state = {value, is_called};
         found->reserved = 0;
         ++found->turn;
@@ -240,7 +248,28 @@ private:
         bool uncommitted = false;
         std::uint64_t epoch = 0;          // in which the state was read
         std::shared_ptr<counter> before;  // of one that was restarted and is not committed: what a rollback brings back
+        std::uint64_t restarted_by = 0;   // The id of the transaction whose restart is not committed yet.
     };
+
+    /// Waits until no other transaction has an uncommitted restart of the sequence. `current` is then its counter, and
+    /// `hold` locks it. Throws `serialization_failure` if there is no `caller` that could wait.
+    void await_restart(schema::sequence_descriptor const& sequence, sql_transaction* caller,
+                       std::shared_ptr<counter>& current, std::unique_lock<std::mutex>& hold) {
+        while (current->restarted_by != 0 && (caller == nullptr || caller->id() != current->restarted_by)) {
+            hold.unlock();
+            if (caller == nullptr) {
+                throw error(errc::serialization_failure,
+                            "sequence \"" + sequence.name + "\" is being restarted by another transaction")
+                    .with_hint("Run the transaction again.");
+            }
+            caller->lock(table_lock_key(sequence.id), mvcc::lock_mode::key_share);
+            // A transaction releases its locks a moment before its session reports the outcome here.
+            check_cancelled();
+            std::this_thread::yield();
+            current = of(sequence.id, &sequence);
+            hold = std::unique_lock(current->mutex);
+        }
+    }
 
     static std::string key(schema::object_id id) {
         std::string bytes;

@@ -141,6 +141,7 @@ struct savepoint {
     std::size_t locks = 0;  ///< taken before
     std::set<schema::object_id> exclusive, written;
     bool read_only = false, deferrable = false;  ///< of the transaction, when it was made
+    std::uint32_t sequences_mark = 0;            ///< The size of `session_core::new_sequences`.
     exec::constraint_checks::modes constraints{};
     std::size_t notifications_mark = 0;
     std::uint64_t trigger_clock = 0;

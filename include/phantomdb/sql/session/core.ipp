@@ -273,7 +273,7 @@ void session_core::lock_for_definition(schema::object_id table) {
 
 void session_core::restart_sequence(schema::sequence_descriptor const& sequence, std::int64_t value) {
     sequences().restart(sequence, value);
-    if (std::ranges::find(new_sequences, sequence.id) == new_sequences.end()) new_sequences.push_back(sequence.id);
+    new_sequences.push_back(sequence.id);
 }
 
 void session_core::lock_for_writing(schema::object_id table) {

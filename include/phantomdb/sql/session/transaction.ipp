@@ -35,6 +35,14 @@ mvcc::isolation level_of(std::string_view name) {
                                        : mvcc::isolation::read_committed;
 }
 
+/// Undoes the creations and restarts of sequences after the first `mark` of the transaction.
+void undo_sequences(session_core& session, std::size_t mark) {
+    for (auto& ids = session.new_sequences; ids.size() > mark; ids.pop_back()) {
+        if (session.transaction->is_remote()) exec::remote_counters::of(*session.transaction)->forget_own(ids.back());
+        else session.shared.sequences.forget(ids.back());
+    }
+}
+
 }  // namespace
 
 void session_core::begin(block_state as) {
@@ -351,6 +359,7 @@ void session_core::fail() {
         if (!transaction || !transaction->is_active()) return;
         if (savepoints.empty()) transaction->set_late(nullptr);  // reservations end before their locks
         else if (transaction->late()) transaction->rollback_to(savepoints.back().mark);
+        undo_sequences(*this, savepoints.empty() ? 0 : savepoints.back().sequences_mark);
         transaction->release_locks_since(savepoints.empty() ? 0 : savepoints.back().locks);
     } else if (block == block_state::implicit) rollback();
 }
@@ -367,6 +376,7 @@ savepoint session_core::now(std::string name) {
             written,
             read_only,
             deferrable,
+            static_cast<std::uint32_t>(new_sequences.size()),
             checks->said(),
             notifications.mark(),
             routines.trigger_clock,
@@ -390,6 +400,7 @@ void session_core::undo_to(savepoint const& where) {
     drop_edit();
     transaction->rollback_to(where.mark);
     checks->roll_back_to(where.constraints);
+    undo_sequences(*this, where.sequences_mark);
     routines.undo_triggers(where.trigger_clock);
     current_catalog = where.catalog;
     defined = where.defined;
