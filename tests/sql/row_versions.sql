@@ -2,7 +2,7 @@
 create table t (id int primary key, name text, r float4, n numeric, c char(3), j json);
 create table seen (id int, version xid);
 with new as (insert into t values (1, 'a', 0.1, 1e40, 'x', '{}'), (2, null, null, null, null, null) returning id, xmin) insert into seen select * from new;
-select id, t.xmin = version, pg_typeof(t.xmin), t.xmin::text::int > 2, age(t.xmin) < 100000, t.xmax from t join seen using (id);
+select id, t.xmin = version, pg_typeof(t.xmin), t.xmin::text::int not in (0, 1, 2), t.xmax from t join seen using (id);
 alter table t add later int;
 
 -- Of two who have read the same version, the second changes nothing.
@@ -26,7 +26,7 @@ with done as (insert into t as u (id) values (3), (4) on conflict (id) do update
     select count(*) filter (where xmax = 0), count(*) from done;
 insert into t (id) values (4), (5) on conflict do nothing returning id, xmax = '0';
 
-select xmin is not null from pg_class where relname = 't';
+select xmin is not null, xmin::text::bigint > 0, age(xmin) < 100000 from pg_class where relname = 't';
 select count(d.xmin), count(l.xmin) from pg_database d left join pg_language l on false where datname = current_database();
 select count(xmin) from pg_type where typname = 't';
 create view v as select id, xmin as version from t;

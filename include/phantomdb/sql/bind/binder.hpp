@@ -50,9 +50,10 @@ struct bind_context {
     variable_names* variables = nullptr;                 ///< of the routine that the statement stands in
     /// Types of the columns that the result of a SELECT is assigned to: its values are converted as INSERT would. Empty: as they are.
     std::vector<sql_type> assigned_to;
-    bool keep_unknown = false;   ///< a result column that is a constant in quotes stays of type unknown
-    bool is_definition = false;  ///< the text is stored, and names routines with their schemas
-    bool notes_names = false;    ///< fills `bound_statement::names`
+    bool keep_unknown = false;      ///< a result column that is a constant in quotes stays of type unknown
+    bool is_definition = false;     ///< the text is stored, and names routines with their schemas
+    bool notes_names = false;       ///< fills `bound_statement::names`
+    bool marks_base_types = false;  ///< Adds a cast wherever a value loses its domain, for lineage.hpp.
     std::vector<new_name> const* new_names = nullptr;  ///< where the statement uses one of these, `names` says so
     ast keyed_select{};                                ///< the SELECT of a cursor: it gets `bound_statement::row_keys`
     /// For WHERE CURRENT OF: the primary key of the table's row that a cursor is on. May be empty.
@@ -69,6 +70,8 @@ struct noted_name {
         column,     ///< `text` takes the place of the last part of the name: bind_context::new_names
         relation,   ///< and of the whole name
         qualifier,  ///< and of all parts but the last
+        natural,    ///< `text` lists the columns of a NATURAL JOIN; `location` is the first one in its right operand.
+        variable,   ///< The name means a variable, or a field of one.
     };
     kind what = kind::prefix;
     std::int64_t location = -1;  ///< its first byte

@@ -115,6 +115,7 @@ bound_rows binding::changed(node change, shared_table const& table, std::string 
     });
     row.schema = table->schema_name;
     row.table = table;
+    row.stored_as = table->id;
     scope_->items.clear();
     add_items({through_views(as_named_table(std::move(row)), nullptr)});
     add_items(std::move(others));

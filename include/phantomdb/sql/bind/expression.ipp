@@ -3,6 +3,7 @@
 
 #include <phantomdb/sql/bind/binding.hpp>
 #include <phantomdb/sql/bind/collations.hpp>
+#include <phantomdb/sql/bind/lineage.hpp>
 #include <phantomdb/sql/define/domain.hpp>
 #include <phantomdb/sql/parse/types.hpp>
 
@@ -151,6 +152,8 @@ node binding::cast_node(ast e) {
         note_parameter_domain(value, domain->id);
         return in_domain(made, *domain, location);
     }
+    if (context_.marks_base_types && domain_of_value(made_, *context_.names.catalog, made) != 0)
+        return as_base_type(q_, made);
     if (made == value && expr(value).kind != expression_kind::column) return made;
     if (expr(made).kind == expression_kind::cast && expr(made).position == 0)
         expr(made).position = static_cast<node>(location + 1);

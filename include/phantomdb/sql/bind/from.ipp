@@ -148,6 +148,7 @@ scope_item binding::row_item(std::shared_ptr<schema::table_descriptor const> con
         return table->columns[static_cast<std::size_t>(column.prototype.column)].dropped;
     });
     item.table = table;
+    item.stored_as = table->id;
     item.schema = table->schema_name;
     return item;
 }

@@ -1,7 +1,10 @@
 /// @file Implements joins: what each side shows, USING and NATURAL, which columns become null.
 #pragma once
 
+#include <phantomdb/database/catalog/quoting.hpp>
 #include <phantomdb/sql/bind/binding.hpp>
+#include <phantomdb/sql/bind/lineage.hpp>
+#include <phantomdb/sql/parse/ast_walk.hpp>
 #include <phantomdb/sql/parse/types.hpp>
 
 #include <algorithm>
@@ -10,6 +13,20 @@ namespace phantomdb::sql {
 
 using query::expression_kind;
 using query::relation_kind;
+
+namespace {
+
+noted_name natural_join_note(ast join, std::vector<std::string> const& columns) {
+    noted_name note{noted_name::kind::natural, -1, {}};
+    for (std::string const& name : columns) note.text += (note.text.empty() ? "" : ", ") + quote_name(name);
+    walk(join["rarg"], [&](std::string_view field, boost::json::value const& number) {
+        std::int64_t const location = field == "location" ? number.to_number<std::int64_t>() : -1;
+        if (location >= 0 && (note.location < 0 || location < note.location)) note.location = location;
+    });
+    return note;
+}
+
+}  // namespace
 
 void binding::make_nullable(std::vector<scope_item>& items) {
     for (auto& item : items) {
@@ -64,6 +81,7 @@ binding::from_item binding::from_join(ast item) {
                                     [&](auto const* other) { return other->name == column->name; });
             if (both) shared.push_back(column->name);
         }
+        if (context_.notes_names && positions_) made_.names.push_back(natural_join_note(item, shared));
     } else {
         for (auto name : item.names("usingClause")) shared.emplace_back(name);
     }
@@ -139,6 +157,9 @@ binding::from_item binding::from_join(ast item) {
             scope_column const& from_side = joined.join == query::join_kind::right_outer ? *r : *l;
             node value = joined.join == query::join_kind::right_outer ? r_value : l_value;
             node typed = must_coerce(value, common, coercion::implicit);
+            if (context_.marks_base_types && domain_of_value(made_, *context_.names.catalog, l_value) !=
+                                                 domain_of_value(made_, *context_.names.catalog, r_value))
+                typed = as_base_type(q_, typed);
             if (typed == value && from_side.merged == none) {
                 column.prototype = from_side.prototype;
                 column.prototype.type = common;

@@ -6,6 +6,7 @@
 #include <phantomdb/base/stack_left.hpp>
 #include <phantomdb/sql/bind/binding.hpp>
 #include <phantomdb/sql/bind/collations.hpp>
+#include <phantomdb/sql/bind/lineage.hpp>
 
 #include <algorithm>
 #include <map>
@@ -28,7 +29,13 @@ bool is_query(ast statement) {
 }
 
 bound_statement bind(ast statement, std::string_view text, bind_context const& context) {
-    return binding(context, text).take(statement);
+    try {
+        return binding(context, text).take(statement);
+    } catch (needs_base_type_marks const&) {
+        bind_context marking = context;
+        marking.marks_base_types = true;
+        return binding(marking, text).take(statement);
+    }
 }
 
 binding::binding(bind_context const& context, std::string_view text) : context_(context), text_(text), q_(made_.query) {
@@ -64,6 +71,7 @@ bound_statement binding::take(ast statement) {
     q_.root = rows.relation;
     made_.output = rows.source;
     note_columns(rows);
+    refuse_ordered_row_versions(made_);
     apply_collations(made_, context_.names, collations_);
     if (made_.changes_descriptions) made_.columns.clear(), made_.collations.clear();  // they are not for the client
     return std::move(made_);

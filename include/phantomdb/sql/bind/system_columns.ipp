@@ -3,6 +3,7 @@
 
 #include <phantomdb/database/catalog/system_view.hpp>
 #include <phantomdb/sql/bind/binding.hpp>
+#include <phantomdb/sql/bind/lineage.hpp>
 
 #include <algorithm>
 
@@ -60,7 +61,7 @@ node binding::system_column(scope& from, scope_item const* only, std::string_vie
     };
     if (name == "tableoid") return unless_absent(add_literal({type_id::oid}, datum{std::int64_t{id}}, location));
     if (name == "xmin") {
-        std::vector<node> cells{add_null({type_id::int4})};  // a table may have no columns
+        std::vector<node> cells{add_null({id >= schema::first_user_id ? user_row_version_mark : type_id::int4})};
         for (scope_column const& column : item->columns) cells.push_back(refer(column, reference));
         return unless_absent(call("phantom_row_version", std::move(cells), location));
     }

@@ -1,8 +1,10 @@
 #include <phantomdb/mvcc/store_services.hpp>
 #include <phantomdb/schema/access_methods.hpp>
 #include <phantomdb/schema/inheritance.hpp>
+#include <phantomdb/sql/bind/lineage.hpp>
 #include <phantomdb/sql/define/composite.hpp>
 #include <phantomdb/sql/define/ddl.hpp>
+#include <phantomdb/sql/define/domain.hpp>
 #include <phantomdb/sql/define/rows.hpp>
 #include <phantomdb/sql/define/temporary.hpp>
 #include <phantomdb/sql/index/definition.hpp>
@@ -128,6 +130,7 @@ std::string create_table_as(session_core& session, prepared_statement const& pre
     bind_context context = session.binding();
     context.parameters = source->given_types;
     context.variables = source->variables;
+    context.marks_base_types = true;
     bound_statement bound = sql::bind(source->node(), source->text(), context);
     for (relation_use const& use : bound.uses) require_use(session.catalog(), session.role, use);
     auto place = place_unless_there(session, name, node.flag("if_not_exists"), prepared.script.text());
@@ -142,8 +145,10 @@ std::string create_table_as(session_core& session, prepared_statement const& pre
     table.access = new_access(session, 'r', place->id);
     ast_list names = into.list("colNames");
     if (names.size() > bound.columns.size()) throw error(errc::syntax_error, "too many column names were specified");
+    std::vector<schema::object_id> const domains = domains_of_result(bound, session.catalog());
     for (std::size_t i = 0; i < bound.columns.size(); ++i) {
         schema::column_descriptor column;
+        column.domain = domains[i];
         column.name = i < names.size() ? std::string(names[i].text("sval")) : bound.columns[i].name;
         column.type = bound.columns[i].type;
         if (!bound.collations.empty()) column.collation = bound.collations[i];
@@ -154,6 +159,7 @@ std::string create_table_as(session_core& session, prepared_statement const& pre
             throw error(errc::duplicate_column, "column \"" + column.name + "\" specified more than once");
         }
         table.columns.push_back(std::move(column));
+        copy_domain(session.catalog(), table, i);
     }
     set_commit_action(session, table, into.text("onCommit"));
     begin_feed(session, table, into.list("options"));
