@@ -59,7 +59,16 @@ void check_concurrent_refresh(schema::table_descriptor const& table, bool emptie
         .with_hint("Create a unique index with no WHERE clause on one or more columns of the materialized view.");
 }
 
-/// Runs the query with the owner's rights, into the empty table.
+void empty_materialized(session_core& session, schema::table_descriptor const& table) {
+    erase_all(session, table.id);
+    for (auto const& index : table.indexes) erase_all(session, index.id);
+    session.changed[table.id] = {.truncated = true};
+    session.edit().put(table);
+    session.finish_edit();
+}
+
+/// Replaces the rows by those of the query, which runs with the owner's privileges. A function that the query calls
+/// still sees the old rows.
 void fill_materialized(session_core& session, schema::table_descriptor const& table) {
     schema::routine_descriptor definer;  // as a SECURITY DEFINER function of the same owner would
     definer.security_definer = true;
@@ -79,9 +88,29 @@ void fill_materialized(session_core& session, schema::table_descriptor const& ta
             .with_hint("Drop it and create it again.");
     }
     for (auto const& column : table.columns) source.assigned_to.push_back(column.type);
+    exec::tuple_store rows(source.assigned_to);
+    std::vector<nullable_datum> cells(table.columns.size());
+    each_row_of(session, source, {}, [&](schema::row_reference row) {
+        for (std::size_t column = 0; column < cells.size(); ++column) {
+            cells[column].value = row.values[column];
+            cells[column].null = row.nulls[column] != 0;
+        }
+        rows.push(cells);
+    });
+    empty_materialized(session, table);
     auto const layout = session.layouts.of(session.catalog().table(table.id));
     exec::table_writer writer(session.writing());
-    each_row_of(session, source, {}, [&](schema::row_reference row) { writer.insert(*layout, row); });
+    std::vector<datum> values(table.columns.size());
+    std::vector<std::uint8_t> nulls(table.columns.size());
+    for (std::size_t row = 0; row < rows.size(); ++row) {
+        session.cancel.check();
+        for (std::size_t column = 0; column < values.size(); ++column) {
+            nullable_datum const cell = rows.at(row, column);
+            values[column] = cell.value;
+            nulls[column] = cell.null;
+        }
+        writer.insert(*layout, {values.data(), nulls.data()});
+    }
     writer.finish();
 }
 
@@ -125,12 +154,9 @@ std::string refresh_materialized_view(session_core& session, ast node, std::stri
     schema::table_descriptor table = *session.edit().now().table(before->id);
     if (node.flag("concurrent")) check_concurrent_refresh(table, node.flag("skipData"));
     table.populated = !node.flag("skipData");
-    erase_all(session, table.id);
-    for (auto const& index : table.indexes) erase_all(session, index.id);
-    session.changed[table.id] = {.truncated = true};
-    session.edit().put(table);
     session.finish_edit();
     if (table.populated) fill_materialized(session, table);
+    else empty_materialized(session, table);
     return "REFRESH MATERIALIZED VIEW";
 }
 
