@@ -56,7 +56,10 @@ std::size_t distance(std::string_view a, std::string_view b) {
 }  // namespace
 
 node binding::column_reference(ast reference) {
-    if (node const variable = variable_reference(reference); variable != none) return variable;
+    if (node const variable = variable_reference(reference); variable != none) {
+        if (context_.notes_names) made_.names.push_back({noted_name::kind::variable, reference.location(), {}});
+        return variable;
+    }
     ast_list fields = reference.list("fields");
     if (fields.back().is("A_Star")) return whole_row(reference);
     auto names = reference.names("fields");

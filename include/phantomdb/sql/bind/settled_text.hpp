@@ -5,6 +5,7 @@
 ///     '1/2/2020', 'now'      dates, times and intervals in the one spelling that no setting and no clock changes
 ///     'a'::regclass          '16385'::regclass: the table may be renamed, and so may types and schemas
 ///     a, t, *                t.a, s.t, and the columns that the star stands for now (views)
+///     a NATURAL JOIN b       a JOIN b USING (id) (views)
 ///     a === b                a OPERATOR(s.===) b, for an operator of the catalog
 ///     t.a                    a, where there is only the row of the table: the table may be renamed (CHECK, generated columns)
 #pragma once
@@ -44,8 +45,31 @@ private:
     std::map<std::size_t, parentheses> parentheses_;
 };
 
+/// Calls `visit(location, type, value, characters)` for each constant in quotes of the statement's own text.
+template <class Visit>
+void each_read_constant(bound_statement const& bound, Visit const& visit) {
+    query::query_view const q = bound.query.view();
+    for (std::size_t i = 0; i < bound.literal_sources.size(); ++i) {
+        literal_source const& source = bound.literal_sources[i];
+        query::literal const& read = q.literals[i];
+        if (source.how != literal_source::step::read || source.from < 0 || read.null) continue;
+        auto const from = static_cast<std::size_t>(source.from);
+        literal_source const& token = bound.literal_sources[from];
+        if (token.how != literal_source::step::token || token.location < 0) continue;
+        visit(static_cast<std::size_t>(token.location), read.type, query::datum_of(q, read),
+              std::string_view(query::datum_of(q, q.literals[from]).t));
+    }
+}
+
 /// Of the constants of `text`, which `bound` was made of. O(constants).
 void settle_constants(bound_statement const& bound, std::string_view text, text_edits& edits);
+
+/// The same for dates, times and intervals alone.
+void settle_times(bound_statement const& bound, std::string_view text, text_edits& edits);
+
+/// Rewrites each NATURAL JOIN as a join with USING, which columns that are added later cannot change. The statement must
+/// be bound with `bind_context::notes_names`. No other edits may be applied together with these.
+void settle_natural_joins(bound_statement const& bound, std::string_view text, text_edits& edits);
 
 /// Of the operators of the catalog in it. 0A000 where IN, BETWEEN or their kin imply one: they have no place for a schema.
 void settle_operators(bound_statement const& bound, std::string_view text, text_edits& edits);

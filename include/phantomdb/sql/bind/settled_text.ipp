@@ -1,6 +1,7 @@
 #include <phantomdb/sql/bind/settled_text.hpp>
 #include <phantomdb/sql/parse/ast_walk.hpp>
 #include <phantomdb/sql/parse/source_text.hpp>
+#include <phantomdb/value/array.hpp>
 #include <phantomdb/value/fixed_time_zone.hpp>
 #include <phantomdb/value/text_io.hpp>
 
@@ -33,6 +34,39 @@ bool is_settled(std::string_view text, sql_type type, datum value) {
     return true;
 }
 
+/// Writes an array as `ARRAY[…]`. Throws `feature_not_supported` for lower bounds other than 1, which that cannot express.
+template <class Spell>
+std::string array_constructor(array_value const& array, Spell const& spell) {
+    std::vector<std::string> items;
+    for (std::size_t i = 0; i < array.size(); ++i) items.push_back(spell(array[i]));
+    for (std::size_t level = items.empty() ? 0 : array.dimensions(); level-- > 0;) {
+        if (array.dimension(level).first != 1)
+            throw error(errc::feature_not_supported, "a stored array of object names must have the lower bound 1");
+        auto const length = static_cast<std::size_t>(array.dimension(level).length);
+        std::vector<std::string> rows(items.size() / length);
+        for (std::size_t i = 0; i < items.size(); ++i)
+            rows[i / length] += (i % length == 0 ? "ARRAY[" : ", ") + items[i] + (i % length + 1 == length ? "]" : "");
+        items = std::move(rows);
+    }
+    return items.empty() ? std::string() : items.front();
+}
+
+/// Returns the end of the table, function or parenthesized item of FROM that `reader` stands before.
+std::size_t end_of_from_item(token_reader reader) {
+    constexpr std::string_view followers[] = {
+        "cross", "except",  "fetch",  "for", "full",  "group",     "having", "inner", "intersect", "join",  "left",
+        "limit", "natural", "offset", "on",  "order", "returning", "right",  "union", "using",     "where", "window"};
+    token last = reader.next();
+    int depth = last.is('(') ? 1 : 0;
+    for (token t = reader.next(); !t.text.empty(); last = t, t = reader.next()) {
+        bool const is_keyword = !last.is('.') && !last.is_word("lateral") &&
+                                std::ranges::any_of(followers, [&](std::string_view word) { return t.is_word(word); });
+        if (depth == 0 && (is_keyword || t.is(',') || t.is(')') || t.is(';'))) break;
+        depth += t.is('(') - t.is(')');
+    }
+    return last.end();
+}
+
 }  // namespace
 
 std::string text_edits::apply(std::string_view text, std::size_t begin, std::size_t end) const {
@@ -60,31 +94,49 @@ std::string text_edits::apply(std::string_view text, std::size_t begin, std::siz
 }
 
 void settle_constants(bound_statement const& bound, std::string_view text, text_edits& edits) {
-    query::query_view const q = bound.query.view();
     for (bound_call const& call : bound.calls) {
         if (call.location >= 0 && !call.missing_prefix.empty())
             edits.insert(static_cast<std::size_t>(call.location), call.missing_prefix);
     }
-    for (std::size_t i = 0; i < bound.literal_sources.size(); ++i) {
-        literal_source const& source = bound.literal_sources[i];
-        query::literal const& read = q.literals[i];
-        if (source.how != literal_source::step::read || source.from < 0 || read.null) continue;
-        literal_source const& token = bound.literal_sources[static_cast<std::size_t>(source.from)];
-        if (token.how != literal_source::step::token || token.location < 0) continue;
-        datum const value = query::datum_of(q, read);
-        auto const at = static_cast<std::size_t>(token.location);
-        bool const is_named = read.type.id == type_id::regclass || read.type.id == type_id::regtype ||
-                              read.type.id == type_id::regnamespace || read.type.id == type_id::regrole;
-        if (is_named && value.i >= schema::first_user_id) {
-            edits.replace(at, constant_size(text, at),
-                          quote_text(std::to_string(value.i)) + "::" + std::string(facts(read.type.id).name));
-            continue;
+    each_read_constant(bound, [&](std::size_t at, sql_type type, datum value, std::string_view) {
+        type_id const element = is_array(type.id) ? element_of(type.id) : type.id;
+        if (element != type_id::regclass && element != type_id::regtype && element != type_id::regnamespace &&
+            element != type_id::regrole)
+            return;
+        bool names_user_object = false;
+        auto const spelled = [&](nullable_datum const& id) {
+            names_user_object |= !id.null && id.value.i >= schema::first_user_id;
+            return (id.null ? "NULL" : quote_text(std::to_string(id.value.i))) +
+                   "::" + std::string(facts(element).name);
+        };
+        std::string const settled =
+            is_array(type.id) ? array_constructor(array_value(value.t), spelled) : spelled(value);
+        if (names_user_object) edits.replace(at, constant_size(text, at), settled);
+    });
+    settle_times(bound, text, edits);
+}
+
+void settle_times(bound_statement const& bound, std::string_view text, text_edits& edits) {
+    each_read_constant(bound, [&](std::size_t at, sql_type type, datum value, std::string_view characters) {
+        char const category = facts(subtype_of(type.id)).category;
+        if ((category != 'D' && category != 'T') || is_settled(characters, type, value)) return;
+        edits.replace(at, constant_size(text, at), quote_text(to_text(type, value)));
+    });
+}
+
+void settle_natural_joins(bound_statement const& bound, std::string_view text, text_edits& edits) {
+    for (noted_name const& join : bound.names) {
+        if (join.what != noted_name::kind::natural || join.location < 0) continue;
+        token_reader reader(text), rest = reader;
+        token natural;
+        for (token t = reader.next(); t.begin < static_cast<std::size_t>(join.location); t = reader.next()) {
+            if (t.is_word("natural")) natural = t, rest = reader;
         }
-        char const category = facts(subtype_of(read.type.id)).category;
-        if (category != 'D' && category != 'T') continue;
-        std::string_view const characters = query::datum_of(q, q.literals[static_cast<std::size_t>(source.from)]).t;
-        if (is_settled(characters, read.type, value)) continue;
-        edits.replace(at, constant_size(text, at), quote_text(to_text(read.type, value)));
+        token word = rest.next();
+        edits.replace(natural.begin, word.begin - natural.begin, "");
+        while (!word.text.empty() && !word.is_word("join")) word = rest.next();
+        std::size_t const last = end_of_from_item(rest) - 1;
+        edits.replace(last, 1, text[last] + (join.text.empty() ? " ON true" : " USING (" + join.text + ")"));
     }
 }
 
@@ -116,6 +168,8 @@ void settle_names(bound_statement const& bound, std::string_view text, text_edit
                 edits.replace(word.begin, word.text.size(), "SELECT " + name.text + " FROM");
                 break;
             }
+            case noted_name::kind::natural:
+            case noted_name::kind::variable: break;
             case noted_name::kind::column:
             case noted_name::kind::qualifier:
             case noted_name::kind::relation: break;  // see rename_in_text
@@ -128,8 +182,9 @@ void rename_in_text(bound_statement const& bound, ast statement, std::string_vie
     std::set<std::int64_t> outputs;
     walk(statement, [&](std::string_view kind, boost::json::value const& fields) {
         ast const target(&fields);
-        if (kind != "SelectStmt" && kind != "larg" && kind != "rarg") return;  // the latter: sides of UNION and its kin
-        for (ast one : target.list("targetList")) {
+        bool const is_select =
+            kind == "SelectStmt" || kind == "larg" || kind == "rarg";  // or a side of a set operation
+        for (ast one : target.list(is_select ? "targetList" : "returningList")) {
             if (!one.has("name") && one["val"].is("ColumnRef")) outputs.insert(one["val"].location());
         }
     });

@@ -11,6 +11,7 @@
 #include <phantomdb/sql/define/vain_statements.hpp>
 #include <phantomdb/sql/replication/define.hpp>
 #include <phantomdb/sql/routine/define.hpp>
+#include <phantomdb/sql/routine/stored_meaning.hpp>
 
 namespace phantomdb::sql::ddl {
 
@@ -91,7 +92,13 @@ private:
 
 std::optional<std::string> run(session_core& session, prepared_statement const& prepared,
                                std::span<nullable_datum const> parameters) {
-    return until_settled(session, [&] { return define(session, prepared, parameters); });
+    bool const is_element = session.kept_notices != nullptr;  // of CREATE SCHEMA
+    return until_settled(session, [&] {
+        shared_catalog const before = session.current_catalog;
+        auto tag = define(session, prepared, parameters);
+        if (tag && !is_element) preserve_stored_meanings(session, before, prepared.node());
+        return tag;
+    });
 }
 
 std::optional<std::string> until_settled(session_core& session,

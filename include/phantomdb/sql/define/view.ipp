@@ -47,6 +47,16 @@ void check_view_options(ast_list options) {
     }
 }
 
+std::string without_natural_joins(session_core& session, std::string const& query) {
+    bind_context context = session.binding();
+    context.names.role = 0;
+    context.is_definition = context.notes_names = true;
+    parsed_script const script = parse(query);
+    text_edits edits;
+    settle_natural_joins(sql::bind(script.statements().front().node, script.text(), context), script.text(), edits);
+    return edits.apply(script.text(), 0, script.text().size());
+}
+
 std::string create_view(session_core& session, prepared_statement const& prepared) {
     ast node = prepared.node();
     std::string_view text = prepared.text();
@@ -105,6 +115,8 @@ std::string create_view(session_core& session, prepared_statement const& prepare
         view.query = "WITH RECURSIVE " + quote_name(name.name) + " (" + columns + ") AS (" + view.query + ") SELECT " +
                      columns + " FROM " + quote_name(name.name);
     }
+    if (std::ranges::count(bound.names, noted_name::kind::natural, &noted_name::what) > 0)
+        view.query = without_natural_joins(session, view.query);
     view.uses = referenced_relations(session, node["query"]);
     view.schema = place.id;
     view.schema_name = place.name;

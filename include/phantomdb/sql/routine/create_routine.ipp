@@ -10,6 +10,7 @@
 #include <phantomdb/sql/parse/source_text.hpp>
 #include <phantomdb/sql/routine/define.hpp>
 #include <phantomdb/sql/routine/frame.hpp>
+#include <phantomdb/sql/routine/stored_meaning.hpp>
 
 #include <algorithm>
 #include <cstdint>
@@ -329,6 +330,10 @@ std::string create_routine(session_core& session, prepared_statement const& prep
 
     store_routine(session, entry, node.flag("replace"));
     check_routine_body(session, session.edit().now().get<schema::routine_descriptor>(entry.id));
+    if (!entry.body_path.empty()) {
+        entry.body = body_with_settled_times(session, entry);
+        session.edit().put(entry);
+    }
     return entry.is_procedure ? "CREATE PROCEDURE" : "CREATE FUNCTION";
 }
 

@@ -47,8 +47,10 @@ std::optional<std::string> define_operator(session_core& session, ast node, std:
 std::optional<std::string> define_trigger(session_core& session, ast node, std::string_view text);
 /// ALTER TABLE … ENABLE or DISABLE TRIGGER; returns false for any other command.
 bool switch_triggers(session_core& session, schema::object_id table, ast command);
-/// Binds a query that may name the rows NEW and OLD of a table.
-bound_statement bind_over_trigger_rows(session_core& session, parsed_script const& query, schema::object_id table);
+/// Binds a query that may name the rows NEW and OLD of a table. `is_stored` says that it names routines with their
+/// schemas, as stored text does.
+bound_statement bind_over_trigger_rows(session_core& session, parsed_script const& query, schema::object_id table,
+                                       bool is_stored);
 void remove_trigger(session_core& session, schema::object_id table, std::string const& name);
 /// Before a column goes: drops the triggers that name it, or raises 2BP01.
 void drop_triggers_on_column(session_core& session, schema::object_id table, std::string const& column, bool cascade);

@@ -68,7 +68,7 @@ std::string trigger_condition(session_core& session, schema::table_descriptor co
     std::string const before = "SELECT WHERE (", query = before + condition + "\n)";
     parsed_script const script = parse(query);
     text_edits edits;
-    bound_statement const bound = bind_over_trigger_rows(session, script, table.id);
+    bound_statement const bound = bind_over_trigger_rows(session, script, table.id, false);
     settle_constants(bound, query, edits);
     settle_operators(bound, query, edits);
     settle_types(session, script.statements().front().node, query, edits);
@@ -196,9 +196,10 @@ bool trigger_names_column(schema::table_descriptor const& table, schema::trigger
 
 }  // namespace
 
-bound_statement bind_over_trigger_rows(session_core& session, parsed_script const& query, schema::object_id table) {
+bound_statement bind_over_trigger_rows(session_core& session, parsed_script const& query, schema::object_id table,
+                                       bool is_stored) {
     auto const code = pl::compile_condition(session, "true", table);
-    code->is_definition = false;  // `query` may be as the user wrote it
+    code->is_definition = is_stored;
     pl::bound_text rows(*code, code->texts.front(),
                         std::vector(code->variables.size(), code->variables[pl::program::new_row].shape));
     bind_context context = session.binding();

@@ -12,10 +12,15 @@
 #include <phantomdb/sql/parse/source_text.hpp>
 #include <phantomdb/sql/routine/define.hpp>
 #include <phantomdb/sql/routine/program.hpp>
+#include <phantomdb/sql/routine/stored_meaning.hpp>
 
 #include <functional>
+#include <map>
+#include <optional>
+#include <set>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 namespace phantomdb::sql::ddl {
@@ -111,7 +116,7 @@ std::vector<std::size_t> places_of_calls(parsed_script const& query, std::string
 }
 
 bound_statement bind_calling_text(session_core& session, calling_text const& piece, parsed_script const& query) {
-    if (piece.owner.kind == object_kind::trigger) return bind_over_trigger_rows(session, query, piece.owner.id);
+    if (piece.owner.kind == object_kind::trigger) return bind_over_trigger_rows(session, query, piece.owner.id, true);
     bind_context context = session.binding();
     context.names.role = 0;
     context.is_definition = true;
@@ -179,6 +184,32 @@ void rewrite_calls(calling_text const& piece, std::vector<std::size_t> const& pl
     piece.text = edits.apply(query, piece.before.size(), piece.before.size() + piece.text.size());
 }
 
+/// The routines and operators that a text uses itself.
+struct chosen_overloads {
+    std::vector<schema::object_id> ids;
+    std::vector<std::size_t> call_locations;  ///< The calls come first in `ids`.
+};
+
+/// Returns nothing if the text is invalid.
+std::optional<chosen_overloads> overloads_of(session_core& session, calling_text const& piece) {
+    try {
+        bound_statement const bound = bind_calling_text(session, piece, parse(piece.query()));
+        chosen_overloads chosen;
+        for (bound_call const& call : bound.calls) {
+            if (call.location < 0) continue;
+            chosen.ids.push_back(call.routine);
+            chosen.call_locations.push_back(static_cast<std::size_t>(call.location));
+        }
+        for (bound_operator const& used : bound.operators) {
+            if (used.location >= 0) chosen.ids.push_back(used.id);
+        }
+        return chosen;
+    } catch (error const&) {
+        session.cancel.check();
+        return std::nullopt;
+    }
+}
+
 /// Parse trees do not say where a field's name stands. So this name, which no field has, is tried in its place.
 constexpr std::string_view absent_field = "phantom: no such field";
 
@@ -189,7 +220,7 @@ bool misses_field_of(session_core& session, calling_text const& piece, parsed_sc
     context.names.role = 0;
     context.is_definition = true;
     try {
-        if (piece.owner.kind == object_kind::trigger) bind_over_trigger_rows(session, trial, piece.owner.id);
+        if (piece.owner.kind == object_kind::trigger) bind_over_trigger_rows(session, trial, piece.owner.id, true);
         else sql::bind(trial.statements().front().node, trial.text(), context);
     } catch (error const& wrong) {
         return wrong.message.find(absent_field) != std::string::npos &&
@@ -287,6 +318,49 @@ std::vector<std::pair<dropped_object, schema::object_id>> stored_calls(session_c
         }
     });
     return calls;
+}
+
+void preserve_overloads(session_core& session, shared_catalog const& before, std::set<std::string> const& names) {
+    using text_key = std::pair<dropped_object, int>;  // An object can have several texts.
+    auto const each_mention = [&](auto const& visit) {
+        std::map<dropped_object, int> counts;
+        each_calling_text(session, [&](calling_text const& piece) {
+            text_key const key{piece.owner, counts[piece.owner]++};
+            if (mentions_any(piece.text, names)) visit(piece, key);
+        });
+    };
+    std::map<text_key, std::pair<std::string, chosen_overloads>> originals;
+    {
+        earlier_catalog const earlier(session, before);
+        each_mention([&](calling_text const& piece, text_key const& key) {
+            if (auto chosen = overloads_of(session, piece)) originals[key] = {piece.text, *std::move(chosen)};
+        });
+    }
+    if (originals.empty()) return;
+    each_mention([&](calling_text const& piece, text_key const& key) {
+        auto const original = originals.find(key);
+        if (original == originals.end()) return;
+        chosen_overloads const& wanted = original->second.second;
+        auto const current = overloads_of(session, piece);
+        if (current && current->ids == wanted.ids) return;
+        std::string const written = piece.text, query = piece.query();
+        if (!current && written != original->second.first) return;
+        auto const& locations = current ? current->call_locations : wanted.call_locations;
+        text_edits edits;
+        for (std::size_t i = 0; i < std::min(locations.size(), wanted.call_locations.size()); ++i) {
+            auto const called = session.catalog().get<schema::routine_descriptor>(wanted.ids[i]);
+            if (called && names.contains(called->name))
+                cast_arguments(session.catalog(), *called, query, locations[i], edits);
+        }
+        piece.text = edits.apply(query, piece.before.size(), piece.before.size() + piece.text.size());
+        if (auto const pinned = overloads_of(session, piece); pinned && pinned->ids == wanted.ids) return;
+        piece.text = written;
+        if (!current) return;  // The call is ambiguous now, and says so when it is used.
+        throw error(errc::feature_not_supported, "cannot add an overload that would change the meaning of " +
+                                                     dropping(session).description(piece.owner))
+            .with_hint("Drop that object first, and create it again afterwards.");
+    });
+    session.finish_edit();
 }
 
 void rename_in_callers(session_core& session, schema::object_id id, std::string const& to) {
