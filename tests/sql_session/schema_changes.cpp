@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "sql_session/stage.hpp"
+#include "support/catch.hpp"
 
 using namespace phantomdb;
 using namespace phantomdb::test;
@@ -37,6 +38,18 @@ TEST_CASE("xmin is refused where it would be taken for a transaction id") {
     std::string const version = s.rows("select version from versions where id > 0 order by id");
     CHECK(s.run("update t set v = 2 where id < 5 and xmin::text::bigint = " + version).tag == "UPDATE 1");
     CHECK(s.run("update t set v = 3 where id < 5 and xmin = '" + version + "'").tag == "UPDATE 0");
+}
+
+TEST_CASE("xmin is refused where it would not cover the columns of a child table") {
+    stage s;
+    REQUIRE(s.run("create table parent (a int); create table child () inherits (parent); insert into child values (1)")
+                .ok());
+    CHECK(s.rows("select count(*) from parent p join child c on p.xmin = c.xmin") == "1");
+    REQUIRE(s.run("alter table child add b int").ok());
+    CHECK(s.run("select xmin from parent").sqlstate == "0A000");
+    CHECK(s.run("update parent set a = 2 where xmin = '5'").sqlstate == "0A000");
+    CHECK(s.run("delete from parent returning xmin").sqlstate == "0A000");
+    CHECK(s.run("select xmin from only parent union all select xmin from child").ok());
 }
 
 TEST_CASE("a rewrite goes ahead once the deferred checks of its table pass") {

@@ -2,10 +2,12 @@
 #pragma once
 
 #include <phantomdb/database/catalog/system_view.hpp>
+#include <phantomdb/schema/inheritance.hpp>
 #include <phantomdb/sql/bind/binding.hpp>
 #include <phantomdb/sql/bind/lineage.hpp>
 
 #include <algorithm>
+#include <utility>
 
 namespace phantomdb::sql {
 
@@ -61,6 +63,19 @@ node binding::system_column(scope& from, scope_item const* only, std::string_vie
     };
     if (name == "tableoid") return unless_absent(add_literal({type_id::oid}, datum{std::int64_t{id}}, location));
     if (name == "xmin") {
+        // The hash covers only the columns that the statement sees, so it would miss changes of the others.
+        auto const is_wider = [&](shared_table const& table) {
+            return std::cmp_greater(std::ranges::count(table->columns, false, &schema::column_descriptor::dropped),
+                                    item->columns.size());
+        };
+        if (item->has_descendants
+                ? std::ranges::any_of(schema::descendants_of(*context_.names.catalog, *item->table), is_wider)
+                : from.changed_ancestor && item->table && is_wider(item->table)) {
+            throw at(
+                error(errc::feature_not_supported, "xmin is not supported on a table whose children have more columns")
+                    .with_hint("Name one table with ONLY."),
+                reference);
+        }
         std::vector<node> cells{add_null({id >= schema::first_user_id ? user_row_version_mark : type_id::int4})};
         for (scope_column const& column : item->columns) cells.push_back(refer(column, reference));
         return unless_absent(call("phantom_row_version", std::move(cells), location));
