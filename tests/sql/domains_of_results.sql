@@ -41,3 +41,24 @@ create domain large_pair as pair check ((value).a > 5);
 select json_populate_record(null::large_pair, '{"a": 1}');
 select * from jsonb_populate_record(null::large_pair, '{"a": 1}');
 select * from jsonb_populate_record(null::large_pair, '{"a": 6}');
+
+-- Fields, array elements and LIKE of a view keep their domains.
+create type holder as (n int, p positive);
+create table holders (h holder, ps positive[]);
+create table parts as select (h).n, (h).p field, ps[1] element, ps[1:1] slice, unnest(ps) unnested from holders;
+insert into parts (n) values (-1);
+insert into parts (field) values (-1);
+insert into parts (element) values (-1);
+insert into parts (slice) values ('{-1}');
+insert into parts (unnested) values (-1);
+create table cycled as with recursive r (a) as (select ps from t union select array[a[1]] from r) select a[1] from r;
+create table like_view (like v);
+insert into like_view (p) values (-1);
+insert into like_view (plain) values (-1) returning *;
+
+-- An overload for a domain wins where the arguments have exactly its types.
+create function kind(positive) returns text language sql as $$ select 'domain' $$;
+create function kind(int) returns text language sql as $$ select 'base' $$;
+create view calls as select kind(p) of_domain, kind(p::int) of_base from t where id = 1;
+select kind(p), kind(s), kind(id), kind(1), kind(1::positive), kind(p + 1), kind(p::int) from t where id = 1;
+select * from calls;

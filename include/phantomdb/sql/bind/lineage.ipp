@@ -7,6 +7,7 @@
 #include <phantomdb/schema/implied_types.hpp>
 #include <phantomdb/sql/bind/lineage.hpp>
 #include <phantomdb/sql/routine/call_site.hpp>
+#include <phantomdb/value/record.hpp>
 
 #include <algorithm>
 #include <cstddef>
@@ -137,6 +138,15 @@ schema::object_id domain_of_computation(bound_statement const& bound, schema::ca
     if (is_call && (calls_routine(value.function) || value.function == function_id::routine_rows)) {
         auto const routine = catalog.get<schema::routine_descriptor>(pl::call_site::read(literal_at(0).t).routine);
         return routine && !routine->result.is_row() ? routine->result.domain : 0;
+    }
+    if (is_call && value.function == function_id::record_field_at) {
+        auto const shape = schema::describe_record(catalog, oid_of(query.expressions[operands[0]].type));
+        return shape ? shape->fields[static_cast<std::size_t>(literal_at(1).i)].domain : 0;
+    }
+    if (is_call && (value.function == function_id::array_element || value.function == function_id::unnest ||
+                    value.function == function_id::array_slice)) {
+        auto const element = schema::element_domain(catalog, domain_of_value(bound, catalog, operands[0]));
+        return !element ? 0 : value.function == function_id::array_slice ? element->id + 1 : element->id;
     }
     bool const builds_array =
         is_call ? value.function == function_id::array_of_elements

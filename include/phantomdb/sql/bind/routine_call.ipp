@@ -5,6 +5,7 @@
 #include <phantomdb/database/catalog/routine_text.hpp>
 #include <phantomdb/query/packed_resolution.hpp>
 #include <phantomdb/sql/bind/binding.hpp>
+#include <phantomdb/sql/bind/lineage.hpp>
 #include <phantomdb/sql/parse/types.hpp>
 #include <phantomdb/sql/routine/overloads.hpp>
 #include <phantomdb/sql/routine/whole_record.hpp>
@@ -36,9 +37,26 @@ void add_built_in_overload(std::string_view name, pl::call_arguments const& give
     }
 }
 
+/// Keeps only the overloads that take exactly the domains of the arguments, if there are any.
+template <class DomainOf>
+void prefer_exact_domains(std::vector<pl::overload>& overloads, std::vector<sql_type> const& types,
+                          DomainOf const& domain_of_argument) {
+    auto const is_exact = [&](pl::overload const& match) {
+        if (std::ranges::all_of(match.wanted, [](auto const& wanted) { return wanted.domain == 0; })) return false;
+        for (std::size_t i = 0; i < types.size(); ++i) {
+            if (oid_of(match.wanted[i].type) != oid_of(types[i]) || match.wanted[i].domain != domain_of_argument(i))
+                return false;
+        }
+        return true;
+    };
+    if (overloads.size() > 1 && std::ranges::any_of(overloads, is_exact))
+        std::erase_if(overloads, [&](pl::overload const& match) { return !is_exact(match); });
+}
+
 /// The routine that a call means; nothing where it is for the built-in functions. 42883, 42725, 42809.
+template <class DomainOf>
 std::optional<pl::overload> choose_overload(name_space const& space, ast call, pl::call_arguments given,
-                                            bool is_call_statement) {
+                                            bool is_call_statement, DomainOf const& domain_of_argument) {
     auto const parts = call.names("funcname");
     std::string const home(parts.size() > 1 ? parts[parts.size() - 2] : ""), name(parts.back());
     auto const entries = routines_named(space, home, name);
@@ -58,6 +76,7 @@ std::optional<pl::overload> choose_overload(name_space const& space, ast call, p
         }
         if (match) overloads.push_back(*std::move(match));
     }
+    prefer_exact_domains(overloads, given.types, domain_of_argument);
     pl::keep_best_overloads(overloads, given.types);
     bool const is_built_in = overloads.size() == 1 && !overloads[0].routine;
     if (!is_call_statement && (is_built_in || (overloads.empty() && is_plain))) return std::nullopt;
@@ -162,7 +181,11 @@ node binding::routine_call(ast e, std::vector<node> const& operands, bool is_cal
     if (!positions_) space.role = 0;  // whoever defined the stored text could use the schema
     std::optional<pl::overload> match;
     try {
-        match = choose_overload(space, e, std::move(given), is_call_statement);
+        match = choose_overload(space, e, std::move(given), is_call_statement, [&](std::size_t i) {
+            schema::object_id const domain = domain_of_value(made_, catalog, operands[i]);
+            if (domain != 0 && !context_.marks_base_types) throw needs_base_type_marks();
+            return domain;
+        });
         if (!match) return none;
         if (!match->routine->is_aggregate()) refuse_aggregate_clauses(e, match->routine->name);
     } catch (error& failed) {

@@ -402,7 +402,8 @@ void table_builder::add_like(ast clause) {
         require_any_right(session_.catalog(), session_.role, *copied, schema::rights::select);
     schema::table_descriptor source;
     if (found->type == schema::relation_type::table) source = *session_.catalog().table(found->id);
-    else if (found->type == schema::relation_type::view) source.columns = session_.catalog().view(found->id)->columns;
+    else if (found->type == schema::relation_type::view)
+        source.columns = columns_with_domains(session_, *session_.catalog().view(found->id));
     else throw error(errc::wrong_object_type, "relation \"" + name.name + "\" is invalid in LIKE clause");
     std::vector<std::int16_t> now(source.columns.size(), -1);
     for (std::size_t i = 0; i < source.columns.size(); ++i) {

@@ -1,3 +1,4 @@
+#include <phantomdb/sql/bind/lineage.hpp>
 #include <phantomdb/sql/bind/settled_text.hpp>
 #include <phantomdb/sql/define/composite.hpp>
 #include <phantomdb/sql/define/ddl.hpp>
@@ -45,6 +46,20 @@ void check_view_options(ast_list options) {
         if (what == "security_barrier" || what == "security_invoker") continue;
         throw error(errc::invalid_parameter_value, "unrecognized parameter \"" + std::string(what) + "\"");
     }
+}
+
+std::vector<schema::column_descriptor> columns_with_domains(session_core& session,
+                                                            schema::view_descriptor const& view) {
+    std::vector<schema::column_descriptor> columns = view.columns;
+    if (view.id < schema::first_user_id) return columns;
+    bind_context context = session.binding();
+    context.names.role = 0;
+    context.is_definition = context.marks_base_types = true;
+    parsed_script const script = parse(view.query);
+    auto const domains =
+        domains_of_result(sql::bind(script.statements().front().node, script.text(), context), session.catalog());
+    for (std::size_t i = 0; i < std::min(columns.size(), domains.size()); ++i) columns[i].domain = domains[i];
+    return columns;
 }
 
 std::string without_natural_joins(session_core& session, std::string const& query) {
