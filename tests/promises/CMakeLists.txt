@@ -1,9 +1,11 @@
 # What worked with a release goes on working. A folder a release, whose files stay as they are:
 #     <program>.cpp            compiles, and ends with 0 for each line of <program>.commands (arguments), or without any
+#                              It links phantomdb::sql or phantomdb::testing if it includes their headers. Its standard input is empty.
 #     <program>.expected       how each line begins that it prints; not for one whose status says whether all went well
 #     directories.tar.zst      directories that the release wrote, and programs.tar.zst those of its programs; *.expected: what is in them
 #                              (check_directories)
 #     backup.phantom.zst       a backup (check_backup) and cluster.tar.zst the nodes of a cluster (check_cluster) with what backup.expected says
+#     cluster.expected         the tables of the cluster, if they are not those of backup.expected
 #     recovery.tar.zst         a full backup, an increment and an archive (check_recovery) with what directories.expected says
 file(GLOB releases CONFIGURE_DEPENDS LIST_DIRECTORIES true RELATIVE "${CMAKE_CURRENT_SOURCE_DIR}" *)
 add_custom_target(promises)
@@ -14,9 +16,21 @@ foreach(release IN LISTS releases)
     file(GLOB sources CONFIGURE_DEPENDS ${release}/*.cpp)
     foreach(source IN LISTS sources)
         cmake_path(GET source STEM name)
+        file(READ ${source} text)
+        set(libraries phantomdb)
+        if(text MATCHES "#include <phantomdb/(sql|server)")
+            set(libraries phantomdb_sql)
+        endif()
+        if(text MATCHES "#include <phantomdb/testing/")
+            list(APPEND libraries phantomdb_testing)
+        endif()
+        if(("phantomdb_sql" IN_LIST libraries AND NOT TARGET phantomdb_sql)
+           OR ("phantomdb_testing" IN_LIST libraries AND NOT TARGET phantomdb_testing))
+            continue()
+        endif()
         set(program promise_${release}_${name})
         add_executable(${program} EXCLUDE_FROM_ALL ${source})
-        target_link_libraries(${program} PRIVATE phantomdb)
+        target_link_libraries(${program} PRIVATE ${libraries})
         target_compile_options(${program} PRIVATE -O0)  # compiled often, run for a moment
         add_dependencies(promises ${program})
         add_test(NAME promises.${release}.${name}
@@ -47,9 +61,13 @@ foreach(release IN LISTS releases)
                          ${stored}/recovery.tar.zst ${stored}/directories.expected)
     endif()
     if(EXISTS "${stored}/cluster.tar.zst")
+        set(expected "${stored}/cluster.expected")
+        if(NOT EXISTS "${expected}")
+            set(expected "${stored}/backup.expected")
+        endif()
         add_test(NAME promises.${release}.cluster
                  COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/check_cluster $<TARGET_FILE:phantomd> $<TARGET_FILE:phantomsql>
-                         ${stored}/cluster.tar.zst ${stored}/backup.expected)
+                         ${stored}/cluster.tar.zst ${expected})
         set_tests_properties(promises.${release}.cluster PROPERTIES SKIP_RETURN_CODE 77)
     endif()
 endforeach()

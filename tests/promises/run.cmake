@@ -1,6 +1,7 @@
 # Runs PROGRAM, the program NAME of a release, in the empty folder FOLDER; see CMakeLists.txt for what must come of it.
 file(REMOVE_RECURSE "${FOLDER}")
 file(MAKE_DIRECTORY "${FOLDER}")
+file(TOUCH "${FOLDER}/input")
 set(commands " ")
 if(EXISTS "${SOURCES}/${NAME}.commands")
     file(STRINGS "${SOURCES}/${NAME}.commands" commands)
@@ -9,7 +10,7 @@ set(printed "")
 foreach(command IN LISTS commands)
     separate_arguments(arguments UNIX_COMMAND "${command}")
     execute_process(COMMAND "${PROGRAM}" ${arguments} WORKING_DIRECTORY "${FOLDER}" OUTPUT_VARIABLE output
-                    RESULT_VARIABLE result)
+                    INPUT_FILE "${FOLDER}/input" RESULT_VARIABLE result)
     string(APPEND printed "${output}")
     if(NOT result EQUAL 0)
         message("${printed}")
