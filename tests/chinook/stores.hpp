@@ -76,14 +76,14 @@ struct two_stores {
     sql_client ask_oracle() { return sql_client(oracle.connection("chinook")); }
 };
 
-/// Whether the machine has what these tests need; says what is missing.
+/// Whether the machine has what these tests need. If not, the running test case counts as skipped.
 inline bool can_run() {
     if (corpus_file("chinook/chinook.sql").empty()) {
-        WARN("skipped: no corpus");
+        note_skip("no corpus");
         return false;
     }
     if (private_postgres::shared() == nullptr) {
-        WARN("skipped: PostgreSQL 15 is not installed");
+        note_skip("PostgreSQL 15 is not installed");
         return false;
     }
     return true;

@@ -555,7 +555,7 @@ TEST_CASE("what a large transaction took goes back to the system with a checkpoi
 #if !defined(__GLIBC__)
     PHANTOMDB_SKIP("only the heap of glibc is trimmed");
 #else
-    if (::mallinfo2().arena == 0) return;  // a sanitizer has replaced malloc
+    if (::mallinfo2().arena == 0) PHANTOMDB_SKIP("a sanitizer has replaced malloc");
     auto const resident = [] {
         std::size_t size = 0, pages = 0;
         std::ifstream("/proc/self/statm") >> size >> pages;

@@ -356,5 +356,7 @@ select nextval('plain');
         CHECK(shell(there + "two", {"-c", ask}).output == answers);
         CHECK(shell(back, {"-c", ask}).output == answers);
         CHECK(shell(to, {"-c", ask}).output == answers);
+    } else {
+        PHANTOMDB_SKIP("PostgreSQL 15 is not installed");
     }
 }

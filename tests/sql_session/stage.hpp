@@ -119,10 +119,7 @@ inline std::vector<std::string> statements_of(std::string_view script) {
 /// Here that is done with all rewrites, with none, and without each. Says so and does nothing where PostgreSQL is not installed.
 inline void compare_with_postgres(std::string_view script) {
     auto* server = private_postgres::shared();
-    if (!server) {
-        WARN("skipped: PostgreSQL 15 is not installed");
-        return;
-    }
+    if (!server) PHANTOMDB_SKIP("PostgreSQL 15 is not installed");
     static int made = 0;
     std::string database = "compare_" + std::to_string(++made);
     sql_client(server->connection()).query("create database " + database);
