@@ -42,6 +42,7 @@ struct server_context {
     sql::instance& store;
     event_log& log;
     authentication who_must_authenticate = authentication::automatic;
+    conversation_options options{};
     session_registry sessions;
     server_counters counters;
     std::string mock_secret;  ///< makes the salts of roles that don't exist

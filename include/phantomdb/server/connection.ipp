@@ -370,7 +370,8 @@ void connection::converse(sql::session_options options) {
     ++context_.counters.connections;
     context_.log.write(log_level::info, "session started",
                        {{"session", session.id()}, {"client", peer_.text}, {"user", user}, {"database", database}});
-    conversation talk(session, channel_, context_.log, context_.counters, faults ? &*faults : nullptr);
+    conversation talk(session, channel_, context_.log, context_.counters, faults ? &*faults : nullptr,
+                      context_.options);
     talk.greet(cancel_key);
     auto const must_end = [&](bool begins) {
         // Within a transaction the commit knows more.

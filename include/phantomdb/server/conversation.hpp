@@ -37,13 +37,19 @@ struct server_counters {
     std::atomic<std::uint64_t> connections{0}, refused{0}, statements{0}, errors{0};
 };
 
+struct conversation_options {
+    /// Statements that take at least this long are logged, whatever `log_min_duration_statement` says. Negative: only that
+    /// setting decides.
+    std::chrono::milliseconds slow_statement{-1};
+};
+
 /// Talks to one client over a started session. One thread.
 class conversation {
 public:
     /// `faults`: null but on a server that makes them.
     conversation(sql::session& session, message_channel& channel, event_log& log, server_counters& counters,
-                 client_faults* faults = nullptr)
-        : session_(session), channel_(channel), log_(log), counters_(counters), faults_(faults) {}
+                 client_faults* faults = nullptr, conversation_options options = {})
+        : session_(session), channel_(channel), log_(log), counters_(counters), faults_(faults), options_(options) {}
 
     /// Ends the start-up: settings, the key to cancel by, ReadyForQuery.
     void greet(std::int32_t cancel_key);
@@ -95,6 +101,7 @@ private:
     event_log& log_;
     server_counters& counters_;
     client_faults* faults_;
+    conversation_options options_;
     std::shared_ptr<sql::prepared_statement const> unnamed_;  ///< the session knows those with names
     setting_values reported_, changed_;     ///< what the client was told, and what it has not been told yet
     std::shared_ptr<doorbell const> bell_;  ///< from the first LISTEN on; shared with the session, which lives longer

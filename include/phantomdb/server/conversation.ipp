@@ -417,7 +417,7 @@ void conversation::report(error const& what) {
 }
 
 void conversation::log_if_slow(std::chrono::steady_clock::time_point started) {
-    log_statement_if_slow(log_, session_, running_, started);
+    log_statement_if_slow(log_, session_, running_, started, options_.slow_statement);
 }
 
 }  // namespace phantomdb::server

@@ -17,9 +17,12 @@ inline void log_failed_statement(event_log& log, sql::session const& session, st
                 sql::monitor::may_hold_password(text) ? "<of a statement that mentions a password>" : what.message}});
 }
 
+/// Logs a statement that reached the session's threshold or `least`, the server's. A negative threshold is never reached.
 inline void log_statement_if_slow(event_log& log, sql::session const& session, std::string_view text,
-                                  std::chrono::steady_clock::time_point started) {
-    auto const least = session.service().logged_duration;
+                                  std::chrono::steady_clock::time_point started,
+                                  std::chrono::milliseconds least = std::chrono::milliseconds(-1)) {
+    auto const of_session = session.service().logged_duration;
+    if (least.count() < 0 || (of_session.count() >= 0 && of_session < least)) least = of_session;
     if (least.count() < 0) return;
     auto const took = std::chrono::steady_clock::now() - started;
     if (took < least) return;
