@@ -45,41 +45,61 @@ concept chrono_civil_date = requires(T const& d) {
     d.ok();
 };
 
+__extension__ using wide_count = __int128;
+
+namespace detail {
+
+/// Returns `count * Numerator / Denominator`, rounded down, without a division of 128 bits.
+template <std::int64_t Numerator, std::int64_t Denominator>
+constexpr wide_count scaled_count(std::int64_t count) {
+    std::int64_t whole = count / Denominator, rest = count % Denominator;
+    if (rest < 0) rest += Denominator, --whole;
+    return wide_count{whole} * Numerator + rest * (Numerator % Denominator) / Denominator +
+           rest * (Numerator / Denominator);
+}
+
+}  // namespace detail
+
 /// `d` in units of one `UnitsPerSecond`-th of a second.
 template <std::int64_t UnitsPerSecond, chrono_multiple_of<UnitsPerSecond> Duration>
 constexpr std::int64_t count_in(Duration const& d) {
     return static_cast<std::int64_t>(d.count()) * (Duration::period::num * UnitsPerSecond / Duration::period::den);
 }
 
-/// The same of any duration: what is finer is rounded down.
+/// The same of any duration: what is finer is rounded down. The result has 128 bits, so that callers can check its range.
 template <std::int64_t UnitsPerSecond, chrono_duration Duration>
-constexpr std::int64_t whole_count_in(Duration const& d) {
+constexpr wide_count whole_count_in(Duration const& d) {
     using period = typename Duration::period;
+    using rep = typename Duration::rep;
     constexpr std::int64_t numerator = period::num * UnitsPerSecond, denominator = period::den;
-    if constexpr (std::is_floating_point_v<typename Duration::rep>) {
-        auto const exact = d.count() * static_cast<typename Duration::rep>(numerator) / denominator;
-        auto const cut = static_cast<std::int64_t>(exact);
-        return cut - (static_cast<typename Duration::rep>(cut) > exact ? 1 : 0);
+    if constexpr (std::is_floating_point_v<rep>) {
+        auto const exact = d.count() * static_cast<rep>(numerator) / denominator;
+        constexpr auto limit = static_cast<rep>(wide_count{1} << 100);
+        if (!(exact > -limit && exact < limit)) return wide_count{1} << 100;  // NaN, too, is out of every range
+        auto const cut = static_cast<wide_count>(exact);
+        return cut - (static_cast<rep>(cut) > exact ? 1 : 0);
     } else {
-        auto const count = static_cast<std::int64_t>(d.count());
-        std::int64_t const rest = (count % denominator + denominator) % denominator;
-        return (count - rest) / denominator * numerator + rest * (numerator % denominator) / denominator +
-               rest * (numerator / denominator);
+        std::int64_t count = 0;
+        if (__builtin_add_overflow(d.count(), 0, &count)) return wide_count{1} << 100;
+        return detail::scaled_count<numerator, denominator>(count);
     }
 }
 
-/// So many `UnitsPerSecond`-ths of a second as a duration, rounded down where that is coarser.
-template <class Duration, std::int64_t UnitsPerSecond>
-constexpr Duration duration_of(std::int64_t count) {
+/// Converts so many `UnitsPerSecond`-ths of a second to a duration, rounded down where that is coarser. Returns false if the
+/// duration cannot hold the result. A count that `whole_count_in` made of the least duration gives that duration back.
+template <std::int64_t UnitsPerSecond, class Duration>
+constexpr bool to_duration(std::int64_t count, Duration& result) {
     using period = typename Duration::period;
+    using rep = typename Duration::rep;
     constexpr std::int64_t numerator = period::den, denominator = period::num * UnitsPerSecond;
-    if constexpr (std::is_floating_point_v<typename Duration::rep>) {
-        return Duration(static_cast<typename Duration::rep>(count) * numerator / denominator);
+    if constexpr (std::is_floating_point_v<rep>) {
+        result = Duration(static_cast<rep>(count) * numerator / denominator);
+        return true;
     } else {
-        std::int64_t const rest = (count % denominator + denominator) % denominator;
-        return Duration(static_cast<typename Duration::rep>((count - rest) / denominator * numerator +
-                                                            rest * (numerator % denominator) / denominator +
-                                                            rest * (numerator / denominator)));
+        rep units{};
+        bool const fits = !__builtin_add_overflow(detail::scaled_count<numerator, denominator>(count), 0, &units);
+        result = fits ? Duration(units) : Duration::min();
+        return fits || count == whole_count_in<UnitsPerSecond>(Duration::min());
     }
 }
 

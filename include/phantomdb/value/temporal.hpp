@@ -1,6 +1,7 @@
 /// @file Defines `date`, `time_of_day`, `timestamp` and `timestamptz`, the typed faces of the integers in a datum.
 ///
 /// Each is made from its namesake in `<chrono>` and converts to it: `date(2024y / 2 / 29)`, `std::chrono::sys_days(day)`.
+/// A conversion in either direction throws `datetime_field_overflow` if the other type cannot hold the value.
 #pragma once
 
 #include <phantomdb/base/chrono_shape.hpp>
@@ -41,6 +42,40 @@ constexpr bool is_valid_timestamp(std::int64_t microseconds) {
     return microseconds >= temporal_limits::timestamp_first && microseconds < temporal_limits::timestamp_end;
 }
 
+[[noreturn]] inline void throw_timestamp_out_of_range() {
+    throw error(errc::datetime_field_overflow, "timestamp out of range");
+}
+[[noreturn]] inline void throw_date_out_of_range() { throw error(errc::datetime_field_overflow, "date out of range"); }
+
+namespace detail {
+
+constexpr std::int32_t checked_days(wide_count days) {
+    if (days < temporal_limits::date_first || days >= temporal_limits::date_end) throw_date_out_of_range();
+    return static_cast<std::int32_t>(days);
+}
+constexpr std::int64_t checked_microseconds(wide_count microseconds) {
+    if (microseconds < temporal_limits::timestamp_first || microseconds >= temporal_limits::timestamp_end)
+        throw_timestamp_out_of_range();
+    return static_cast<std::int64_t>(microseconds);
+}
+template <class Time>
+constexpr std::int64_t microseconds_of_time_point(Time const& time) {
+    return checked_microseconds(whole_count_in<1'000'000>(time.time_since_epoch()) + unix_epoch_microseconds);
+}
+template <class Time>
+constexpr Time time_point_of(std::int64_t microseconds) {
+    std::int64_t since_1970 = 0;
+    typename Time::duration result{};
+    if (!is_finite_timestamp(microseconds) ||
+        __builtin_sub_overflow(microseconds, unix_epoch_microseconds, &since_1970) ||
+        !to_duration<1'000'000>(since_1970, result)) {
+        raise(errc::datetime_field_overflow, "timestamp out of range for the time point type of the program");
+    }
+    return Time(result);
+}
+
+}  // namespace detail
+
 /// `std::chrono::sys_days`, and coarser.
 template <class T>
 concept chrono_day = chrono_system_time<T> && T::duration::period::num % 86400 == 0 && T::duration::period::den == 1;
@@ -54,12 +89,15 @@ struct date {
     /// `std::chrono::sys_days` is the same thing under chrono's name.
     template <chrono_day Day>
     constexpr date(Day const& day)  // NOLINT: hence not explicit
-        : days(static_cast<std::int32_t>(count_in<1>(day.time_since_epoch()) / 86400 + unix_epoch_days)) {}
+        : days(detail::checked_days(wide_count{day.time_since_epoch().count()} * (Day::period::num / 86400) +
+                                    unix_epoch_days)) {}
     template <chrono_civil_date Day>
     constexpr date(Day const& day)  // NOLINT: likewise
-        : days(static_cast<std::int32_t>(
+        : days(detail::checked_days(
               days_from_civil({static_cast<int>(day.year()), static_cast<int>(static_cast<unsigned>(day.month())),
-                               static_cast<int>(static_cast<unsigned>(day.day()))}))) {}
+                               static_cast<int>(static_cast<unsigned>(day.day()))}))) {
+        if (!day.ok()) raise(errc::datetime_field_overflow, "date field value out of range");
+    }
 
     static constexpr date infinity() { return date(std::numeric_limits<std::int32_t>::max()); }
     static constexpr date minus_infinity() { return date(std::numeric_limits<std::int32_t>::min()); }
@@ -68,6 +106,7 @@ struct date {
     template <chrono_day Day>
         requires(Day::period::num == 86400)
     explicit constexpr operator Day() const {
+        if (!is_finite()) throw_date_out_of_range();
         return Day(typename Day::duration(static_cast<typename Day::rep>(days - unix_epoch_days)));
     }
     friend constexpr auto operator<=>(date const&, date const&) = default;
@@ -102,11 +141,15 @@ struct timestamp {
     constexpr timestamp() = default;
     explicit constexpr timestamp(std::int64_t microseconds_since_2000) : microseconds(microseconds_since_2000) {}
     constexpr timestamp(date day, time_of_day time = {})
-        : microseconds(day.days * microseconds_per_day + time.microseconds) {}
+        : microseconds(
+              day == date::infinity() ? temporal_limits::timestamp_infinity
+              : day == date::minus_infinity()
+                  ? temporal_limits::timestamp_minus_infinity
+                  : detail::checked_microseconds(wide_count{day.days} * microseconds_per_day + time.microseconds)) {}
     /// Finer time points are rounded down to the microsecond.
     template <chrono_local_time Time>
     constexpr timestamp(Time const& time)  // NOLINT: the same under chrono's name
-        : microseconds(whole_count_in<1'000'000>(time.time_since_epoch()) + unix_epoch_microseconds) {}
+        : microseconds(detail::microseconds_of_time_point(time)) {}
 
     static constexpr timestamp infinity() { return timestamp(temporal_limits::timestamp_infinity); }
     static constexpr timestamp minus_infinity() { return timestamp(temporal_limits::timestamp_minus_infinity); }
@@ -114,7 +157,7 @@ struct timestamp {
     constexpr civil_time civil() const { return civil_from_microseconds(microseconds); }
     template <chrono_local_time Time>
     explicit constexpr operator Time() const {
-        return Time(duration_of<typename Time::duration, 1'000'000>(microseconds - unix_epoch_microseconds));
+        return detail::time_point_of<Time>(microseconds);
     }
     friend constexpr auto operator<=>(timestamp const&, timestamp const&) = default;
 };
@@ -128,22 +171,17 @@ struct timestamptz {
     /// Finer time points are rounded down to the microsecond.
     template <chrono_system_time Time>
     constexpr timestamptz(Time const& time)  // NOLINT: the same under chrono's name
-        : microseconds(whole_count_in<1'000'000>(time.time_since_epoch()) + unix_epoch_microseconds) {}
+        : microseconds(detail::microseconds_of_time_point(time)) {}
 
     static constexpr timestamptz infinity() { return timestamptz(temporal_limits::timestamp_infinity); }
     static constexpr timestamptz minus_infinity() { return timestamptz(temporal_limits::timestamp_minus_infinity); }
     constexpr bool is_finite() const { return is_finite_timestamp(microseconds); }
     template <chrono_system_time Time>
     explicit constexpr operator Time() const {
-        return Time(duration_of<typename Time::duration, 1'000'000>(microseconds - unix_epoch_microseconds));
+        return detail::time_point_of<Time>(microseconds);
     }
     friend constexpr auto operator<=>(timestamptz const&, timestamptz const&) = default;
 };
-
-[[noreturn]] inline void throw_timestamp_out_of_range() {
-    throw error(errc::datetime_field_overflow, "timestamp out of range");
-}
-[[noreturn]] inline void throw_date_out_of_range() { throw error(errc::datetime_field_overflow, "date out of range"); }
 
 /// A date as midnight of that day. Throws 22008 beyond the range of timestamps.
 constexpr std::int64_t timestamp_from_date(std::int64_t days) {
