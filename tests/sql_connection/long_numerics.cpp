@@ -1,4 +1,4 @@
-// A program reads 35 digits of a longer numeric, and its writes keep all digits of what the table computes.
+// Typed queries and writes keep all digits of a long numeric. Reading one into a C++ `numeric` fails unless that is exact.
 
 #include <phantomdb/phantomdb.hpp>
 #include <phantomdb/sql.hpp>
@@ -21,6 +21,9 @@ TEST_CASE("typed programs share tables with long numerics") {
     sql.query("alter table wallets add unit numeric default 1e40");
     sql.query("alter table wallets add worth numeric generated always as (coins * unit + 1) stored");
     sql.query("insert into wallets values (1, 1.5 + 1e-50)");
+    CHECK_THROWS_AS(db.find<wallets>(1), pdb::error);
+    CHECK_THROWS_AS(db.run<all_coins>(), pdb::error);
+    sql.query("update wallets set coins = coins - 1e-50");  // What is left beyond 35 digits are zeros.
     CHECK(db.find<wallets>(1)->coins == pdb::numeric("1.5"));
 
     db.insert(wallet{2, 3});
@@ -32,4 +35,23 @@ TEST_CASE("typed programs share tables with long numerics") {
     CHECK(rows[0][0].text() == "40000000000000000000000000000000000000001");
     CHECK_THROWS_AS(rows[0][0].as<pdb::numeric>(), pdb::error);
     CHECK_THROWS_AS(db.find<wallets>(2), pdb::error);
+}
+
+TEST_CASE("typed queries compute with all digits") {
+    static constexpr auto coins = pdb::col<&wallet::coins>;
+    static constexpr auto square = pdb::from<wallets> | pdb::assign<&wallet::coins>(coins * coins);
+    // The groups and the sort outlive the batches of rows that their numbers come from.
+    static constexpr auto equal_sums = pdb::from<wallets> | pdb::where(coins > 1) | pdb::group_by(coins + 1) |
+                                       pdb::select(pdb::count(), pdb::round(pdb::max(coins), 2)) |
+                                       pdb::order_by(pdb::desc(coins + 1));
+    auto const data = pdb::instance::in_memory();
+    pdb::database<pdb::schema_of<wallets>> db(data);
+    pdb::connection sql(data);
+    sql.query("insert into wallets select i, 1 + least(i % 4, 2) * 1e-50 from generate_series(1, 1200) i");
+    using group = std::tuple<std::int64_t, pdb::numeric>;
+    std::vector<group> groups;
+    for (auto const& [count, most] : db.run<equal_sums>()) groups.emplace_back(count, std::optional(most).value());
+    CHECK(groups == std::vector<group>{{600, 1}, {300, 1}});
+    db.run<square>();
+    CHECK(sql.query("select coins = 1 + 2e-50 + 1e-100 from wallets where id = 1")[0][0].as<bool>());
 }

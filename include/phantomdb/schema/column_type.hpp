@@ -19,6 +19,7 @@
 #pragma once
 
 #include <phantomdb/base/chrono_shape.hpp>
+#include <phantomdb/base/error.hpp>
 #include <phantomdb/value/array_forms.hpp>
 #include <phantomdb/value/datum.hpp>
 #include <phantomdb/value/decimal.hpp>
@@ -51,9 +52,39 @@ template <class T, type_id Id>
 struct integer_column {
     static constexpr bool storable = true;
     static constexpr sql_type sql{Id, -1};
-    static constexpr datum to_datum(T value, std::string*) { return datum{static_cast<std::int64_t>(value)}; }
-    static constexpr T from_datum(datum raw) { return static_cast<T>(raw.i); }
+    static constexpr datum to_datum(T value, std::string*) {
+        // The column has the size of an unsigned enumeration, so it holds the upper half of the values as negative numbers.
+        if constexpr (sizeof(T) == 2) return datum{std::int64_t{static_cast<std::int16_t>(value)}};
+        else if constexpr (sizeof(T) == 4) return datum{std::int64_t{static_cast<std::int32_t>(value)}};
+        else return datum{static_cast<std::int64_t>(value)};
+    }
+    static constexpr T from_datum(datum raw) {
+        if constexpr (std::is_enum_v<T> && sizeof(T) == 1) {
+            if (static_cast<std::underlying_type_t<T>>(raw.i) != raw.i)
+                raise(errc::numeric_value_out_of_range, "smallint out of range for an enumeration of one byte");
+        }
+        return static_cast<T>(raw.i);
+    }
 };
+
+/// Throws `numeric_value_out_of_range` if a number changed on its way into a C++ type.
+[[gnu::cold]] inline void require_same_number(numeric converted, numeric original) {
+    if (converted == original) return;
+    throw error(errc::numeric_value_out_of_range, "numeric value has more digits than its C++ type holds")
+        .with_hint("Round it in the query, or read it as text.");
+}
+/// Returns the same number in a form that borrows nothing. Only trailing zeros may be dropped.
+constexpr numeric exactly_shortened(numeric number) {
+    if (!number.is_long()) return number;
+    numeric const result = shortened(number);
+    require_same_number(result, number);
+    return result;
+}
+
+template <class T>
+inline constexpr bool is_decimal = false;
+template <int P, int S>
+inline constexpr bool is_decimal<decimal<P, S>> = true;
 
 template <class T, type_id Id, auto Member>
 struct wrapped_integer_column {
@@ -172,7 +203,7 @@ struct column_type<numeric> {
     static constexpr bool storable = true;
     static constexpr sql_type sql{type_id::numeric, -1};
     static constexpr datum to_datum(numeric value, std::string*) { return datum{value}; }
-    static constexpr numeric from_datum(datum raw) { return shortened(raw.n); }
+    static constexpr numeric from_datum(datum raw) { return detail::exactly_shortened(raw.n); }
 };
 template <int P, int S>
 struct column_type<decimal<P, S>> {
@@ -220,13 +251,26 @@ constexpr nullable_datum to_nullable(T const& value, std::string* memory) {
     }
 }
 
+/// Converts as `column_type<T>::from_datum` does, but throws `numeric_value_out_of_range` instead of rounding a numeric. The
+/// program might write a rounded value back.
+template <class T>
+constexpr T from_datum_exactly(datum raw) {
+    if constexpr (detail::is_decimal<T>) {
+        T const result = column_type<T>::from_datum(raw);
+        if (raw.n.tag() > T::scale) detail::require_same_number(result, raw.n);
+        return result;
+    } else if constexpr (column_type<T>::sql.id == type_id::numeric) {
+        return column_type<T>::from_datum(detail::exactly_shortened(raw.n));
+    } else {
+        return column_type<T>::from_datum(raw);
+    }
+}
+
 /// A datum as a member. A null where the member is not optional gives a value-initialised one.
 template <class T>
 constexpr T from_nullable(nullable_datum cell) {
     if (cell.null) return T{};
-    if constexpr (column_type<plain_type<T>>::sql.id == type_id::numeric)
-        return column_type<plain_type<T>>::from_datum(shortened(cell.value.n));
-    else return column_type<plain_type<T>>::from_datum(cell.value);
+    return from_datum_exactly<plain_type<T>>(cell.value);
 }
 
 namespace detail {

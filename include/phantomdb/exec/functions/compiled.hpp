@@ -66,21 +66,9 @@ datum cast_compiled(datum value, sql_type from, sql_type to, arena& memory, form
 
 namespace detail {
 
-/// Typed plans compute with the operators of C++, whose results are never long.
-namespace short_arithmetic {
-inline numeric add(numeric a, numeric b) { return a + b; }
-inline numeric subtract(numeric a, numeric b) { return a - b; }
-inline numeric multiply(numeric a, numeric b) { return a * b; }
-inline numeric divide(numeric a, numeric b) { return a / b; }
-}  // namespace short_arithmetic
-
 template <function_id Id>
 constexpr auto function_of() {
     if constexpr (is_compiled(Id)) return &call_compiled<Id>;
-    else if constexpr (Id == function_id::numeric_add) return &short_arithmetic::add;
-    else if constexpr (Id == function_id::numeric_subtract) return &short_arithmetic::subtract;
-    else if constexpr (Id == function_id::numeric_multiply) return &short_arithmetic::multiply;
-    else if constexpr (Id == function_id::numeric_divide) return &short_arithmetic::divide;
     else return scalar<Id>::call;
 }
 

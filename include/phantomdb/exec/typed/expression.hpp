@@ -173,8 +173,8 @@ auto cast_value(call_context& context, T const& v) {
         else if constexpr (from.id == type_id::float4 && to.id == type_id::float8) return plain(v);
         else if constexpr (is_binary_coercible(from.id, to.id) && to.modifier < 0) return plain(v);
         else
-            return plan_value_of<To>(cast_compiled(to_datum(v), from, to, context.memory, context.settings,
-                                                   e.flag ? cast_context::explicit_only : cast_context::assignment));
+            return unpack<To>(cast_compiled(to_datum(v), from, to, context.memory, context.settings,
+                                            e.flag ? cast_context::explicit_only : cast_context::assignment));
     };
     if constexpr (is_nullable<T>) return v.null ? nullable<To>() : nullable<To>(converted());
     else return converted();

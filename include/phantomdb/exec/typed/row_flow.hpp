@@ -81,6 +81,9 @@ T copied(arena& memory, T const& v) {
     if constexpr (std::is_same_v<plain_of<T>, std::string_view>) {
         if (missing(v)) return v;
         return T(memory.copy(plain(v)));
+    } else if constexpr (std::is_same_v<plain_of<T>, numeric>) {
+        if (missing(v) || !plain(v).is_long()) return v;
+        return T(plain(v).with_digits(memory.copy(plain(v).digits()).data()));
     } else {
         return v;
     }

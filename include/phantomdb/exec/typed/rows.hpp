@@ -102,9 +102,9 @@ private:
             return other_row<T, column.nullable>(bytes.data(), bytes.size(), layout, ordinal);
         if constexpr (column.nullable) {
             if (codec_type::template is_null<ordinal>(bytes)) return nullable<T>();
-            return nullable<T>(plan_value_of<T>(codec_type::template field<ordinal>(bytes)));
+            return nullable<T>(unpack<T>(codec_type::template field<ordinal>(bytes)));
         } else {
-            return plan_value_of<T>(codec_type::template field<ordinal>(bytes));
+            return unpack<T>(codec_type::template field<ordinal>(bytes));
         }
     }
 };

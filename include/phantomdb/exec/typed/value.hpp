@@ -70,6 +70,7 @@ constexpr auto physical_example() {
 }  // namespace detail
 
 /// What a value of a SQL type is inside a plan: bool, std::int64_t, double, std::string_view, numeric, interval or uuid.
+/// Text and the digits of a long numeric are borrowed.
 template <type_id Type>
 using physical_type = decltype(detail::physical_example<Type>());
 
@@ -82,16 +83,10 @@ nullable_datum to_nullable_datum(T const& v) {
     if (missing(v)) return {};
     return to_datum(v);
 }
-/// Typed plans keep numerics without their source, so they hold no long ones.
-template <class T>
-T plan_value_of(datum const& cell) {
-    if constexpr (std::is_same_v<T, numeric>) return shortened(cell.n);
-    else return detail::unpack<T>(cell);
-}
 template <class T>
 nullable<T> from_nullable_datum(nullable_datum const& cell) {
     if (cell.null) return {};
-    return plan_value_of<T>(cell.value);
+    return detail::unpack<T>(cell.value);
 }
 
 /// A function's result as a plan value: std::optional and nullable_datum become `nullable`.
@@ -99,8 +94,6 @@ template <type_id Type, class R>
 auto as_plan_value(R const& result) {
     using T = physical_type<Type>;
     if constexpr (std::is_same_v<R, nullable_datum>) return from_nullable_datum<T>(result);
-    else if constexpr (std::is_same_v<R, std::optional<numeric>>)
-        return result ? nullable<T>(shortened(*result)) : nullable<T>();
     else if constexpr (detail::is_optional<R>) return result ? nullable<T>(static_cast<T>(*result)) : nullable<T>();
     else return static_cast<T>(result);
 }
