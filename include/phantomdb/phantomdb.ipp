@@ -101,6 +101,7 @@
 #include <phantomdb/exec/table/tallies.ipp>
 #include <phantomdb/exec/typed/stored_reader.ipp>
 #include <phantomdb/query/function_resolution.ipp>
+#include <phantomdb/query/owned_text.ipp>
 #include <phantomdb/query/to_sql.ipp>
 #include <phantomdb/query/value_list.ipp>
 #include <phantomdb/schema/implied_types.ipp>
@@ -117,5 +118,6 @@
 #include <phantomdb/value/record_forms.ipp>
 #include <phantomdb/value/temporal_styles.ipp>
 #include <phantomdb/value/text_encoding.ipp>
+#include <phantomdb/value/validity.ipp>
 
 #endif

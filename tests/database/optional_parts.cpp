@@ -100,7 +100,7 @@ TEST_CASE("optional parts in changes, views and for_each") {
     db.for_each<listed>("who"_arg = std::optional(1), [&](int) { ++rows; });
     CHECK(rows == 2);
     CHECK(db.run<settle>("who"_arg = 1) == 2);
-    CHECK(db.run<settle>() == 4);
+    CHECK_THROWS_AS(db.run<settle>(), pdb::error);
 }
 
 TEST_CASE("optional parts and lists over objects in memory") {

@@ -2,12 +2,14 @@
 #pragma once
 
 #include <phantomdb/base/error.hpp>
+#include <phantomdb/query/text_uses.hpp>
 #include <phantomdb/schema/catalog.hpp>
 #include <phantomdb/schema/materialized.hpp>
 #include <phantomdb/schema/table.hpp>
 #include <phantomdb/schema/table_layout.hpp>
 
 #include <algorithm>
+#include <bit>
 #include <cstdint>
 #include <memory>
 #include <span>
@@ -25,12 +27,15 @@ struct bound_table {
     std::vector<std::int16_t> columns;                    ///< by member of the struct: ordinal of the stored column
     std::vector<std::size_t> defaults;                    ///< columns with a default that the program does not know
     bool has_rules = false;                               ///< generated columns or CHECK conditions
+    query::text_uses collated;  ///< the uses of members for which their collation differs from comparing bytes
 };
 
 /// All tables of a schema, as of one version of the catalog. Immutable once made; read from any thread.
 struct bound_schema {
     std::uint64_t version = 0;
     std::vector<bound_table> tables;  ///< in the order of the schema
+    query::text_uses collated;        ///< the same as of a table, for text with the collation of the database
+    bool has_collations = false;      ///< false if all text is compared by its bytes
 
     bound_table const& of(table_shape const& shape) const {
         for (auto const& table : tables) {
@@ -98,6 +103,31 @@ constexpr std::string_view words_for(schema::relation_type type) {
         .with_hint(std::move(hint));
 }
 
+/// Adds the uses of a member for which this collation gives other results than comparing bytes.
+inline void add_collated(query::text_uses& uses, std::size_t member, schema::collation_descriptor const& collation) {
+    std::uint64_t const bit = query::text_uses::bit_of(member);
+    if (!collation.is_bytewise()) uses.ordered |= bit;
+    if (collation.of_icu) uses.cased |= bit;
+    if (!collation.deterministic) uses.compared |= bit;
+}
+
+[[noreturn]] inline void refuse_collation(std::string const& of) {
+    throw error(errc::feature_not_supported, "a constant query cannot follow the collation of " + of)
+        .with_hint("Include <phantomdb/sql.hpp> and run the query as a value, db.run(query).");
+}
+
+/// Throws `feature_not_supported` if a collation would decide the result of a query with these `uses` (query/text_uses.hpp).
+inline void require_bytewise(bound_schema const& bound, array_view<table_shape const*> tables,
+                             array_view<query::text_uses> uses) {
+    for (std::size_t i = 0; i < tables.size(); ++i) {
+        std::uint64_t const members = uses[i].shared_with(bound.of(*tables[i]).collated);
+        if (members == 0) continue;
+        std::string const column(tables[i]->column_name(static_cast<std::size_t>(std::countr_zero(members))));
+        refuse_collation("column \"" + column + "\" of table \"" + std::string(tables[i]->name) + "\"");
+    }
+    if (uses[tables.size()].shared_with(bound.collated) != 0) refuse_collation("the database");
+}
+
 /// Refuses columns whose stored type or nullability the program can't live with.
 inline void require_same_columns(schema::table_descriptor const& table, table_shape const& shape) {
     auto columns = find_columns(table, shape);
@@ -127,6 +157,9 @@ inline std::shared_ptr<bound_schema const> bind_schema(schema::catalog const& ca
                                                        std::span<table_shape const* const> shapes) {
     auto made = std::make_shared<bound_schema>();
     made->version = catalog.version();
+    schema::collation_descriptor const& default_collation = catalog.database(catalog.schema(home)->database)->collation;
+    detail::add_collated(made->collated, 0, default_collation);
+    made->has_collations = !default_collation.is_bytewise();
     for (table_shape const* shape : shapes) {
         auto const named = catalog.find_relation(home, shape->name);
         if (!named) throw error(errc::undefined_table, "relation \"" + std::string(shape->name) + "\" does not exist");
@@ -170,6 +203,11 @@ inline std::shared_ptr<bound_schema const> bind_schema(schema::catalog const& ca
             layout->order = {bound.columns, codec::make_row_layout(types)};
         }
         bound.planned = std::move(layout);
+        for (std::size_t i = 0; i < bound.columns.size(); ++i) {
+            auto const& own = table->columns[static_cast<std::size_t>(bound.columns[i])].collation;
+            detail::add_collated(bound.collated, i, own.is_default() ? default_collation : own);
+        }
+        made->has_collations |= bound.collated.ordered != 0;
         bound.has_rules = !table->checks.empty();
         for (std::size_t i = 0; i < table->columns.size(); ++i) {
             auto const& column = table->columns[i];

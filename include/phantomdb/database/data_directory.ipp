@@ -12,6 +12,7 @@
 #include <mutex>
 #include <random>
 #include <string>
+#include <string_view>
 #include <utility>
 
 namespace phantomdb {
@@ -69,6 +70,20 @@ private:
     std::map<std::string, std::weak_ptr<data_directory>> open_;  // expired: being opened or closed
 };
 
+/// Throws `feature_not_supported` for a URL or a libpq connection string, which would otherwise become a new directory. The
+/// message does not repeat it, as it may contain a password.
+inline void refuse_server_address(std::string_view directory) {
+    std::size_t const scheme_end = directory.find("://");
+    bool const is_url = scheme_end != directory.npos && scheme_end > 1 &&  // One letter is a drive of Windows.
+                        directory.find_first_of("/\\") > scheme_end;
+    bool is_keyword_list = false;
+    for (std::string_view const keyword : {"host=", "hostaddr=", "port=", "dbname=", "user="})
+        is_keyword_list = is_keyword_list || (directory.starts_with(keyword) && directory.find(' ') != directory.npos);
+    if (!is_url && !is_keyword_list) return;
+    throw error(errc::feature_not_supported, "opening a database by a server address is not supported")
+        .with_hint("Give the path of a directory. If a directory has this name, put \"./\" before it.");
+}
+
 }  // namespace detail
 
 data_directory::data_directory(std::unique_ptr<engine> opened) noexcept : engine_(std::move(opened)) {}
@@ -76,6 +91,7 @@ data_directory::~data_directory() = default;
 
 std::shared_ptr<data_directory> data_directory::share(std::string const& directory,
                                                       function_ref<std::unique_ptr<data_directory>()> make) {
+    detail::refuse_server_address(directory);
     return detail::open_directories::all().find_or_open(directory, [&] {
         auto opened = make();
         // Data that matter may come now, so `phantomd --faults` must not take the directory again; it writes its mark anew.

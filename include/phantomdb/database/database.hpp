@@ -185,7 +185,8 @@ private:
 };
 
 /// Opens the database in a directory, creating what is missing (see database/migration.hpp).
-/// Throws F0001 while another process has it open, 42804 where it differs from the schema, XX001 where files are damaged.
+/// Throws F0001 while another process has it open, 42804 where it differs from the schema, XX001 where files are damaged,
+/// and 0A000 for the address of a server.
 template <class Schema>
 database<Schema> open(std::string const& directory, open_options options = {}) {
     return database<Schema>(data_directory::open(directory), std::move(options));

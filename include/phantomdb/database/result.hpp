@@ -1,6 +1,7 @@
 /// @file Defines `result`, the rows of a query.
 #pragma once
 
+#include <phantomdb/base/error.hpp>
 #include <phantomdb/base/object_list.hpp>
 #include <phantomdb/query/typed_query.hpp>
 
@@ -43,9 +44,13 @@ public:
     bool empty() const { return size_ == 0; }
     explicit operator bool() const { return !empty(); }
     Row const* data() const { return first_; }
-    Row const& operator[](std::size_t number) const { return first_[number]; }
-    Row const& front() const { return first_[0]; }
-    Row const& back() const { return first_[size_ - 1]; }
+    /// These three throw `array_subscript_error` if there is no such row.
+    Row const& operator[](std::size_t number) const {
+        if (number >= size_) raise(errc::array_subscript_error, "the result has no such row");
+        return first_[number];
+    }
+    Row const& front() const { return (*this)[0]; }
+    Row const& back() const { return (*this)[size_ - 1]; }
 
     /// The first row, or nothing.
     std::optional<Row> first() const { return empty() ? std::nullopt : std::optional<Row>(front()); }

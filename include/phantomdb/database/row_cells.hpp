@@ -10,6 +10,7 @@
 
 #include <array>
 #include <cstddef>
+#include <cstdint>
 #include <string>
 #include <string_view>
 #include <tuple>
@@ -86,16 +87,47 @@ constexpr bool keys_fit() {
     }(key_types<Table>());
 }
 
-/// Calls `use` with the arguments of `find` as the cells of the table's primary key.
+/// Whether a key member of type `Wanted` can hold the given number. A floating-point member takes the nearest value, as the
+/// argument of a query does.
+template <class Wanted, class Given>
+constexpr bool can_hold(Given const& given) {
+    if constexpr (std::is_same_v<Wanted, Given> || !std::is_arithmetic_v<Wanted>) {
+        return true;
+    } else if constexpr (std::is_enum_v<Given>) {
+        return can_hold<Wanted>(static_cast<std::underlying_type_t<Given>>(given));
+    } else if constexpr (std::is_floating_point_v<Given> && std::is_floating_point_v<Wanted>) {
+        return __builtin_isinf(given) || !__builtin_isinf(static_cast<Wanted>(given));
+    } else if constexpr (std::is_floating_point_v<Given>) {
+        constexpr auto limit = static_cast<Given>(std::uint64_t{1} << 63);
+        if (!(given >= -limit && given < limit)) return false;
+        auto const whole = static_cast<std::int64_t>(given);
+        return static_cast<Given>(whole) == given && can_hold<Wanted>(whole);
+    } else if constexpr (whole_number<Given> && std::is_integral_v<Wanted>) {
+        std::int64_t whole = 0;
+        return !__builtin_add_overflow(+given, 0, &whole) && static_cast<Wanted>(whole) == whole;
+    } else if constexpr (std::is_class_v<Given> && std::is_integral_v<Wanted> && requires { +given; }) {
+        if constexpr (std::is_arithmetic_v<decltype(+given)>) return can_hold<Wanted>(+given);  // such as std::atomic
+        else return true;
+    } else {
+        return true;
+    }
+}
+
+/// The type that an argument of `find` is converted to. Time points keep theirs, as <chrono> would overflow silently.
+template <class Wanted, class Given>
+using key_value = std::conditional_t<chrono_time_point<Wanted> && chrono_time_point<Given>, Given, Wanted>;
+
+/// Calls `use` with the arguments of `find` as the cells of the table's primary key. It does nothing if no row can have this key.
 template <class Table, class Use, class... Given>
-decltype(auto) with_key(Use&& use, Given const&... given) {
-    return [&]<class... Wanted>(type_list<Wanted...>) -> decltype(auto) {
+void with_key(Use&& use, Given const&... given) {
+    [&]<class... Wanted>(type_list<Wanted...>) {
+        if (!(can_hold<Wanted>(given) && ...)) return;
         std::array<std::string, sizeof...(Wanted)> encoded;
         std::size_t at = 0;
-        return [&](Wanted const&... values) -> decltype(auto) {
+        [&](key_value<Wanted, Given> const&... values) {
             nullable_datum const cells[] = {to_nullable(values, &encoded[at++])...};
-            return use(array_view<nullable_datum>(cells));
-        }(static_cast<Wanted>(given)...);
+            use(array_view<nullable_datum>(cells));
+        }(static_cast<key_value<Wanted, Given>>(given)...);
     }(key_types<Table>());
 }
 

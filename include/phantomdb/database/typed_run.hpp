@@ -5,6 +5,7 @@
 #include <phantomdb/database/planned.hpp>
 #include <phantomdb/exec/typed/plan.hpp>
 #include <phantomdb/query/arguments.hpp>
+#include <phantomdb/query/text_uses.hpp>
 #include <phantomdb/schema/document.hpp>
 
 #include <array>
@@ -29,8 +30,12 @@ struct query_scope_of {
 
 namespace detail {
 
-/// A plan value as a C++ result. Text that `To` borrows lives until the next row.
-template <class To, class Value>
+template <auto const& Query>
+inline constexpr query::query_text_uses<query::lowered<Query>.tables.size()> text_uses_of{query::lowered<Query>.view()};
+
+/// A plan value as a C++ result. Text that `To` borrows lives until the next row. `Rounds`: the caller has chosen the type, so a
+/// `decimal` is rounded as by a cast.
+template <class To, bool Rounds = false, class Value>
 To to_result(Value const& value) {
     using plain_to = plain_type<To>;
     if constexpr (is_optional<To>) {
@@ -45,8 +50,10 @@ To to_result(Value const& value) {
     } else if constexpr (std::is_constructible_v<plain_to, std::string_view> &&
                          std::is_same_v<from, std::string_view>) {
         return To(plain_to(there));
-    } else {
+    } else if constexpr (Rounds && is_decimal<plain_to>) {
         return To(column_type<plain_to>::from_datum(exec::to_datum(there)));
+    } else {
+        return To(from_datum_exactly<plain_to>(exec::to_datum(there)));
     }
 }
 
@@ -135,7 +142,7 @@ View read_view_row(Row const& row) {
             }
             return query::none;
         }();
-        member = to_result<std::remove_reference_t<decltype(member)>>(row.template get<source, column>());
+        member = to_result<std::remove_reference_t<decltype(member)>, true>(row.template get<source, column>());
     });
     return made;
 }

@@ -6,6 +6,7 @@
 #include <phantomdb/database/row_cells.hpp>
 #include <phantomdb/database/typed_run.hpp>
 #include <phantomdb/database/untyped_work.hpp>
+#include <phantomdb/query/change_conditions.hpp>
 #include <phantomdb/query/given.hpp>
 
 #include <array>
@@ -169,9 +170,10 @@ void visit_rows(From& from, Sink const& sink, Arguments const&... arguments) {
     constexpr auto const& tables = query::lowered<Query>.tables;
     static_assert(!query::compiled<Query>::changes, "phantomdb: a query that changes rows is run by `run`");
     std::array<schema::table_layout const*, tables.size()> layouts{};
-    from.read(tables, layouts, [&](exec::statement_view const& view, exec::call_context const& call) {
-        run_query<Query>(view, layouts, call, sink, arguments...);
-    });
+    from.read(tables, layouts, text_uses_of<Query>.list(),
+              [&](exec::statement_view const& view, exec::call_context const& call) {
+                  run_query<Query>(view, layouts, call, sink, arguments...);
+              });
 }
 
 /// Runs a query that changes rows, as one statement. `sink(row)` is called with each; `begin` before, and again where a row changed
@@ -179,14 +181,19 @@ void visit_rows(From& from, Sink const& sink, Arguments const&... arguments) {
 template <auto const& Query, class Begin, class Sink, class... Arguments>
 void change_rows(untyped_work& work, Begin const& begin, Sink const& sink, Arguments const&... arguments) {
     constexpr auto const& lowered = query::lowered<Query>;
-    constexpr auto target =
-        static_cast<std::size_t>(lowered.ir.relations[static_cast<std::size_t>(lowered.change)].table);
-    work.change(*lowered.tables[target], [&](untyped_work::changes& changes) {
+    static constexpr query::relation change = lowered.ir.relations[static_cast<std::size_t>(lowered.change)];
+    work.change(*lowered.tables[static_cast<std::size_t>(change.table)], [&](untyped_work::changes& changes) {
         begin();
         std::array<schema::table_layout const*, lowered.tables.size()> layouts{};
-        work.read(lowered.tables, layouts, [&](exec::statement_view const& view, exec::call_context const& call) {
-            changing_view<untyped_work::changes> const seen{view, changes};
-            run_query<Query>(seen, layouts, call, sink, arguments...);
+        work.read(lowered.tables, layouts, text_uses_of<Query>.list(),
+                  [&](exec::statement_view const& view, exec::call_context const& call) {
+                      changing_view<untyped_work::changes> const seen{view, changes};
+                      run_query<Query>(seen, layouts, call, sink, arguments...);
+                  });
+        exec::detail::with_nodes<query::lowered_ir<Query>.lists, change.assigned>([&]<query::node... Members>() {
+            using kind = untyped_work::changes::kind;
+            std::array<std::int16_t, sizeof...(Members)> const members{static_cast<std::int16_t>(Members)...};
+            changes.fire_statement_triggers(members.empty() ? kind::erase : kind::update, members);
         });
     });
 }
@@ -229,6 +236,21 @@ result<View> collect(From& from, into_view<View>, Arguments const&... arguments)
     return result<View>(std::move(rows));
 }
 
+template <class T>
+constexpr bool has_value(T const& value) {
+    if constexpr (is_optional<T>) return value.has_value();
+    else return !std::is_same_v<T, std::nullopt_t>;
+}
+/// Refuses a change whose conditions are all left out. It costs nothing if the query has a condition that always applies.
+template <auto const& Query, class... Arguments>
+void require_condition(Arguments const&... arguments) {
+    if constexpr (query::lost_all_conditions(Query.terms, [](std::string_view) { return false; })) {
+        query::require_some_condition(Query.terms, [&]([[maybe_unused]] std::string_view name) {
+            return (... || (Arguments::name == name && has_value(arguments.value)));
+        });
+    }
+}
+
 /// `run`: a query as a whole, or without the parts whose arguments are not given.
 template <class Schema, auto const& Query, class From, class... Arguments>
 auto run_part(From& from, Arguments const&... arguments) {
@@ -240,16 +262,20 @@ template <class Schema, auto const& Query, class From, class... Arguments>
 auto run(From& from, Arguments const&... arguments) {
     if constexpr (!require_arguments<Arguments...>()) {
         return result<row_of<Query>>();
-    } else if constexpr (!query::detail::has_optional_parts<Query>) {
-        return run_part<Schema, Query>(from, arguments...);
     } else {
-        return query::with_given<Query>(
-            [&] < auto const& Part > (auto const&... given) { return run_part<Schema, Part>(from, given...); },
-            arguments...);
+        require_condition<Query>(arguments...);
+        if constexpr (!query::detail::has_optional_parts<Query>) {
+            return run_part<Schema, Query>(from, arguments...);
+        } else {
+            return query::with_given<Query>(
+                [&] < auto const& Part > (auto const&... given) { return run_part<Schema, Part>(from, given...); },
+                arguments...);
+        }
     }
 }
 template <class Schema, auto const& Query, class From, class View, class... Arguments>
 auto run(From& from, into_view<View> how, Arguments const&... arguments) {
+    require_condition<Query>(arguments...);
     if constexpr (!query::detail::has_optional_parts<Query>) {
         return run_part<Schema, Query>(from, how, arguments...);
     } else {
@@ -285,7 +311,8 @@ void hand_on(From& from, ArgumentsAndFunction&&... arguments) {
 }  // namespace detail
 
 /// One transaction. Everything in it happens or nothing does. One thread at a time. Errors of a single call undo that call
-/// only; `commit` makes the rest durable. Rolled back by the destructor unless committed.
+/// only; `commit` makes the rest durable. Rolled back by the destructor unless committed. Once it has ended, `rollback`
+/// does nothing, and calls that read, write or commit throw `no_active_sql_transaction`.
 template <class Schema>
 class unit_of_work {
 public:
@@ -310,6 +337,7 @@ public:
             work_.change(detail::require_table<Schema, Table>(), [&](untyped_work::changes& changes) {
                 if constexpr (many) {
                     for (record const& one : object) changes.insert(cells.fill(one));
+                    changes.fire_statement_triggers(change_kind::insert);
                 } else {
                     changes.insert(cells.fill(object));
                 }
@@ -325,6 +353,7 @@ public:
                 };
                 if constexpr (many) {
                     for (record const& one : object) add(one);
+                    changes.fire_statement_triggers(change_kind::insert);
                 } else {
                     add(object);
                 }
@@ -350,6 +379,7 @@ public:
         work_.change(detail::require_table<Schema, Table>(), [&](untyped_work::changes& changes) {
             row_cells<typename Table::record> cells;
             found = changes.update(cells.fill(object));
+            if (!found) changes.fire_statement_triggers(change_kind::update);
         });
         return found;
     }
@@ -363,36 +393,19 @@ public:
         return update<Table>(object);
     }
 
-    /// Inserts, or updates where the primary key is there already. Gives what `insert` gives.
+    /// Inserts, or updates where the primary key is there already. Gives what `insert` gives. If another transaction is inserting
+    /// the same key, it waits for that one, as INSERT … ON CONFLICT does.
     template <class Object>
     auto save(Object const& object) {
-        using table = table_for<Object>;
-        if constexpr (std::is_void_v<decltype(insert<table>(object))>) {
-            if (!update<table>(object)) insert<table>(object);
-        } else {
-            return update<table>(object) ? object.*table::generated_member : insert<table>(object);
-        }
+        return upsert<table_for<Object>>(object, {});
     }
 
     /// The same, but a row that is there takes only these members: `save<&artist::country>(object)`.
     template <auto Member, auto... Others, class Object>
     auto save(Object const& object) {
-        using table = table_for<Object>;
-        constexpr bool has_key = table::shape.has_primary_key();
-        static_assert(has_key,
-                      "phantomdb: rows are found, changed and removed by primary key, and this table has none");
         std::int16_t const members[] = {detail::saved_ordinal<Object, Member>(),
                                         detail::saved_ordinal<Object, Others>()...};
-        bool found = false;
-        work_.change(detail::require_table<Schema, table>(), [&](untyped_work::changes& changes) {
-            row_cells<Object> cells;
-            found = changes.update_members(cells.fill(object), array_view<std::int16_t>(members));
-        });
-        if constexpr (std::is_void_v<decltype(insert<table>(object))>) {
-            if (!found) insert<table>(object);
-        } else {
-            return found ? object.*table::generated_member : insert<table>(object);
-        }
+        return upsert<table_for<Object>>(object, array_view<std::int16_t>(members));
     }
 
     /// Removes the row with this primary key. False where there is none.
@@ -403,8 +416,10 @@ public:
         if constexpr (detail::require_key<Table, Key...>()) {
             detail::with_key<Table>(
                 [&](array_view<nullable_datum> cells) {
-                    work_.change(detail::require_table<Schema, Table>(),
-                                 [&](untyped_work::changes& changes) { found = changes.erase(cells); });
+                    work_.change(detail::require_table<Schema, Table>(), [&](untyped_work::changes& changes) {
+                        found = changes.erase(cells);
+                        if (!found) changes.fire_statement_triggers(change_kind::erase);
+                    });
                 },
                 key...);
         }
@@ -480,6 +495,39 @@ public:
     untyped_work& untyped() { return work_; }
 
 private:
+    using change_kind = untyped_work::changes::kind;
+
+    /// Implements `save` as one statement. `members`: those that an update sets; empty: all.
+    template <class Table>
+    auto upsert(typename Table::record const& object, array_view<std::int16_t> members) {
+        constexpr bool has_key = Table::shape.has_primary_key();
+        static_assert(has_key,
+                      "phantomdb: rows are found, changed and removed by primary key, and this table has none");
+        constexpr bool is_numbered = !Table::shape.generated.empty();
+        row_cells<typename Table::record> cells;
+        [[maybe_unused]] std::int64_t number = 0;
+        work_.change(detail::require_table<Schema, Table>(), [&](untyped_work::changes& changes) {
+            auto const row = cells.fill(object);
+            bool const is_updated = members.empty() ? changes.update(row) : changes.update_members(row, members);
+            if constexpr (is_numbered) {
+                constexpr auto column = static_cast<std::size_t>(Table::shape.generated[0].column);
+                number = row[column].value.i;
+                // A key that the database is about to generate has no competitor, so it needs no lock.
+                bool is_new_key = false;
+                for (std::int16_t const part : Table::shape.keys.front().columns)
+                    is_new_key = is_new_key || (static_cast<std::size_t>(part) == column && number == 0);
+                if (!is_updated && (is_new_key || changes.lock_free_key(row)))
+                    number = changes.insert_numbered(row, column);
+            } else {
+                if (!is_updated && changes.lock_free_key(row)) changes.insert(row);
+            }
+            changes.fire_statement_triggers(change_kind::insert);
+            changes.fire_statement_triggers(change_kind::update, members);
+        });
+        if constexpr (is_numbered)
+            return static_cast<std::remove_cvref_t<decltype(object.*Table::generated_member)>>(number);
+    }
+
     /// The table for an object, or for a range of them.
     template <class Object>
     static auto choose_table() {

@@ -29,7 +29,7 @@ public:
     /// lock and allocates nothing for itself where this thread has seen the newest catalog of this database before.
     void find(table_shape const& table, array_view<nullable_datum> key, stored_row_sink use) const;
     void read(array_view<table_shape const*> tables, std::span<schema::table_layout const*> layouts,
-              statement_sink use) const;
+              array_view<query::text_uses> uses, statement_sink use) const;
 
     std::shared_ptr<data_directory> const& directory() const;
     /// Which of its databases and schemas has the tables.
@@ -37,6 +37,9 @@ public:
 
 private:
     struct state;
+    /// Throws `object_not_in_prerequisite_state` if this object was moved from.
+    void require_open() const;
+
     std::shared_ptr<state> shared_;
 };
 

@@ -84,7 +84,12 @@ untyped_database::untyped_database(std::shared_ptr<data_directory> directory, op
     static_cast<void>(begin(mvcc::isolation::read_committed));  // reports what differs now, not at the first query
 }
 
+void untyped_database::require_open() const {
+    if (!shared_) raise(errc::object_not_in_prerequisite_state, "the database object has been moved from");
+}
+
 untyped_work untyped_database::begin(mvcc::isolation level) const {
+    require_open();
     mvcc::transaction_options how;
     how.level = level;
     how.synchronous = shared_->options.synchronous_commit;
@@ -116,6 +121,7 @@ void untyped_database::transact(mvcc::isolation level, function_ref<void(untyped
 }
 
 void untyped_database::find(table_shape const& table, array_view<nullable_datum> key, stored_row_sink use) const {
+    require_open();
     std::shared_ptr<data_directory> node;
     auto& parts = shared_->serving(simulation_hooks::purpose::single_read, node)->parts();
     if (node) detail::before_find(parts, table, key);
@@ -125,20 +131,27 @@ void untyped_database::find(table_shape const& table, array_view<nullable_datum>
 }
 
 void untyped_database::read(array_view<table_shape const*> tables, std::span<schema::table_layout const*> layouts,
-                            statement_sink use) const {
+                            array_view<query::text_uses> uses, statement_sink use) const {
+    require_open();
     std::shared_ptr<data_directory> node;
     auto& parts = shared_->serving(simulation_hooks::purpose::single_read, node)->parts();
     if (node) parts.simulation->before_read(tables, {});
     // By value: `use` may come back here through a function of the caller, and see a newer catalog.
     shared_->reading(parts, [&](exec::sql_view view, std::shared_ptr<bound_schema const> bound) {
-        detail::put_layouts(*bound, tables, layouts);
+        detail::put_layouts(*bound, tables, uses, layouts);
         exec::statement_view const statement(std::move(view));
         auto random = detail::fresh_random(parts);
         detail::use_statement(statement, parts, random, parts.clock(), use);
     });
 }
 
-std::shared_ptr<data_directory> const& untyped_database::directory() const { return shared_->directory; }
-database_place const& untyped_database::place() const { return shared_->binding->place(); }
+std::shared_ptr<data_directory> const& untyped_database::directory() const {
+    require_open();
+    return shared_->directory;
+}
+database_place const& untyped_database::place() const {
+    require_open();
+    return shared_->binding->place();
+}
 
 }  // namespace phantomdb

@@ -5,8 +5,11 @@
 #include <phantomdb/base/function_ref.hpp>
 #include <phantomdb/exec/call_context.hpp>
 #include <phantomdb/exec/typed/stored_reader.hpp>
+#include <phantomdb/query/text_uses.hpp>
 #include <phantomdb/value/datum.hpp>
 
+#include <cstddef>
+#include <cstdint>
 #include <memory>
 #include <optional>
 #include <span>
@@ -51,6 +54,14 @@ public:
         /// The same for some members (by ordinal); the others stay as they are stored.
         bool update_members(array_view<nullable_datum> row, array_view<std::int16_t> members);
         bool erase(array_view<nullable_datum> key);
+        /// For an upsert whose `update` changed nothing: locks the primary key, and returns true if no row has it. If another
+        /// transaction has inserted the row meanwhile, the statement starts again, or fails with `serialization_failure` above
+        /// READ COMMITTED.
+        bool lock_free_key(array_view<nullable_datum> row);
+
+        enum class kind : std::uint8_t { insert, update, erase };
+        /// Fires the statement triggers of this kind if no row has done so. `members`: those that an update sets; empty: all.
+        void fire_statement_triggers(kind of, array_view<std::int16_t> members = {});
 
         // By row key, as a statement finds rows. Both give a stored row, borrowed until the next call, and nothing where this
         // statement has changed the row before, or it is gone.
@@ -75,10 +86,13 @@ public:
     /// Calls `use` with the row that has this primary key, where there is one.
     void find(table_shape const& table, array_view<nullable_datum> key, stored_row_sink use);
 
-    /// Calls `use` with what a statement now sees, after putting the layouts of `tables` into `layouts`.
+    /// Calls `use` with what a statement now sees, after putting the layouts of `tables` into `layouts`. Throws
+    /// `feature_not_supported` if a collation matters to one of the query's `uses` of text.
     void read(array_view<table_shape const*> tables, std::span<schema::table_layout const*> layouts,
-              statement_sink use);
+              array_view<query::text_uses> uses, statement_sink use);
 
+    /// Once the transaction has ended or was moved from, `rollback` does nothing and the calls that read, write or commit throw
+    /// `no_active_sql_transaction`.
     void commit();
     void rollback();
     bool is_active() const;
@@ -94,7 +108,7 @@ public:
     std::shared_ptr<transaction_companion>& companion();
 
     /// For sagas, which keep their records in the same transaction (database/sagas/).
-    engine& parts() { return *engine_; }
+    engine& parts() const;
 
 private:
     std::unique_ptr<engine> engine_;

@@ -18,6 +18,7 @@
 #include <phantomdb/schema/catalog_enums.hpp>
 #include <phantomdb/schema/materialized.hpp>
 #include <phantomdb/value/modifier.hpp>
+#include <phantomdb/value/validity.hpp>
 
 #include <boost/unordered/unordered_flat_set.hpp>
 
@@ -39,7 +40,7 @@ namespace detail {
 class row_draft {
 public:
     /// Fills the columns that the program knows. The others keep what they were, or become null.
-    /// Throws 22001 and 22003 where a value doesn't fit its column.
+    /// Throws 22001 and 22003 where a value doesn't fit its column, and what `require_valid` throws.
     void fill(bound_table const& table, array_view<nullable_datum> cells) {
         begin(table);
         memory_.reset();
@@ -49,6 +50,8 @@ public:
     void put(bound_table const& table, std::size_t member, nullable_datum cell) {
         auto column = static_cast<std::size_t>(table.columns[member]);
         sql_type type = table.stored->table->columns[column].type;
+        // A `document` has checked its text while it was encoded.
+        if (can_be_invalid(type.id) && !cell.null && type.id != type_id::jsonb) require_valid(type.id, cell.value);
         if (!cell.null && type.modifier != -1) cell.value = apply_modifier(cell.value, type, memory_);
         values_[column] = cell.value;
         nulls_[column] = cell.null;
@@ -134,8 +137,26 @@ void find_row(bound_table const& table, From const& from, array_view<nullable_da
 }
 
 inline void put_layouts(bound_schema const& bound, array_view<table_shape const*> tables,
-                        std::span<schema::table_layout const*> layouts) {
+                        array_view<query::text_uses> uses, std::span<schema::table_layout const*> layouts) {
+    if (bound.has_collations && !uses.empty()) require_bytewise(bound, tables, uses);
     for (std::size_t i = 0; i < tables.size(); ++i) layouts[i] = bound.of(*tables[i]).planned.get();
+}
+
+/// Sets a flag for the length of a scope.
+class raised_flag {
+public:
+    explicit raised_flag(bool& flag) : flag_(flag), before_(std::exchange(flag, true)) {}
+    raised_flag(raised_flag const&) = delete;
+    raised_flag& operator=(raised_flag const&) = delete;
+    ~raised_flag() { flag_ = before_; }
+
+private:
+    bool& flag_;
+    bool before_;
+};
+
+[[noreturn]] inline void refuse_ended_transaction() {
+    throw error(errc::no_active_sql_transaction, "the transaction has ended").with_hint("Begin another one.");
 }
 
 /// Runs a statement that sees `view`.
@@ -172,7 +193,6 @@ struct untyped_work::engine {
 
     /// A statement begins: at READ COMMITTED with what is committed now, and the definitions that go with it.
     void refresh() {
-        require_own();
         if (transaction.level() != mvcc::isolation::read_committed) return;
         auto const take_newest = [&] { transaction.refresh_snapshot(); };
         if (defined) return take_definitions();
@@ -200,7 +220,6 @@ struct untyped_work::engine {
 
     /// Commits, or rolls back and throws.
     void commit() {
-        require_own();
         auto const ending_services = std::move(services);  // its locks are released behind the commit
         try {
             if (ending_services) ending_services->record_outcome();
@@ -325,6 +344,24 @@ struct untyped_work::engine {
             .with_hint("Return to commit it, throw to roll it back.");
     }
 
+    void require_own() const {
+        if (!is_lent) return;
+        throw error(errc::object_not_in_prerequisite_state, "the transaction is running a statement in SQL")
+            .with_hint("Keep the rows, and go on once the statement has ended.");
+    }
+    void require_open() const {
+        if (transaction.is_active()) return;  // It is not active while it is lent.
+        require_own();
+        detail::refuse_ended_transaction();
+    }
+    /// Refuses to end the transaction from a callback of a statement that still needs it. A change needs its savepoint, and a
+    /// SERIALIZABLE query needs the read set, which a companion destroys.
+    void refuse_running_statement() const {
+        if (!is_changing && !(is_reading && companion && transaction.level() == mvcc::isolation::serializable)) return;
+        throw error(errc::object_not_in_prerequisite_state, "the transaction cannot end while it runs a statement")
+            .with_hint("End it after the statement has returned.");
+    }
+
     void lend(exec::lent_transaction& to) {
         require_open();
         if (writes_unlocked) lock_written();
@@ -380,6 +417,7 @@ struct untyped_work::engine {
     bool changed_sagas = false;       // their workers are woken after the commit
     bool is_step = false;             // of a saga, which commits it together with its record
     bool is_changing = false;         // what is read now belongs to a change
+    bool is_reading = false;          // a query runs, and may call the program
 
 private:
     template <class End>
@@ -394,18 +432,6 @@ private:
             }
         } const at_the_end{*this};
         end(whole);
-    }
-
-    void require_own() const {
-        if (!is_lent) return;
-        throw error(errc::object_not_in_prerequisite_state, "the transaction is running a statement in SQL")
-            .with_hint("Keep the rows, and go on once the statement has ended.");
-    }
-
-    void require_open() const {
-        require_own();
-        if (!transaction.is_active())
-            throw error(errc::no_active_sql_transaction, "the transaction has ended").with_hint("Begin another one.");
     }
 
     /// For a table that a foreign key's action writes. 40001 where its definition has changed.
@@ -498,6 +524,15 @@ struct untyped_work::changes::statement {
     boost::unordered_flat_set<std::string> changed{};  // keys of rows that were found by a query
     std::string erased{}, ordered{};
     std::optional<exec::sql_view> first_view{};  // before any trigger has run
+    unsigned begun_events = 0;                   // bits of `schema::trigger_event`
+
+    /// Fires BEFORE STATEMENT triggers, once for each event.
+    void begin_rows(exec::trigger_events& events, schema::trigger_event event, array_view<std::int16_t> members) {
+        std::vector<std::int16_t> assigned;
+        for (std::int16_t const member : members) assigned.push_back(table.columns[static_cast<std::size_t>(member)]);
+        begun_events |= static_cast<unsigned>(event);
+        events.begin_rows(*table.stored, event, members.empty() ? table.columns : assigned);
+    }
 
     /// Fires BEFORE triggers; false where one says to leave the row out. `members`: those that an update sets; empty: all.
     bool passes_triggers(std::string_view key, detail::row_draft const* before, detail::row_draft* after,
@@ -505,15 +540,9 @@ struct untyped_work::changes::statement {
         exec::trigger_events* const events = writer.triggers_of(*table.stored);
         if (events == nullptr) return true;
         using event = schema::trigger_event;
-        std::vector<std::int16_t> assigned;
-        for (std::int16_t const member : members) assigned.push_back(table.columns[static_cast<std::size_t>(member)]);
         if (before) transaction.lock_row(key, mvcc::lock_mode::no_key_update);  // before a trigger moves the snapshot
         auto const as_found = before ? transaction.latest(key) : std::nullopt;
-        events->begin_rows(*table.stored,
-                           !before ? event::insert
-                           : after ? event::update
-                                   : event::erase,
-                           members.empty() ? table.columns : assigned);
+        begin_rows(*events, !before ? event::insert : after ? event::update : event::erase, members);
         if (before && transaction.latest(key) != as_found)
             throw exec::changed_by_routine(after ? "updated" : "deleted");
         schema::row_reference const old_row = before ? before->row() : schema::row_reference{};
@@ -616,6 +645,28 @@ bool untyped_work::changes::erase(array_view<nullable_datum> key) {
     return true;
 }
 
+bool untyped_work::changes::lock_free_key(array_view<nullable_datum> row) {
+    exec::sql_transaction& transaction = statement_.transaction;
+    std::string const key = detail::row_key_of(statement_.table, row);
+    // If `update` found the row, a trigger has skipped it.
+    if (statement_.begun_events != 0 && transaction.get(key)) return false;
+    transaction.lock(key);
+    if (transaction.latest(key)) transaction.refuse_changed_row(true);
+    return true;
+}
+
+void untyped_work::changes::fire_statement_triggers(kind of, array_view<std::int16_t> members) {
+    for (schema::trigger_descriptor const& trigger : statement_.table.stored->table->triggers) {
+        auto const event = of == kind::insert   ? schema::trigger_event::insert
+                           : of == kind::update ? schema::trigger_event::update
+                                                : schema::trigger_event::erase;
+        if (trigger.each_row || !trigger.is_for(event) || (statement_.begun_events & static_cast<unsigned>(event)) != 0)
+            continue;
+        if (auto* const events = statement_.writer.triggers_of(*statement_.table.stored))
+            statement_.begin_rows(*events, event, members);
+    }
+}
+
 std::optional<std::string_view> untyped_work::changes::assign(std::string_view row_key,
                                                               array_view<std::int16_t> members,
                                                               array_view<nullable_datum> values) {
@@ -644,14 +695,11 @@ std::optional<std::string_view> untyped_work::changes::erase_row(std::string_vie
 }
 
 void untyped_work::change(table_shape const& table, function_ref<void(changes&)> make) {
-    engine& work = *engine_;
+    engine& work = parts();
+    work.require_open();
     exec::sql_transaction& transaction = work.transaction;
     if (auto const& simulation = work.from->parts().simulation) simulation->before_change(table);
-    struct changing {
-        bool& flag;
-        bool before;
-        ~changing() { flag = before; }
-    } const meanwhile{work.is_changing, std::exchange(work.is_changing, true)};
+    detail::raised_flag const changing(work.is_changing);
     if (auto const& refuse = work.from->parts().group.refuse_writes) refuse();
     work.refresh();
     bound_table const& bound = work.lock_for_writing(table);
@@ -692,17 +740,20 @@ void untyped_work::change(table_shape const& table, function_ref<void(changes&)>
 }
 
 void untyped_work::find(table_shape const& table, array_view<nullable_datum> key, stored_row_sink use) {
+    parts().require_open();
     detail::before_find(engine_->from->parts(), table, key);
     engine_->refresh();
     detail::find_row(engine_->tables().of(table), engine_->transaction, key, use);
 }
 
 void untyped_work::read(array_view<table_shape const*> tables, std::span<schema::table_layout const*> layouts,
-                        statement_sink use) {
+                        array_view<query::text_uses> uses, statement_sink use) {
+    parts().require_open();
     if (auto const& simulation = engine_->from->parts().simulation; simulation && !engine_->is_changing)
         simulation->before_read(tables, {});
     engine_->refresh();
-    detail::put_layouts(engine_->tables(), tables, layouts);
+    detail::put_layouts(engine_->tables(), tables, uses, layouts);
+    detail::raised_flag const reading(engine_->is_reading);
     exec::statement_view const view(engine_->transaction.view());
     if (!engine_->random) engine_->random.emplace(detail::fresh_random(engine_->from->parts()));
     // `use` may come back here through a function of the caller, and definitions may have changed by then.
@@ -711,25 +762,36 @@ void untyped_work::read(array_view<table_shape const*> tables, std::span<schema:
 }
 
 void untyped_work::commit() {
-    engine_->refuse_step();
+    parts().refuse_step();
+    engine_->require_open();
+    engine_->refuse_running_statement();
     auto const& simulation = engine_->from->parts().simulation;
     auto const commit_and_wake = [&] {
         engine_->commit();
         if (engine_->changed_sagas) engine_->from->parts().saga_board->wake();
     };
-    if (!simulation || !is_active()) return commit_and_wake();
+    if (!simulation) return commit_and_wake();
     simulation->end_transaction(engine_->transaction.has_writes(), commit_and_wake, [&] { rollback(); });
 }
 void untyped_work::rollback() {
+    if (!engine_) return;
     engine_->refuse_step();
+    engine_->require_own();
+    if (!is_active()) return;
+    engine_->refuse_running_statement();
     engine_->roll_back();
 }
-bool untyped_work::is_active() const { return engine_->transaction.is_active(); }
+bool untyped_work::is_active() const { return engine_ && engine_->transaction.is_active(); }
 
-std::shared_ptr<data_directory> const& untyped_work::directory() const { return engine_->from; }
-database_place const& untyped_work::place() const { return engine_->binding->place(); }
-void untyped_work::lend(exec::lent_transaction& to) { engine_->lend(to); }
+untyped_work::engine& untyped_work::parts() const {
+    if (!engine_) detail::refuse_ended_transaction();
+    return *engine_;
+}
+
+std::shared_ptr<data_directory> const& untyped_work::directory() const { return parts().from; }
+database_place const& untyped_work::place() const { return parts().binding->place(); }
+void untyped_work::lend(exec::lent_transaction& to) { parts().lend(to); }
 void untyped_work::take_back(exec::lent_transaction& from) { engine_->take_back(from); }
-std::shared_ptr<transaction_companion>& untyped_work::companion() { return engine_->companion; }
+std::shared_ptr<transaction_companion>& untyped_work::companion() { return parts().companion; }
 
 }  // namespace phantomdb

@@ -6,6 +6,7 @@
 #include <phantomdb/query/typed_query.hpp>
 #include <phantomdb/query/value_list.hpp>
 #include <phantomdb/value/numeric.hpp>
+#include <phantomdb/value/validity.hpp>
 
 #include <array>
 #include <cstddef>
@@ -107,7 +108,16 @@ nullable_datum argument_datum(T const& value, type_id wanted, std::string* memor
                 throw error(errc::numeric_value_out_of_range, std::string(facts(wanted).name) + " out of range");
             }
             if (wanted == type_id::numeric) return datum{to_numeric(raw.i)};
-            if (physical_of(wanted) == physical::floating) return datum{static_cast<double>(raw.i)};
+            if (wanted == type_id::float4) return datum{double{static_cast<float>(raw.i)}};
+            if (wanted == type_id::float8) return datum{static_cast<double>(raw.i)};
+        } else if constexpr (given == type_id::float8) {
+            if (wanted != type_id::float4) return raw;
+            require_valid(wanted, raw);
+            return datum{double{static_cast<float>(raw.d)}};
+        } else if constexpr (given == type_id::text) {
+            require_valid_text(raw.t);
+        } else if constexpr (can_be_invalid(given) && given != type_id::jsonb) {  // `document` checks its own text
+            require_valid(given, raw);
         }
         return raw;
     }
@@ -152,7 +162,8 @@ inline constexpr auto problem_of_arguments = make_sentence([] {
     }
 });
 
-/// Puts arguments into the order of `q.parameters`. Throws 22003 where a number is out of a parameter's range.
+/// Puts arguments into the order of `q.parameters`. Throws 22003 where a number is out of a parameter's range, and
+/// what `require_valid` throws.
 template <std::size_t Count, std::size_t Lists = 0, class... Arguments>
 argument_values<Count, Lists> order_arguments(query_view const& q, Arguments const&... arguments) {
     argument_values<Count, Lists> made;

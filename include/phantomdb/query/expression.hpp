@@ -11,6 +11,7 @@
 
 #include <initializer_list>
 #include <optional>
+#include <string>
 #include <utility>
 #include <vector>
 
@@ -66,8 +67,10 @@ struct argument : query::expression_of<1, T> {
     constexpr argument() : query::expression_of<1, T>{{{make()}}} {}
 
     template <class Value>
-    constexpr auto operator=(Value&& value) const {  // NOLINT: assignment is the point
-        if constexpr (std::is_convertible_v<Value const&, std::string_view>) {
+    constexpr auto operator=(Value&& value) const {                               // NOLINT: assignment is the point
+        if constexpr (std::is_same_v<std::remove_const_t<Value>, std::string>) {  // A temporary is not borrowed.
+            return bound_argument<Name, std::string>{std::forward<Value>(value)};
+        } else if constexpr (std::is_convertible_v<Value const&, std::string_view>) {
             return bound_argument<Name, std::string_view>{value};
         } else if constexpr (query::dsl_expression<Value> && std::is_convertible_v<Value const&, timestamptz>) {
             return bound_argument<Name, timestamptz>{value};  // now()
@@ -268,10 +271,12 @@ struct case_expression : query::expression_of<N> {
     template <class... Parts>
     constexpr auto extended(Parts const&... parts) const {
         case_expression<(N + ... + Parts::count)> made;
+        made.constants.share(this->constants);
         std::size_t at = 0;
         for (; at + 1 < N; ++at) made.terms[at] = this->terms[at];
         auto append = [&](auto const& part) {
             for (auto const& one : part.terms) made.terms[at++] = one;
+            made.constants.share(part.constants);
         };
         (append(parts), ...);
         made.terms[at] = this->terms[N - 1];

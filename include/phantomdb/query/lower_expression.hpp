@@ -396,8 +396,21 @@ constexpr bool lowering::must_be_condition(node e, std::string_view clause) {
 constexpr node lowering::lower_subquery(node root, query_scope& scope) {
     term const& said = terms_[root];
     node tested = said.kind == term_kind::in_query ? lower(children(root)[0], scope) : none;
+    std::size_t const first_expression = out_.ir.expressions.size();
+    auto const first_source = static_cast<node>(out_.ir.sources.size());
     rows below = lower_query(root - 1, &scope);
     if (failed()) return 0;
+    // SQL runs an uncorrelated subquery once, and a typed plan runs it for each row. A volatile function would show that.
+    bool is_correlated = false, is_volatile = false;
+    for (std::size_t i = first_expression; i < out_.ir.expressions.size(); ++i) {
+        expression const& e = out_.ir.expressions[i];
+        is_correlated |= e.kind == expression_kind::column && e.source < first_source;
+        is_volatile |= e.kind == expression_kind::call && signature_of(e.function).changes() == volatility::volatile_;
+    }
+    if (is_volatile && !is_correlated) {
+        return fail(
+            "an uncorrelated subquery with a volatile function needs a query that is run as a value, run(query)");
+    }
     expression made;
     made.relation = below.relation;
     made.type = detail::boolean_type;

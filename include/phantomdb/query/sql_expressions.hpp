@@ -6,9 +6,11 @@
 #include <phantomdb/base/growing_array.hpp>
 #include <phantomdb/query/lower.hpp>
 #include <phantomdb/query/to_sql.hpp>
+#include <phantomdb/value/modifier.hpp>
 #include <phantomdb/value/numeric_text.hpp>
 #include <phantomdb/value/temporal_text.hpp>
 #include <phantomdb/value/text_io.hpp>
+#include <phantomdb/value/validity.hpp>
 
 #include <algorithm>
 #include <charconv>
@@ -104,13 +106,15 @@ protected:
                 out_ += said.type.id == type_id::float4 ? "::real" : "::double precision";
                 return;
             }
-            case type_id::text: add_text(said.text); return;
+            case type_id::text: require_valid_text(said.text), add_text(said.text); return;
             default: break;
         }
         literal packed{said.type, false, said.low, said.high, {}};
-        datum const raw = datum_of(query_view{}, packed);
+        datum const raw =
+            physical_of(said.type.id) == physical::text ? datum{said.text} : datum_of(query_view{}, packed);
         if (given_) {
-            out_ += '\'', out_ += to_text(said.type, raw), out_ += "'::", out_ += facts(said.type.id).pg_name;
+            require_valid(said.type.id, raw);
+            add_text(to_text(said.type, raw)), out_ += "::", out_ += facts(said.type.id).pg_name;
             return;
         }
         std::string text;
@@ -120,7 +124,7 @@ protected:
             case type_id::time: append_time_text(text, raw.i); break;
             case type_id::timestamp: append_timestamp_text(text, raw.i); break;
             case type_id::timestamptz: append_timestamp_text(text, raw.i), text += "+00"; break;
-            default: text = said.text; break;
+            default: text = to_text(said.type, raw); break;
         }
         add_text(text);
         out_ += "::";
@@ -236,7 +240,7 @@ protected:
                     out_ += ')';
                 });
                 break;
-            case term_kind::cast: write_cast(parts[0], said.type.id, tables); break;
+            case term_kind::cast: write_cast(parts[0], said.type, tables); break;
             case term_kind::path:
                 if (said.flag && said.type.id != type_id::text) {
                     out_ += '(';
@@ -315,9 +319,9 @@ protected:
         if (parts.size() != 2 || terms_[parts[1]].kind != term_kind::parameter) return false;
         return lists_[number_of(terms_[parts[1]].text) - 1];
     }
-    void write_cast(node inner, type_id to, scope const& tables) {
+    void write_cast(node inner, sql_type to, scope const& tables) {
         write(inner, tables, binding::postfix);
-        out_ += "::", out_ += facts(to).pg_name;
+        out_ += "::", out_ += to.modifier < 0 ? std::string(facts(to.id).pg_name) : name_of(to);
     }
     void write_path(term const& said, node document, scope const& tables) {
         write(document, tables, binding::operators);

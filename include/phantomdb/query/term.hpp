@@ -5,11 +5,12 @@
 /// copying two arrays, so the types of C++ only count terms and every query of a size shares its instantiations. What the
 /// terms mean is found out once per query by `lower` (query/lower.hpp), an ordinary constexpr function.
 ///
-/// Terms point at names (string literals, template arguments) and at the constant shapes of tables; both live for ever,
-/// unless a run-time query borrows text from the caller.
+/// Terms point at names (string literals, template arguments) and at the constant shapes of tables; both live for ever.
+/// A query that is built at run time owns copies of its text constants.
 #pragma once
 
 #include <phantomdb/query/ir.hpp>
+#include <phantomdb/query/owned_text.hpp>
 #include <phantomdb/schema/table.hpp>
 #include <phantomdb/value/datum.hpp>
 
@@ -17,6 +18,7 @@
 #include <concepts>
 #include <cstddef>
 #include <cstdint>
+#include <string>
 #include <string_view>
 #include <type_traits>
 
@@ -68,6 +70,7 @@ enum class term_kind : std::uint8_t {
     assign,         ///< member `ordinal` of `record` gets the value after the query
     erase,
     with,  ///< a query under the name of `table`; `flag` for RECURSIVE
+    allow_all_rows,
 };
 
 struct term {
@@ -103,6 +106,7 @@ struct term {
 template <std::size_t N>
 struct fragment {
     std::array<term, N> terms{};
+    owned_text constants{};  ///< It keeps the text alive that the terms point at.
     static constexpr std::size_t count = N;
 };
 
@@ -113,6 +117,7 @@ constexpr auto combine(term root, fragment<Ns> const&... parts) {
     [[maybe_unused]] std::size_t at = 0;
     [[maybe_unused]] auto append = [&](auto const& part) {
         for (auto const& one : part.terms) made.terms[at++] = one;
+        made.constants.share(part.constants);
     };
     (append(parts), ...);
     root.arity = static_cast<std::int16_t>(sizeof...(Ns));
@@ -138,17 +143,28 @@ template <std::size_t N, class Type>
 std::true_type is_expression(expression_of<N, Type> const*);
 std::false_type is_expression(void const*);
 
-/// An empty optional is NULL.
+/// Returns a copy in `owner` of the bytes that a value is stored as.
 template <class T>
-constexpr term literal_term(T const& value) {
+std::string_view owned_bytes(T const& value, owned_text& owner) {
+    std::string encoded;
+    return owner.add(column_type<T>::to_datum(value, &encoded).t);
+}
+
+/// An empty optional is NULL. At run time, text is copied into `owner`.
+template <class T>
+constexpr term literal_term(T const& value, owned_text& owner) {
     using plain = std::remove_cvref_t<T>;
     term made;
     if constexpr (is_optional<plain>) {
-        if (value) return literal_term(*value);
+        if (value) return literal_term(*value, owner);
         made.kind = term_kind::null;
     } else if constexpr (std::is_convertible_v<T const&, std::string_view>) {
         made.type = {type_id::text, -1};
-        made.text = std::string_view(value);
+        made.text = std::is_constant_evaluated() ? std::string_view(value) : owner.add(value);
+    } else if constexpr (physical_of(sql_type_of<plain>.id) == physical::text) {
+        made.type = {sql_type_of<plain>.id, -1};
+        made.text =
+            std::is_constant_evaluated() ? column_type<plain>::to_datum(value, nullptr).t : owned_bytes(value, owner);
     } else {
         made.type = sql_type_of<plain>;
         made.type.modifier = -1;
@@ -182,7 +198,9 @@ constexpr auto to_expression(T const& value) {
         made.kind = term_kind::null;
         return expression_of<1>{{{made}}};
     } else {
-        return expression_of<1>{{{detail::literal_term(value)}}};
+        expression_of<1> constant;
+        constant.terms[0] = detail::literal_term(value, constant.constants);
+        return constant;
     }
 }
 

@@ -4,6 +4,7 @@
 #include <phantomdb/base/array_view.hpp>
 #include <phantomdb/base/error.hpp>
 #include <phantomdb/base/growing_array.hpp>
+#include <phantomdb/query/change_conditions.hpp>
 #include <phantomdb/query/lower.hpp>
 #include <phantomdb/query/sql_expressions.hpp>
 #include <phantomdb/query/to_sql.hpp>
@@ -103,7 +104,8 @@ private:
             selects += said.kind == term_kind::select;
             bool const goes_with_changes = is_source(said) || said.kind == term_kind::where ||
                                            said.kind == term_kind::select || said.kind == term_kind::assign ||
-                                           said.kind == term_kind::erase || said.kind == term_kind::with;
+                                           said.kind == term_kind::erase || said.kind == term_kind::with ||
+                                           said.kind == term_kind::allow_all_rows;
             if (changes && !goes_with_changes) refuse("only join, where and select go with assign and erase");
         }
         if (takes > 1) refuse("take is said twice");
@@ -329,6 +331,7 @@ composed_sql sql_of(array_view<term> terms, array_view<composed_argument> argume
         if (std::ranges::find(wanted, one.name) == wanted.end())
             throw error(errc::undefined_parameter, "the query has no argument \"" + std::string(one.name) + "\"");
     }
+    require_some_condition(said, [](std::string_view) { return true; });  // The others are marked as absent by now.
     detail::sql_writer writer(said, arguments);
     composed_sql made{writer.run(), {}};
     for (std::string_view const name : writer.parameters()) {

@@ -92,6 +92,8 @@ constexpr auto operator|(query_of<N, Slots, Selected> const& query, verb<M, Chan
         made;
     for (std::size_t i = 0; i < N; ++i) made.terms[i] = query.terms[i];
     for (std::size_t i = 0; i < M; ++i) made.terms[N + i] = next.terms[i];
+    made.constants.share(query.constants);
+    made.constants.share(next.constants);
     ++made.terms[N + M - 1].arity;
     made.terms[N + M - 1].size += static_cast<std::int32_t>(N);
     return made;
@@ -246,6 +248,9 @@ constexpr auto assign(Value const& value) {
 }
 /// Removes the rows of the first table. With a `select` they are the result, else their number is.
 constexpr auto erase() { return query::detail::make_verb(query::term_of(query::term_kind::erase)); }
+/// Lets `assign` or `erase` run although every `where_given`, `where_if` and `where_opt` is left out. Without it, such a run
+/// throws `cardinality_violation`.
+constexpr auto allow_all_rows() { return query::detail::make_verb(query::term_of(query::term_kind::allow_all_rows)); }
 /// Every row once.
 constexpr auto distinct() { return query::detail::make_verb(query::term_of(query::term_kind::distinct)); }
 

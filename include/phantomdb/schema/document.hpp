@@ -9,10 +9,12 @@
 /// document remembers the bytes it was read from, and writing it again keeps them, at every depth but inside arrays.
 #pragma once
 
+#include <phantomdb/base/arena.hpp>
 #include <phantomdb/base/error.hpp>
 #include <phantomdb/schema/record.hpp>
 #include <phantomdb/value/document.hpp>
 #include <phantomdb/value/document_builder.hpp>
+#include <phantomdb/value/validity.hpp>
 
 #include <charconv>
 #include <cmath>
@@ -42,21 +44,29 @@ template <class T>
 inline constexpr bool is_document_leaf =
     std::is_arithmetic_v<T> || std::is_enum_v<T> || std::is_same_v<T, std::string> || std::is_same_v<T, numeric>;
 
+[[noreturn]] inline void refuse_non_finite() {
+    raise(errc::numeric_value_out_of_range, "a document cannot hold NaN or infinity");
+}
+
 template <class T>
 void write_part(document_builder& builder, T const& value, std::optional<document_view> before) {
     if constexpr (is_optional<T>) {
         value ? write_part(builder, *value, before) : builder.null();
     } else if constexpr (std::is_same_v<T, bool>) {
         builder.boolean(value);
+    } else if constexpr (std::is_unsigned_v<T> && sizeof(T) == 8) {
+        builder.number(numeric(value));
     } else if constexpr (std::is_integral_v<T> || std::is_enum_v<T>) {
         builder.number(static_cast<std::int64_t>(value));
     } else if constexpr (std::is_floating_point_v<T>) {
-        if (!std::isfinite(value)) return builder.null();
+        if (!std::isfinite(value)) refuse_non_finite();
         char text[40];
         builder.number(std::string_view(text, std::to_chars(text, text + sizeof text, value).ptr));
     } else if constexpr (std::is_same_v<T, numeric>) {
+        if (!value.is_finite()) refuse_non_finite();
         builder.number(value);
     } else if constexpr (std::is_same_v<T, std::string>) {
+        require_valid_text(value);
         builder.string(value);
     } else if constexpr (is_vector<T>) {
         builder.begin_array();
@@ -65,6 +75,7 @@ void write_part(document_builder& builder, T const& value, std::optional<documen
     } else if constexpr (is_text_map<T>) {
         builder.begin_object();
         for (auto const& [key, element] : value) {
+            require_valid_text(key);
             builder.key(key);
             write_part(builder, element, before ? before->find(key) : std::nullopt);
         }
@@ -106,18 +117,24 @@ void read_part(T& value, document_view from) {
     } else if constexpr (std::is_arithmetic_v<T> || std::is_enum_v<T> || std::is_same_v<T, numeric>) {
         if (!from.is_number()) wrong_part(from, "a number");
         if constexpr (std::is_same_v<T, numeric>) {
-            value = from.as_numeric();
+            arena digits;
+            value = exactly_shortened(from.as_numeric(digits));
         } else {
             std::string text;
             from.append_number(text);
             std::conditional_t<std::is_floating_point_v<T>, T, std::int64_t> read{};
+            if constexpr (std::is_unsigned_v<T> && sizeof(T) == 8) {
+                // Earlier versions stored the upper half of the range as negative numbers, which are read below.
+                auto const parsed = std::from_chars(text.data(), text.data() + text.size(), value);
+                if (parsed.ec == std::errc{} && parsed.ptr == text.data() + text.size()) return;
+            }
             auto [end, fault] = std::from_chars(text.data(), text.data() + text.size(), read);
             if (fault != std::errc{} || end != text.data() + text.size()) {
                 throw error(errc::numeric_value_out_of_range, "number " + text + " of a stored document does not fit");
             }
             value = static_cast<T>(read);
             if constexpr (std::is_integral_v<T>) {
-                if (value != read) {
+                if (static_cast<std::int64_t>(value) != read) {
                     throw error(errc::numeric_value_out_of_range,
                                 "number " + text + " of a stored document does not fit");
                 }
@@ -160,7 +177,8 @@ public:
     T* operator->() { return &content_; }
     T const* operator->() const { return &content_; }
 
-    /// The jsonb bytes, with members kept that `T` doesn't know.
+    /// The jsonb bytes, with members kept that `T` doesn't know. Throws `character_not_in_repertoire` for text that is not UTF-8,
+    /// and `numeric_value_out_of_range` for NaN and infinity.
     std::string encode() const {
         document_builder builder;
         std::optional<document_view> before;

@@ -4,8 +4,8 @@
 ///     for (task const& one : db.run(list)) …
 ///
 /// The same words as in constant queries, and beyond them outer joins of both sides, unions and their like, windows (`over`) and common
-/// table expressions (`with`). Such a query becomes SQL, and what is wrong with it is an error of that. Text in it is borrowed: it
-/// has to live as long as the query.
+/// table expressions (`with`). Such a query becomes SQL, and what is wrong with it is an error of that. The query owns copies
+/// of its text constants.
 #pragma once
 
 #include <phantomdb/query/to_sql.hpp>
@@ -93,12 +93,21 @@ struct composed_row<type_list<Slots...>, type_list<Said...>> {
     using type = typename decltype(choose())::type;
 };
 
+/// Reads a stored column. Unlike `sql_cell::as`, it does not round to the scale of a `decimal`.
+template <class T>
+T read_exactly(sql_cell const& cell) {
+    if constexpr (is_decimal<plain_type<T>>) {
+        if (!cell.is_null()) return from_datum_exactly<plain_type<T>>(cell.as<numeric>());
+    }
+    return cell.as<T>();
+}
+
 template <class Target>
 Target read_columns(sql_row const& row, std::size_t& at) {
     if constexpr (is_record<Target>) {
         Target made{};
         each_member(made, [&](auto, auto& member) {
-            member = row[at++].template as<std::remove_reference_t<decltype(member)>>();
+            member = read_exactly<std::remove_reference_t<decltype(member)>>(row[at++]);
         });
         return made;
     } else if constexpr (is_optional<Target> && is_record<plain_type<Target>>) {
@@ -109,7 +118,7 @@ Target read_columns(sql_row const& row, std::size_t& at) {
         at += width;
         return std::nullopt;
     } else {
-        return row[at++].template as<Target>();
+        return read_exactly<Target>(row[at++]);
     }
 }
 template <class... Parts>

@@ -4,6 +4,7 @@
 #include <phantomdb/sql/instance_state.hpp>
 #include <phantomdb/value/cast.hpp>
 #include <phantomdb/value/text_io.hpp>
+#include <phantomdb/value/validity.hpp>
 
 #include <charconv>
 #include <chrono>
@@ -233,6 +234,7 @@ struct connection::state {
         arena memory;
         if (given.type().id == type_id::unknown)
             return value(wanted, parse_text(wanted, given.raw().t, memory, formats));
+        require_valid(given.type().id, given.raw());
         if (given.type().id == wanted.id) return value(wanted, given.raw());
         return value(wanted, cast(given.raw(), given.type(), wanted, memory, formats, cast_context{}));
     }

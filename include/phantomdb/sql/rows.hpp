@@ -5,6 +5,7 @@
 #pragma once
 
 #include <phantomdb/base/arena.hpp>
+#include <phantomdb/base/error.hpp>
 #include <phantomdb/schema/column_type.hpp>
 #include <phantomdb/sql/result_column.hpp>
 
@@ -82,8 +83,9 @@ public:
     sql_row(detail::row_columns const& of, std::size_t at) : of_(&of), at_(at) {}
 
     std::size_t size() const { return of_->columns->size(); }
-    /// By number, from 0, which must be below `size()`.
+    /// By number, from 0. Throws `undefined_column` unless it is below `size()`.
     sql_cell operator[](std::size_t column) const {
+        if (column >= size()) raise(errc::undefined_column, "the result has no column of this number");
         bool const null = of_->nulls[column][at_] != 0;
         return {(*of_->columns)[column].type, null ? nullable_datum{} : nullable_datum{of_->values[column][at_]},
                 of_->formats};
@@ -107,8 +109,11 @@ public:
 
     std::size_t size() const { return size_; }
     bool empty() const { return size_ == 0; }
-    /// By number, which must be below `size()`.
-    sql_row operator[](std::size_t row) const { return {*view_, row}; }
+    /// By number. Throws `array_subscript_error` unless it is below `size()`.
+    sql_row operator[](std::size_t row) const {
+        if (row >= size_) raise(errc::array_subscript_error, "the result has no such row");
+        return {*view_, row};
+    }
     sql_row front() const { return (*this)[0]; }
     std::vector<sql::result_column> const& columns() const { return *view_->columns; }
 

@@ -3,6 +3,7 @@
 /// What the store gives back is taken as it is; whether its files are sound is for `verify` of the store to say. For each table:
 /// 1. Rows are read in the order of their keys. Each must be readable, lie under the key that its values make, and have in each
 ///    index exactly the entry that its values make, leading back to it: so unique keys are unique. What it refers to must exist.
+///    Its values must be valid (value/validity.hpp): earlier versions stored whatever a program wrote.
 /// 2. Entries are counted. As different rows have different entries, an index with as many entries as rows call for has no other;
 ///    only where the number is wrong is each entry followed to its row.
 /// 3. Where all rows are readable, `consistency_report::rules` looks at what takes SQL to evaluate.
@@ -20,6 +21,7 @@
 #include <phantomdb/schema/engine_records.hpp>
 #include <phantomdb/storage/hybrid/routes.hpp>
 #include <phantomdb/storage/ordered_store.hpp>
+#include <phantomdb/value/validity.hpp>
 
 #include <array>
 #include <cstdint>
@@ -272,6 +274,7 @@ private:
                     found(describe(of, row) + " has a null in column \"" + column.name + "\", which is NOT NULL");
                 continue;
             }
+            if (can_be_invalid(column.type.id)) check_value(of, row, column, values_[i]);
             if (column.sequence == 0 || !is_integer(column.type.id) || !is_unique(*of.table, i)) continue;
             auto [seen, fresh] = greatest_.try_emplace(column.sequence);
             if (fresh) seen->second = {"column \"" + column.name + "\" of table " + name_of(*of.table), values_[i].i};
@@ -290,6 +293,14 @@ private:
             else report_reference(of, one, row);
         }
         return true;
+    }
+
+    void check_value(layout const& of, storage::slice row, schema::column_descriptor const& column, datum value) {
+        try {
+            require_valid(column.type.id, value);
+        } catch (error const& e) {
+            found(describe(of, row) + " has an invalid value in column \"" + column.name + "\": " + e.message);
+        }
     }
 
     static bool is_in_primary_key(layout const& of, std::size_t column) {
@@ -441,7 +452,8 @@ private:
     void found(std::string problem) { found_in(object_, std::move(problem)); }
     void found_in(std::string const& object, std::string problem) {
         ++findings_;
-        if (++told_[object] <= report_.most_per_object && report_.on_finding) report_.on_finding(object, problem);
+        if (++told_[object] <= report_.most_per_object && report_.on_finding)
+            report_.on_finding(object, with_invalid_bytes_escaped(problem));
     }
     /// Says how many findings were only counted.
     void sum_up() {
