@@ -84,11 +84,11 @@ void run_watched(untyped_work& work, exec::typed_watch& watch, Arguments const&.
     auto const drop = [](auto const&) { return exec::flow_signal::more; };
     std::array<schema::table_layout const*, lowered.tables.size()> layouts{};
     auto const read = [&](auto const& view_over) {
-        work.read(lowered.tables, layouts, text_uses_of<Query>.list(),
-                  [&](exec::statement_view const& view, exec::call_context const& call) {
-                      watch.begin_plan(scope::plan.nodes.size());
-                      run_query<Query, scope>(view_over(view), layouts, call, drop, arguments...);
-                  });
+        auto const use = [&](exec::statement_view const& view, exec::call_context const& call) {
+            watch.begin_plan(scope::plan.nodes.size());
+            run_query<Query, scope>(view_over(view), layouts, call, drop, arguments...);
+        };
+        work.read(lowered.tables, layouts, use, text_uses_of<Query>.list());
     };
     if constexpr (query::compiled<Query>::changes) {
         work.change(*lowered.tables[lowered.ir.relations[lowered.change].table], [&](untyped_work::changes& changes) {

@@ -170,10 +170,10 @@ void visit_rows(From& from, Sink const& sink, Arguments const&... arguments) {
     constexpr auto const& tables = query::lowered<Query>.tables;
     static_assert(!query::compiled<Query>::changes, "phantomdb: a query that changes rows is run by `run`");
     std::array<schema::table_layout const*, tables.size()> layouts{};
-    from.read(tables, layouts, text_uses_of<Query>.list(),
-              [&](exec::statement_view const& view, exec::call_context const& call) {
-                  run_query<Query>(view, layouts, call, sink, arguments...);
-              });
+    auto const use = [&](exec::statement_view const& view, exec::call_context const& call) {
+        run_query<Query>(view, layouts, call, sink, arguments...);
+    };
+    from.read(tables, layouts, use, text_uses_of<Query>.list());
 }
 
 /// Runs a query that changes rows, as one statement. `sink(row)` is called with each; `begin` before, and again where a row changed
@@ -185,11 +185,11 @@ void change_rows(untyped_work& work, Begin const& begin, Sink const& sink, Argum
     work.change(*lowered.tables[static_cast<std::size_t>(change.table)], [&](untyped_work::changes& changes) {
         begin();
         std::array<schema::table_layout const*, lowered.tables.size()> layouts{};
-        work.read(lowered.tables, layouts, text_uses_of<Query>.list(),
-                  [&](exec::statement_view const& view, exec::call_context const& call) {
-                      changing_view<untyped_work::changes> const seen{view, changes};
-                      run_query<Query>(seen, layouts, call, sink, arguments...);
-                  });
+        auto const use = [&](exec::statement_view const& view, exec::call_context const& call) {
+            changing_view<untyped_work::changes> const seen{view, changes};
+            run_query<Query>(seen, layouts, call, sink, arguments...);
+        };
+        work.read(lowered.tables, layouts, use, text_uses_of<Query>.list());
         exec::detail::with_nodes<query::lowered_ir<Query>.lists, change.assigned>([&]<query::node... Members>() {
             using kind = untyped_work::changes::kind;
             std::array<std::int16_t, sizeof...(Members)> const members{static_cast<std::int16_t>(Members)...};

@@ -28,8 +28,8 @@ public:
     /// The same as of `untyped_work`, over what is committed now: a single read needs no transaction around it. Takes no
     /// lock and allocates nothing for itself where this thread has seen the newest catalog of this database before.
     void find(table_shape const& table, array_view<nullable_datum> key, stored_row_sink use) const;
-    void read(array_view<table_shape const*> tables, std::span<schema::table_layout const*> layouts,
-              array_view<query::text_uses> uses, statement_sink use) const;
+    void read(array_view<table_shape const*> tables, std::span<schema::table_layout const*> layouts, statement_sink use,
+              array_view<query::text_uses> uses = {}) const;
 
     std::shared_ptr<data_directory> const& directory() const;
     /// Which of its databases and schemas has the tables.

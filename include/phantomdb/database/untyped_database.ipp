@@ -131,7 +131,7 @@ void untyped_database::find(table_shape const& table, array_view<nullable_datum>
 }
 
 void untyped_database::read(array_view<table_shape const*> tables, std::span<schema::table_layout const*> layouts,
-                            array_view<query::text_uses> uses, statement_sink use) const {
+                            statement_sink use, array_view<query::text_uses> uses) const {
     require_open();
     std::shared_ptr<data_directory> node;
     auto& parts = shared_->serving(simulation_hooks::purpose::single_read, node)->parts();

@@ -88,8 +88,8 @@ public:
 
     /// Calls `use` with what a statement now sees, after putting the layouts of `tables` into `layouts`. Throws
     /// `feature_not_supported` if a collation matters to one of the query's `uses` of text.
-    void read(array_view<table_shape const*> tables, std::span<schema::table_layout const*> layouts,
-              array_view<query::text_uses> uses, statement_sink use);
+    void read(array_view<table_shape const*> tables, std::span<schema::table_layout const*> layouts, statement_sink use,
+              array_view<query::text_uses> uses = {});
 
     /// Once the transaction has ended or was moved from, `rollback` does nothing and the calls that read, write or commit throw
     /// `no_active_sql_transaction`.

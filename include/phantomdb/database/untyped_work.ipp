@@ -747,7 +747,7 @@ void untyped_work::find(table_shape const& table, array_view<nullable_datum> key
 }
 
 void untyped_work::read(array_view<table_shape const*> tables, std::span<schema::table_layout const*> layouts,
-                        array_view<query::text_uses> uses, statement_sink use) {
+                        statement_sink use, array_view<query::text_uses> uses) {
     parts().require_open();
     if (auto const& simulation = engine_->from->parts().simulation; simulation && !engine_->is_changing)
         simulation->before_read(tables, {});
