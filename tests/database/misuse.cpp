@@ -206,14 +206,3 @@ TEST_CASE("the address of a server does not become a directory") {
         CHECK_FALSE(std::filesystem::exists(address));
     }
 }
-
-TEST_CASE("a constant query does not repeat a volatile subquery that SQL runs once") {
-    static constexpr auto other = pdb::alias<"other", notes>;
-    static constexpr auto any_id = pdb::from<std::remove_const_t<decltype(other)>> | pdb::select(other(&note::id)) |
-                                   pdb::order_by(pdb::call<"random">()) | pdb::take(1);
-    static constexpr auto uncorrelated = pdb::from<entries> | pdb::where(pdb::col<&entry::id> == pdb::value_of(any_id));
-    static constexpr auto correlated =
-        pdb::from<entries> | pdb::select(pdb::value_of(any_id | pdb::where(other(&note::id) > pdb::col<&entry::id>)));
-    CHECK_THAT(std::string(pdb::query::lower(uncorrelated).problem.view()), pdb::test::contains("volatile function"));
-    CHECK(pdb::query::lower(correlated).problem.empty());
-}

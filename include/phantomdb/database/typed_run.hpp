@@ -195,7 +195,13 @@ void run_query(View const& view, array_view<schema::table_layout const*> layouts
     auto const values = plan_arguments<Query, Arguments...>(ordered);
     exec::no_outer const outer;
     exec::typed_context<View, std::remove_const_t<decltype(values)>> context{view, layouts, values, call, outer};
-    exec::typed_plan<Scope>::run(context, sink);
+    if constexpr (exec::needs_subquery_cache(query::lowered_ir<Query>.expressions)) {
+        exec::subquery_cache subqueries;
+        context.subqueries = &subqueries;
+        exec::typed_plan<Scope>::run(context, sink);
+    } else {
+        exec::typed_plan<Scope>::run(context, sink);
+    }
 }
 
 /// What a query that changes rows runs over: what the statement sees, and who writes.

@@ -400,19 +400,16 @@ constexpr node lowering::lower_subquery(node root, query_scope& scope) {
     auto const first_source = static_cast<node>(out_.ir.sources.size());
     rows below = lower_query(root - 1, &scope);
     if (failed()) return 0;
-    // SQL runs an uncorrelated subquery once, and a typed plan runs it for each row. A volatile function would show that.
+    // `detail` marks an uncorrelated subquery with a volatile function, which must run once (exec/typed/subquery_cache.hpp).
     bool is_correlated = false, is_volatile = false;
     for (std::size_t i = first_expression; i < out_.ir.expressions.size(); ++i) {
         expression const& e = out_.ir.expressions[i];
         is_correlated |= e.kind == expression_kind::column && e.source < first_source;
         is_volatile |= e.kind == expression_kind::call && signature_of(e.function).changes() == volatility::volatile_;
     }
-    if (is_volatile && !is_correlated) {
-        return fail(
-            "an uncorrelated subquery with a volatile function needs a query that is run as a value, run(query)");
-    }
     expression made;
     made.relation = below.relation;
+    made.detail = is_volatile && !is_correlated ? 1 : none;
     made.type = detail::boolean_type;
     made.flag = said.flag;
     if (said.kind == term_kind::exists) {
@@ -451,6 +448,7 @@ constexpr node lowering::lower_subquery(node root, query_scope& scope) {
     x.flag = said.flag;
     x.function = at(equal).function;
     x.relation = below.relation;
+    x.detail = made.detail;
     return result;
 }
 

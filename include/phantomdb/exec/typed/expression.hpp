@@ -53,6 +53,8 @@ struct outer_link {
     }
 };
 
+class subquery_cache;  // exec/typed/subquery_cache.hpp
+
 /// What is handed down a typed run. `Arguments` is a std::tuple of plan values, in the order of the query's parameters.
 template <class View, class Arguments, class Outer = no_outer>
 struct typed_context {
@@ -61,6 +63,7 @@ struct typed_context {
     Arguments const& arguments;
     call_context call;
     Outer const& outer;
+    subquery_cache* subqueries = nullptr;  ///< null unless the query `needs_subquery_cache`
 };
 
 /// A row without columns, for expressions that use none.

@@ -22,9 +22,11 @@
 #include <phantomdb/exec/typed/key_reader.hpp>
 #include <phantomdb/exec/typed/rows.hpp>
 #include <phantomdb/exec/typed/scan.hpp>
+#include <phantomdb/exec/typed/subquery_cache.hpp>
 
 #include <type_traits>
 #include <utility>
+#include <vector>
 
 namespace phantomdb::exec {
 
@@ -258,16 +260,53 @@ struct typed_subquery {
     }
 
     template <class Context, class Row, class F>
-    static void each(Context& context, Row const& row, F&& f) {
+    static void run(Context& context, Row const& row, F&& f) {
         using link = outer_link<Row, std::remove_cvref_t<decltype(context.outer)>>;
         link outer{row, context.outer};
         arena scratch;
         typed_context<std::remove_cvref_t<decltype(context.view)>, std::remove_cvref_t<decltype(context.arguments)>,
                       link>
-            inner{context.view, context.layouts, context.arguments, context.call.with_memory(scratch), outer};
+            inner{context.view, context.layouts,   context.arguments, context.call.with_memory(scratch),
+                  outer,        context.subqueries};
         using detail::make_operator;
         auto operators = make_operator<Scope, root>(inner);
         operators.run(inner, f);
+    }
+
+    /// Runs the subquery, and copies as many of its values as an answer can need.
+    template <class Context, class Row>
+    static std::vector<nullable_datum> materialize(Context& context, Row const& row, arena& memory) {
+        std::vector<nullable_datum> values;
+        run(context, row, [&]([[maybe_unused]] auto& inner) {
+            if constexpr (e.kind == query::expression_kind::exists) {
+                values.emplace_back();
+                return flow_signal::stop;
+            } else {
+                values.push_back(to_nullable_datum(detail::copied(memory, inner.template get<result_source(), 0>())));
+                return e.kind == query::expression_kind::quantified || values.size() < 2 ? flow_signal::more
+                                                                                         : flow_signal::stop;
+            }
+        });
+        return values;
+    }
+
+    /// Calls `f` with each row of the subquery, from the cache if it must run only once.
+    template <class Context, class Row, class F>
+    static void each(Context& context, Row const& row, F&& f) {
+        if constexpr (runs_once(e)) {
+            constexpr type_id type = [] {
+                if (e.kind == query::expression_kind::exists) return type_id::boolean;
+                auto const& source = Scope::query.sources[static_cast<std::size_t>(result_source())];
+                return Scope::query.columns[static_cast<std::size_t>(source.columns.first)].type.id;
+            }();
+            auto const compute = [&](arena& memory) { return materialize(context, row, memory); };
+            for (nullable_datum const& cell : context.subqueries->values_of(e.relation, compute)) {
+                cached_row<physical_type<type>> const cached{cell};
+                if (f(cached) == flow_signal::stop) return;
+            }
+        } else {
+            run(context, row, f);
+        }
     }
 
     template <class Context, class Row>
