@@ -194,7 +194,7 @@ def main():
     if failures:
         raise SystemExit(f"{PAGE}: {len(failures)} wrong")
     if skipped:
-        print(*skipped, sep="\n")
+        print(*(f"skipped: {reason}" for reason in sorted(set(skipped))), sep="\n")
         raise SystemExit(77)
 
 

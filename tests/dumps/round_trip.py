@@ -101,7 +101,7 @@ def count_failures(build: pathlib.Path, folder: pathlib.Path) -> int:
 
 def main() -> int:
     if not (PROGRAMS / "postgres").exists() or max(PROGRAMS.parents[1].glob("*/bin")) != PROGRAMS:
-        print("PostgreSQL 15 is not installed, or not the newest")
+        print("skipped: PostgreSQL 15 is not installed, or not the newest")
         return 77
     with tempfile.TemporaryDirectory() as folder, servers.ending_all():
         return 1 if count_failures(pathlib.Path(sys.argv[1]).resolve(), pathlib.Path(folder)) else 0

@@ -196,5 +196,6 @@ class Backups(unittest.TestCase):
 
 if __name__ == "__main__":
     if shutil.which("psql") is None:
+        print("skipped: psql is not installed")
         sys.exit(77)
     unittest.main()

@@ -15,6 +15,7 @@ sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "drivers"))
 import servers  # noqa: E402
 
 if shutil.which("psql") is None:
+    print("skipped: psql is not installed")
     sys.exit(77)
 
 with tempfile.TemporaryDirectory() as name, servers.ending_all():

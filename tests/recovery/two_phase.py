@@ -177,5 +177,6 @@ class TwoPhase(unittest.TestCase):
 
 if __name__ == "__main__":
     if shutil.which("psql") is None:
+        print("skipped: psql is not installed")
         sys.exit(77)
     unittest.main()
