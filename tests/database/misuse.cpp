@@ -111,13 +111,16 @@ TEST_CASE("dates and times keep their value or are refused") {
     CHECK(thrown_by([] { return pdb::timestamptz(sys_seconds::max()); }) == "22008");
     CHECK(thrown_by([] { return pdb::timestamp(local_time<microseconds>::min()); }) == "22008");
     CHECK(thrown_by([] { return pdb::timestamptz(sys_time<duration<double>>::max()); }) == "22008");
-    CHECK(thrown_by([] { return pdb::date(sys_days(days(2'147'483'647))); }) == "22008");
+    CHECK(thrown_by([] { return pdb::date(sys_days::min()); }) == "22008");
     CHECK(thrown_by([] { return pdb::date(year(2023) / February / 30); }) == "22008");
     CHECK(thrown_by([] { return instant(pdb::timestamptz(sys_days(year(3000) / January / 1))); }) == "22008");
     CHECK(thrown_by([] { return static_cast<sys_seconds>(pdb::timestamptz::infinity()); }) == "22008");
     CHECK(pdb::timestamp(pdb::date::infinity()) == pdb::timestamp::infinity());
 
     CHECK(thrown_by([&] { db.insert(entry{.id = 3, .day = pdb::date(-3'000'000)}); }) == "22008");
+    constexpr sys_days earliest(year::min() / January / 1);  // C++ holds it, but SQL does not.
+    CHECK(thrown_by([&] { db.insert(entry{.id = 3, .day = earliest}); }) == "22008");
+    CHECK(thrown_by([&] { db.insert(entry{.id = 3, .stamp = earliest}); }) == "22008");
     CHECK(thrown_by([&] { db.insert(entry{.id = 3, .time = {24, 1}}); }) == "22008");
     CHECK(thrown_by([&] { db.insert(entry{.id = 3, .stamp = pdb::timestamptz(-(std::int64_t{1} << 62))}); }) ==
           "22008");

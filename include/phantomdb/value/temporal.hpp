@@ -49,12 +49,15 @@ constexpr bool is_valid_timestamp(std::int64_t microseconds) {
 
 namespace detail {
 
+// These two check only that the integer holds the value. The narrower range of SQL is checked when the value reaches the database.
 constexpr std::int32_t checked_days(wide_count days) {
-    if (days < temporal_limits::date_first || days >= temporal_limits::date_end) throw_date_out_of_range();
+    if (days <= temporal_limits::date_minus_infinity || days >= temporal_limits::date_infinity)
+        throw_date_out_of_range();
     return static_cast<std::int32_t>(days);
 }
 constexpr std::int64_t checked_microseconds(wide_count microseconds) {
-    if (microseconds < temporal_limits::timestamp_first || microseconds >= temporal_limits::timestamp_end)
+    if (microseconds <= temporal_limits::timestamp_minus_infinity ||
+        microseconds >= temporal_limits::timestamp_infinity)
         throw_timestamp_out_of_range();
     return static_cast<std::int64_t>(microseconds);
 }
@@ -107,7 +110,7 @@ struct date {
         requires(Day::period::num == 86400)
     explicit constexpr operator Day() const {
         if (!is_finite()) throw_date_out_of_range();
-        return Day(typename Day::duration(static_cast<typename Day::rep>(days - unix_epoch_days)));
+        return Day(typename Day::duration(static_cast<typename Day::rep>(std::int64_t{days} - unix_epoch_days)));
     }
     friend constexpr auto operator<=>(date const&, date const&) = default;
 };
