@@ -102,7 +102,7 @@ function(phantomdb_add_tool name)
 endfunction()
 if(PHANTOMDB_TOOLS)
     phantomdb_add_tool(phantomd CLI11::CLI11 PkgConfig::phantomdb_libpq)
-    phantomdb_add_tool(phantomsql CLI11::CLI11 PkgConfig::phantomdb_readline PkgConfig::phantomdb_libpq)
+    phantomdb_add_tool(phantomsql CLI11::CLI11 PkgConfig::phantomdb_libedit PkgConfig::phantomdb_libpq)
 endif()
 
 if(PHANTOMDB_INSTALL)

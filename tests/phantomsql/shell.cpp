@@ -259,7 +259,7 @@ TEST_CASE("phantomsql: at a terminal it edits, completes, remembers and shows wh
         t.type(
             "\x12"
             "Rex");  // a search in what was typed before
-        CHECK(t.until("i-search)").find("i-search)") != std::string::npos);
+        CHECK(t.until("bck:").find("bck:") != std::string::npos);
         t.type("\x03");
         CHECK(t.until("postgres=*> ").find("postgres=*> ") != std::string::npos);
         t.type("select oops;\n");

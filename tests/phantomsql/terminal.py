@@ -90,6 +90,27 @@ class Terminal(ShellTest):
         self.assertIn(" 42\n", self.type(UP + "\n"))
         self.assertIn("\\import FILE", self.type("help\n"))
 
+    def test_history_file_of_an_earlier_version(self) -> None:
+        old = [f"select {n};" for n in range(2100)] + ["select 'Köln \\040' ||\x01'!';", "select 7;"]
+        self.write(".phantomsql_history", "\n".join(old) + "\n")
+        self.start_on_file()
+        self.assertIn(" Köln \\040!\n", self.type(UP + UP + "\n"))
+        self.assertIn(" 2077\n", self.type("\x12t 2077\n"))
+        self.type("\\q\n", "\n")
+        with self.assertRaises(OSError):  # The terminal closes when the shell ends.
+            self.type("", "nothing more")
+        self.assertEqual(self.read(".phantomsql_history").split("\n"), [*old, old[-2], "select 2077;", "\\q"][-2000:] + [""])
+
+    def test_keys_and_paste(self) -> None:
+        self.write(".phantomsqlrc", "create table größen (maß int); insert into größen values (42);")
+        self.start_on_file(TERM="xterm")
+        done = "(1 row)"
+        for keys in ("select 'ä', maß from grö\t;\n", "x junk\x15select 42 junk\x17;\n", "xselect 42;\x01\x1b[3~\n", "select 4;\x1b[D2\n"):
+            with self.subTest(keys):
+                self.assertIn(" 42\n", self.type(keys, done))
+                self.type("", PROMPT)
+        self.assertIn(" sel\\t|\n", self.type("\x1b[200~select replace('sel\t|',\r\nchr(9), '\\t')\x1b[201~;\n", done))
+
     def test_import_shows_and_asks(self) -> None:
         self.assertIn("CREATE TABLE my_file (\n    a bigint,\n    b numeric\n);", self.start_on_file())
         for answer, result in (("n\n", "Nothing was loaded"), (CTRL_C, "Nothing was loaded"), ("\n", "Loaded 1 row into t")):

@@ -1,75 +1,121 @@
-// Line editing, by GNU readline.
+// Line editing with libedit. The library calls plain functions, so the state that they share is global.
 
 #include "line_editor.hpp"
 
+#include "history_file.hpp"
+#include "outside.hpp"
 #include "text_width.hpp"
 #include "words.hpp"
 
+#include <histedit.h>
 #include <poll.h>
 #include <sys/eventfd.h>
 #include <unistd.h>
 
-#include <fcntl.h>
 #include <algorithm>
 #include <cerrno>
 #include <csignal>
 #include <cstdint>
 #include <cstdio>
 #include <cstdlib>
-#include <cstring>
-
-#include <readline/history.h>
-#include <readline/readline.h>
+#include <cwchar>
+#include <new>
 
 namespace phantomsql {
 namespace {
 
 constexpr int history_entries = 2000, news_interval_ms = 250;
-constexpr char saved_line_end = '\x01';  // the file has an entry a line, as psql's
 
-editor_hooks active_hooks;
+struct editor_state {
+    EditLine* editor = nullptr;
+    History* entries = nullptr;
+    editor_hooks hooks;
+    std::string prompt;
+    std::size_t columns = 0;      ///< The width of the screen when the line was last drawn.
+    bool has_escapes = false;     ///< Whether the terminal understands ANSI escape sequences.
+    bool is_interrupted = false;  ///< Whether Ctrl-C was pressed during this line.
+} editing;
+
 int const interrupts = ::eventfd(0, EFD_NONBLOCK | EFD_CLOEXEC);
-bool cut_short = false;
 
-/// On whatever thread.
+/// This handler may run on any thread.
 void on_interrupt(int) {
     std::uint64_t const one = 1;
     [[maybe_unused]] auto const written = ::write(interrupts, &one, sizeof one);
 }
 
-void show_news() {
-    std::string const lines = active_hooks.news();
-    if (lines.empty()) return;
-    rl_clear_visible_line();
-    std::fputs(lines.c_str(), stdout);
-    rl_forced_update_display();
+bool take_interrupt() {
+    std::uint64_t count = 0;
+    return ::read(interrupts, &count, sizeof count) > 0;
 }
 
-/// The next byte that is typed. An interrupt is looked at here alone, never amid readline's work: it leaves a search or a question
-/// first, as ^G does, and then ends the line with nothing in it.
-int next_byte(std::FILE* from) {
-    for (;;) {
-        pollfd waiting[]{{::fileno(from), POLLIN, 0}, {interrupts, POLLIN, 0}};
-        if (!cut_short && ::poll(waiting, 2, news_interval_ms) < 0) {
-            if (errno != EINTR) return EOF;
-            rl_check_signals();  // the window has another size
-            continue;
-        }
-        std::uint64_t count = 0;
-        if (::read(interrupts, &count, sizeof count) > 0) cut_short = true;
-        if (cut_short && !RL_ISSTATE(RL_STATE_READCMD)) return CTRL('G');
-        if (cut_short) {
-            rl_replace_line("", 0);
-            return '\n';
+char* current_prompt(EditLine*) { return editing.prompt.data(); }
+
+/// Returns how many rows of the screen lie between the prompt and the cursor.
+std::size_t rows_above_cursor() {
+    LineInfoW const* const line = el_wline(editing.editor);
+    std::size_t const columns = editing.columns > 0 ? editing.columns : 80, prompt = display_width(editing.prompt);
+    std::size_t rows = prompt / columns, column = prompt % columns;
+    for (wchar_t const c : std::wstring_view(line->buffer, line->cursor)) {
+        int const printed = ::wcwidth(c);
+        // libedit shows a control character as ^X.
+        std::size_t const width = c == L'\t' ? 8 - column % 8 : printed < 0 ? 2 : static_cast<std::size_t>(printed);
+        column += width;
+        if (c != L'\n' && column < columns) continue;
+        ++rows;
+        column = c != L'\n' && column > columns ? width : 0;
+    }
+    return rows;
+}
+
+/// Prints whole lines, and draws the prompt and the edited line again below them.
+void print_above_prompt(std::string const& lines) {
+    std::string erase = "\n";
+    if (editing.has_escapes) {
+        std::size_t const rows = rows_above_cursor();
+        erase = rows > 0 ? "\r\033[" + std::to_string(rows) + "A\033[J" : "\r\033[J";
+    }
+    std::fputs((erase + lines).c_str(), stdout);
+    el_set(editing.editor, EL_REFRESH);
+}
+
+void update_idle_screen() {
+    if (std::size_t const columns = screen().columns; columns != editing.columns) {
+        editing.columns = columns;
+        el_resize(editing.editor);
+        print_above_prompt({});
+    }
+    if (std::string const lines = editing.hooks.news(); !lines.empty()) print_above_prompt(lines);
+}
+
+/// Waits for a character. Returns 1, or 0 at the end of the input, or -1 after an error. After Ctrl-C it returns line ends, which
+/// first end a search or a key sequence and then the line.
+int read_character(EditLine* editor, wchar_t* character) {
+    for (std::mbstate_t state{};;) {
+        pollfd waiting[]{{STDIN_FILENO, POLLIN, 0}, {interrupts, POLLIN, 0}};
+        if (!editing.is_interrupted && ::poll(waiting, 2, news_interval_ms) < 0 && errno != EINTR) return -1;
+        if (take_interrupt()) editing.is_interrupted = true;
+        if (editing.is_interrupted) {
+            *character = L'\n';
+            return 1;
         }
         if (waiting[0].revents == 0) {
-            if (RL_ISSTATE(RL_STATE_READCMD)) show_news();
+            update_idle_screen();
             continue;
         }
-        unsigned char byte = 0;
-        ssize_t const n = ::read(waiting[0].fd, &byte, 1);
-        if (n == 1) return byte;
-        if (n == 0 || errno != EINTR) return EOF;
+        char byte = 0;
+        ssize_t const count = ::read(STDIN_FILENO, &byte, 1);
+        if (count < 0 && errno == EINTR) continue;
+        if (count <= 0) return static_cast<int>(count);
+        constexpr auto invalid = static_cast<std::size_t>(-1), incomplete = static_cast<std::size_t>(-2);
+        std::size_t result = std::mbrtowc(character, &byte, 1, &state);
+        if (result == invalid) {  // The byte may still begin the next character.
+            el_beep(editor);
+            state = {};
+            result = std::mbrtowc(character, &byte, 1, &state);
+        }
+        if (result == invalid) state = {};
+        else if (result != incomplete) return 1;
     }
 }
 
@@ -81,30 +127,36 @@ std::string common_beginning(std::vector<std::string> const& words) {
     return {first.begin(), end};
 }
 
-void list_choices(std::vector<std::string> words) {
-    char no_prefix[] = "";
-    std::vector<char*> list{no_prefix};
-    std::size_t widest = 0;
+/// Lays the words out in columns, from top to bottom. A list that is longer than the screen is cut.
+std::string choice_table(std::vector<std::string> words) {
+    screen_size const size = screen();
+    std::size_t width = 0;
     for (std::string& word : words) {
         word = on_one_line(word);
-        widest = std::max(widest, display_width(word));
-        list.push_back(word.data());
+        width = std::max(width, display_width(word) + 2);
     }
-    list.push_back(nullptr);
-    rl_display_match_list(list.data(), static_cast<int>(words.size()), static_cast<int>(widest));
-    rl_forced_update_display();
+    std::size_t const columns = std::max<std::size_t>((size.columns > 0 ? size.columns : 80) / width, 1);
+    std::size_t const shown = std::min(words.size(), columns * (size.rows > 3 ? size.rows - 3 : 20));
+    std::size_t const rows = (shown + columns - 1) / columns;
+    std::string table;
+    for (std::size_t row = 0; row < rows; ++row) {
+        for (std::size_t at = row; at < shown; at += rows)
+            table += at + rows < shown ? padded(words[at], width, false) : words[at] + "\n";
+    }
+    if (shown < words.size()) table += "(" + std::to_string(words.size() - shown) + " more)\n";
+    return table;
 }
 
-/// In the place of readline's completion, which has its own idea of where a word begins.
-int on_tab(int, int) {
-    std::string const line(rl_line_buffer, static_cast<std::size_t>(rl_end));
-    auto const cursor = static_cast<std::size_t>(rl_point);
+unsigned char on_tab(EditLine* editor, std::wint_t) {
+    LineInfo const* const info = el_line(editor);
+    std::string const line(info->buffer, info->lastchar);
+    auto const cursor = static_cast<std::size_t>(info->cursor - info->buffer);
     if (trimmed(line.substr(0, cursor)).empty()) {
-        rl_insert_text("    ");
-        return 0;
+        el_insertstr(editor, "    ");
+        return CC_REFRESH;
     }
-    line_choices const choices = active_hooks.complete(line, cursor);
-    if (choices.words.empty()) return rl_ding();
+    line_choices const choices = editing.hooks.complete(line, cursor);
+    if (choices.words.empty()) return CC_REFRESH_BEEP;
     std::string text = common_beginning(choices.words);
     if (choices.words.size() == 1) {
         if (choices.adds_blank && cursor == line.size()) text += ' ';
@@ -112,13 +164,48 @@ int on_tab(int, int) {
         text = choices.favourite;
     }
     if (text.empty()) {
-        list_choices(choices.words);
-        return 0;
+        print_above_prompt(choice_table(choices.words));
+        return CC_NORM;
     }
-    rl_delete_text(static_cast<int>(choices.from), rl_point);
-    rl_point = static_cast<int>(choices.from);
-    rl_insert_text(text.c_str());
-    return 0;
+    std::string const replaced = line.substr(choices.from, cursor - choices.from);
+    el_deletestr(editor, static_cast<int>(std::mbstowcs(nullptr, replaced.c_str(), 0)));
+    el_insertstr(editor, text.c_str());
+    return CC_REFRESH;
+}
+
+/// Inserts a bracketed paste as it is. Otherwise a pasted tab would complete a word, and so change the statement.
+unsigned char on_paste(EditLine* editor, std::wint_t) {
+    constexpr std::wstring_view end_mark = L"\033[201~";
+    std::wstring text;
+    for (wchar_t c = 0, previous = 0; !text.ends_with(end_mark); previous = c) {
+        if (el_wgetc(editor, &c) != 1 || editing.is_interrupted) return CC_NORM;
+        if (c != L'\n' || previous != L'\r') text += c == L'\r' ? L'\n' : c;
+    }
+    text.resize(text.size() - end_mark.size());
+    el_winsertstr(editor, text.c_str());
+    return CC_REFRESH;
+}
+
+void set_bracketed_paste(bool is_on) {
+    if (editing.has_escapes) std::fputs(is_on ? "\033[?2004h" : "\033[?2004l", stdout);
+    std::fflush(stdout);
+}
+
+void bind_keys(EditLine* editor) {
+    // These keys do what they do in bash and psql. ~/.editrc can change them.
+    constexpr char const* bindings[][2] = {{"^R", "em-inc-search-prev"}, {"^W", "ed-delete-prev-word"},
+                                           {"^U", "vi-kill-line-prev"},  {"\\e[3~", "ed-delete-next-char"},
+                                           {"\\e[1~", "ed-move-to-beg"}, {"\\e[4~", "ed-move-to-end"},
+                                           {"\\e[1;5D", "ed-prev-word"}, {"\\e[1;5C", "em-next-word"}};
+    el_set(editor, EL_EDITOR, "emacs");
+    for (auto const& [key, command] : bindings) el_set(editor, EL_BIND, key, command, nullptr);
+    // The wide interface keeps these names without copying them.
+    el_wset(editor, EL_ADDFN, L"sql-complete", L"Complete a word", on_tab);
+    el_wset(editor, EL_ADDFN, L"sql-paste", L"Insert pasted text", on_paste);
+    el_source(editor, nullptr);
+    // These come last, because `bind -v` in that file resets all keys.
+    el_set(editor, EL_BIND, "^I", "sql-complete", nullptr);
+    el_set(editor, EL_BIND, "\\e[200~", "sql-paste", nullptr);
 }
 
 bool may_hold_password(std::string const& statement) {
@@ -129,60 +216,65 @@ bool may_hold_password(std::string const& statement) {
 }  // namespace
 
 line_editor::line_editor(std::string history_file, editor_hooks hooks) : history_file_(std::move(history_file)) {
-    active_hooks = std::move(hooks);
-    rl_readline_name = "phantomsql";
-    rl_bind_key_in_map('\t', on_tab, emacs_standard_keymap);
-    rl_bind_key_in_map('\t', on_tab, vi_insertion_keymap);
-    rl_sort_completion_matches = 0;
-    rl_catch_signals = 0;
-    rl_getc_function = next_byte;
-    if (!history_file_.empty()) read_history(history_file_.c_str());
-    stifle_history(history_entries);
-    for (int entry = 0; entry < history_length; ++entry) {
-        char* const text = history_list()[entry]->line;
-        std::replace(text, text + std::strlen(text), saved_line_end, '\n');
-    }
+    char const* const terminal = std::getenv("TERM");
+    editing.has_escapes = terminal != nullptr && *terminal != '\0' && std::string_view(terminal) != "dumb";
+    editing.hooks = std::move(hooks);
+    editing.editor = el_init("phantomsql", stdin, stdout, stderr);
+    editing.entries = history_init();
+    if (editing.editor == nullptr || editing.entries == nullptr) throw std::bad_alloc();
+    HistEvent event{};
+    ::history(editing.entries, &event, H_SETSIZE, history_entries);
+    for (std::string const& entry : read_history_file(history_file_))
+        ::history(editing.entries, &event, H_ENTER, entry.c_str());
+    el_set(editing.editor, EL_HIST, ::history, editing.entries);
+    el_set(editing.editor, EL_PROMPT, current_prompt);
+    el_wset(editing.editor, EL_GETCFN, read_character);
+    bind_keys(editing.editor);
 }
 
 line_editor::~line_editor() {
-    if (!history_file_.empty()) history_truncate_file(history_file_.c_str(), history_entries);
+    el_end(editing.editor);
+    history_end(editing.entries);
+    editing = {};
+    trim_history_file(history_file_, history_entries);
 }
 
 std::optional<std::string> line_editor::read(std::string const& prompt) {
-    interrupted_ = cut_short = false;
-    std::uint64_t late = 0;  // what came for the line before
-    while (::read(interrupts, &late, sizeof late) > 0) {
-    }
+    take_interrupt();  // This one was meant for the previous line.
+    editing.is_interrupted = false;
+    editing.prompt = prompt;
+    editing.columns = screen().columns;
     struct sigaction mine{}, before{};
     mine.sa_handler = on_interrupt;
     sigaction(SIGINT, &mine, &before);
-    char* line = readline(prompt.c_str());
+    // Raw mode begins before the prompt is shown, so that the terminal neither echoes nor interprets a key typed right after it.
+    el_set(editing.editor, EL_PREP_TERM, 1);
+    set_bracketed_paste(true);
+    int length = 0;
+    char const* const typed = el_gets(editing.editor, &length);
+    set_bracketed_paste(false);
     sigaction(SIGINT, &before, nullptr);
-    interrupted_ = cut_short;
-    if (line == nullptr) return std::nullopt;
-    std::string made(interrupted_ ? "" : line);
-    std::free(line);
-    return made;
+    interrupted_ = editing.is_interrupted;
+    if (interrupted_) return std::string();
+    if (typed == nullptr) return std::nullopt;
+    std::string line = typed;
+    if (line.ends_with('\n')) line.pop_back();
+    return line;
 }
 
 void line_editor::remember(std::string const& statement) {
-    if (statement.empty()) return;
-    HIST_ENTRY const* last = history_length > 0 ? history_get(history_base + history_length - 1) : nullptr;
-    if (last != nullptr && statement == last->line) return;
-    add_history(statement.c_str());
-    if (history_file_.empty() || may_hold_password(statement)) return;
-    // Appended, so that shells side by side keep each other's entries.
-    int const file = ::open(history_file_.c_str(), O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0600);
-    if (file < 0) return;
-    std::string entry = statement + '\n';
-    std::replace(entry.begin(), entry.end() - 1, '\n', saved_line_end);
-    [[maybe_unused]] auto const written = ::write(file, entry.data(), entry.size());
-    ::close(file);
+    HistEvent event{};
+    if (statement.empty() || (::history(editing.entries, &event, H_FIRST) == 0 && statement == event.str)) return;
+    ::history(editing.entries, &event, H_ENTER, statement.c_str());
+    if (!may_hold_password(statement)) append_to_history_file(history_file_, statement);
 }
 
 std::string line_editor::history() {
     std::string text;
-    for (int entry = 0; entry < history_length; ++entry) text.append(history_list()[entry]->line).append("\n");
+    if (editing.entries == nullptr) return text;
+    HistEvent event{};
+    for (int step = H_LAST; ::history(editing.entries, &event, step) == 0; step = H_PREV)
+        text.append(event.str).append("\n");
     return text;
 }
 
