@@ -3,6 +3,7 @@
 #     server    phantomd, phantomsql and the systemd unit
 
 include(CMakePackageConfigHelpers)
+include("${CMAKE_CURRENT_LIST_DIR}/notices.cmake")
 set(package_folder ${CMAKE_INSTALL_LIBDIR}/cmake/phantomdb)
 
 set(CMAKE_INSTALL_DEFAULT_COMPONENT_NAME library)
@@ -37,5 +38,6 @@ if(TARGET phantomd)
     # systemd reads lib/, whatever CMAKE_INSTALL_LIBDIR is.
     install(FILES deploy/systemd/phantomdb.service DESTINATION lib/systemd/system)
     install(FILES deploy/systemd/sysusers.conf DESTINATION lib/sysusers.d RENAME phantomdb.conf)
-    install(FILES deploy/debian/copyright DESTINATION ${CMAKE_INSTALL_DATADIR}/doc/phantomdb)
+    write_third_party_notices("${PROJECT_BINARY_DIR}/third-party")
+    install(FILES deploy/debian/copyright "${PROJECT_BINARY_DIR}/third-party" DESTINATION ${CMAKE_INSTALL_DATADIR}/doc/phantomdb)
 endif()

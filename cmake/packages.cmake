@@ -20,12 +20,22 @@ set(CPACK_DEB_COMPONENT_INSTALL ON)
 set(CPACK_DEBIAN_FILE_NAME DEB-DEFAULT)
 set(CPACK_DEBIAN_PACKAGE_CONTROL_STRICT_PERMISSION ON)
 
+# Clients send old names of time zones, such as Asia/Calcutta. Some distributions moved them from tzdata to tzdata-legacy.
+set(time_zone_packages tzdata)
+execute_process(COMMAND dpkg-query --search /usr/share/zoneinfo/Asia/Calcutta OUTPUT_VARIABLE old_zones_owner ERROR_QUIET)
+if(NOT old_zones_owner MATCHES "^tzdata:")
+    execute_process(COMMAND apt-cache show tzdata-legacy OUTPUT_VARIABLE legacy_package ERROR_QUIET)
+    if(old_zones_owner MATCHES "^tzdata-legacy:" OR legacy_package MATCHES "Package: tzdata-legacy")
+        set(time_zone_packages "tzdata, tzdata-legacy")
+    endif()
+endif()
+
 set(CPACK_DEBIAN_SERVER_PACKAGE_NAME phantomdb)
 set(CPACK_DEBIAN_SERVER_PACKAGE_SECTION database)
 set(CPACK_DEBIAN_SERVER_DESCRIPTION
     "The server phantomd, which speaks the protocol of PostgreSQL, its systemd\nunit, and the shell phantomsql.")
 set(CPACK_DEBIAN_SERVER_PACKAGE_SHLIBDEPS ON)
-set(CPACK_DEBIAN_SERVER_PACKAGE_DEPENDS "adduser, tzdata")
+set(CPACK_DEBIAN_SERVER_PACKAGE_DEPENDS "adduser, ${time_zone_packages}")
 set(CPACK_DEBIAN_SERVER_PACKAGE_SUGGESTS postgresql-client)
 set(CPACK_DEBIAN_SERVER_PACKAGE_CONTROL_EXTRA postinst prerm postrm)
 list(TRANSFORM CPACK_DEBIAN_SERVER_PACKAGE_CONTROL_EXTRA PREPEND "${PROJECT_SOURCE_DIR}/deploy/debian/")
@@ -34,7 +44,7 @@ list(TRANSFORM CPACK_DEBIAN_SERVER_PACKAGE_CONTROL_EXTRA PREPEND "${PROJECT_SOUR
 set(development_packages libboost${phantomdb_boost_version}-dev librange-v3-dev liblz4-dev libzstd-dev pkgconf)
 if(TARGET phantomdb_sql)
     list(APPEND development_packages libboost-json${phantomdb_boost_version}-dev libssl-dev libicu-dev libcrypt-dev libfmt-dev
-                libspdlog-dev libhowardhinnant-date-dev tzdata)
+                libspdlog-dev libhowardhinnant-date-dev "${time_zone_packages}")
     if(NOT brings_pg_query)
         list(APPEND development_packages "libpg-query-dev (>= 15)" "libpg-query-dev (<< 16)")
     endif()

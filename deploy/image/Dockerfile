@@ -22,7 +22,9 @@ RUN --mount=type=bind,from=packages,target=/packages \
     && apt-get clean \
     && rm -rf /var/lib/apt/lists/*
 
-LABEL org.opencontainers.image.title="PhantomDB" org.opencontainers.image.licenses="Apache-2.0"
+# The label covers PhantomDB's programs. The Debian packages around them have their licences in /usr/share/doc/*/copyright.
+LABEL org.opencontainers.image.title="PhantomDB" \
+    org.opencontainers.image.licenses="Apache-2.0 AND BSD-2-Clause AND BSD-3-Clause AND BSL-1.0 AND MIT AND NCSA AND PostgreSQL"
 ENV LANG=C.UTF-8 PGHOST=127.0.0.1 PGUSER=postgres
 USER 999:999
 VOLUME /var/lib/phantomdb

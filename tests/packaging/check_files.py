@@ -10,7 +10,7 @@ import shutil
 from commands import PROJECT, Folders, attempt, need, run, step
 
 SERVER_FILES = {"bin/phantomd", "bin/phantomsql", "lib/systemd/system/phantomdb.service", "lib/sysusers.d/phantomdb.conf",
-                "share/doc/phantomdb/copyright"}
+                "share/doc/phantomdb/copyright", "share/doc/phantomdb/third-party"}
 
 
 def files_in(folder: pathlib.Path) -> set[str]:
@@ -32,7 +32,10 @@ def files(folders: Folders) -> None:
         assert run(prefix / "bin/phantomsql", work / "store.phantom", "-qAt", "-c", "select 6 * 7").endswith("42\n")
         assert run(prefix / "bin/phantomd", "--version").split()[1] == run("dpkg-deb", "--field", deb, "Version").strip()
     depends = run("dpkg-deb", "--field", deb, "Depends")
-    assert all(name in depends for name in ("libpq5", "libicu", "tzdata")), depends
+    assert all(name in depends for name in ("libpq5", "libicu", "libedit", "tzdata")), depends
+    assert "readline" not in depends, depends  # GNU Readline would put phantomsql under the GPL.
+    notices = (work / "deb/usr/share/doc/phantomdb/third-party").read_text()
+    assert all(f"==== {name} ====" in notices for name in ("preact", "libcli11-dev", "librange-v3-dev")), notices[:500]
 
     if not shutil.which("systemd-analyze"):
         print("skipped: the unit: systemd-analyze is not installed")

@@ -1,0 +1,33 @@
+# Collects the notices of other projects whose code is compiled into phantomd and phantomsql. deploy/debian/copyright lists them.
+# The notices come from the copies that the build uses, so they match those versions.
+
+function(write_third_party_notices output)
+    file(GLOB console_notices CONFIGURE_DEPENDS "${PROJECT_SOURCE_DIR}/console/dist/assets/licences.*.txt")
+    file(GLOB boost_notices "/usr/share/doc/libboost${phantomdb_boost_version}-dev/copyright")
+    set(notices ${boost_notices})
+    foreach(package libcli11-dev librange-v3-dev libfmt-dev libspdlog-dev libhowardhinnant-date-dev)
+        list(APPEND notices "/usr/share/doc/${package}/copyright")
+    endforeach()
+    if(PgQuery_LIBRARY MATCHES "^(.*/libpg_query-15)/lib/")  # tools/bootstrap built it.
+        list(APPEND notices "${CMAKE_MATCH_1}/copyright")
+    else()
+        list(APPEND notices /usr/share/doc/libpg-query-dev/copyright)
+    endif()
+
+    file(WRITE "${output}" "These are the notices of the projects that the file copyright lists.\n\n")
+    foreach(notice IN LISTS console_notices)
+        file(READ "${notice}" text)
+        file(APPEND "${output}" "${text}")
+    endforeach()
+    foreach(notice IN LISTS notices)
+        cmake_path(GET notice PARENT_PATH folder)
+        cmake_path(GET folder FILENAME package)
+        if(EXISTS "${notice}")
+            file(READ "${notice}" text)
+        else()
+            set(text "The machine that made this build had no notice for it. The project's source has one.\n")
+            message(STATUS "No ${notice}: add that library's notice to share/doc/phantomdb/third-party before you distribute the programs")
+        endif()
+        file(APPEND "${output}" "\n==== ${package} ====\n\n${text}")
+    endforeach()
+endfunction()
