@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <filesystem>
 #include <memory>
+#include <sstream>
 #include <stdexcept>
 #include <utility>
 
@@ -12,8 +13,6 @@ namespace phantomsql {
 namespace {
 
 namespace fs = std::filesystem;
-
-constexpr char const* usual_server = "postgresql://127.0.0.1:5432/postgres";
 
 struct options_release {
     void operator()(PQconninfoOption* options) const { PQconninfoFree(options); }
@@ -26,20 +25,46 @@ bool is_url(std::string const& text) {
     return text.rfind("postgresql://", 0) == 0 || text.rfind("postgres://", 0) == 0;
 }
 
-/// What stands in the place of the database is no directory.
+bool is_directory(std::string const& value) {
+    std::error_code ignored;
+    return fs::is_directory(value, ignored);
+}
+
+/// Whether a word sets one of libpq's parameters. A connection string with a mistake must not become the name of a new directory.
+bool sets_connection_parameter(std::string const& text) {
+    std::istringstream words(text);
+    for (std::string word; words >> word;) {
+        std::size_t const equals = word.find('=');
+        if (equals != word.npos && parse(word.substr(0, equals) + "=x")) return true;
+    }
+    return false;
+}
+
+/// Whether the argument in the place of the database names a server. The values of a connection string may be paths.
 bool means_server(std::string const& where) {
-    return is_url(where) || (where.find('=') != std::string::npos && where.find('/') == std::string::npos);
+    if (is_url(where)) return true;
+    if (where.find('=') == where.npos) return false;
+    return where.find('/') == where.npos ||
+           (!is_directory(where) && (parse(where) || sets_connection_parameter(where)));
+}
+
+/// Returns a connection string with the shell's defaults for what neither the environment nor a service file sets.
+std::string default_server() {
+    connection_options const options(PQconndefaults());
+    auto const is_set = [&](std::string_view keyword) {
+        for (auto const* option = options.get(); option != nullptr && option->keyword != nullptr; ++option) {
+            if (option->keyword == keyword) return option->val != nullptr && *option->val != '\0';
+        }
+        return false;
+    };
+    return std::string(is_set("host") || is_set("hostaddr") ? "" : "host=127.0.0.1 ") +
+           (is_set("dbname") ? "" : "dbname=postgres");
 }
 
 /// What stands between files or statements is a server beyond doubt.
 bool names_server(std::string const& value) {
     std::error_code ignored;
     return is_url(value) || (value.find('=') != std::string::npos && !fs::exists(value, ignored) && parse(value));
-}
-
-bool is_directory(std::string const& value) {
-    std::error_code ignored;
-    return fs::is_directory(value, ignored);
 }
 
 bool names_database(std::string const& value) { return names_server(value) || is_directory(value); }
@@ -109,7 +134,8 @@ address find_address(arguments& given) {
         given.database = *given.where;  // psql -h HOST DATABASE
         given.where.reset();
     }
-    return {with_options(given.where.value_or(usual_server), given), true, {}, !given.where && !server_options};
+    return {
+        with_options(given.where ? *given.where : default_server(), given), true, {}, !given.where && !server_options};
 }
 
 std::string hint_for(address const& refused) {
