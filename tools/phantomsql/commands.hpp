@@ -89,13 +89,13 @@ void help(command_call const& call);
 void edit_and_feed(shell& sh, std::string const& text);
 
 struct import_request {
-    std::string path;
-    std::string table;                 ///< as SQL; empty: a new one, named after the file
+    std::vector<std::string> paths;
+    std::string table;                 ///< as SQL; empty: a new one for each file, named after it
     std::vector<std::string> options;  ///< NAME=VALUE
     bool asks = true;                  ///< at the prompt
 };
 
-/// Loads all rows of a file or none, also within a transaction.
+/// Loads all rows of all files or none, also within a transaction.
 void run_import(shell& sh, import_request const& request);
 
 }  // namespace phantomsql

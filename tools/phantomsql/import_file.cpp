@@ -9,6 +9,7 @@
 #include <phantomdb/sql/import/target_columns.hpp>
 
 #include <cstdlib>
+#include <deque>
 #include <iostream>
 #include <new>
 
@@ -64,68 +65,113 @@ void name_line_of_file(report& failure, sql::file_import const& file, std::strin
 
 std::string counted_rows(std::string const& count) { return count + (count == "1" ? " row" : " rows"); }
 
-void show_and_load(shell& sh, import_request const& request, sql::file_import& file, std::string const& table,
-                   bool is_new) {
-    sql::import_layout const& layout = file.layout();
-    if (!sh.quiet) std::cerr << sh.input.source << request.path << ": " << layout.summary << "\n";
-    if (sh.input.is_interactive) {
-        std::cout << "\n" << (is_new ? file.create_table(table) + ";\n\n" : "");
-        show_first_rows(layout);
+/// A table, and the files that go into it.
+struct table_import {
+    std::string table;
+    bool is_new = false;
+    std::vector<std::string> paths;
+    std::vector<sql::file_import> files;  ///< There is one for each path.
+};
+
+/// `contents` receives the bytes of the files, and must outlive the result.
+table_import read_files(shell& sh, import_request const& request, std::vector<std::string> const& paths,
+                        std::deque<std::string>& contents) {
+    std::vector<sql::import_source> sources;
+    for (std::string const& path : paths) {
+        sql::import_options options;
+        if (lowered(path).ends_with(".jsonl") || lowered(path).ends_with(".ndjson")) options.rows.emplace();
+        for (std::string const& option : request.options) options.set(option);
+        sources.push_back({path, contents.emplace_back(contents_of(path)), options});
     }
-    for (std::string const& note : layout.notes) sh.tell({"NOTE", {}, note, {}, {}, {}});
-    if (sh.input.is_interactive && request.asks) {
-        std::string answer;
-        if (was_interrupted ||
-            !ask_user((is_new ? "Load " : "Add ") + counted_rows(std::to_string(layout.rows)) +
-                          (is_new ? " into " : " to ") + table + "? [Y/n] ",
-                      answer) ||
-            !std::string_view("yes").starts_with(lowered(answer))) {
-            std::cout << "Nothing was loaded. \\h import lists the options.\n";
-            return;
+    std::string const table =
+        request.table.empty() ? sql::import_table_name(paths[0] == "-" ? "stdin" : paths[0]) : request.table;
+    auto const existing = columns_of_table(sh.connection(), table);
+    if (request.table.empty() && !existing.empty()) {
+        throw report{"ERROR",
+                     "42P07",
+                     "the table " + table + " already exists",
+                     {},
+                     "Name it to add the rows to it, or name a new one: \\import FILE TABLE, or --table TABLE.",
+                     {}};
+    }
+    return {table, existing.empty(), paths, sql::file_import::for_one_table(sources, existing)};
+}
+
+/// Returns false if the user declines.
+bool show_and_ask(shell& sh, import_request const& request, table_import const& plan) {
+    std::size_t rows = 0;
+    for (std::size_t n = 0; n < plan.files.size(); ++n) {
+        sql::import_layout const& layout = plan.files[n].layout();
+        rows += layout.rows;
+        if (!sh.quiet) std::cerr << sh.input.source << plan.paths[n] << ": " << layout.summary << "\n";
+        if (sh.input.is_interactive) {
+            std::cout << "\n" << (plan.is_new && n == 0 ? plan.files[n].create_table(plan.table) + ";\n\n" : "");
+            show_first_rows(layout);
         }
+        std::string const subject = request.paths.size() > 1 ? plan.paths[n] + ": " : "";
+        for (std::string const& note : layout.notes) sh.tell({"NOTE", {}, subject + note, {}, {}, {}});
     }
-    import_feed feed(sh, file);
-    try {
-        all_or_nothing(sh.connection(), [&] {
-            if (is_new) query(sh.connection(), file.create_table(table), {});
-            sh.connection().run(file.copy_statement(table), feed);
-        });
-    } catch (report& failure) {
-        name_line_of_file(failure, file, request.path);
-        throw;
+    if (request.table.empty() && plan.table.starts_with('"') &&
+        sql::import_name_needs_quotes(plan.table.substr(1, plan.table.size() - 2)))
+        sh.tell({"NOTE", {}, "table " + plan.table + " needs its double quotes in SQL", {}, {}, {}});
+    if (!sh.input.is_interactive || !request.asks) return true;
+    std::string answer;
+    return !was_interrupted &&
+           ask_user((plan.is_new ? "Load " : "Add ") + counted_rows(std::to_string(rows)) +
+                        (plan.is_new ? " into " : " to ") + plan.table + "? [Y/n] ",
+                    answer) &&
+           std::string_view("yes").starts_with(lowered(answer));
+}
+
+/// Returns the number of rows that arrived.
+std::size_t load_table(shell& sh, table_import& plan) {
+    if (plan.is_new) query(sh.connection(), plan.files[0].create_table(plan.table), {});
+    std::size_t rows = 0;
+    for (std::size_t n = 0; n < plan.files.size(); ++n) {
+        import_feed feed(sh, plan.files[n]);
+        try {
+            sh.connection().run(plan.files[n].copy_statement(plan.table), feed);
+        } catch (report& failure) {
+            name_line_of_file(failure, plan.files[n], plan.paths[n]);
+            throw;
+        }
+        rows += std::stoull(feed.count);
     }
-    sh.set_variable("ROW_COUNT", feed.count);
-    if (!sh.quiet) std::cerr << sh.input.source << "Loaded " << counted_rows(feed.count) << " into " << table << ".\n";
+    return rows;
+}
+
+void import_files(shell& sh, import_request const& request) {
+    std::deque<std::string> contents;
+    std::vector<table_import> plans;
+    if (!request.table.empty()) plans.push_back(read_files(sh, request, request.paths, contents));
+    else
+        for (std::string const& path : request.paths) plans.push_back(read_files(sh, request, {path}, contents));
+    // All questions come before the transaction, so that no lock is held while the user reads.
+    std::vector<table_import*> accepted;
+    for (table_import& plan : plans) {
+        if (show_and_ask(sh, request, plan)) accepted.push_back(&plan);
+        else std::cout << "Nothing was loaded into " << plan.table << ". \\h import lists the options.\n";
+    }
+    if (accepted.empty()) return;
+    std::vector<std::string> counts;
+    all_or_nothing(sh.connection(), [&] {
+        for (table_import* const plan : accepted) counts.push_back(std::to_string(load_table(sh, *plan)));
+    });
+    sh.set_variable("ROW_COUNT", counts.back());
+    for (std::size_t n = 0; n < accepted.size() && !sh.quiet; ++n)
+        std::cerr << sh.input.source << "Loaded " << counted_rows(counts[n]) << " into " << accepted[n]->table << ".\n";
 }
 
 }  // namespace
 
 void run_import(shell& sh, import_request const& request) {
     try {
-        sql::import_options options;
-        if (lowered(request.path).ends_with(".jsonl") || lowered(request.path).ends_with(".ndjson"))
-            options.rows.emplace();
-        for (std::string const& option : request.options) options.set(option);
-        std::string const bytes = contents_of(request.path);
-        std::string const table = request.table.empty()
-                                      ? sql::import_table_name(request.path == "-" ? "stdin" : request.path)
-                                      : request.table;
-        auto const existing = columns_of_table(sh.connection(), table);
-        if (request.table.empty() && !existing.empty()) {
-            throw report{"ERROR",
-                         "42P07",
-                         "the table " + table + " already exists",
-                         {},
-                         "Name it to add the rows to it, or name a new one: \\import FILE TABLE, or --table TABLE.",
-                         {}};
-        }
-        sql::file_import file(bytes, options, existing);
-        show_and_load(sh, request, file, table, existing.empty());
-    } catch (phantomdb::error& failure) {
-        failure.message = request.path + ": " + failure.message;
+        import_files(sh, request);
+    } catch (phantomdb::error const& failure) {
         throw report_of(failure);
     } catch (std::bad_alloc const&) {
-        throw command_error("'" + request.path + "' does not fit into memory; \\copy reads files of any size");
+        throw command_error((request.paths.size() > 1 ? "the files do" : "'" + request.paths[0] + "' does") +
+                            " not fit into memory; \\copy reads files of any size");
     }
 }
 
@@ -133,7 +179,7 @@ void commands::import_file(command_call const& call) {
     auto words = call.words();
     if (words.empty()) throw command_error("say \\import FILE [TABLE] [OPTION=VALUE ...]");
     if (call.rest.ends_with(';') && !call.rest.ends_with("=;")) words.back().pop_back();
-    import_request request{path_of(words[0]), {}, {}};
+    import_request request{{path_of(words[0])}, {}, {}};
     for (std::string const& word : std::span(words).subspan(1)) {
         if (word.find('=') != word.npos && !word.starts_with('"')) request.options.push_back(word);
         else if (request.table.empty()) request.table = word;

@@ -39,25 +39,11 @@ std::unique_ptr<target> open_directory(address const& where, bool may_ask, bool 
     return opened;
 }
 
-/// No dump has them. PostgreSQL and older servers lack the view.
-void name_sagas(target& from) {
-    bool has_view = false;
-    query(from, "SELECT 1 WHERE to_regclass('phantom.saga_definitions') IS NOT NULL",
-          [&](std::vector<cell> const&) { has_view = true; });
-    if (!has_view) return;
-    query(from, "SELECT count(*), string_agg(saga, ', ' ORDER BY saga) FROM phantom.saga_definitions",
-          [](std::vector<cell> const& cells) {
-              if (cells[1])
-                  std::cerr << "phantomsql: not in the dump: sagas (" << *cells[0] << "): " << *cells[1] << "\n";
-          });
-}
-
 outcome write_dump(shell& sh, bool with_privileges) {
     dump_gaps const gaps =
         dump(sh.connection(), [&](std::string_view text) { sh.results.write(text); }, with_privileges);
     std::fflush(stdout);
     for (std::string const& things : gaps.left_out) std::cerr << "phantomsql: not in the dump: " << things << "\n";
-    if (is_phantomdb(sh.connection())) name_sagas(sh.connection());
     for (std::string const& statement : gaps.refused)
         std::cerr << "phantomsql: PhantomDB will not load: " << statement << "\n";
     if (gaps.followed > 0) std::cerr << "phantomsql: statements that need these: " << gaps.followed << "\n";
@@ -91,8 +77,8 @@ void prepare(shell& sh, invocation const& asked) {
         if (equals == assignment.npos) throw command_error("-v takes NAME=VALUE");
         sh.set_variable(assignment.substr(0, equals), assignment.substr(equals + 1));
     }
-    for (std::string const& file : asked.data_files)
-        run_import(sh, {file, asked.table, asked.import_options, asked.database.has_value()});
+    if (!asked.data_files.empty())
+        run_import(sh, {asked.data_files, asked.table, asked.import_options, asked.database.has_value()});
     if (!asked.output.empty()) sh.results.file = std::make_unique<output_file>(asked.output);
 }
 

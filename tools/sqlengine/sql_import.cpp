@@ -1,3 +1,4 @@
+#include <phantomdb/sql/import/column_group.ipp>
 #include <phantomdb/sql/import/column_profile.ipp>
 #include <phantomdb/sql/import/csv_rows.ipp>
 #include <phantomdb/sql/import/date_forms.ipp>

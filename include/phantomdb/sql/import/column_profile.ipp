@@ -9,9 +9,6 @@
 namespace phantomdb::sql::importing {
 namespace {
 
-bool reads_numbers(value_reading reading) {
-    return reading == value_reading::decimal_point || reading == value_reading::decimal_comma;
-}
 bool is_integer_type(std::string const& type) { return type == "smallint" || type == "integer" || type == "bigint"; }
 bool is_json_literal_in(file_field const& field) { return !field.json.empty() && field.json[0] != '"'; }
 
@@ -44,6 +41,12 @@ bool is_safe_for_sql(value_reading reading, std::string_view text) {
                                                        : text.find_first_of(".,") == text.npos;
     std::size_t const digits = take_digits(text).size();
     return digits == 8 || (digits == 4 && text.starts_with('-'));
+}
+
+/// Whether digits begin as codes and telephone numbers do: `01234`, `+4930123456`. A numeric type drops that beginning.
+bool begins_like_code(std::string_view text) {
+    if (text.starts_with('-')) text.remove_prefix(1);
+    return text.size() > 1 && (text[0] == '0' || text[0] == '+') && is_ascii_digit(text[1]);
 }
 
 /// Spreadsheets count days from 1899-12-30: these are the years 1954 to 2064.
@@ -129,7 +132,10 @@ void column_profile::try_readings(std::string_view text, bool is_json_literal, s
         if (value && value->has_short_year && one.reading == value_reading::year_first && !order_is_given_ &&
             (text[2] != '-' || !is_ascii_digit(text[3])))
             value.reset();
-        if (!value && !type_.empty() && is_safe_for_sql(one.reading, text)) continue;
+        if (!value && !type_.empty() && is_safe_for_sql(one.reading, text)) {
+            if (reads_numbers(one.reading) && begins_like_code(text)) codes_.add(text, line);
+            continue;
+        }
         if (!value || !one.take(*value)) {
             one.misfits.add(text, line);
             continue;
@@ -151,6 +157,33 @@ std::vector<column_profile::candidate const*> column_profile::fitting() const {
         if (one.misfits.count == 0 && (!type_.empty() || (one.fits > 0 && !may_be_country))) list.push_back(&one);
     }
     return list;
+}
+
+std::string_view column_profile::unit() const {
+    auto const list = fitting();
+    return list.empty() || !list[0]->widest ? std::string_view() : list[0]->widest->unit;
+}
+
+std::string column_profile::contents() const {
+    if (type_.empty() && has_nested_) return "nested JSON";
+    auto const list = fitting();
+    if (list.empty() || !list[0]->widest) return "text";
+    if (list[0]->reading >= value_reading::day_first)
+        return list[0]->widest->type == form_type::time ? "times of day" : "dates";
+    if (type_.empty() && json_strings_.count > 0) return "text";
+    if (list[0]->reading == value_reading::truth) return "truth values";
+    return unit().empty() ? "numbers" : "numbers in " + std::string(unit());
+}
+
+void column_profile::keep_as(std::string type_name) {
+    type_ = std::move(type_name);
+    candidates_.clear();
+}
+
+void column_profile::decide_without_values(std::string const& type_name, note_list& notes) {
+    if (type_name == "text" || type_name == "jsonb") keep_as(type_name);
+    type_ = type_name;
+    decide({}, ',', notes);
 }
 
 std::optional<value_reading> column_profile::proven() const {
@@ -208,6 +241,9 @@ void column_profile::explain_reading(candidate const& choice, note_list& notes) 
     if (missing_.count > 0)
         note(missing_.words() + " is read as NULL" +
              (missing_.count > 1 ? ", and " + std::to_string(missing_.count - 1) + " more like it" : ""));
+    if (codes_.count > 0)
+        note(codes_.words() + " loses its leading " + (codes_.text[0] == '+' ? "plus sign" : "zero") + " in the type " +
+             type_);
     if (!choice.widest) return;
     plain_value const& widest = *choice.widest;
     if (choice.rewritten.count > 0)

@@ -31,6 +31,13 @@ struct import_layout {
     std::vector<std::string> notes;  ///< every guess, skipped line and changed value: the user has to see these
 };
 
+/// One of several files for the same table.
+struct import_source {
+    std::string name;        ///< The name by which messages refer to the file.
+    std::string_view bytes;  ///< They must outlive the `file_import`.
+    import_options options;
+};
+
 /// Touches no database and no file. For one thread at a time.
 class file_import {
 public:
@@ -40,6 +47,11 @@ public:
     /// (42703 for one that is not there), and values are read as their types ask.
     explicit file_import(std::string_view bytes, import_options const& options = {},
                          std::vector<import_column> const& existing = {});
+    /// Reads files that go into one table, and returns an import for each. Columns are matched by name, and the types of a new table
+    /// come from all rows of all files. `create_table` of any of the imports creates that table; `layout` and `copy_statement` have
+    /// the columns of their own file. Throws as the constructor does, with the file's name before the message.
+    static std::vector<file_import> for_one_table(std::vector<import_source> const& files,
+                                                  std::vector<import_column> const& existing = {});
     ~file_import();
     file_import(file_import&&) noexcept;
     file_import& operator=(file_import&&) noexcept;
@@ -58,10 +70,16 @@ public:
 
 private:
     struct state;
+    class table_reader;
+    explicit file_import(std::unique_ptr<state> file);
+
     std::unique_ptr<state> state_;
 };
 
 /// A table's name for a file's, as SQL: `exports/Sales 2024.CSV` gives `sales_2024`.
 std::string import_table_name(std::string_view file_name);
+
+/// Whether SQL reads a name from an import as something else unless it is in double quotes: `user`, `order`, `2019`.
+bool import_name_needs_quotes(std::string_view name);
 
 }  // namespace phantomdb::sql

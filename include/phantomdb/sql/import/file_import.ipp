@@ -2,10 +2,12 @@
 
 #include <phantomdb/base/error.hpp>
 #include <phantomdb/exec/functions/bytes.hpp>
-#include <phantomdb/sql/import/column_profile.hpp>
+#include <phantomdb/sql/import/column_group.hpp>
 #include <phantomdb/sql/import/file_import.hpp>
+#include <phantomdb/sql/parse/parser.hpp>
 
 #include <algorithm>
+#include <map>
 #include <set>
 
 namespace phantomdb::sql {
@@ -68,15 +70,30 @@ void match_columns(std::vector<import_column>& columns, std::vector<import_colum
     match([&](std::size_t c, std::size_t e) { return !in_file[c].empty() && in_file[c] == in_table[e]; });
 }
 
-void keep_as_text(std::vector<import_column>& columns, std::string const& name) {
+/// Gives the columns of a later file the names that they have in the earlier ones.
+void join_columns(std::vector<import_column>& columns, std::vector<import_column> earlier, bool has_header) {
+    for (import_column& column : earlier) column.type = "text";  // `match_columns` marks its matches by their type.
+    match_columns(columns, earlier, has_header);
+    for (import_column& column : columns) column.type.clear();
+}
+
+/// Returns whether the file has such a column.
+bool keep_as_text(std::vector<import_column>& columns, std::string const& name) {
     bool is_known = false;
     for (import_column& column : columns) {
         if (name != "*" && name != column.name && name != column.heading) continue;
         column.type = "text";
         is_known = true;
     }
-    if (!is_known)
-        throw error(errc::undefined_column, "the file has no column " + cited(name)).with_hint("Check text=COLUMN.");
+    return is_known;
+}
+
+/// Notes what would surprise the user who writes a query on a new column.
+void explain_name(import_column const& column, note_list& notes) {
+    if (import_name_needs_quotes(column.name))
+        notes.push_back("column " + cited(column.name) + " needs its double quotes in SQL");
+    if (column.heading.find_first_of("%#$&+<=>") != std::string::npos)
+        notes.push_back("the heading " + cited(column.heading) + " becomes the column " + cited(column.name));
 }
 
 void compare_with_table(import_layout& layout, std::vector<import_column> const& existing) {
@@ -120,17 +137,24 @@ struct file_import::state {
     importing::row_reader unsent = source.from_start;
     std::vector<importing::column_profile> profiles;  ///< one a field
     std::vector<std::size_t> loaded;                  ///< the field of each column of the layout
+    std::vector<import_column> table_columns;         ///< The columns of all files for the table.
+    std::set<std::string> text_names;                 ///< The names in `import_options::text` that this file has.
 
     state(std::string_view bytes, import_options const& options)
         : text(bytes, options.encoding, layout.notes),
           source(importing::rows_of_text(text.view(), options, layout.notes)) {}
 
-    void find_columns(import_options const& options, std::vector<import_column> const& existing) {
+    /// `earlier` has the columns of the files before this one.
+    void find_columns(import_options const& options, std::vector<import_column> const& existing,
+                      std::vector<import_column> const& earlier) {
         bool const has_header = std::any_of(source.headings.begin(), source.headings.end(),
                                             [](std::string const& heading) { return !heading.empty(); });
         std::vector<import_column> columns = importing::new_columns(source.headings, layout.notes);
-        importing::match_columns(columns, existing, has_header);
-        for (std::string const& name : options.text) importing::keep_as_text(columns, name);
+        if (existing.empty()) importing::join_columns(columns, earlier, has_header);
+        else importing::match_columns(columns, existing, has_header);
+        for (std::string const& name : options.text) {
+            if (importing::keep_as_text(columns, name)) text_names.insert(name);
+        }
         for (import_column const& column : columns) profiles.emplace_back(column.name, column.type, options);
         importing::file_row row;
         for (auto reader = source.from_start; reader(row); ++layout.rows) {
@@ -150,13 +174,12 @@ struct file_import::state {
         if (!existing.empty()) importing::compare_with_table(layout, existing);
     }
 
-    void find_types() {
+    std::set<importing::value_reading> proven_readings() const {
         std::set<importing::value_reading> proven;
         for (auto const& profile : profiles) {
             if (auto const reading = profile.proven()) proven.insert(*reading);
         }
-        for (std::size_t c = 0; c < loaded.size(); ++c)
-            layout.columns[c].type = profiles[loaded[c]].decide(proven, source.separator, layout.notes);
+        return proven;
     }
 
     void describe() {
@@ -170,12 +193,123 @@ struct file_import::state {
     }
 };
 
+/// Reads the files for one table. It lives for one call, and refers to its arguments.
+class file_import::table_reader {
+public:
+    table_reader(std::vector<import_source> const& sources, std::vector<import_column> const& existing)
+        : sources_(sources), existing_(existing) {}
+
+    std::vector<file_import> read() {
+        for_each_file([&](std::size_t n) { read_file(n); });
+        check_text_option();
+        std::map<std::string, importing::column_group> groups;
+        for_each_file([&](std::size_t n) {
+            state& file = *files_[n];
+            for (std::size_t c = 0; c < file.loaded.size(); ++c)
+                groups[file.layout.columns[c].name].add(file.profiles[file.loaded[c]], sources_[n].name,
+                                                        file.source.format != "CSV", file.layout.notes);
+            proven_.push_back(file.proven_readings());
+        });
+        for (import_column const& column : columns_) groups[column.name].reconcile(existing_.empty());
+        for_each_file([&](std::size_t n) { decide_readings(n); });
+        for (import_column& column : columns_) column.type = groups[column.name].settle();
+        for_each_file([&](std::size_t n) { finish(*files_[n]); });
+        std::vector<file_import> imports;
+        for (auto& file : files_) imports.push_back(file_import(std::move(file)));
+        return imports;
+    }
+
+private:
+    template <class Step>
+    void for_each_file(Step const& step) {
+        for (std::size_t n = 0; n < sources_.size(); ++n) {
+            try {
+                step(n);
+            } catch (error& failure) {
+                if (!sources_[n].name.empty()) failure.message = sources_[n].name + ": " + failure.message;
+                throw;
+            }
+        }
+    }
+
+    void read_file(std::size_t n) {
+        state& file = *files_.emplace_back(std::make_unique<state>(sources_[n].bytes, sources_[n].options));
+        file.find_columns(sources_[n].options, existing_, columns_);
+        for (import_column const& column : file.layout.columns) {
+            auto const known = std::ranges::find(columns_, column.name, &import_column::name);
+            if (known == columns_.end()) {
+                columns_.push_back(column);
+                if (existing_.empty()) importing::explain_name(column, file.layout.notes);
+            } else if (existing_.empty() && !column.heading.empty() &&
+                       importing::folded(known->heading) != importing::folded(column.heading)) {
+                file.layout.notes.push_back("the heading " + importing::cited(column.heading) + " joins the column " +
+                                            importing::cited(column.name) + " of an earlier file");
+            }
+        }
+    }
+
+    void check_text_option() {
+        for_each_file([&](std::size_t n) {
+            for (std::string const& name : sources_[n].options.text) {
+                if (std::ranges::none_of(files_, [&](auto const& file) { return file->text_names.contains(name); }))
+                    throw error(errc::undefined_column, "the file has no column " + importing::cited(name))
+                        .with_hint("Check text=COLUMN.");
+            }
+        });
+    }
+
+    /// Where a file does not show its own order of dates or its own decimal mark, the other files decide. A decimal mark carries over
+    /// only between files with the same separator, because the two go together.
+    void decide_readings(std::size_t n) {
+        using importing::value_reading;
+        state& file = *files_[n];
+        auto const same_kind = [](value_reading a, value_reading b) {
+            return importing::reads_numbers(a) == importing::reads_numbers(b) &&
+                   (a == value_reading::truth) == (b == value_reading::truth);
+        };
+        std::set<value_reading> proven = proven_[n];
+        for (std::size_t other = 0; other < files_.size(); ++other) {
+            for (value_reading const reading : proven_[other]) {
+                if (importing::reads_numbers(reading) && files_[other]->source.separator != file.source.separator)
+                    continue;
+                if (std::ranges::none_of(proven_[n], [&](value_reading own) { return same_kind(own, reading); }))
+                    proven.insert(reading);
+            }
+        }
+        for (std::size_t const f : file.loaded) {
+            if (file.profiles[f].has_values())
+                file.profiles[f].decide(proven, file.source.separator, file.layout.notes);
+        }
+    }
+
+    void finish(state& file) const {
+        for (import_column const& column : columns_) {
+            auto const own = std::ranges::find(file.layout.columns, column.name, &import_column::name);
+            if (own != file.layout.columns.end()) own->type = column.type;
+            else if (existing_.empty())
+                file.layout.notes.push_back("column " + importing::cited(column.name) +
+                                            " is not in this file, so it is NULL in its rows");
+        }
+        file.table_columns = columns_;
+        file.describe();
+    }
+
+    std::vector<import_source> const& sources_;
+    std::vector<import_column> const& existing_;
+    std::vector<std::unique_ptr<state>> files_;
+    std::vector<std::set<importing::value_reading>> proven_;  ///< What each file shows by itself.
+    std::vector<import_column> columns_;                      ///< The columns of all files, in order of appearance.
+};
+
+file_import::file_import(std::unique_ptr<state> file) : state_(std::move(file)) {}
+
 file_import::file_import(std::string_view bytes, import_options const& options,
                          std::vector<import_column> const& existing)
-    : state_(std::make_unique<state>(bytes, options)) {
-    state_->find_columns(options, existing);
-    state_->find_types();
-    state_->describe();
+    : file_import(std::move(for_one_table({{{}, bytes, options}}, existing).front())) {}
+
+std::vector<file_import> file_import::for_one_table(std::vector<import_source> const& files,
+                                                    std::vector<import_column> const& existing) {
+    return table_reader(files, existing).read();
 }
 
 file_import::~file_import() = default;
@@ -186,7 +320,7 @@ import_layout const& file_import::layout() const { return state_->layout; }
 
 std::string file_import::create_table(std::string_view table) const {
     std::string list;
-    for (import_column const& column : layout().columns)
+    for (import_column const& column : state_->table_columns)
         list += (list.empty() ? "\n    " : ",\n    ") + exec::functions::detail::quoted_identifier(column.name) + " " +
                 column.type;
     return "CREATE TABLE " + std::string(table) + " (" + list + "\n)";
@@ -225,6 +359,17 @@ std::string import_table_name(std::string_view source_name) {
     source_name.remove_prefix(source_name.find_last_of("/\\") + 1);
     std::string const name = importing::plain_name(source_name.substr(0, source_name.rfind('.')));
     return exec::functions::detail::quoted_identifier(name.empty() ? "imported" : name);
+}
+
+bool import_name_needs_quotes(std::string_view name) {
+    // `quoted_identifier` also quotes names that work without, such as `time` and `größe`, so the grammar has the last word.
+    if (exec::functions::detail::quoted_identifier(name) == name) return false;
+    try {
+        parse("CREATE TABLE " + std::string(name) + " ()");
+        return false;
+    } catch (error const&) {
+        return true;
+    }
 }
 
 }  // namespace phantomdb::sql
