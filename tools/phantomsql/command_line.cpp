@@ -2,6 +2,7 @@
 
 #include "administration.hpp"
 #include "facts.hpp"
+#include "file_endings.hpp"
 #include "words.hpp"
 
 #include <phantomdb/base/config.hpp>
@@ -100,9 +101,10 @@ std::optional<int> read_command_line(int argc, char** argv, invocation& asked) {
     arguments& given = asked.given;
     std::vector<std::string> words;
     std::string format;
-    app.add_option("where", words,
-                   "directory, postgresql:// URL, or \"host=… dbname=…\" (default: "
-                   "postgresql://127.0.0.1:5432/postgres); then files or a command");
+    app.add_option(
+        "where", words,
+        "directory, postgresql:// URL, or \"host=… dbname=…\" (default: PGHOST, PGPORT, PGDATABASE or PGSERVICE, else "
+        "postgresql://127.0.0.1:5432/postgres); then files or a command");
     app.add_option("-d,--database,--dbname", given.database,
                    "database in the directory or of the server (default: postgres)");
     app.set_help_flag("--help", "print this help and leave; so does -h without a host");
@@ -113,9 +115,11 @@ std::optional<int> read_command_line(int argc, char** argv, invocation& asked) {
         ->take_all();
     app.add_option("-f,--file", given.files, "run a file and leave; may be repeated, - is the standard input")
         ->take_all();
-    app.add_option("--format", format, "table, csv, json, markdown, html, unaligned or chart")
+    app.add_option("--format", format, "table, csv, tsv, spreadsheet, json, jsonl, markdown, html, unaligned or chart")
         ->check([](std::string const& name) {
-            return find_format(name) ? "" : name + " not in {table,csv,json} or {markdown,html,unaligned,chart}";
+            return find_format(name)
+                       ? ""
+                       : name + " not in {table,csv,json} or {tsv,spreadsheet,jsonl,markdown,html,unaligned,chart}";
         });
     for (auto const& flag : {std::pair<char const*, std::string>{"-A,--no-align", "unaligned"},
                              {"-H,--html", "html"},
@@ -126,7 +130,7 @@ std::optional<int> read_command_line(int argc, char** argv, invocation& asked) {
             flag.first, [&format, name = flag.second] { format = name; }, "same as --format " + flag.second);
     app.add_option("-F,--field-separator", asked.printing.field_separator, "between unaligned values");
     app.add_option("-o,--output", asked.output,
-                   "write results to a file; .csv, .json, .md and .html choose the format");
+                   "write results to a file; .csv, .tsv, .json, .jsonl, .md and .html choose the format");
     app.add_option("-v,--set", asked.variables, "NAME=VALUE, as \\set; may be repeated")->allow_extra_args(false);
     app.add_option("--table", asked.table, "load the files into this table, new or not");
     app.add_option("--watch", asked.watch_seconds, "repeat status, top, slow, advise or cluster every so many seconds")
@@ -156,12 +160,15 @@ std::optional<int> read_command_line(int argc, char** argv, invocation& asked) {
             std::cout << app.help();
             return 0;
         }
+        require_writable_format(asked.output);
         asked.printing.format = find_format(format).value_or(format_of_file(asked.output));
         sort_words(std::move(words), asked);
         return {};
     } catch (CLI::ParseError const& said) {
         if (app.exit(said) == 0) return 0;
     } catch (std::invalid_argument const& refused) {
+        std::cerr << "phantomsql: " << refused.what() << "\n";
+    } catch (command_error const& refused) {
         std::cerr << "phantomsql: " << refused.what() << "\n";
     }
     return static_cast<int>(outcome::misused);

@@ -95,7 +95,7 @@ constexpr backslash_command command_list[] = {
     {"o out", commands::redirect, "\\o [FILE or |COMMAND]", "send results there, or back", "FILE"},
 
     {"", nullptr, "", "Results"},
-    {"format", commands::set_print_option, "\\format NAME", "table csv json markdown html unaligned chart", "table,csv,json,markdown,html,unaligned,chart"},
+    {"format", commands::set_print_option, "\\format NAME", "table, csv, json and more; Tab lists them", "table,csv,tsv,spreadsheet,json,jsonl,markdown,html,unaligned,chart"},
     {"a H", commands::set_print_option, "\\a, \\H", "unaligned, HTML, or back to tables"},
     {"x", commands::set_print_option, "\\x [on|off|auto]", "one line per column", "on,off,auto"},
     {"t", commands::set_print_option, "\\t [on|off]", "rows only, no headers", "on,off"},

@@ -1,4 +1,5 @@
 #include "commands.hpp"
+#include "file_endings.hpp"
 #include "result_output.hpp"
 #include "unicode_buffer.hpp"
 
@@ -40,6 +41,13 @@ void commands::copy(command_call const& call) {
             to.copy_from = &unicode.emplace(in);
     } else if (!standard) {
         to.copy_to = &out.emplace(file.starts_with('|') ? "./" + file : file);
+        if (file_ending(file) == "csv" && rest.empty())
+            call.sh.tell({"NOTE",
+                          {},
+                          "'" + file + "' gets COPY's text format, with tabs; add the option csv for CSV",
+                          {},
+                          {},
+                          {}});
     } else if (from && file == "pstdin") {
         to.copy_from = &std::cin;
         to.copy_from_script = true;

@@ -39,7 +39,8 @@ void change_print_option(shell& sh, std::string const& name, std::string const& 
         output_format const other = name == "a" ? output_format::unaligned : output_format::html;
         options.format = options.format == other ? output_format::table : other;
     } else if (name == "format") {
-        if (!find_format(value)) throw command_error("say table, csv, json, markdown, html, unaligned or chart");
+        if (!find_format(value))
+            throw command_error("say table, csv, tsv, spreadsheet, json, jsonl, markdown, html, unaligned or chart");
         options.format = *find_format(value);
     } else if (name == "border") {
         if (value != "0" && value != "1" && value != "2") throw command_error("a border is 0, 1 or 2");
@@ -68,7 +69,18 @@ void commands::set_print_option(command_call const& call) {
 }
 
 void commands::redirect(command_call const& call) {
-    auto next = call.rest.empty() ? nullptr : std::make_unique<output_file>(call.destination());
+    std::string const name = call.rest.empty() ? std::string() : call.destination();
+    auto next = call.rest.empty() ? nullptr : std::make_unique<output_file>(name);
+    if (output_format const named = format_of_file(name);
+        named != output_format::table && call.sh.options.format == output_format::table) {
+        std::string const format = format_names[static_cast<int>(named)];
+        call.sh.tell({"NOTE",
+                      {},
+                      "\\o writes drawn tables to '" + name + "'; \\format " + format + " changes that",
+                      {},
+                      {},
+                      {}});
+    }
     if (auto const previous = std::exchange(call.sh.results.file, std::move(next))) previous->close();
 }
 

@@ -1,5 +1,6 @@
 #include "outside.hpp"
 
+#include "file_endings.hpp"
 #include "typed_copy.hpp"
 #include "words.hpp"
 
@@ -52,6 +53,7 @@ std::string from_environment(std::initializer_list<char const*> names, char cons
 }  // namespace
 
 output_file::output_file(std::string const& name) : name_(name) {
+    require_writable_format(name);
     std::fflush(stdout);
     file_ = name.starts_with('|') ? popen(name.c_str() + 1, "we") : std::fopen(name.c_str(), "wbe");
     if (file_ == nullptr) throw command_error("cannot write '" + name + "': " + std::strerror(errno));

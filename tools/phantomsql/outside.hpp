@@ -11,6 +11,7 @@
 namespace phantomsql {
 
 /// A file to write, or with `|` before it a command to write to. A command may stop reading at any time.
+/// The constructor refuses a name that promises a binary or compressed format.
 class output_file {
 public:
     explicit output_file(std::string const& name);
@@ -18,7 +19,11 @@ public:
     output_file(output_file const&) = delete;
     output_file& operator=(output_file const&) = delete;
 
-    void write(std::string_view text) { std::fwrite(text.data(), 1, text.size(), file_); }
+    void write(std::string_view text) {
+        is_empty_ = is_empty_ && text.empty();
+        std::fwrite(text.data(), 1, text.size(), file_);
+    }
+    bool is_empty() const { return is_empty_; }
     void flush() { std::fflush(file_); }
     /// Waits for the command. Throws if that failed, or if the file could not be written.
     void close();
@@ -28,6 +33,7 @@ private:
 
     std::string name_;
     std::FILE* file_ = nullptr;
+    bool is_empty_ = true;
 };
 
 /// Opens a file to read; false for a directory, too.

@@ -1,5 +1,6 @@
 #include "printer.hpp"
 
+#include "file_endings.hpp"
 #include "words.hpp"
 
 #include <boost/json/serialize.hpp>
@@ -13,12 +14,25 @@ namespace {
 /// JSON has no word for what is not a number, nor for what is infinite.
 bool is_json_number(std::string_view text) { return text.find_first_of("Ny") == text.npos; }
 
-std::string csv_field(std::string_view text) {
-    bool plain = !text.empty() && text.find_first_of(",\"\r\n") == text.npos && text != "\\.";
+/// The field is quoted if it is empty or has one of the `special` characters.
+std::string csv_field(std::string_view text, std::string_view special) {
+    bool plain = !text.empty() && text.find_first_of(special) == text.npos && text != "\\.";
     if (plain) return std::string(text);
     std::string quoted = "\"";
     for (char c : text) quoted += c == '"' ? "\"\"" : std::string(1, c);
     return quoted + "\"";
+}
+
+/// Whether a spreadsheet would evaluate the text. Some skip white space first, and some accept the full-width signs.
+bool looks_like_formula(std::string_view text) {
+    text.remove_prefix(std::min(text.find_first_not_of(" \t\r\n"), text.size()));
+    constexpr std::string_view signs[] = {"=", "+", "-", "@", "＝", "＋", "－", "＠"};
+    return std::ranges::any_of(signs, [&](std::string_view sign) { return text.starts_with(sign); });
+}
+
+bool has_separators(output_format format) {
+    return format == output_format::csv || format == output_format::tsv || format == output_format::spreadsheet ||
+           format == output_format::unaligned;
 }
 
 std::string json_string(std::string const& text) { return boost::json::serialize(boost::json::string(text)); }
@@ -46,17 +60,17 @@ std::string marked_up(std::string_view text, bool is_markdown) {
 
 std::optional<output_format> find_format(std::string const& name) {
     auto const entry = std::find(std::begin(format_names), std::end(format_names),
-                                 name == "aligned" ? "table"
-                                 : name == "md"    ? "markdown"
-                                                   : name);
+                                 name == "aligned"  ? "table"
+                                 : name == "md"     ? "markdown"
+                                 : name == "ndjson" ? "jsonl"
+                                 : name == "htm"    ? "html"
+                                                    : name);
     if (entry == std::end(format_names)) return {};
     return static_cast<output_format>(entry - format_names);
 }
 
 output_format format_of_file(std::string const& name) {
-    std::size_t const point = name.rfind('.');
-    if (point == name.npos || name.starts_with('|')) return output_format::table;
-    return find_format(lowered(name.substr(point + 1))).value_or(output_format::table);
+    return find_format(file_ending(name)).value_or(output_format::table);
 }
 
 std::string row_count_line(std::size_t rows) {
@@ -76,13 +90,26 @@ std::string json_members(std::vector<result_column> const& columns, std::vector<
     return line;
 }
 
-std::string printer::separated(std::vector<cell> const& cells) const {
-    bool const is_csv = options_.format == output_format::csv;
+std::string printer::field(cell const& value, bool is_number) const {
+    if (options_.format == output_format::unaligned) return value.value_or(options_.null_text);
+    if (!value) return {};
+    if (options_.format == output_format::csv) return csv_field(*value, ",\"\r\n");
+    if (options_.format == output_format::tsv) return csv_field(*value, "\t\"\r\n");
+    // Spreadsheets may also split at semicolons and tabs.
+    return csv_field(!is_number && looks_like_formula(*value) ? "'" + *value : *value, ",;\t\"\r\n");
+}
+
+std::string printer::separator() const {
+    if (options_.format == output_format::unaligned) return options_.field_separator;
+    return options_.format == output_format::tsv ? "\t" : ",";
+}
+
+std::string printer::separated(std::vector<cell> const& cells, bool are_names) const {
+    std::string const between = separator();
     std::string line;
     for (std::size_t c = 0; c < cells.size(); ++c) {
-        if (c > 0) line += is_csv ? "," : options_.field_separator.c_str();
-        if (!is_csv) line += cells[c].value_or(options_.null_text);
-        else if (cells[c]) line += csv_field(*cells[c]);
+        if (c > 0) line += between;
+        line += field(cells[c], !are_names && result_.columns[c].right_aligned);
     }
     return line + "\n";
 }
@@ -104,8 +131,7 @@ void printer::begin(std::vector<result_column> const& columns) {
     if (options_.tuples_only) return;
     std::vector<cell> names;
     for (auto const& column : columns) names.emplace_back(column.name);
-    if ((format == output_format::csv || format == output_format::unaligned) && !options_.expanded)
-        write_(separated(names));
+    if (has_separators(format) && !options_.expanded) write_(separated(names, true));
     if (format != output_format::html) return;
     if (!options_.title.empty()) write_("  <caption>" + marked_up(options_.title, false) + "</caption>\n");
     write_(html_row(names, "th"));
@@ -115,10 +141,21 @@ void printer::row(std::vector<cell> const& cells) {
     ++count_;
     switch (options_.format) {
         case output_format::csv:
+        case output_format::tsv:
+        case output_format::spreadsheet:
         case output_format::unaligned:
-            if (!options_.expanded) return write_(separated(cells));
-            for (std::size_t c = 0; c < cells.size(); ++c) write_(separated({result_.columns[c].name, cells[c]}));
+            if (!options_.expanded) return write_(separated(cells, false));
+            for (std::size_t c = 0; c < cells.size(); ++c) {
+                result_column const& column = result_.columns[c];
+                write_(field(column.name, false) + separator() + field(cells[c], column.right_aligned) + "\n");
+            }
             return;
+        case output_format::jsonl: {
+            // A json value keeps the line ends that it was written with. They are never within its strings.
+            std::string members = json_members(result_.columns, cells);
+            std::ranges::replace_if(members, [](char c) { return c == '\n' || c == '\r'; }, ' ');
+            return write_("{" + members + "}\n");
+        }
         case output_format::json:
             return write_((count_ == 1 ? "\n  {" : ",\n  {") + json_members(result_.columns, cells) + "}");
         case output_format::html: return write_(html_row(cells, "td"));
@@ -135,7 +172,10 @@ void printer::end() {
         case output_format::html: return write_("</table>\n");
         case output_format::unaligned:
             return write_(options_.count && !options_.tuples_only && !options_.expanded ? row_count_line(count_) : "");
-        case output_format::csv: return;
+        case output_format::csv:
+        case output_format::tsv:
+        case output_format::spreadsheet:
+        case output_format::jsonl: return;
     }
 }
 

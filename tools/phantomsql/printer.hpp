@@ -11,8 +11,9 @@
 
 namespace phantomsql {
 
-enum class output_format { table, csv, json, markdown, html, unaligned, chart };
-inline constexpr char const* format_names[] = {"table", "csv", "json", "markdown", "html", "unaligned", "chart"};
+enum class output_format { table, csv, json, markdown, html, unaligned, chart, tsv, jsonl, spreadsheet };
+inline constexpr char const* format_names[] = {"table",     "csv",   "json", "markdown", "html",
+                                               "unaligned", "chart", "tsv",  "jsonl",    "spreadsheet"};
 
 std::optional<output_format> find_format(std::string const& name);
 /// By the ending of its name; a table for others.
@@ -30,7 +31,7 @@ struct print_options {
     std::optional<std::size_t> width;  ///< tables are cut to it; 0 is no limit
     std::size_t screen_width = 0;      ///< 0 where there is no screen
     chart_shape shape = chart_shape::fitting;
-    std::string null_text;              ///< how NULL shows, but for CSV and JSON
+    std::string null_text;              ///< how NULL shows, but for CSV, TSV and JSON
     std::string field_separator = "|";  ///< when unaligned
     std::string title;
 
@@ -55,7 +56,10 @@ public:
     void end();
 
 private:
-    std::string separated(std::vector<cell> const& cells) const;
+    /// Returns one value as the format writes it between separators.
+    std::string field(cell const& value, bool is_number) const;
+    std::string separator() const;
+    std::string separated(std::vector<cell> const& cells, bool are_names) const;
     std::string html_row(std::vector<cell> const& cells, std::string const& tag) const;
     void print_markdown() const;
 

@@ -31,6 +31,7 @@ result_output::~result_output() { typed_copy::end(); }
 
 void result_output::begin(std::vector<result_column> const& columns) {
     open_ = true;
+    if (options.format == output_format::spreadsheet) owner_.results.write_byte_order_mark();
     printer_.begin(columns);
 }
 

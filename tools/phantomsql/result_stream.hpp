@@ -28,6 +28,11 @@ public:
     void write_through(std::string_view text) {
         if (file) file->write(text);
         else std::fwrite(text.data(), 1, text.size(), stdout);
+        has_printed_ = has_printed_ || (!file && !text.empty());
+    }
+    /// Writes the mark by which spreadsheets recognize UTF-8, if nothing has been written yet and the output is not the prompt's screen.
+    void write_byte_order_mark() {
+        if (file ? file->is_empty() : !has_printed_ && !is_watched) write_through("\xef\xbb\xbf");
     }
 
     void flush() {
@@ -50,6 +55,7 @@ private:
     }
 
     std::string held_;
+    bool has_printed_ = false;
 };
 
 }  // namespace phantomsql
