@@ -3,6 +3,8 @@
 #include "phantomsql/shell.hpp"
 #include "support/postgres.hpp"
 
+#include <sstream>
+
 using namespace phantomdb::test;
 
 TEST_CASE("phantomsql: a dump tells what PhantomDB will not load, and what it leaves out") {
@@ -17,13 +19,23 @@ TEST_CASE("phantomsql: a dump tells what PhantomDB will not load, and what it le
     };
     auto const nothing = dump("create table fine (id int primary key, t text); insert into fine values (1, 'x')");
     CHECK(nothing.status == 0);
-    CHECK(nothing.errors.empty());
+    // The server is shared with other tests, so the lists of its roles and databases vary.
+    auto const own_gaps = [](std::string const& errors) {
+        std::istringstream lines(errors);
+        std::string rest;
+        for (std::string line; std::getline(lines, line);) {
+            if (line.find("roles") == line.npos && line.find(": other databases (") == line.npos) rest += line + "\n";
+        }
+        return rest;
+    };
+    CHECK(own_gaps(nothing.errors).empty());
+    CHECK(nothing.errors.find("not in the dump: other databases (") != std::string::npos);
 
     auto const left_out = dump(
         "create materialized view kept as table fine; create index on kept (id); create table parted (a int) partition "
         "by list (a)");
     CHECK(left_out.status == 0);
-    CHECK(left_out.errors ==
+    CHECK(own_gaps(left_out.errors) ==
           "phantomsql: not in the dump: partitioned tables (but for their partitions) (1): public.parted\n");
 
     auto const refused = dump("create table places (id int, words tsquery); create index on places (id)");

@@ -1,13 +1,13 @@
 #include "dump.hpp"
 
+#include "dump_omissions.hpp"
 #include "dump_privileges.hpp"
 #include "dump_programs.hpp"
 #include "queries.hpp"
 #include "rehearsal.hpp"
 
-#include <phantomdb/database/catalog/extension_list.hpp>
-
 #include <optional>
+#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -19,14 +19,6 @@ std::string sequence_options(std::string const& of) {
     return "format('START WITH %s INCREMENT BY %s MINVALUE %s MAXVALUE %s CACHE %s%s', " + of + ".seqstart, " + of +
            ".seqincrement, " + of + ".seqmin, " + of + ".seqmax, " + of + ".seqcache, CASE WHEN " + of +
            ".seqcycle THEN ' CYCLE' ELSE '' END)";
-}
-
-/// Those that PhantomDB has, as a list of constants.
-std::string known_extensions() {
-    std::string list;
-    for (auto const& extension : phantomdb::sql::built_in_extensions)
-        list += (list.empty() ? "'" : ", '") + std::string(extension.name) + "'";
-    return list;
 }
 
 /// One line a column, as it stands in CREATE TABLE.
@@ -48,6 +40,32 @@ std::string column_list_of(std::string const& table) {
            "LEFT JOIN pg_sequence q ON q.seqrelid = s.oid "
            "WHERE a.attrelid = " +
            table + " AND a.attnum > 0 AND NOT a.attisdropped ORDER BY a.attnum";
+}
+
+/// The storage options of the relation `c` for a WITH clause, or NULL. `comparison` is `=` for keep_changes and `<>` for the others.
+std::string storage_options(std::string const& comparison) {
+    return "(SELECT string_agg(format('%I = %L', split_part(o, '=', 1), substr(o, strpos(o, '=') + 1)), ', ' ORDER BY "
+           "o) "
+           "FROM unnest(c.reloptions) AS o WHERE split_part(o, '=', 1) " +
+           comparison + " 'keep_changes')";
+}
+
+/// The USING and WITH clauses of the table or view `c`.
+std::string storage_clauses() {
+    return "concat((SELECT ' USING ' || quote_ident(amname) FROM pg_am WHERE oid = c.relam AND amname <> 'heap'), ' "
+           "WITH (' || " +
+           storage_options("<>") + " || ')')";
+}
+
+/// The syntax of a constraint cannot name an access method, so such an index is created first.
+std::string unique_constraints() {
+    return std::string(R"(SELECT CASE WHEN amname = 'btree' AND i.reloptions IS NULL
+        THEN format('ALTER TABLE %I.%I ADD CONSTRAINT %I %s;', nspname, c.relname, conname, pg_get_constraintdef(k.oid))
+        ELSE format(E'%s;\nALTER TABLE %I.%I ADD CONSTRAINT %I UNIQUE USING INDEX %I%s%s;', pg_get_indexdef(i.oid), nspname, c.relname,
+            conname, i.relname, CASE WHEN condeferrable THEN ' DEFERRABLE' END, CASE WHEN condeferred THEN ' INITIALLY DEFERRED' END) END
+        FROM pg_constraint k JOIN pg_class c ON c.oid = conrelid JOIN pg_namespace n ON n.oid = c.relnamespace
+        JOIN pg_class i ON i.oid = conindid JOIN pg_am ON pg_am.oid = i.relam WHERE contype = 'u' AND)") +
+           users_schema + "ORDER BY c.oid, conname";
 }
 
 /// Partitions are in pg_inherits too, and are dumped as tables of their own.
@@ -84,6 +102,7 @@ public:
                 "SELECT format('CREATE EXTENSION IF NOT EXISTS %I SCHEMA %I;', extname, nspname) FROM pg_extension e "
                 "JOIN pg_namespace n ON n.oid = extnamespace WHERE e.oid >= 16384 AND extname IN (" +
                     known_extensions() + ") ORDER BY extname");
+        if (has_rows(" FROM pg_class WHERE oid = 2617")) section("Schemas with operators", operator_search_path);
         if (has_rows(users_collations()))
             section("Collations", std::string("SELECT ") + collation_statement + users_collations() + "ORDER BY x.oid");
         section("Types",
@@ -113,17 +132,16 @@ public:
                 std::string("SELECT format(E'CREATE %sVIEW %I.%I (%s)%s AS\n%s%s;', CASE c.relkind WHEN 'm' THEN "
                             "'MATERIALIZED ' END, n.nspname, c.relname, (SELECT "
                             "string_agg(quote_ident(a.attname), ', ' ORDER BY a.attnum) FROM pg_attribute a WHERE "
-                            "a.attrelid = c.oid AND a.attnum > 0), ' WITH (' || btrim(c.reloptions::text, '{}') || "
-                            "')', rtrim(pg_get_viewdef(c.oid), ';'), CASE c.relkind WHEN 'm' THEN E'\nWITH NO DATA' "
-                            "END) FROM pg_class c JOIN "
-                            "pg_namespace n ON n.oid = c.relnamespace WHERE c.relkind IN ('v', 'm') AND") +
+                            "a.attrelid = c.oid AND a.attnum > 0), ") +
+                    storage_clauses() +
+                    std::string(", rtrim(pg_get_viewdef(c.oid), ';'), CASE c.relkind WHEN 'm' THEN E'\nWITH NO DATA' "
+                                "END) FROM pg_class c JOIN "
+                                "pg_namespace n ON n.oid = c.relnamespace WHERE c.relkind IN ('v', 'm') AND") +
                     users_schema + "ORDER BY c.oid");
         routines(routines_after::views);
         // Rows may name any relation, as regclass.
         for (auto const& [oid, name] : made) rows(oid, name);
-        section("Where the sequences are",
-                "SELECT format('SELECT setval(%L, %s);', format('%I.%I', schemaname, sequencename), last_value) FROM "
-                "pg_sequences WHERE last_value IS NOT NULL ORDER BY 1");
+        sequence_values();
         section(
             "Sequences that go with a column",
             "SELECT format('ALTER SEQUENCE %I.%I OWNED BY %I.%I.%I;', n.nspname, c.relname, tn.nspname, t.relname, "
@@ -146,19 +164,24 @@ public:
                         "pg_namespace n ON n.oid = c.relnamespace WHERE c.relkind = 'm' AND c.relispopulated AND") +
                 users_schema + "ORDER BY c.oid");
         section("Statistics", statistics_objects);
-        constraints("Unique constraints", "= 'u'");
+        section("Unique constraints", unique_constraints());
         constraints("Foreign keys", "= 'f'");
         section("Reservable columns",
                 "SELECT format('ALTER TABLE %I.%I ALTER %I SET (reservable = on);', n.nspname, c.relname, a.attname) "
                 "FROM pg_attribute a JOIN pg_class c ON c.oid = a.attrelid JOIN pg_namespace n ON n.oid = "
                 "c.relnamespace WHERE a.attoptions::text LIKE '%reservable=on%' AND" +
                     std::string(users_schema) + "ORDER BY c.oid, a.attnum");
+        // Feeds begin after the rows are loaded, which are no changes.
+        section("Change feeds", "SELECT format('ALTER TABLE %I.%I SET (%s);', n.nspname, c.relname, " +
+                                    storage_options("=") +
+                                    ") FROM pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace WHERE " +
+                                    storage_options("=") + " IS NOT NULL AND" + users_schema + "ORDER BY c.oid");
         domain_constraints("Conditions of domains that older rows may break", false);
         section(
             "Comments on schemas",
             std::string("SELECT format('COMMENT ON SCHEMA %I IS %L;', nspname, description) FROM pg_namespace n JOIN "
-                        "pg_description ON objoid = n.oid AND classoid = 'pg_namespace'::regclass WHERE nspname <> "
-                        "'public' AND") +
+                        "pg_description ON objoid = n.oid AND classoid = 'pg_namespace'::regclass WHERE description <> "
+                        "'standard public schema' AND") +
                 users_schema + "ORDER BY 1");
         section("Triggers", users_triggers());
         section("Comments",
@@ -171,6 +194,8 @@ public:
                             "ON a.attrelid = c.oid AND a.attnum = d.objsubid AND d.objsubid > 0 WHERE d.classoid = "
                             "'pg_class'::regclass AND c.relkind IN ('r', 'v', 'm', 'S', 'i') AND") +
                     users_schema + "ORDER BY c.oid, d.objsubid");
+        if (has_rows(" FROM pg_class WHERE oid = 2600"))
+            section("Comments on routines, triggers and extensions", program_comments());
         section(
             "Comments on types",
             std::string("SELECT format('COMMENT ON %s %I.%I IS %L;', CASE t.typtype WHEN 'd' THEN 'DOMAIN' ELSE 'TYPE' "
@@ -251,6 +276,20 @@ private:
                     "ORDER BY t.oid, k.conname");
     }
 
+    /// `pg_sequences` shows no value for a sequence that was restarted and not used since, so such a sequence is read itself.
+    void sequence_values() {
+        std::string const sequences = " FROM pg_sequences WHERE schemaname NOT LIKE 'pg\\_%' AND last_value IS ",
+                          name = "format('%I.%I', schemaname, sequencename)";
+        section("Where the sequences are", "SELECT format('SELECT setval(%L, %s);', " + name + ", last_value)" +
+                                               sequences + "NOT NULL ORDER BY 1");
+        for (auto const& unused :
+             fetch(from_, "SELECT " + name + ", quote_literal(" + name + "), start_value" + sequences +
+                              "NULL AND has_sequence_privilege(" + name + ", 'SELECT') ORDER BY 1")) {
+            std::string const next = *fetch(from_, "SELECT last_value FROM " + *unused[0]).at(0)[0];
+            if (next != unused[2]) define("SELECT setval(" + *unused[1] + ", " + next + ", false);");
+        }
+    }
+
     struct table {
         std::string oid, name;
     };
@@ -258,15 +297,18 @@ private:
     /// Their definitions, in an order that each can be made in.
     std::vector<table> tables() {
         std::vector<table> all;
-        std::vector<std::string> methods;
+        std::vector<std::string> storage;
+        std::set<std::string> insertion_ordered;
+        if (has_rows(" FROM pg_class WHERE relname = 'phantomdb_insertion_ordered_tables' AND oid < 16384"))
+            query(from_, "SELECT relid FROM phantomdb_insertion_ordered_tables",
+                  [&](std::vector<cell> const& cells) { insertion_ordered.insert(*cells[0]); });
         query(from_,
-              std::string("SELECT c.oid, format('%I.%I', n.nspname, c.relname), am.amname FROM pg_class c JOIN "
-                          "pg_namespace n ON n.oid = c.relnamespace LEFT JOIN pg_am am ON am.oid = c.relam WHERE "
-                          "c.relkind = 'r' AND") +
+              "SELECT c.oid, format('%I.%I', n.nspname, c.relname), " + storage_clauses() +
+                  " FROM pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace WHERE c.relkind = 'r' AND" +
                   users_schema + "ORDER BY c.oid",
               [&](std::vector<cell> const& cells) {
                   all.push_back({cells[0].value_or(""), cells[1].value_or("")});
-                  methods.push_back(cells[2].value_or("heap"));
+                  storage.push_back(cells[2].value_or(""));
               });
         for (std::size_t i = 0; i < all.size(); ++i) {
             table const& one = all[i];
@@ -280,8 +322,10 @@ private:
                   "conrelid = " +
                       one.oid + " AND contype IN ('p', 'c') AND convalidated ORDER BY contype DESC, conname",
                   add);
-            define("\nCREATE TABLE " + one.name + " (" + lines + "\n)" +
-                   (methods[i] == "heap" ? std::string() : " USING " + methods[i]) + ";");
+            bool const keeps_order = insertion_ordered.contains(one.oid);
+            if (keeps_order) define("\nSET phantomdb.row_order = insertion;");
+            define("\nCREATE TABLE " + one.name + " (" + lines + "\n)" + storage[i] + ";");
+            if (keeps_order) define("RESET phantomdb.row_order;");
         }
         return all;
     }
@@ -292,12 +336,13 @@ private:
               "SELECT string_agg(quote_ident(attname), ', ' ORDER BY attnum) FROM pg_attribute WHERE attrelid = " +
                   oid + " AND attnum > 0 AND NOT attisdropped AND attgenerated = ''",
               [&](std::vector<cell> const& cells) { columns = cells[0].value_or(""); });
-        if (columns.empty()) return;
-        std::string const begin = "\nCOPY " + name + " (" + columns + ") FROM stdin;\n", end = "\\.\n";
+        // A table without stored columns has rows too. COPY writes them as empty lines.
+        std::string const source = columns.empty() ? name : name + " (" + columns + ")";
+        std::string const begin = "\nCOPY " + source + " FROM stdin;\n", end = "\\.\n";
         constexpr std::size_t piece = std::size_t{8} << 20;
         std::size_t written = 0;
         bool is_open = false;
-        query(from_, "COPY " + name + " (" + columns + ") TO STDOUT", {}, [&](std::string_view bytes) {
+        query(from_, "COPY " + source + " TO STDOUT", {}, [&](std::string_view bytes) {
             while (!bytes.empty()) {
                 if (!std::exchange(is_open, true)) out_(begin);
                 // A piece ends with a line.
@@ -321,30 +366,6 @@ private:
     rehearsal* trial_;
 };
 
-/// Kind and names of what PostgreSQL may have and a dump has not.
-std::string const left_out = R"(
-WITH mine AS (SELECT oid, nspname FROM pg_namespace n WHERE n.nspname NOT LIKE 'pg\_%' AND n.nspname <> 'information_schema'),
-     extended AS (SELECT classid, objid FROM pg_depend WHERE deptype = 'e'),
-     things AS (
-  SELECT 1 AS place, 'extensions' AS kind, extname::text AS name FROM pg_extension WHERE extname NOT IN ()" +
-                             known_extensions() + R"()
-  UNION ALL SELECT 3, 'ordered-set aggregates', p.oid::regprocedure::text FROM pg_proc p JOIN mine ON mine.oid = p.pronamespace
-    WHERE p.oid IN (SELECT aggfnoid FROM pg_aggregate WHERE aggkind <> 'n') AND ('pg_proc'::regclass::oid, p.oid) NOT IN (SELECT classid, objid FROM extended)
-  UNION ALL SELECT CASE c.relkind WHEN 'p' THEN 4 ELSE 6 END, CASE c.relkind WHEN 'p' THEN
-    'partitioned tables (but for their partitions)' ELSE 'foreign tables' END,
-    format('%I.%I', mine.nspname, c.relname) FROM pg_class c JOIN mine ON mine.oid = c.relnamespace WHERE c.relkind IN ('p', 'f')
-  UNION ALL SELECT 8, 'rules', format('%I on %I', r.rulename, r.tablename) FROM pg_rules r JOIN mine ON mine.nspname = r.schemaname
-  UNION ALL SELECT 9, 'policies', format('%I on %I', p.policyname, p.tablename) FROM pg_policies p
-  UNION ALL SELECT 10, 'exclusion constraints', format('%I', k.conname) FROM pg_constraint k WHERE k.contype = 'x')
-SELECT kind, count(*), string_agg(name, ', ' ORDER BY name) FROM things GROUP BY place, kind ORDER BY place)";
-
-/// A list that is too long for a terminal is cut.
-std::string shortened(std::string names) {
-    constexpr std::size_t most = 300;
-    if (names.size() <= most) return names;
-    return names.substr(0, names.rfind(", ", most)) + ", ...";
-}
-
 }  // namespace
 
 dump_gaps dump(target& from, text_sink const& out, bool with_privileges) {
@@ -353,18 +374,19 @@ dump_gaps dump(target& from, text_sink const& out, bool with_privileges) {
     dump_gaps gaps;
     query(from, "BEGIN ISOLATION LEVEL REPEATABLE READ READ ONLY", {});
     // Names of objects stand with their schema, and values as whoever loads them reads them.
-    for (char const* const setting : {"search_path = ''", "datestyle = 'ISO'", "intervalstyle = 'postgres'",
-                                      "bytea_output = 'hex'", "extra_float_digits = 3"})
+    for (char const* const setting :
+         {"search_path = ''", "datestyle = 'ISO'", "intervalstyle = 'postgres'", "bytea_output = 'hex'",
+          "extra_float_digits = 3", "standard_conforming_strings = on"})
         query(from, std::string("SET LOCAL ") + setting, {});
+    // With this, PostgreSQL fails where a policy would hide rows.
+    if (trial) query(from, "SET LOCAL row_security = off", {});
     out("-- Database " + from.database() + ", as SQL. To load it: phantomsql WHERE --stop-on-error -q -f FILE\n");
+    out("\nSET standard_conforming_strings = on;\n");
     dumping script(from, out, trial ? &*trial : nullptr);
     script.run();
     if (with_privileges) script.add_privileges();
+    gaps.left_out = find_omissions(from, with_privileges);
     if (trial) {
-        query(from, left_out, [&](std::vector<cell> const& cells) {
-            gaps.left_out.push_back(cells[0].value_or("") + " (" + cells[1].value_or("") +
-                                    "): " + shortened(cells[2].value_or("")));
-        });
         gaps.refused = trial->refused();
         gaps.followed = trial->followed();
     }

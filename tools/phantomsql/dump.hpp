@@ -10,7 +10,7 @@
 
 namespace phantomsql {
 
-/// What a dump of a PostgreSQL database lacks, in words for the user.
+/// What a dump lacks, in words for the user.
 struct dump_gaps {
     std::vector<std::string> left_out;  ///< "types (2): public.mood, public.size"
     std::vector<std::string> refused;   ///< statements in the dump that PhantomDB does not run, with the reason

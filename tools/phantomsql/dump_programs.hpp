@@ -3,6 +3,8 @@
 
 #include "queries.hpp"
 
+#include <phantomdb/database/catalog/extension_list.hpp>
+
 #include <string>
 
 namespace phantomsql {
@@ -11,6 +13,14 @@ namespace phantomsql {
 inline std::string made_by_user(std::string const& system_table) {
     return users_schema + ("AND x.oid NOT IN (SELECT objid FROM pg_depend WHERE deptype IN ('e', 'i') AND classid = '" +
                            system_table + "'::regclass) ");
+}
+
+/// Returns the extensions that PhantomDB has, as a list of constants.
+inline std::string known_extensions() {
+    std::string list;
+    for (auto const& extension : phantomdb::sql::built_in_extensions)
+        list += (list.empty() ? "'" : ", '") + std::string(extension.name) + "'";
+    return list;
 }
 
 /// ` COLLATE name`, or the empty text where the collation is that of the type.
@@ -41,7 +51,9 @@ inline std::string compound_types() {
            "format_type(rngsubtype, NULL), format_type(rngmultitypid, NULL), CASE WHEN rngcollation > 100 THEN ', "
            "collation = \"C\"' END) "
            "ELSE format('CREATE TYPE %I.%I AS (%s);', nspname, x.typname, (SELECT string_agg(format('%I %s', attname, "
-           "format_type(atttypid, atttypmod)), ', ' ORDER BY attnum) FROM pg_attribute WHERE attrelid = x.typrelid AND "
+           "format_type(atttypid, atttypmod)) || " +
+           collate_clause("attcollation", "atttypid") +
+           ", ', ' ORDER BY attnum) FROM pg_attribute WHERE attrelid = x.typrelid AND "
            "attnum > 0 AND NOT attisdropped)) END FROM pg_type x JOIN pg_namespace n ON n.oid = x.typnamespace "
            "LEFT JOIN pg_range ON rngtypid = x.oid LEFT JOIN pg_class c ON c.oid = x.typrelid "
            "WHERE (x.typtype IN ('d', 'r') OR c.relkind = 'c') AND" +
@@ -61,12 +73,13 @@ inline std::string users_routines(routines_after stage) {
 }
 
 inline std::string users_aggregates() {
-    return R"(SELECT format('CREATE AGGREGATE %I.%I(%s) (SFUNC = %s, STYPE = %s%s%s%s);', nspname, proname,
+    return R"(SELECT format('CREATE AGGREGATE %I.%I(%s) (SFUNC = %s, STYPE = %s%s%s%s%s);', nspname, proname,
         coalesce(nullif(pg_get_function_arguments(x.oid), ''), '*'), aggtransfn, format_type(aggtranstype, NULL),
         CASE WHEN aggfinalfn::oid <> 0 THEN ', FINALFUNC = ' || aggfinalfn::text END,
-        CASE WHEN aggfinalextra THEN ', FINALFUNC_EXTRA' END, ', INITCOND = ' || quote_literal(agginitval))
+        CASE WHEN aggfinalextra THEN ', FINALFUNC_EXTRA' END, ', INITCOND = ' || quote_literal(agginitval),
+        CASE proparallel WHEN 's' THEN ', PARALLEL = SAFE' WHEN 'r' THEN ', PARALLEL = RESTRICTED' END)
         FROM pg_aggregate JOIN pg_proc x ON x.oid = aggfnoid::oid JOIN pg_namespace n ON n.oid = pronamespace
-        WHERE aggkind = 'n' AND)" +
+        WHERE aggkind = 'n' AND aggtransfn::oid <> 0 AND)" +
            made_by_user("pg_proc") + "ORDER BY x.oid";
 }
 
@@ -85,6 +98,29 @@ inline std::string users_operators(routines_after stage) {
            made_by_user("pg_operator") + "AND (oprcode::oid IN (SELECT x.oid" + users_routines(stage) + ")" +
            (stage == routines_after::enums ? " OR oprcode::oid <> 0 AND oprcode::oid < 16384" : "") + ")";
 }
+
+/// Comments on routines, aggregates, triggers and extensions.
+inline std::string program_comments() {
+    return R"(SELECT format('COMMENT ON %s IS %L;', name, description) FROM (
+        SELECT x.oid, 'pg_proc'::regclass::oid, 'ROUTINE ' || x.oid::regprocedure::text FROM pg_proc x JOIN pg_namespace n
+          ON n.oid = pronamespace WHERE (prokind IN ('f', 'p') OR x.oid IN (SELECT aggfnoid::oid FROM pg_aggregate
+          WHERE aggkind = 'n' AND aggtransfn::oid <> 0)) AND)" +
+           made_by_user("pg_proc") + R"(
+        UNION ALL SELECT g.oid, 'pg_trigger'::regclass::oid, format('TRIGGER %I ON %I.%I', tgname, nspname, relname) FROM pg_trigger g
+          JOIN pg_class c ON c.oid = tgrelid JOIN pg_namespace n ON n.oid = relnamespace WHERE relkind IN ('r', 'v') AND)" +
+           users_schema + R"(
+        UNION ALL SELECT oid, 'pg_extension'::regclass::oid, format('EXTENSION %I', extname) FROM pg_extension WHERE oid >= 16384
+          AND extname IN ()" +
+           known_extensions() +
+           R"()) AS objects (id, class, name) JOIN pg_description ON objoid = id AND classoid = class ORDER BY 1)";
+}
+
+/// Returns a statement that puts the schemas with operators on the search path, or no row if there are none but `public`. Not every
+/// definition can name the schema of its operators (`IN` and `BETWEEN` cannot), and another operator might silently take their place.
+inline constexpr char const* operator_search_path = R"(
+SELECT 'SET search_path = public, ' || string_agg(quote_ident(nspname), ', ' ORDER BY nspname) || ';' FROM pg_namespace
+WHERE nspname NOT LIKE 'pg\_%' AND nspname <> 'public' AND oid IN (SELECT extnamespace FROM pg_extension UNION SELECT oprnamespace FROM pg_operator WHERE oid >= 16384)
+HAVING count(*) > 0)";
 
 inline std::string users_triggers() {
     return std::string(

@@ -1,6 +1,7 @@
 /// @file Defines what database/catalog/object_lookup.hpp declares.
 #pragma once
 
+#include <phantomdb/database/catalog/catalog_text.hpp>
 #include <phantomdb/database/catalog/estimator_functions.hpp>
 #include <phantomdb/database/catalog/extension_types.hpp>
 #include <phantomdb/database/catalog/function_ids.hpp>
@@ -112,6 +113,17 @@ std::vector<routine> routines_called(std::vector<std::string> const& parts, bool
         found.push_back({object_id_of(id), &signature_of(id)});
     }
     return found;
+}
+
+/// Returns the name of an aggregate's built-in function that has no row in pg_proc, or the number if the id is not of that kind.
+std::string aggregate_part_name(schema::catalog const& catalog, schema::object_id id) {
+    for (auto const& stored : catalog.all<schema::routine_descriptor>()) {
+        for (auto const* part : {&stored.second->aggregate.transition, &stored.second->aggregate.finish}) {
+            if (!part->built_in.empty() && derived_id(schema::pg_proc_id, part->built_in) == id)
+                return "pg_catalog." + quote_name(part->built_in);
+        }
+    }
+    return std::to_string(id);
 }
 
 /// "abs(integer)", "+(integer,integer)", "-(NONE,integer)".
@@ -336,6 +348,7 @@ void object_lookup::append(std::string& out, type_id type, std::uint32_t id) con
         if (of_values != std::end(value_functions)) return void(out += of_values->name);
         function_signature const* found = signature_with_id(id);
         bool const operators = type == type_id::regoper || type == type_id::regoperator;
+        if (!found && type == type_id::regproc) return void(out += aggregate_part_name(*names.catalog, id));
         if (!found || found->is_operator() != operators) return void(out += std::to_string(id));
         std::string const name(bare_name(*found)), shown = operators ? name : quote_name(name);
         if (type == type_id::regprocedure || type == type_id::regoperator) {

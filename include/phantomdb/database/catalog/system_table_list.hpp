@@ -53,6 +53,7 @@
     X(3118, "pg_foreign_table", "ftrelid oid, ftserver oid, ftoptions _text", nullptr) \
     X(1417, "pg_foreign_server", "oid oid, srvname name, srvowner oid, srvfdw oid, srvtype text, srvversion text, srvacl _text, srvoptions _text", nullptr) \
     X(3350, "pg_partitioned_table", "partrelid oid, partstrat char, partnatts int2, partdefid oid, partattrs int2vector, partclass oidvector, partcollation oidvector, partexprs text", nullptr) \
+    X(12230, "phantomdb_insertion_ordered_tables", "relid oid", fill_insertion_ordered_tables) \
     X(2616, "pg_opclass", "oid oid, opcmethod oid, opcname name, opcnamespace oid, opcdefault bool", fill_opclass) \
     X(12009, "pg_matviews", "schemaname name, matviewname name, matviewowner name, tablespace name, hasindexes bool, ispopulated bool, definition text", fill_matviews)
 

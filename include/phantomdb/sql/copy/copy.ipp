@@ -393,8 +393,10 @@ private:
             insert_->given_types.push_back(column.type);
         }
         insert_->infer_parameters = true;
-        insert_->script = parse("INSERT INTO " + quote_name(table_->schema_name) + "." + quote_name(table_->name) +
-                                " (" + names + ") OVERRIDING SYSTEM VALUE VALUES (" + parameters + ")");
+        insert_->script =
+            parse("INSERT INTO " + quote_name(table_->schema_name) + "." + quote_name(table_->name) +
+                  (names.empty() ? " DEFAULT VALUES"
+                                 : " (" + names + ") OVERRIDING SYSTEM VALUE VALUES (" + parameters + ")"));
         insert_->parsed = insert_->script.statements().front();
         parameters_.resize(columns_.size());
     }

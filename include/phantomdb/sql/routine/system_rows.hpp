@@ -1,6 +1,7 @@
 /// @file Defines the rows of pg_proc, pg_aggregate, pg_trigger, pg_constraint and pg_depend that show routines and triggers.
 #pragma once
 
+#include <phantomdb/database/catalog/catalog_text.hpp>
 #include <phantomdb/database/catalog/function_ids.hpp>
 #include <phantomdb/sql/routine/define.hpp>
 #include <phantomdb/sql/system/dependencies.hpp>
@@ -126,7 +127,9 @@ inline void fill_aggregate(system_rows& rows) {
         for (std::size_t i = 0; i < function_table.size(); ++i) {
             if (function_table[i].name == function.built_in) return object_id_of(static_cast<function_id>(i));
         }
-        return 0;
+        // What the binder expands itself, such as `float8`, has no row in pg_proc. The output of regproc still names it.
+        auto const packed = packed_functions_named(function.built_in);
+        return packed.empty() ? derived_id(schema::pg_proc_id, function.built_in) : object_id_of(packed[0]);
     };
     auto const add = [&](schema::object_id id, schema::aggregate_definition const& aggregate, schema::object_id state) {
         rows.add(id, "n", 0, id_of(aggregate.transition), id_of(aggregate.finish), 0, 0, 0, 0, 0, 0,

@@ -73,6 +73,14 @@ inline void fill_opclass(system_rows& rows) {
     });
 }
 
+/// Lists the tables whose primary key is an index beside rows in insertion order. `phantomsql --dump` creates them so again.
+inline void fill_insertion_ordered_tables(system_rows& rows) {
+    rows.each_table([&](schema::table_descriptor const& table) {
+        auto const* const key = table.primary_constraint();
+        if (key != nullptr && key->stands_for_primary) rows.add(table.id);
+    });
+}
+
 inline void fill_index(system_rows& rows) {
     rows.each_table([&](schema::table_descriptor const& table) {
         for (auto const& index : table.indexes) {
