@@ -86,8 +86,12 @@ step("lines, many rows, exports", async () => {
   await page.getByRole("grid").press("Control+End");
   await sees("row 10000");
   await run(`select 9007199254740993 as n, 'a,"b' as n, '' as e, null as z;`);
-  assert.equal(await downloaded("CSV"), 'n,n,e,z\n9007199254740993,"a,""b","",\n');
+  assert.equal(await downloaded("Exact CSV"), 'n,n,e,z\n9007199254740993,"a,""b","",\n');
   assert.match(await downloaded("JSON"), /"n": 9007199254740993, "n_2": "a,\\"b", "e": "", "z": null/);
+  await run(`select '=SUM(1,2)' as "=a", '+1+2' as b, '@home' as c, ' -1' as d, -5 as n, 'Köln;=1' as e;`);
+  await sees("@home");
+  assert.equal(await downloaded("CSV"), `\ufeff'=a,b,c,d,n,e\n"'=SUM(1,2)",'+1+2,'@home,' -1,-5,"Köln;=1"\n`);
+  assert.equal(await downloaded("Exact CSV"), '=a,b,c,d,n,e\n"=SUM(1,2)",+1+2,@home, -1,-5,Köln;=1\n');
 });
 
 step("errors, transactions, a question before all rows change, stopping", async () => {

@@ -1,12 +1,31 @@
 import { type Cell, type Column, isNumeric } from "./api";
 import { announcement } from "./hooks";
 
-/** As COPY writes CSV: NULL is nothing, and an empty text is in quotes. */
-export function toCsv(columns: Column[], rows: Cell[][], separator = ","): string {
-  const field = (cell: Cell) =>
-    cell !== null && /^$|^\\\.$|[",\t\r\n]/.test(cell) ? `"${cell.replaceAll('"', '""')}"` : (cell ?? "");
-  return [columns.map(({ name }) => name), ...rows].map((row) => `${row.map(field).join(separator)}\n`).join("");
+function delimited(rows: Cell[][], separator: string, needsQuotes: RegExp): string {
+  const field = (cell: Cell) => (cell !== null && needsQuotes.test(cell) ? `"${cell.replaceAll('"', '""')}"` : (cell ?? ""));
+  return rows.map((row) => `${row.map(field).join(separator)}\n`).join("");
 }
+
+/** As COPY writes CSV: NULL is nothing, and an empty text is in quotes. */
+export function toCsv(columns: Column[], rows: Cell[][]): string {
+  return delimited([columns.map(({ name }) => name), ...rows], ",", /^$|^\\\.$|[",\t\r\n]/);
+}
+
+/** A spreadsheet evaluates text that starts like this. Some skip white space first, and some accept the full-width signs. */
+const formula = /^[ \t\r\n]*[=+\-@＝＋－＠]/;
+
+/** Like `toCsv`, but an apostrophe precedes each name or text that a spreadsheet would evaluate. Numbers stay as they are. */
+export function toSpreadsheet(columns: Column[], rows: Cell[][], separator = ","): string {
+  const guard = (text: string) => (formula.test(text) ? `'${text}` : text);
+  const numeric = columns.map(({ type }) => isNumeric(type));
+  const names = columns.map(({ name }) => guard(name));
+  const guarded = rows.map((row) => row.map((cell, i) => (cell === null || numeric[i] ? cell : guard(cell))));
+  // Spreadsheets may also split at semicolons.
+  return delimited([names, ...guarded], separator, /^$|[",;\t\r\n]/);
+}
+
+/** Excel reads a file as UTF-8 only if it starts with this. */
+export const byteOrderMark = "\ufeff";
 
 function jsonValue(cell: Cell, type: string): string {
   if (cell === null) return "null";

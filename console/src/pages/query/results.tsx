@@ -1,6 +1,6 @@
 import { useState } from "preact/hooks";
 import type { Outcome, Result } from "../../lib/api";
-import { copy, download, toCsv, toJson } from "../../lib/export";
+import { byteOrderMark, copy, download, toCsv, toJson, toSpreadsheet } from "../../lib/export";
 import { count, duration, plural } from "../../lib/format";
 import { Badge, Choice, Empty, Problem, Tabs } from "../../parts/basics";
 import { Grid } from "../../parts/grid";
@@ -44,13 +44,26 @@ function Summary({ columns = [], rows, truncated, tag, microseconds }: Result) {
       <span class="muted" role="status">
         {!truncated && `${plural(rows.length, "row")} `}in {duration(microseconds / 1000)}
       </span>
-      <button type="button" class="small" onClick={() => download("rows.csv", toCsv(columns, rows))}>
+      <button
+        type="button"
+        class="small"
+        title="For spreadsheets: text that looks like a formula gets an apostrophe"
+        onClick={() => download("rows.csv", byteOrderMark + toSpreadsheet(columns, rows))}
+      >
         CSV
+      </button>
+      <button
+        type="button"
+        class="small"
+        title="For programs: every value as it is stored"
+        onClick={() => download("rows.csv", toCsv(columns, rows))}
+      >
+        Exact CSV
       </button>
       <button type="button" class="small" onClick={() => download("rows.json", toJson(columns, rows))}>
         JSON
       </button>
-      <button type="button" class="small" onClick={() => copy(toCsv(columns, rows, "\t"))}>
+      <button type="button" class="small" onClick={() => copy(toSpreadsheet(columns, rows, "\t"))}>
         Copy
       </button>
     </>
