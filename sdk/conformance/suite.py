@@ -83,6 +83,7 @@ class Suite:
         self.check(name, "testing", "says that there is no phantomd", self.misses_server)
         if name == "javascript":
             self.check(name, "testing", "lets Node end without close()", self.forgets_close)
+            self.check(name, "package", "chooses hosts as libpq does and refuses what JSON loses", self.parameters)
         # The server comes last, as its last check damages the installed package.
         for on in ["postgres", "cluster", "server"] if self.options.postgres else ["cluster", "server"]:
             with tempfile.TemporaryDirectory(prefix="phantomdb-stage-") as folder, servers.ending_all():
@@ -152,6 +153,9 @@ class Suite:
         command, environment = ["node", "--input-type=module", "--eval", script], self.language.environment | variables
         done = subprocess.run(command, cwd=self.language.sdk, env=environment, timeout=90, check=False)
         expect(done.returncode, 0, "exit status")
+
+    def parameters(self) -> None:
+        self.language.run("node", "conformance/javascript/dist/parameters.mjs")
 
     def first_program(self, stage: Stage, source: str) -> None:
         stage.reset(code_block(MANUAL, "sql"))

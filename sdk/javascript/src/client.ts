@@ -1,32 +1,15 @@
 /** A client of pg that takes several hosts, which pg itself does not. */
+import type { Socket } from 'node:net';
 import pg from 'pg';
-import { parseIntoClientConfig } from 'pg-connection-string';
 import { kind, markConnectionFailure } from './errors.js';
+import { type Address, checkChoices, type LeaderConfig, parseHosts, serversOf } from './hosts.js';
 
-/** `host` may be a list: `db1,db2:5433,[::1]:5434`. The other three are libpq's parameters. */
-export interface LeaderConfig extends pg.ClientConfig {
-  connect_timeout?: string;
-  load_balance_hosts?: string;
-  target_session_attrs?: string;
-}
-
-interface Address {
-  host: string;
-  port: number;
-}
-
-export function parseUrl(url: string): LeaderConfig {
-  const [, start, hosts, rest] = /^(postgres(?:ql)?:\/\/(?:[^/?]*@)?)([^/?]*)(.*)$/.exec(url) ?? [];
-  if (!start) throw new TypeError('the URL has to start with postgresql://');
-  if (!hosts) return parseIntoClientConfig(url);
-  return { ...parseIntoClientConfig(`${start}placeholder${rest}`), host: decodeURIComponent(hosts) };
-}
-
-function parseHosts(list: string, defaultPort: number): Address[] {
-  return list.split(',').map((entry) => {
-    const [, bracketed, plain, port] = /^(?:\[(.+)\]|([^:]+))(?::(\d+))?$/.exec(entry) ?? [];
-    return { host: bracketed ?? plain ?? entry, port: port ? Number(port) : defaultPort };
-  });
+/** Makes a client connect to one IP address. It keeps the host's name, which TLS checks the certificate against. */
+function pin(client: pg.Client, { ip }: Address): void {
+  if (!ip) return;
+  const socket = client.connection.stream as Socket;
+  const connect = socket.connect.bind(socket);
+  Object.assign(socket, { connect: (port: number) => connect(port, ip) });
 }
 
 function shuffled<T>(items: T[]): T[] {
@@ -68,8 +51,10 @@ export class LeaderClient extends pg.Client {
     const report = (error: Error | null) => callback((error && classify(error)) as never, this);
     this.#findLeader()
       .then((address) => {
-        Object.assign(this, address);
-        Object.assign(this.connectionParameters, address);
+        const { host, port } = address;
+        Object.assign(this, { host, port });
+        Object.assign(this.connectionParameters, { host, port });
+        pin(this, address);
         super.connect(report);
       })
       .catch(report);
@@ -77,29 +62,48 @@ export class LeaderClient extends pg.Client {
   }
 
   async #findLeader(): Promise<Address> {
-    const addresses = parseHosts(this.host, this.port);
+    checkChoices(this.#config);
+    const { target_session_attrs: asked, load_balance_hosts, connectionTimeoutMillis } = this.#config;
+    const ordered = <T>(items: T[]) => (load_balance_hosts === 'disable' ? items : shuffled(items));
+    const hosts = ordered(parseHosts(this.host, this.port));
+    // Unless the URL asks for a kind of server, a lone host is accepted even if it only reads.
+    const acceptsAny = asked === 'any' || asked === 'prefer-standby' || (!asked && hosts.length === 1);
+    const wanted = asked === 'prefer-standby' ? 'standby' : asked || 'read-write';
     const failures: string[] = [];
-    for (const address of this.#config.load_balance_hosts === 'disable' ? addresses : shuffled(addresses)) {
-      try {
-        if (addresses.length === 1 || (await this.#isSuitable(address))) return address;
-        failures.push(`${address.host}:${address.port}: not ${this.#config.target_session_attrs ?? 'read-write'}`);
-      } catch (error) {
-        if (kind(classify(error as Error)) !== 'unavailable') throw error;
-        failures.push(`${address.host}:${address.port}: ${error}`);
+    let secondChoice: Address | undefined;
+    for (const host of hosts) {
+      const addresses = ordered(await serversOf(host, connectionTimeoutMillis));
+      if (acceptsAny && hosts.length === 1 && addresses.length === 1) return host;
+      for (const address of addresses) {
+        const name = `${address.ip ?? address.host}:${address.port}`;
+        try {
+          if (await this.#isSuitable(address, wanted)) return address;
+          if (acceptsAny) secondChoice ??= address;
+          failures.push(`${name}: not ${wanted}`);
+        } catch (error) {
+          if (kind(classify(error as Error)) !== 'unavailable') throw error;
+          failures.push(`${name}: ${error}`);
+        }
       }
     }
+    if (secondChoice) return secondChoice;
     throw markConnectionFailure(new Error(`no host is available (${failures.join('; ')})`));
   }
 
-  async #isSuitable(address: Address): Promise<boolean> {
-    const probe = new pg.Client({ ...this.#config, ...address, query_timeout: this.#config.connectionTimeoutMillis });
+  async #isSuitable(address: Address, wanted: string): Promise<boolean> {
+    const { host, port } = address;
+    const probe = new pg.Client({ ...this.#config, host, port, query_timeout: this.#config.connectionTimeoutMillis });
     probe.on('error', markConnectionFailure);
+    pin(probe, address);
     try {
       await probe.connect();
-      const wanted = this.#config.target_session_attrs;
       if (wanted === 'any') return true;
+      if (wanted === 'primary' || wanted === 'standby') {
+        const { rows } = await probe.query('select pg_catalog.pg_is_in_recovery()::text as standby');
+        return rows[0].standby === String(wanted === 'standby');
+      }
       const { rows } = await probe.query('show transaction_read_only');
-      return rows[0].transaction_read_only === (wanted === 'read-only' || wanted === 'standby' ? 'on' : 'off');
+      return rows[0].transaction_read_only === (wanted === 'read-only' ? 'on' : 'off');
     } finally {
       void probe.end();
     }

@@ -1,6 +1,7 @@
 /** Collections of documents. Filters and changes are sent as JSON; the server reads them. */
 import pg from 'pg';
 import type { Database } from './database.js';
+import { documentJson, exactJson } from './json.js';
 
 export type Document = Record<string, unknown>;
 export type Id = string | number;
@@ -21,17 +22,6 @@ export interface UpdateOneOptions {
   upsert?: boolean;
   /** Which version of the document is returned; `'after'` by default. */
   give?: 'before' | 'after';
-}
-
-/** Refuses what JSON would drop or garble: `delete({ name: undefined })` must not become `delete({})`. */
-function exactJson(filter: unknown): string {
-  return JSON.stringify(filter, (key, value) => {
-    if (value instanceof RegExp) throw new TypeError(`"${key}" is a RegExp: write { $regex: '…' }`);
-    if (value === undefined || typeof value === 'function' || (typeof value === 'number' && !Number.isFinite(value))) {
-      throw new TypeError(`"${key}" is ${value}, which JSON cannot hold`);
-    }
-    return value;
-  });
 }
 
 function optionsJson({ sort, ...others }: FindOptions & UpdateOneOptions): string {
@@ -57,7 +47,7 @@ export class Collection<T extends object = Document> {
 
   /** Inserts all or none. Gives their `_id`s, in order. */
   async insertMany(documents: readonly (T & { _id?: Id })[]): Promise<Id[]> {
-    return this.#select('to_jsonb(_id)', 'insert', JSON.stringify(documents));
+    return this.#select('to_jsonb(_id)', 'insert', documentJson(documents));
   }
 
   /** The document with this `_id`. */

@@ -1,6 +1,7 @@
 /** `connect`, and what it gives. */
 import pg from 'pg';
-import { LeaderClient, parseUrl } from './client.js';
+import { LeaderClient } from './client.js';
+import { parseUrl } from './hosts.js';
 import {
   type Backend,
   type Limits,

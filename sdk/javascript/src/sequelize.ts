@@ -1,7 +1,8 @@
 /** `transact` for Sequelize 6, on its `postgres` dialect. */
 import pg from 'pg';
 import type { Options, QueryOptions, Sequelize, Transaction, TransactionOptions } from 'sequelize';
-import { LeaderClient, parseUrl } from './client.js';
+import { LeaderClient } from './client.js';
+import { type LeaderConfig, parseUrl } from './hosts.js';
 import * as retry from './retry.js';
 
 /** pg, with a client that takes `host: 'db1,db2:5433'` and finds the leader among them. */
@@ -11,9 +12,16 @@ export const dialectModule: object = { ...pg, Client: LeaderClient };
 export function optionsFromUrl(url: string): Options {
   const { host, port, user, password, database, connect_timeout, ...dialectOptions } = parseUrl(url);
   if (connect_timeout) dialectOptions.connectionTimeoutMillis = Number(connect_timeout) * 1000;
+  // Sequelize passes only a fixed list of `dialectOptions` to the client, and these two are not on it.
+  const { target_session_attrs, load_balance_hosts } = dialectOptions;
+  class Client extends LeaderClient {
+    constructor(config: LeaderConfig = {}) {
+      super({ ...config, target_session_attrs, load_balance_hosts });
+    }
+  }
   return {
     dialect: 'postgres',
-    dialectModule,
+    dialectModule: { ...dialectModule, Client },
     host,
     port,
     username: user,
