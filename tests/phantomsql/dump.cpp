@@ -48,6 +48,58 @@ TEST_CASE("phantomsql: a dump tells what PhantomDB will not load, and what it le
     CHECK(shell(folder / "to", {"-t", "-c", "select * from kept"}).output == "  1 | x\n");
 }
 
+TEST_CASE("phantomsql: a dump of PostgreSQL names each kind of object that it leaves out") {
+    auto* const server = private_postgres::shared();
+    if (server == nullptr) PHANTOMDB_SKIP("PostgreSQL 15 is not installed");
+    sql_client(server->connection()).query("create database unusual");
+    std::string const from = server->connection("unusual");
+    auto const made = shell(from, {"-q", "--stop-on-error", "-f", "-"}, R"(
+        create unlogged table t (a int, b text, r int4range, exclude using gist (r with &&));
+        alter table t alter b set storage plain, enable row level security;
+        create policy p on t using (true);
+        create rule r as on delete to t do instead nothing;
+        create view v as select a from t; alter view v alter a set default 1;
+        create foreign data wrapper w; create server s foreign data wrapper w; create foreign table f (a int) server s;
+        create type pair as (a int); comment on column pair.a is 'first';
+        create cast (pair as int) with inout;
+        create type words as range (subtype = text, subtype_opclass = text_pattern_ops);
+        create operator class ints for type int using hash as operator 1 =, function 1 hashint4(int);
+        create conversion c for 'LATIN1' to 'UTF8' from iso8859_1_to_utf8;
+        create text search configuration c (copy = simple); create text search dictionary d (template = simple);
+        create function e() returns event_trigger language plpgsql as 'begin end';
+        create event trigger e on sql_drop execute function e();
+        create language l handler plpgsql_call_handler; create access method m type table handler heap_tableam_handler;
+        create collation k from "C"; comment on collation k is 'bytes'; select lo_create(7))");
+    INFO(made.errors);
+    REQUIRE(made.status == 0);
+    std::string const errors = shell(from, {"--dump"}).errors;
+    INFO(errors);
+    CHECK(errors.find("if there are any") == errors.npos);
+    for (std::string const kind : {"foreign tables",
+                                   "foreign servers",
+                                   "foreign-data wrappers",
+                                   "rules",
+                                   "policies",
+                                   "row-level security of tables",
+                                   "exclusion constraints",
+                                   "defaults of views",
+                                   "UNLOGGED, OF, tablespace or replica identity of relations",
+                                   "storage and statistics settings of columns",
+                                   "canonical functions and operator classes of range types",
+                                   "casts",
+                                   "operator classes",
+                                   "conversions",
+                                   "text search configurations",
+                                   "text search dictionaries",
+                                   "event triggers",
+                                   "languages",
+                                   "access methods",
+                                   "large objects",
+                                   "comments on collations",
+                                   "comments on attributes of types"})
+        CHECK(errors.find("not in the dump: " + kind + " (1): ") != errors.npos);
+}
+
 TEST_CASE("phantomsql: a dump names the sagas that it leaves out, and lets none go on") {
     temporary_folder folder;
     std::string const from = folder / "from";

@@ -20,8 +20,12 @@ std::string named_objects(std::string const& table, std::string const& prefix) {
            " x JOIN pg_namespace n ON n.oid = x." + prefix + "namespace WHERE" + made_by_user(table);
 }
 
+/// `made_by_user` does not fit relations: partitioned tables and identity sequences have internal dependencies too.
 std::string relations_where(std::string const& condition) {
-    return named_objects("pg_class", "rel") + "AND (" + condition + ")";
+    return std::string(
+               "SELECT format('%I.%I', n.nspname, x.relname) FROM pg_class x JOIN pg_namespace n ON n.oid = "
+               "x.relnamespace WHERE") +
+           users_schema + "AND (" + condition + ")";
 }
 
 /// Returns a query for the users' objects in a system table without schemas.
@@ -88,8 +92,8 @@ std::vector<omission> postgres_omissions() {
         {"exclusion constraints", "SELECT quote_ident(conname) FROM pg_constraint WHERE contype = 'x'"},
         {"defaults of views", relations_where("relkind = 'v' AND x.oid IN (SELECT adrelid FROM pg_attrdef)")},
         {"UNLOGGED, OF, tablespace or replica identity of relations",
-         relations_where(
-             "relpersistence = 'u' OR reloftype <> 0 OR reltablespace <> 0 OR relkind = 'r' AND relreplident <> 'd'")},
+         relations_where("relpersistence = 'u' AND relkind <> 'i' OR reloftype <> 0 OR reltablespace <> 0 OR relkind = "
+                         "'r' AND relreplident <> 'd'")},
         {"storage and statistics settings of columns",
          relations_where(
              R"(relkind IN ('r', 'm') AND x.oid IN (SELECT attrelid FROM pg_attribute JOIN pg_type t ON t.oid = atttypid
