@@ -118,9 +118,10 @@ reduced_script reduce(twin_databases& databases, std::vector<statement> script, 
         whole.shows_again = false;
         return whole;
     }
-    if (found.category == "waits") databases.set_longest_start(std::chrono::milliseconds(300));
+    // A script that has lost a COMMIT can wait forever. Where the difference is a hang, slowness must not pass for it.
+    if (!found.category.starts_with("hangs")) databases.set_patience(std::chrono::seconds(1));
     reduced_script made = reducer(databases, whole, waits_for_each, clock::now() + limit).reduce();
-    databases.set_longest_start(std::chrono::seconds(10));
+    databases.set_patience(twin_databases::default_patience);
     return made;
 }
 

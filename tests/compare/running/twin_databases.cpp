@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <atomic>
+#include <set>
 #include <stdexcept>
 
 #include "compare/generation/marked_text.hpp"
@@ -12,15 +13,14 @@ namespace {
 
 using namespace std::chrono_literals;
 
-/// No statement of a script takes as long, unless the server hangs.
-constexpr auto patience = 30s;
-/// Within this time phantomd answers most statements that need not wait. Where it is slower, a missing wait is not noticed.
-constexpr auto start_of_wait = 3ms;
+constexpr auto patience = twin_databases::default_patience;
+/// This session runs no part of a script. It asks the servers which sessions wait for locks.
+constexpr int observer_session = -1;
 
 test::sql_result no_answer() {
     test::sql_result made;
     made.sqlstate = "hangs";
-    made.message = "no answer within 30 seconds";
+    made.message = "no answer in time";
     return made;
 }
 
@@ -36,6 +36,29 @@ answers judged(statement const& what, test::sql_result actual) {
 void send(test::sql_client& client, statement const& what, bool to_phantomd) {
     plain_statement const text = plain(what.text, to_phantomd, what.with_parameters);
     client.send(text.text, text.parameters);
+}
+
+/// Returns the answer to the statement that `client` has sent, or nothing once its server reports a wait for a lock.
+std::optional<test::sql_result> answer_unless_blocked(test::sql_client& client, test::sql_client& observer,
+                                                      std::chrono::milliseconds limit) {
+    std::string const is_blocked =
+        "select 1 where cardinality(pg_blocking_pids(" + std::to_string(PQbackendPID(client.handle())) + ")) > 0";
+    auto const deadline = std::chrono::steady_clock::now() + limit;
+    while (std::chrono::steady_clock::now() < deadline) {
+        if (auto answer = client.receive(1ms)) return answer;
+        if (!observer.query(is_blocked).rows.empty()) return std::nullopt;
+    }
+    return no_answer();
+}
+
+/// Returns whether each session's statements are answered in turn. Dropping steps from a script can break that.
+bool answers_in_turn(std::vector<statement> const& script) {
+    std::set<int> unanswered;
+    for (statement const& step : script) {
+        if ((unanswered.erase(step.session) == 1) != (step.part == statement::step::answered)) return false;
+        if (step.part == statement::step::sent) unanswered.insert(step.session);
+    }
+    return true;
 }
 
 /// Throws std::runtime_error.
@@ -108,39 +131,28 @@ twin_databases::session& twin_databases::session_numbered(int number) {
 }
 
 answers twin_databases::compared(statement const& what, session& in) {
-    auto expected = in.expected ? std::exchange(in.expected, std::nullopt) : in.reference->receive(patience);
-    auto actual = in.actual ? std::exchange(in.actual, std::nullopt) : in.subject->receive(patience);
-    answers made{expected.value_or(no_answer()), actual.value_or(no_answer()), {}};
+    auto expected = in.expected ? std::exchange(in.expected, std::nullopt) : in.reference->receive(patience_);
+    if (!expected) return {no_answer(), {}, "the reference hangs"};
+    auto actual = in.actual ? std::exchange(in.actual, std::nullopt) : in.subject->receive(patience_);
+    answers made{std::move(*expected), actual.value_or(no_answer()), {}};
     made.difference = differ(what, made.expected, made.actual);
     return made;
 }
 
-bool twin_databases::reference_waits(session& in) {
-    if (servers_.reference.is_phantomd) {
-        in.expected = in.reference->receive(10 * start_of_wait);
-        return !in.expected;
-    }
-    if (!observer_) observer_ = std::make_unique<test::sql_client>(servers_.reference.connection(name_ + "_r"));
-    std::string const blocked =
-        "select cardinality(pg_blocking_pids(" + std::to_string(PQbackendPID(in.reference->handle())) + ")) > 0";
-    for (;;) {
-        in.expected = in.reference->receive(1ms);
-        if (in.expected) return false;
-        if (observer_->query(blocked).value() == "t") return true;
-    }
-}
-
 answers twin_databases::sent(statement const& what, session& in) {
+    session& observer = session_numbered(observer_session);
     send(*in.reference, what, false);
     send(*in.subject, what, true);
-    bool const waits = reference_waits(in);
-    in.actual = in.subject->receive(waits ? start_of_wait : longest_start_);
+    in.expected = answer_unless_blocked(*in.reference, *observer.reference, patience_);
+    in.actual = answer_unless_blocked(*in.subject, *observer.subject, patience_);
+    // A lock that only background work holds is released soon.
+    if (in.expected && !in.actual) in.actual = in.subject->receive(patience_ / 3);
     answers made;
-    if (waits && in.actual) {
+    if (!in.expected && in.actual) {
         made.difference = "no wait";
         made.expected.message = "waits for the other session";
         made.actual = *in.actual;
-    } else if (!waits && !in.actual) {
+    } else if (in.expected && !in.actual) {
         made.difference = "waits";
         made.expected = *in.expected;
         made.actual = no_answer();
@@ -187,7 +199,7 @@ answers twin_databases::run(statement const& what) {
 
     if (reference_skips(what)) {
         send(*in.subject, what, true);
-        return judged(what, in.subject->receive(patience).value_or(no_answer()));
+        return judged(what, in.subject->receive(patience_).value_or(no_answer()));
     }
     send(*in.reference, what, false);
     send(*in.subject, what, true);
@@ -195,6 +207,7 @@ answers twin_databases::run(statement const& what) {
 }
 
 std::optional<difference> replay(twin_databases& databases, std::vector<statement> const& script, bool waits_for_each) {
+    if (!answers_in_turn(script)) return std::nullopt;
     databases.clear();
     constexpr std::size_t most = 50;
     for (std::size_t i = 0; i < script.size();) {

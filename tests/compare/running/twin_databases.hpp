@@ -50,8 +50,11 @@ public:
     /// Removes what was made. Cheaper than other databases, and sessions go on, with their settings.
     void clear();
 
-    /// How long phantomd may take where PostgreSQL did not wait for another session, before it is seen to wait.
-    void set_longest_start(std::chrono::milliseconds limit) { longest_start_ = limit; }
+    /// No statement of a generated script takes this long, unless a server hangs.
+    static constexpr std::chrono::seconds default_patience{30};
+
+    /// Sets how long `run` waits for an answer.
+    void set_patience(std::chrono::milliseconds limit) { patience_ = limit; }
 
 private:
     struct session {
@@ -63,16 +66,15 @@ private:
     answers compared(statement const& what, session& in);
     bool reference_skips(statement const& what) const;
     answers sent(statement const& what, session& in);
-    bool reference_waits(session& in);
 
     server_pair const& servers_;
     std::string name_;
-    std::chrono::milliseconds longest_start_ = std::chrono::seconds(10);
+    std::chrono::milliseconds patience_ = default_patience;
     std::map<int, session> sessions_;
-    std::unique_ptr<test::sql_client> observer_;  ///< asks PostgreSQL who waits
 };
 
 /// Clears `databases` and runs `script` there, with or without `run_all`. The first difference, if there is one.
+/// A script in which a session goes on before its last statement was answered is not run, and has no difference.
 std::optional<difference> replay(twin_databases& databases, std::vector<statement> const& script, bool waits_for_each);
 
 }  // namespace phantomdb::compare
