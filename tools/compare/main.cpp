@@ -1,4 +1,5 @@
 /// @file compare: generated statements on phantomd and on PostgreSQL, whose answers have to agree.
+#include "compare/kinds/kinds.hpp"
 #include "compare/running/report.hpp"
 #include "compare/running/servers.hpp"
 
@@ -26,6 +27,7 @@ struct arguments {
     int jobs = 2;
     std::uint64_t most = 20;
     bool quiet = false, alone = false;
+    std::vector<std::string> kinds;  ///< empty for all
 };
 
 /// What all workers have found so far. Guarded by `guard`.
@@ -49,7 +51,7 @@ void work(compare::started_servers const& servers, std::string const& program, a
             seed = all.next_seed++;
         }
         compare::round one(databases, seed);
-        auto const found = one.play(a.round);
+        auto const found = one.play(a.round, a.kinds);
         std::uint64_t before = 0;
         {
             std::lock_guard const held(all.guard);
@@ -136,6 +138,7 @@ int main(int count, char* values[]) {
         ->capture_default_str();
     app.add_option("--most", a.most, "differences after which to stop")->capture_default_str();
     app.add_option("--jobs", a.jobs, "rounds at a time")->capture_default_str()->check(CLI::Range(1, 16));
+    app.add_option("--kinds", a.kinds, "only these kinds of statements, separated by commas")->delimiter(',');
     app.add_flag("--alone", a.alone, "without PostgreSQL: the peer is phantomd without indexes");
     app.add_flag("--quiet", a.quiet, "no progress on stderr");
     try {
@@ -144,7 +147,10 @@ int main(int count, char* values[]) {
         return app.exit(e) == 0 ? 0 : 2;
     }
     try {
-        return compare_all(values[0], a);
+        std::string program = values[0];
+        for (std::string const& name : a.kinds)
+            program += " --kinds '" + std::string(compare::kind_named(name).name) + "'";
+        return compare_all(program, a);
     } catch (std::exception const& e) {
         std::fprintf(stderr, "compare: %s\n", e.what());
         return 2;

@@ -16,6 +16,11 @@ namespace phantomdb::compare {
 /// Text that no peer is sent, be it PostgreSQL or a phantomd with other plans.
 inline std::string only_phantomd(std::string const& text) { return "\x01" + text + "\x02"; }
 
+/// Returns text that only the reference runs: the phantomd under test receives it as a comment.
+inline std::string only_reference(std::string const& text) {
+    return only_phantomd("/* ") + text + only_phantomd(" */ ");
+}
+
 /// A constant of the type named `type`.
 inline std::string marked_constant(std::string_view type, std::optional<std::string> const& value) {
     std::string text = "\x03";

@@ -1,5 +1,7 @@
 #include "compare/kinds/kinds.hpp"
 
+#include <stdexcept>
+
 namespace phantomdb::compare {
 
 std::vector<kind> const& kinds() {
@@ -38,6 +40,16 @@ std::vector<kind> const& kinds() {
         {"wait for reference", wait_for_reference, place::alone},
         {"take from queue", take_from_queue, place::alone},
         {"read old rows", read_old_rows, place::alone},
+        {"recheck two sessions", recheck_two_sessions, place::alone},
+        {"recheck three sessions", recheck_three_sessions, place::alone},
+        {"wait in chain", wait_in_chain, place::alone},
+        {"merge after wait", merge_after_wait, place::alone},
+        {"wait for table", wait_for_table, place::alone},
+        {"modifying ctes", modifying_ctes, place::alone},
+        {"lateral unions", lateral_unions, place::alone},
+        {"volatile calls", volatile_calls, place::alone},
+        {"alter several clauses", alter_several_clauses, place::alone},
+        {"alter with pending checks", alter_with_pending_checks, place::alone},
         {"create index", create_index, place::in_transaction},
         {"drop index", drop_index, place::in_transaction},
         {"add column", add_column, place::in_transaction},
@@ -52,6 +64,15 @@ std::vector<kind> const& kinds() {
         {"table from query", table_from_query, place::in_transaction},
     };
     return all;
+}
+
+kind const& kind_named(std::string_view name) {
+    std::vector<std::string> names;
+    for (kind const& candidate : kinds()) {
+        if (candidate.name == name) return candidate;
+        names.emplace_back(candidate.name);
+    }
+    throw std::invalid_argument("there is no kind \"" + std::string(name) + "\"; the kinds are: " + listed(names));
 }
 
 }  // namespace phantomdb::compare

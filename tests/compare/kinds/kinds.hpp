@@ -22,6 +22,9 @@ struct kind {
 /// All of them.
 std::vector<kind> const& kinds();
 
+/// Returns the kind of that name. Throws std::invalid_argument, with a list of the names, if there is none.
+kind const& kind_named(std::string_view name);
+
 /// Creates the tables that a round begins with.
 void create_tables(round&);
 
@@ -97,6 +100,24 @@ void wait_for_key(round&);
 void wait_for_reference(round&);
 void take_from_queue(round&);
 void read_old_rows(round&);
+/// @}
+
+/// @name lock_waits.cpp
+/// @{
+void recheck_two_sessions(round&);
+void recheck_three_sessions(round&);
+void wait_in_chain(round&);
+void merge_after_wait(round&);
+void wait_for_table(round&);
+/// @}
+
+/// @name modifying_ctes.cpp, lateral_unions.cpp, volatile_calls.cpp, alter_clauses.cpp
+/// @{
+void modifying_ctes(round&);
+void lateral_unions(round&);
+void volatile_calls(round&);
+void alter_several_clauses(round&);
+void alter_with_pending_checks(round&);
 /// @}
 
 /// @name tables.cpp, definitions.cpp

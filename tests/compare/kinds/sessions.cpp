@@ -127,8 +127,7 @@ void wait_for_reference(round& r) {
 }
 
 void take_from_queue(round& r) {
-    // Of a table that others refer to, a worker may have to wait for what another one did to these, and then it takes other rows:
-    // limits::second_run.
+    // The workers must not wait for each other, which they could if a delete reached the rows of a referencing table.
     auto const is_referred_to = [&](table const& one) {
         return std::ranges::any_of(r.tables.tables, [&](table const& other) {
             return std::ranges::any_of(other.columns,

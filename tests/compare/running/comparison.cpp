@@ -26,6 +26,8 @@ std::optional<std::string> differ(statement const& of, test::sql_result const& e
                                   test::sql_result const& actual) {
     if (expected.sqlstate != actual.sqlstate) {
         if (is_error_of_a_row(expected.sqlstate) && is_error_of_a_row(actual.sqlstate)) return std::nullopt;
+        // PostgreSQL refuses ALTER TABLE while a check is pending; phantomd may go on and report its violation instead.
+        if (expected.sqlstate == "55006" && actual.sqlstate == "23503") return std::nullopt;
         auto const word = [](std::string const& state) { return state.empty() ? std::string("success") : state; };
         return word(actual.sqlstate) + " instead of " + word(expected.sqlstate);
     }

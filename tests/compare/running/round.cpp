@@ -154,15 +154,18 @@ void round::run_another(place where) {
         for (kind const*& one : few) one = &random.pick(kinds());
         kind const& chosen = **std::ranges::min_element(few, {}, [&](kind const* one) { return statements_of(*one); });
         if (chosen.runs < where) continue;
-        auto const before = std::exchange(kind_, chosen.name);
-        make.begin_statement();
-        // PostgreSQL defines nothing of a table that has rows yet to be checked.
-        if (in_transaction_ && chosen.runs == place::in_transaction) say("set constraints all immediate");
-        // After a failure nothing more succeeds, which phantomd alone would be blamed for where it alone is asked.
-        if (!is_aborted()) chosen.run(*this);
-        kind_ = before;
-        return;
+        return run_kind(chosen);
     }
+}
+
+void round::run_kind(kind const& chosen) {
+    auto const before = std::exchange(kind_, chosen.name);
+    make.begin_statement();
+    // PostgreSQL defines nothing of a table that has rows yet to be checked.
+    if (in_transaction_ && chosen.runs == place::in_transaction) say("set constraints all immediate");
+    // After a failure nothing more succeeds, which phantomd alone would be blamed for where it alone is asked.
+    if (!is_aborted()) chosen.run(*this);
+    kind_ = before;
 }
 
 void round::keep_sizes() {
@@ -175,7 +178,7 @@ void round::keep_sizes() {
     kind_ = counted;
 }
 
-std::optional<difference> round::play(int statements) {
+std::optional<difference> round::play(int statements, std::vector<std::string> const& only) {
     try {
         choose_rewrites(*this);
         create_tables(*this);
@@ -183,7 +186,9 @@ std::optional<difference> round::play(int statements) {
         std::size_t compared_at = script_.size();
         std::size_t const end = script_.size() + static_cast<std::size_t>(statements);
         while (script_.size() < end) {
-            run_another(place::alone);
+            std::size_t const size_before = script_.size();
+            if (!only.empty()) run_kind(kind_named(random.pick(only)));
+            if (script_.size() == size_before) run_another(place::alone);
             if (script_.size() - compared_at < statements_between_comparisons) continue;
             compare_tables();
             keep_sizes();

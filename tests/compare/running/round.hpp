@@ -40,6 +40,7 @@ struct run_options {
 };
 
 enum class place;
+struct kind;
 
 class round {
 public:
@@ -72,7 +73,8 @@ public:
     void check();
 
     /// Runs `statements` statements of kinds by chance. The first difference, if there is one.
-    std::optional<difference> play(int statements);
+    /// If `only` names kinds, the others run just inside them, or where a named one finds no table to work on.
+    std::optional<difference> play(int statements, std::vector<std::string> const& only = {});
 
     /// Runs a kind by chance that may run at `where`.
     void run_another(place where);
@@ -94,6 +96,7 @@ private:
     answers const& step(statement what);
     void answer_all();
     void count(std::string_view kind, test::sql_result const& result);
+    void run_kind(kind const& chosen);
     void keep_sizes();
 
     twin_databases& databases_;
