@@ -74,6 +74,10 @@ twin_databases::twin_databases(server_pair const& servers) : servers_(servers) {
     name_ = "twin" + std::to_string(++count);
     run_on(servers.reference, "postgres", "create database " + name_ + "_r");
     run_on(servers.subject, "postgres", "create database " + name_ + "_s");
+    // PostgreSQL 15 can memoize a lateral subquery by its join key alone, although its select list reads an outer
+    // column too. It then returns the values of another outer row.
+    if (!servers.reference.is_phantomd)
+        run_on(servers.reference, "postgres", "alter database " + name_ + "_r set enable_memoize = off");
 }
 
 twin_databases::~twin_databases() {
