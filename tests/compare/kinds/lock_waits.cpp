@@ -10,6 +10,8 @@
 // - While the waiter waits, others only insert rows or change `rate`, which it never locks.
 // - A target row has at most one join partner.
 // - IN and EXISTS correlate by `part`, which never changes: PostgreSQL rechecks a semi-join only with its first partner.
+// - So do subqueries in SET, and those that read a modifying CTE. If a column that they depend on has changed, phantomd
+//   may restart the statement on a later snapshot (docs/transactions.md).
 // - A locking subquery is one that PostgreSQL runs once and completely.
 // - MERGE reads a constant source, except in `merge_after_wait`.
 
@@ -32,7 +34,7 @@ grammar const wait_rules{
       "acc.bal > (select sum(amt) from job where job.acc = acc.id)"}},
     {"job_assignment",
      {"amt = amt + #1..50", "acc = #1..3", "amt = amt + (select count(*) from job)", "amt = (select sum(bal) from acc)",
-      "amt = amt * coalesce((select factor from rate where rate.acc = job.acc), 1)", "id = job.id + 100000"}},
+      "amt = amt * coalesce((select factor from rate where rate.acc = job.part + 1), 1)", "id = job.id + 100000"}},
     {"job_order", {"id", "id desc", "amt, id", "amt desc, id"}},
     {"row_lock", {"for update", "for update", "for no key update", "for share"}},
     {"claim_jobs",
@@ -54,7 +56,7 @@ grammar const wait_rules{
       "with d as (delete from job where @job_filter) select count(*), sum(amt) from job",
       "with @claim_jobs insert into done select id, amt + (select count(*) from job) from d"}},
     {"change_accounts",
-     {"update acc set bal = bal + (select coalesce(sum(amt), 0) from job where job.acc = acc.id) where @acc_filter",
+     {"update acc set bal = bal + (select coalesce(sum(amt), 0) from job where job.part = acc.part) where @acc_filter",
       "update acc set bal = bal * factor from rate where rate.acc = acc.id and @acc_filter returning acc.*",
       "merge into acc using (values (1, #1..9), (#2..4, #1..9)) s (id, total) on s.id = acc.id "
       "{|when matched and bal < #150..350 then delete }when matched then update set bal = bal + total"
@@ -66,7 +68,7 @@ grammar const wait_rules{
       "with @claim_jobs insert into acc select acc, acc % 2, total from @totals "
       "on conflict (id) do update set bal = acc.bal + excluded.bal",
       "with u as (update acc set bal = bal - 1 where @acc_filter returning id) "
-      "delete from job where acc = any (array(select id from u)) returning *"}},
+      "delete from job where part + 1 = any (array(select id from u)) returning *"}},
     {"lock_jobs",
      {"select *, (select sum(amt) from job) from job where @job_filter @row_lock",
       "select * from job where @job_filter order by @job_order limit #1..3 @row_lock",
