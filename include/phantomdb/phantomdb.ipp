@@ -46,6 +46,7 @@
 #include <phantomdb/database/untyped_feed.ipp>
 #include <phantomdb/database/untyped_work.ipp>
 #include <phantomdb/exec/documents/change.ipp>
+#include <phantomdb/exec/documents/ecma_pattern.ipp>
 #include <phantomdb/exec/documents/filter.ipp>
 #include <phantomdb/exec/documents/functions.ipp>
 #include <phantomdb/exec/documents/id.ipp>

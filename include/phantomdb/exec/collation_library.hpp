@@ -6,8 +6,13 @@
 
 #include <string>
 #include <string_view>
+#include <utility>
+#include <vector>
 
 namespace phantomdb::exec {
+
+/// The locale in which only ASCII letters have a case. It needs no ICU.
+inline constexpr std::string_view ascii_locale = "C";
 
 /// Thread-safe.
 struct collation_library {
@@ -16,11 +21,15 @@ struct collation_library {
     std::string_view (*change_case)(arena& memory, std::string_view text, std::string_view locale, bool to_upper);
     /// Sort keys of different versions cannot be compared.
     std::string (*version)(std::string_view locale);
+    std::string_view (*title_case)(arena& memory, std::string_view text, std::string_view locale);
 };
 
 /// Set before `main` in programs with SQL.
 inline collation_library const* linked_collations = nullptr;
 inline std::string (*linked_unaccent)(std::string_view text) = nullptr;
+/// Returns the first and last character of each range that has a Unicode property, such as `Script=Greek`; none for an
+/// unknown property.
+inline std::vector<std::pair<char32_t, char32_t>> (*linked_unicode_property)(std::string_view name) = nullptr;
 
 /// 0A000 in a program without SQL.
 inline collation_library const& collations() {

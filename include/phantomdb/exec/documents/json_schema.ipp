@@ -2,7 +2,7 @@
 #pragma once
 
 #include <phantomdb/base/stack_left.hpp>
-#include <phantomdb/exec/documents/filter.hpp>
+#include <phantomdb/exec/documents/ecma_pattern.hpp>
 #include <phantomdb/exec/documents/json_schema.hpp>
 #include <phantomdb/value/document.hpp>
 #include <phantomdb/value/document_builder.hpp>
@@ -130,7 +130,8 @@ private:
         std::string_view const text = value_.as_string();
         if (word == "minLength" || word == "maxLength")
             return counts(word, operand, character_count(text), "characters");
-        return word != "pattern" || require(has_pattern(text, operand.as_string()), "does not match ", operand);
+        return word != "pattern" ||
+               require(matches_ecma_pattern(text, operand.as_string()), "does not match ", operand);
     }
 
     bool of_array(std::string_view word, document_view operand) {
@@ -189,7 +190,7 @@ private:
         document_view const patterns = schema_.find("patternProperties").value_or(document_view());
         bool is_additional = !own;
         for (std::size_t k = 0; k < patterns.size(); ++k) {
-            if (!has_pattern(value_.key(i), patterns.key(k))) continue;
+            if (!matches_ecma_pattern(value_.key(i), patterns.key(k))) continue;
             if (!part(i, patterns.member(k))) return false;
             is_additional = false;
         }

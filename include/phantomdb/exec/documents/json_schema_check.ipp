@@ -1,7 +1,7 @@
 /// @file Defines which JSON Schemas are well formed, and where their references lead.
 #pragma once
 
-#include <phantomdb/exec/documents/filter.hpp>
+#include <phantomdb/exec/documents/ecma_pattern.hpp>
 #include <phantomdb/exec/documents/json_schema.hpp>
 #include <phantomdb/value/document.hpp>
 
@@ -124,8 +124,9 @@ void check_schema(document_view schema) {
                 throw error(errc::feature_not_supported, word + " is not supported inside a JSON Schema");
             if (!fits_keyword(word, value)) refuse("invalid JSON Schema: " + word + " cannot be " + excerpt(value));
             if (word == "$ref") all.push_back(referenced_schema(schema, value.as_string()));
-            if (word == "pattern") has_pattern("", value.as_string());
-            for (std::size_t k = 0; word == "patternProperties" && k < value.size(); ++k) has_pattern("", value.key(k));
+            if (word == "pattern") matches_ecma_pattern("", value.as_string());
+            for (std::size_t k = 0; word == "patternProperties" && k < value.size(); ++k)
+                matches_ecma_pattern("", value.key(k));
         }
         add_subschemas(one, all);
     }

@@ -8,6 +8,7 @@
 #include <unicode/ucasemap.h>
 #include <unicode/ucol.h>
 #include <unicode/uloc.h>
+#include <unicode/uniset.h>
 #include <unicode/ustring.h>
 
 #include <map>
@@ -75,6 +76,17 @@ std::string_view icu_change_case(arena& memory, std::string_view text, std::stri
     return {out, static_cast<std::size_t>(size)};
 }
 
+std::string_view icu_title_case(arena& memory, std::string_view text, std::string_view locale) {
+    UErrorCode status = U_ZERO_ERROR;
+    icu::LocalUCaseMapPointer const map(ucasemap_open(icu_name(locale).c_str(), 0, &status));
+    require_icu_success(status, locale);
+    std::int32_t const room = 3 * icu_length(text) + 1;
+    char* const out = memory.allocate(static_cast<std::size_t>(room));
+    std::int32_t const size = ucasemap_utf8ToTitle(map.getAlias(), out, room, text.data(), icu_length(text), &status);
+    require_icu_success(status, locale);
+    return {out, static_cast<std::size_t>(size)};
+}
+
 std::string icu_version(std::string_view locale) {
     UVersionInfo version;
     ucol_getVersion(collator_of(locale), version);
@@ -83,7 +95,18 @@ std::string icu_version(std::string_view locale) {
     return text;
 }
 
-constexpr exec::collation_library icu_library{&icu_sort_key, &icu_change_case, &icu_version};
+std::vector<std::pair<char32_t, char32_t>> icu_unicode_property(std::string_view name) {
+    UErrorCode status = U_ZERO_ERROR;
+    icu::UnicodeSet const set(icu::UnicodeString::fromUTF8("[\\p{" + std::string(name) + "}]"), status);
+    std::vector<std::pair<char32_t, char32_t>> ranges;
+    for (std::int32_t i = 0; U_SUCCESS(status) && i < set.getRangeCount(); ++i)
+        ranges.emplace_back(static_cast<char32_t>(set.getRangeStart(i)), static_cast<char32_t>(set.getRangeEnd(i)));
+    return ranges;
+}
+
+[[maybe_unused]] auto* const unicode_property_registration = exec::linked_unicode_property = &icu_unicode_property;
+
+constexpr exec::collation_library icu_library{&icu_sort_key, &icu_change_case, &icu_version, &icu_title_case};
 [[maybe_unused]] exec::collation_library const* const icu_registration = exec::linked_collations = &icu_library;
 
 std::vector<schema::collation_descriptor> list_collations() {
