@@ -8,6 +8,7 @@
 #include <phantomdb/schema/access_methods.hpp>
 #include <phantomdb/value/interval_text.hpp>
 #include <phantomdb/value/named_time_zone.hpp>
+#include <phantomdb/value/zone_abbreviations.hpp>
 
 #include <boost/algorithm/string/predicate.hpp>
 
@@ -198,7 +199,11 @@ std::string canonical(setting_definition const& definition, std::string_view tex
     if (definition.name == "TimeZone") {
         std::string detail;
         auto const* zone = zone_named(text, detail);
-        if (!zone) throw_invalid(definition, text, detail);
+        if (!zone) {
+            throw invalid_value(definition, text)
+                .with_detail(detail)
+                .with_hint(phantomdb::detail::missing_zone_hint(&find_named_time_zone));
+        }
         return std::string(zone->name());
     }
     if (definition.name == "client_encoding") {

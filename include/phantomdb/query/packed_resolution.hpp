@@ -11,7 +11,8 @@ bool is_of_packed_extension(std::string_view name);
 /// Looks at the packed functions only where an argument is packed or the lists have no answer, so other calls do not pay for them.
 template <class Id>
 resolution<Id> resolve_in_sql(std::string_view name, array_view<type_id> given, bool operators = false) {
-    bool has_packed = false;
+    // A time casts to an interval, so a listed OVERLAPS would take the end of a period for its length.
+    bool has_packed = given.size() == 4 && name == "overlaps";
     for (type_id type : given) has_packed = has_packed || is_packed(type);
     if (!has_packed) {
         if (auto const listed = resolve<Id>(name, given, operators)) return listed;

@@ -4,6 +4,7 @@
 #include <phantomdb/base/float_from_chars.hpp>
 #include <phantomdb/value/datetime_words.hpp>
 #include <phantomdb/value/format_settings.hpp>
+#include <phantomdb/value/zone_abbreviations.hpp>
 
 #include <charconv>
 #include <cmath>
@@ -90,7 +91,7 @@ inline bool split_datetime(std::string_view text, std::vector<datetime_token>& t
             char next = here(at);
             // A date with its month first (Jan-31-2024), or a zone (America/New_York, PST8PDT); am-08 is two fields.
             auto word = find_datetime_word(text.substr(begin, at - begin)).word;
-            bool keyword = word != datetime_word::unknown && word != datetime_word::zone;
+            bool keyword = word != datetime_word::unknown;
             bool compound = next == '/' || next == '.' || next == '-';
             if (compound && keyword && word != datetime_word::month) compound = false;
             if (next == '+' || is_digit(next)) compound = !keyword;
@@ -369,10 +370,16 @@ private:
 
     void name_zone(std::string_view name, bool compound) {
         have(zone);
+        if (auto const* const abbreviation = find_zone_abbreviation(name)) {
+            is_abbreviated_ = true;
+            if (abbreviation->zone.empty()) fields_.offset = abbreviation->seconds_east;
+            else fields_.zone = &zone_of_abbreviation(*abbreviation, settings_.find_zone);
+            return;
+        }
         fields_.zone = settings_.find_zone(name);
         if (fields_.zone) return;
         if (!compound) bad_format();
-        throw error(errc::invalid_parameter_value, "time zone \"" + std::string(name) + "\" not recognized");
+        throw_unknown_zone(name, settings_.find_zone);
     }
 
     void read_word(datetime_token token) {
@@ -403,10 +410,6 @@ private:
             case datetime_word::after_noon:
                 have(half_day);
                 half_ = entry.word;
-                return;
-            case datetime_word::zone:
-                have(zone);
-                fields_.offset = entry.value;
                 return;
             case datetime_word::iso_time:
                 if ((kind_ != datetime_kind::time && !knows(whole_date)) || !next_is_time_) bad_format();
@@ -465,7 +468,9 @@ private:
         if (kind_ == datetime_kind::time) {
             if (!knows(time)) bad_format();
             // A zone whose offset changes over the year says nothing without a date.
-            if (fields_.zone && !knows(whole_date) && !dynamic_cast<fixed_time_zone const*>(fields_.zone)) bad_format();
+            if (fields_.zone && !is_abbreviated_ && !knows(whole_date) &&
+                !dynamic_cast<fixed_time_zone const*>(fields_.zone))
+                bad_format();
         } else if (!knows(whole_date)) {
             bad_format();
         }
@@ -498,6 +503,7 @@ private:
     datetime_word expected_ = datetime_word::unknown;  // what a word announced: a time or a Julian day
     datetime_word half_ = datetime_word::unknown;
     bool text_month_ = false, short_year_ = false, before_christ_ = false, from_julian_ = false, next_is_time_ = false;
+    bool is_abbreviated_ = false;
 };
 
 inline datetime_fields read_datetime(std::string_view text, std::string_view type, datetime_kind kind,

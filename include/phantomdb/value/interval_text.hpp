@@ -318,6 +318,8 @@ private:
                 continue;
             }
             add_number(text, unit);
+            if ((unit == interval_unit::none ? unit_of_bare_number() : unit) == interval_unit::hour)
+                unit = interval_unit::day;  // a number in front of the hours counts days
         }
         if (known_ == 0) bad_format();
         if (ago != is_negative) {

@@ -156,6 +156,29 @@ private:
     bool has_daylight_saving_ = false;
 };
 
+/// What an abbreviation has meant in one zone: MSK was four hours east of UTC from 2011 to 2014, and three otherwise.
+class abbreviated_time_zone final : public time_zone {
+public:
+    /// `meanings` is not empty. It has the offsets by the second since 2000-01-01 UTC at which they began to hold.
+    abbreviated_time_zone(time_zone const& zone, std::map<std::int64_t, zone_offset> meanings)
+        : zone_(zone), meanings_(std::move(meanings)) {}
+
+    std::string_view name() const override { return meanings_.begin()->second.abbreviation; }
+
+    zone_offset at_instant(std::int64_t utc_microseconds) const override {
+        auto const later = meanings_.upper_bound(floor_divide(utc_microseconds, microseconds_per_second));
+        return (later == meanings_.begin() ? later : std::prev(later))->second;
+    }
+
+    std::int32_t seconds_east_at_local(std::int64_t local) const override {
+        return seconds_east_at_instant(local - zone_.seconds_east_at_local(local) * microseconds_per_second);
+    }
+
+private:
+    time_zone const& zone_;
+    std::map<std::int64_t, zone_offset> meanings_;
+};
+
 /// A zone with its history.
 class named_time_zone final : public time_zone {
 public:
@@ -191,11 +214,29 @@ public:
         return before_holds ? after : before;  // ambiguous: after; in a gap: before
     }
 
+    /// A zone that has never used the abbreviation stands for itself.
+    time_zone const& under_abbreviation(std::string_view abbreviation) const override {
+        std::lock_guard const lock(abbreviated_mutex_);
+        auto const [entry, is_new] = abbreviated_.try_emplace(std::string(abbreviation));
+        if (is_new) {
+            std::map<std::int64_t, zone_offset> meanings;
+            for (transition const& change : transitions_) {
+                zone_offset const& state = states_[change.state];
+                if (detail::is_word(state.abbreviation, abbreviation)) meanings.emplace(change.at, state);
+            }
+            if (!meanings.empty()) entry->second = std::make_unique<abbreviated_time_zone>(*this, std::move(meanings));
+        }
+        if (entry->second) return *entry->second;
+        return *this;
+    }
+
 private:
     std::string name_;
     std::vector<transition> transitions_;
     std::vector<zone_offset> states_;  // the first one holds before all transitions
     std::optional<posix_rule> rule_;
+    mutable std::mutex abbreviated_mutex_;
+    mutable std::map<std::string, std::unique_ptr<time_zone>> abbreviated_;
 };
 
 /// Takes a TZif file apart; nothing where it is damaged.

@@ -34,6 +34,9 @@ public:
     /// local time ambiguous, as after it. (PostgreSQL's choice.)
     virtual std::int32_t seconds_east_at_local(std::int64_t local_microseconds) const = 0;
 
+    /// Returns a zone whose offset at each time is the one that `abbreviation` (in lower case) last stood for here.
+    virtual time_zone const& under_abbreviation(std::string_view /*abbreviation*/) const { return *this; }
+
     std::int32_t seconds_east_at_instant(std::int64_t utc_microseconds) const {
         return at_instant(utc_microseconds).seconds_east;
     }

@@ -6,6 +6,8 @@
 
 #include <phantomdb/exec/functions/date_format.hpp>
 
+#include <algorithm>
+#include <initializer_list>
 #include <optional>
 
 namespace phantomdb::exec::functions {
@@ -20,15 +22,17 @@ public:
     struct result {
         std::int64_t days, time;
         std::optional<std::int64_t> seconds_east;
+        int fraction_digits;  ///< FF1 to FF6 round a timestamp to so many digits; -1 otherwise.
     };
 
     result read() {
         for (std::size_t i = 0; i < form_.items.size() && at_ < text_.size(); ++i) {
             date_item const& item = form_.items[i];
-            if (!form_.fixed) {
+            bool const is_field = item.part > date_part::blank;
+            if (!form_.fixed && (is_field || i == 0)) {
                 while (at_ < text_.size() && phantomdb::detail::is_space(text_[at_])) ++at_, ++skipped_;
             }
-            if (at_ >= text_.size()) break;
+            if (at_ >= text_.size() && !is_field) break;
             if (item.part == date_part::blank || item.part == date_part::separator) {
                 if (form_.fixed) {
                     at_ += character_size(text_[at_]);
@@ -43,7 +47,9 @@ public:
                 else at_ += character_size(text_[at_]);
                 continue;
             }
+            note_convention(item.part);
             read_field(item, i);
+            if (!item.ordinal.empty() && item.digits > 0) skip_ordinal_suffix();
             skipped_ = 0;
             if (!form_.fixed) {
                 while (at_ < text_.size() && phantomdb::detail::is_space(text_[at_])) ++at_, ++skipped_;
@@ -53,7 +59,30 @@ public:
     }
 
 private:
-    using field = std::optional<std::int64_t>;
+    /// As in PostgreSQL, a field that was read as zero counts as one that was not read.
+    using field = std::int64_t;
+    enum class convention : std::uint8_t { none, gregorian, iso_week };
+
+    void note_convention(date_part part) {
+        using enum date_part;
+        auto const is_among = [&](std::initializer_list<date_part> parts) {
+            return std::find(parts.begin(), parts.end(), part) != parts.end();
+        };
+        bool const is_iso = is_among({iso_year, iso_week, iso_day, iso_day_of_year});
+        if (!is_iso && !is_among({year, year_with_comma, month, month_name, month_abbreviation, roman_month, week,
+                                  week_of_month, day, day_of_year, day_of_week}))
+            return;
+        convention const wanted = is_iso ? convention::iso_week : convention::gregorian;
+        if (convention_ != convention::none && convention_ != wanted) {
+            fail("invalid combination of date conventions", {},
+                 "Do not mix Gregorian and ISO week date conventions in a formatting template.");
+        }
+        convention_ = wanted;
+    }
+
+    void skip_ordinal_suffix() {
+        for (int i = 0; i < 2 && at_ < text_.size(); ++i) at_ += character_size(text_[at_]);
+    }
 
     static bool is_separator(char c) {
         bool letter =
@@ -68,7 +97,7 @@ private:
     }
 
     void set(field& into, std::int64_t value, date_item const& item) const {
-        if (into && *into != value) {
+        if (into != 0 && into != value) {
             fail("conflicting values for \"" + std::string(item.word) + "\" field in formatting string",
                  "This value contradicts a previous setting for the same field type.");
         }
@@ -77,10 +106,10 @@ private:
 
     /// Whether what follows in the template cannot continue a number.
     bool ends_here(std::size_t index) const {
-        if (index + 1 >= form_.items.size()) return true;
+        if (index + 1 >= form_.items.size() || !form_.items[index].ordinal.empty()) return true;
         auto const& next = form_.items[index + 1];
         if (next.part == date_part::literal) return !phantomdb::detail::is_digit(next.word[0]);
-        return next.digits == 0 && next.part != date_part::year_with_comma;
+        return next.digits == 0 && next.part != date_part::year_with_comma && next.part != date_part::zone_minute;
     }
 
     struct number_read {
@@ -88,6 +117,7 @@ private:
         int digits;
     };
     number_read read_number(date_item const& item, std::size_t index, int width) {
+        std::size_t const start = at_;
         while (at_ < text_.size() && phantomdb::detail::is_space(text_[at_])) ++at_;
         bool open = item.fill_mode || ends_here(index);
         auto rest = text_.substr(at_);
@@ -114,14 +144,13 @@ private:
         }
         std::int64_t value = 0;
         std::from_chars(piece.data() + (piece[0] == '+' ? 1 : 0), piece.data() + end, value);
-        if (value > std::numeric_limits<std::int32_t>::max() || end - sign > 18) {
+        if (value != static_cast<std::int32_t>(value) || end - sign > 18) {
             throw error(errc::datetime_field_overflow,
                         "value for \"" + std::string(item.word) + "\" in source string is out of range")
                 .with_detail("Value must be in the range -2147483648 to 2147483647.");
         }
         at_ += end;
-        if (!item.ordinal.empty()) at_ = std::min(at_ + 2, text_.size());
-        return {value, static_cast<int>(end)};
+        return {value, static_cast<int>(at_ - start)};
     }
 
     /// The index of the name (or its first `length` letters) that stands here.
@@ -145,13 +174,11 @@ private:
              "The given value did not match any of the allowed values for this field.");
     }
 
-    /// A fraction: digits count from the point, so 5 under MS is 500 milliseconds.
-    std::int64_t read_fraction(date_item const& item, std::size_t index) {
-        auto read = read_number(item, index, item.digits);
-        std::int64_t value = read.value;
-        for (int i = read.digits; i < item.digits; ++i) value *= 10;
-        for (int i = item.digits; i < 6; ++i) value *= 10;
-        return value;
+    /// Digits count from the point, so 5 under MS is 500 milliseconds. `unit_digits` is 3 for those, 6 for microseconds.
+    void read_fraction(field& into, date_item const& item, std::size_t index, int unit_digits) {
+        auto const read = read_number(item, index, item.digits);
+        set(into, read.value, item);
+        for (int i = read.digits; i < unit_digits; ++i) into *= 10;
     }
 
     static std::int64_t widen_year(std::int64_t year, int digits) {
@@ -167,7 +194,7 @@ private:
         switch (item.part) {
             case date_part::era: {
                 static constexpr std::string_view dotted[] = {"a.d.", "b.c."}, plain[] = {"ad", "bc"};
-                before_christ_ = read_name(item, item.word.size() > 2 ? dotted : plain, 4) == 1;
+                set(before_christ_, read_name(item, item.word.size() > 2 ? dotted : plain, 4), item);
                 break;
             }
             case date_part::noon: {
@@ -177,27 +204,30 @@ private:
                 break;
             }
             case date_part::century: set(century_, number(), item); break;
-            case date_part::day_name: read_name(item, day_names, 9); break;
-            case date_part::day_abbreviation: read_name(item, day_names, 3); break;
-            case date_part::day_of_year: set(day_of_year_, number(), item); break;
-            case date_part::iso_day_of_year: set(iso_day_of_year_, number(), item); break;
+            case date_part::day_name: set(weekday_, read_name(item, day_names, 9), item), ++weekday_; break;
+            case date_part::day_abbreviation: set(weekday_, read_name(item, day_names, 3), item), ++weekday_; break;
+            case date_part::day_of_year:
+            case date_part::iso_day_of_year: set(day_of_year_, number(), item); break;
             case date_part::day: set(day_, number(), item); break;
-            case date_part::day_of_week: number(); break;
-            case date_part::iso_day: set(iso_day_, number(), item); break;
-            case date_part::fraction:
-            case date_part::millisecond:
-            case date_part::microsecond: set(microsecond_, read_fraction(item, index), item); break;
+            case date_part::day_of_week: set(weekday_, number(), item); break;
+            case date_part::iso_day:
+                set(weekday_, number(), item);
+                weekday_ = weekday_ >= 7 ? 1 : weekday_ + 1;
+                break;
+            case date_part::millisecond: read_fraction(millisecond_, item, index, 3); break;
+            case date_part::fraction: fraction_digits_ = item.digits; [[fallthrough]];
+            case date_part::microsecond: read_fraction(microsecond_, item, index, 6); break;
             case date_part::hour24: set(hour_, number(), item); break;
             case date_part::hour12:
                 set(hour_, number(), item);
                 twelve_hours_ = true;
                 break;
-            case date_part::iso_week: set(iso_week_, number(), item); break;
+            case date_part::iso_week: set(week_, number(), item); break;
             case date_part::iso_year:
             case date_part::year: {
                 auto read = read_number(item, index, item.digits);
-                std::int64_t year = item.digits < 4 ? widen_year(read.value, read.digits) : read.value;
-                set(item.part == date_part::year ? year_ : iso_year_, year, item);
+                set(year_, read.value, item);
+                if (item.digits < 4) year_ = widen_year(year_, read.digits);
                 year_digits_ = item.digits;
                 break;
             }
@@ -229,22 +259,31 @@ private:
                 date_item wide = item;
                 wide.fill_mode = true;
                 std::int64_t thousands = read_number(wide, index, 4).value;
-                if (at_ < text_.size() && text_[at_] == ',') ++at_;
-                set(year_, thousands * 1000 + read_number(wide, index, 3).value, item);
+                std::size_t digits = 0;
+                std::int64_t rest = 0;
+                bool const has_comma = text_.substr(at_).starts_with(',');
+                for (at_ += has_comma; digits < 3 && at_ < text_.size() && phantomdb::detail::is_digit(text_[at_]);
+                     ++digits)
+                    rest = rest * 10 + (text_[at_++] - '0');
+                if (!has_comma || digits == 0) fail("invalid input string for \"Y,YYY\"", {});
+                set(year_, thousands * 1000 + rest, item);
+                if (!item.ordinal.empty()) skip_ordinal_suffix();
                 year_digits_ = 4;
                 break;
             }
             case date_part::zone_hour: {
                 // A minus may have been passed over as a separator.
-                bool minus = text_[at_] == '-' || (skipped_ > 0 && at_ > 0 && text_[at_ - 1] == '-');
-                zone_sign_ = minus ? -1 : 1;
-                if (text_[at_] == '-' || text_[at_] == '+') ++at_;
-                date_item open = item;
-                open.fill_mode = false;
-                zone_hour_ = read_number(open, index, 2).value;
+                char const sign = at_ < text_.size() ? text_[at_] : '\0';
+                bool const has_sign = sign == '-' || sign == '+' || sign == ' ';
+                zone_sign_ = (has_sign ? sign == '-' : skipped_ > 0 && text_[at_ - 1] == '-') ? -1 : 1;
+                at_ += has_sign;
+                set(zone_hour_, read_number(item, index, 2).value, item);
                 break;
             }
-            case date_part::zone_minute: zone_minute_ = read_number(item, index, 2).value; break;
+            case date_part::zone_minute:
+                if (zone_sign_ == 0) zone_sign_ = 1;
+                set(zone_minute_, read_number(item, index, 2).value, item);
+                break;
             case date_part::zone:
             case date_part::offset:
                 throw error(errc::feature_not_supported,
@@ -269,87 +308,96 @@ private:
                     "date/time field value out of range: \"" + std::string(text_) + "\"");
     }
 
-    /// Years as read; 0 stands for none, negative ones for BC.
+    /// Returns the astronomical year, in which 0 is 1 BC.
     std::int64_t full_year() const {
-        std::int64_t year = year_.value_or(0);
-        if (century_) {
-            std::int64_t century = before_christ_ ? -*century_ : *century_;
-            if (year_ && year_digits_ < 4) {
-                year = *year_ % 100;
-                if (year != 0) year += century >= 0 ? (century - 1) * 100 : 0;
-                else year = century >= 0 ? century * 100 : 0;
-                if (century < 0) year = (century + 1) * 100 - year + 1;
-                return year;
-            }
-            if (!year_) return century >= 0 ? (century - 1) * 100 + 1 : century * 100 + 1;
+        if (century_ != 0 && (year_ == 0 || year_digits_ <= 2)) {
+            std::int64_t const century = before_christ_ != 0 ? -century_ : century_, within = year_ % 100;
+            if (year_ == 0) return century > 0 ? (century - 1) * 100 + 1 : century * 100 + 1;
+            if (within == 0) return century * 100 + (century < 0);
+            return century > 0 ? (century - 1) * 100 + within : (century + 1) * 100 - within + 1;
         }
-        if (year_ && before_christ_) return year > 0 ? -(year - 1) : year;
-        if (year_ && year < 0) return year + 1;
-        return year;
+        std::int64_t const year = before_christ_ != 0 ? -year_ : year_;
+        return year < 0 ? year + 1 : year;
     }
 
-    result put_together() {
-        std::int64_t hour = hour_.value_or(0), minute = minute_.value_or(0), second = second_.value_or(0);
-        if (second_of_day_) {
-            hour = *second_of_day_ / 3600;
-            minute = *second_of_day_ % 3600 / 60;
-            second = *second_of_day_ % 60;
+    /// Returns the Monday of the first ISO week.
+    static std::int64_t start_of_iso_year(std::int64_t year) {
+        std::int64_t const fourth = days_from_civil({year, 1, 4});
+        return fourth - (day_of_week(fourth) + 6) % 7;
+    }
+
+    /// A Julian day or an ISO week gives a whole date. Month and day replace its parts, and a day of the year fills in
+    /// those that are still at their first value.
+    std::int64_t date_in_days() const {
+        std::int64_t year = full_year(), month = 1, day = 1, day_of_year = day_of_year_;
+        auto const move_to = [&](std::int64_t days) {
+            civil_date const date = civil_from_days(days);
+            year = date.year, month = date.month, day = date.day;
+        };
+        bool const is_iso = convention_ == convention::iso_week;
+        if (julian_ != 0) move_to(julian_ - julian_epoch_days);
+        if (week_ != 0 && is_iso)
+            move_to(start_of_iso_year(year) + (week_ - 1) * 7 + (weekday_ == 0 ? 0 : weekday_ > 1 ? weekday_ - 2 : 6));
+        else if (week_ != 0) day_of_year = (week_ - 1) * 7 + 1;
+        if (week_of_month_ != 0) day = (week_of_month_ - 1) * 7 + 1;
+        else if (day_ != 0) day = day_;
+        if (month_ != 0) month = month_;
+        if (day_of_year != 0 && (month <= 1 || day <= 1)) {
+            if (year == 0 && before_christ_ == 0)
+                throw error(errc::invalid_datetime_format, "cannot calculate day of year without year information");
+            if (is_iso) {
+                move_to(start_of_iso_year(year) + day_of_year - 1);
+            } else {
+                int nth_month = 1;
+                for (; nth_month <= 12 && day_of_year > days_in_month(year, nth_month); ++nth_month)
+                    day_of_year -= days_in_month(year, nth_month);
+                if (month <= 1) month = nth_month;
+                if (day <= 1) day = day_of_year;
+            }
         }
+        if (month < 1 || month > 12 || day < 1 || day > days_in_month(year, static_cast<int>(month))) out_of_range();
+        return days_from_civil({year, static_cast<int>(month), static_cast<int>(day)});
+    }
+
+    result put_together() const {
+        std::int64_t hour = hour_ != 0 ? hour_ : second_of_day_ / 3600;
+        std::int64_t const minute = minute_ != 0 ? minute_ : second_of_day_ % 3600 / 60,
+                           second = second_ != 0 ? second_ : second_of_day_ % 60,
+                           fraction = millisecond_ * 1000 + microsecond_;
         if (twelve_hours_) {
             if (hour < 1 || hour > 12) {
                 throw error(errc::invalid_datetime_format,
                             "hour \"" + std::to_string(hour) + "\" is invalid for the 12-hour clock")
                     .with_hint("Use the 24-hour clock, or give an hour between 1 and 12.");
             }
-            if (noon_ == 1 && hour < 12) hour += 12;
-            else if (noon_ != 1 && hour == 12) hour = 0;
+            hour = hour % 12 + 12 * noon_;
         }
-        std::int64_t days = 0;
-        std::int64_t year = full_year();
-        if (julian_) {
-            days = *julian_ - julian_epoch_days;
-        } else if (iso_year_ || iso_week_ || iso_day_of_year_) {
-            std::int64_t first = days_from_civil({iso_year_.value_or(0), 1, 4});
-            std::int64_t monday = first - (day_of_week(first) + 6) % 7;
-            days = iso_day_of_year_
-                       ? monday + *iso_day_of_year_ - 1
-                       : monday + (iso_week_.value_or(1) - 1) * 7 + std::min<std::int64_t>(iso_day_.value_or(1), 7) - 1;
-        } else if (day_of_year_ || week_) {
-            std::int64_t ordinal = day_of_year_ ? *day_of_year_ : (*week_ - 1) * 7 + 1;
-            if (!year_ && !century_) {
-                throw error(errc::invalid_datetime_format, "cannot calculate day of year without year information");
-            }
-            if (ordinal < 1 || ordinal > 365 + is_leap_year(year)) out_of_range();
-            days = days_from_civil({year, 1, 1}) + ordinal - 1;
-        } else {
-            // A zero counts as nothing read.
-            std::int64_t month = month_.value_or(0) == 0 ? 1 : *month_;
-            std::int64_t day = day_.value_or(0) != 0 ? *day_ : week_of_month_ ? (*week_of_month_ - 1) * 7 + 1 : 1;
-            if (month < 1 || month > 12 || day < 1 || day > days_in_month(year, static_cast<int>(month)))
-                out_of_range();
-            days = days_from_civil({year, static_cast<int>(month), static_cast<int>(day)});
-        }
-        if (hour < 0 || hour > 23 || minute < 0 || minute > 59 || second < 0 || second > 59) {
-            bool midnight = hour == 24 && minute == 0 && second == 0;
-            if (!midnight) out_of_range();
-        }
-        std::int64_t time = ((hour * 60 + minute) * 60 + second) * microseconds_per_second + microsecond_.value_or(0);
-        result made{days, time, {}};
-        if (zone_hour_ || zone_minute_) {
-            made.seconds_east = zone_sign_ * (zone_hour_.value_or(0) * 3600 + zone_minute_.value_or(0) * 60);
-        }
-        return made;
+        std::int64_t const days = date_in_days();
+        if (hour < 0 || hour > 23 || minute < 0 || minute > 59 || second < 0 || second > 59 || fraction < 0 ||
+            fraction >= microseconds_per_second)
+            out_of_range();
+        result moment{
+            days, ((hour * 60 + minute) * 60 + second) * microseconds_per_second + fraction, {}, fraction_digits_};
+        if (zone_sign_ == 0) return moment;
+        if (zone_hour_ < 0 || zone_hour_ > 15 || zone_minute_ < 0 || zone_minute_ > 59)
+            throw error({"22009"}, "time zone displacement out of range: \"" + std::string(text_) + "\"");
+        moment.seconds_east = zone_sign_ * (zone_hour_ * 3600 + zone_minute_ * 60);
+        return moment;
     }
 
     std::string_view text_;
     date_template const& form_;
     std::size_t at_ = 0;
     int skipped_ = 0;  ///< characters passed over beyond those the template asks for
-    field year_, iso_year_, century_, month_, day_, day_of_year_, iso_day_of_year_, iso_day_, week_, iso_week_,
-        week_of_month_;
-    field julian_, hour_, minute_, second_, second_of_day_, microsecond_, noon_, zone_hour_, zone_minute_;
-    bool before_christ_ = false, twelve_hours_ = false;
-    int year_digits_ = 4, zone_sign_ = 1;
+    field year_ = 0, century_ = 0, before_christ_ = 0, month_ = 0, day_ = 0, day_of_year_ = 0, week_ = 0,
+          week_of_month_ = 0;
+    field weekday_ = 0;  ///< Sunday is 1.
+    field julian_ = 0, hour_ = 0, minute_ = 0, second_ = 0, second_of_day_ = 0, millisecond_ = 0, microsecond_ = 0;
+    field noon_ = 0, zone_hour_ = 0, zone_minute_ = 0;
+    convention convention_ = convention::none;
+    bool twelve_hours_ = false;
+    int year_digits_ = 4, fraction_digits_ = -1;
+    int zone_sign_ = 0;  ///< It stays 0 if the text has no offset.
 };
 
 }  // namespace detail
@@ -369,8 +417,10 @@ inline std::int64_t to_timestamp_formatted(call_context& context, std::string_vi
     if (local < temporal_limits::timestamp_first || local >= temporal_limits::timestamp_end)
         throw_timestamp_out_of_range();
     auto microseconds = static_cast<std::int64_t>(local);
-    if (read.seconds_east) return microseconds - *read.seconds_east * microseconds_per_second;
-    return instant_from_local(microseconds, *context.settings.zone);
+    std::int64_t const instant = read.seconds_east ? microseconds - *read.seconds_east * microseconds_per_second
+                                                   : instant_from_local(microseconds, *context.settings.zone);
+    if (!is_valid_timestamp(instant)) throw_timestamp_out_of_range();
+    return round_fraction(instant, read.fraction_digits);
 }
 
 }  // namespace phantomdb::exec::functions

@@ -2,10 +2,10 @@
 #pragma once
 
 #include <phantomdb/exec/functions/kernel.hpp>
-#include <phantomdb/value/datetime_words.hpp>
 #include <phantomdb/value/format_settings.hpp>
 #include <phantomdb/value/interval.hpp>
 #include <phantomdb/value/numeric_text.hpp>
+#include <phantomdb/value/zone_abbreviations.hpp>
 
 #include <cmath>
 #include <limits>
@@ -329,10 +329,10 @@ inline std::int64_t truncate_in_zone(std::string_view text, std::int64_t instant
 
 /// The zone called `name`. Throws 22023.
 inline time_zone const& find_zone(call_context const& context, std::string_view name) {
-    auto word = phantomdb::detail::find_datetime_word(name);
-    if (word.word == phantomdb::detail::datetime_word::zone) return fixed_offset_zone(word.value);
+    if (auto const* const abbreviation = phantomdb::detail::find_zone_abbreviation(name))
+        return phantomdb::detail::zone_of_abbreviation(*abbreviation, context.settings.find_zone);
     if (auto const* zone = context.settings.find_zone(name)) return *zone;
-    throw error(errc::invalid_parameter_value, "time zone \"" + std::string(name) + "\" not recognized");
+    phantomdb::detail::throw_unknown_zone(name, context.settings.find_zone);
 }
 
 }  // namespace detail

@@ -130,6 +130,22 @@ bool is_row_in_sample(call in) {
     return static_cast<double>(hash_of(std::string_view(seeded)) >> 32) * 0x1p-32 * 100 < in[1].d;
 }
 
+/// Adds OVERLAPS for one period that is given by its length, and one that is given by its end.
+template <type_id Moment, function_id Add, function_id Overlaps, unsigned Flags>
+void add_mixed_overlaps(registry& all) {
+    auto const overlaps = [](call in) {
+        auto const end = [&](std::size_t i) {
+            if (in.arguments.type(i).id != type_id::interval) return in.arguments[i];
+            return in.is_null(i - 1) || in.is_null(i) ? nullable_datum{} : in.ask(Add, {in[i - 1], in[i]});
+        };
+        return in.ask(Overlaps, {in.arguments[0], end(1), in.arguments[2], end(3)});
+    };
+    all.add<registry::nonstrict | Flags>("overlaps", {Moment, Moment, Moment, type_id::interval}, type_id::boolean,
+                                         overlaps);
+    all.add<registry::nonstrict | Flags>("overlaps", {Moment, type_id::interval, Moment, Moment}, type_id::boolean,
+                                         overlaps);
+}
+
 }  // namespace
 
 void add_ordinary(registry& all) {
@@ -161,6 +177,10 @@ void add_ordinary(registry& all) {
         if (in.is_null(1)) throw error(null_refused, "path must not be null");
         return document_assignment(array_value(in.bytes(1)), document(2)).apply(document(in.is_null(0) ? 3 : 0));
     });
+    add_mixed_overlaps<type_id::time, function_id::time_add, function_id::time_overlaps, 0>(all);
+    add_mixed_overlaps<type_id::timestamp, function_id::timestamp_add, function_id::timestamp_overlaps, 0>(all);
+    add_mixed_overlaps<type_id::timestamptz, function_id::timestamptz_add, function_id::timestamptz_overlaps,
+                       registry::stable>(all);
     auto const parts = [](call in) { return parts_of_identifier(in); };
     all.add("parse_ident", {text}, texts, parts);
     all.add("parse_ident", {text, truth}, texts, parts);
