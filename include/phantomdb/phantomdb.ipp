@@ -54,6 +54,7 @@
 #include <phantomdb/exec/documents/json_schema_check.ipp>
 #include <phantomdb/exec/documents/path.ipp>
 #include <phantomdb/exec/documents/projection.ipp>
+#include <phantomdb/exec/functions/collation_key.ipp>
 #include <phantomdb/exec/functions/compiled.ipp>
 #include <phantomdb/exec/functions/json_records.ipp>
 #include <phantomdb/exec/functions/ordered_sets.ipp>
@@ -64,6 +65,7 @@
 #include <phantomdb/exec/group_slots.ipp>
 #include <phantomdb/exec/packed/bits.ipp>
 #include <phantomdb/exec/packed/citext.ipp>
+#include <phantomdb/exec/packed/collations.ipp>
 #include <phantomdb/exec/packed/functions.ipp>
 #include <phantomdb/exec/packed/hstore.ipp>
 #include <phantomdb/exec/packed/json_path.ipp>

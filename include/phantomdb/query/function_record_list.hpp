@@ -15,9 +15,9 @@
     X(row_to_json_pretty, "row_to_json", (record, boolean), json, stable)     \
     X(json_populate_record, "json_populate_record", (anyelement, json), anyelement, nonstrict | stable)\
     X(jsonb_populate_record, "jsonb_populate_record", (anyelement, jsonb), anyelement, nonstrict | stable)\
-    X(ordered_mode, "[mode]", (anyarray, boolean), anyelement, op)            \
-    X(percentile_disc, "[percentile_disc]", (anyarray, boolean, float8), anyelement, op)\
-    X(percentiles_disc, "[percentile_disc]", (anyarray, boolean, array_of(float8)), anyarray, op)\
+    X(ordered_mode, "[mode]", (anyarray, boolean, text), anyelement, op)      \
+    X(percentile_disc, "[percentile_disc]", (anyarray, boolean, float8, text), anyelement, op)\
+    X(percentiles_disc, "[percentile_disc]", (anyarray, boolean, array_of(float8), text), anyarray, op)\
     X(percentile_cont, "[percentile_cont]", (anyarray, boolean, float8), anyelement, op)\
     X(percentiles_cont, "[percentile_cont]", (anyarray, boolean, array_of(float8)), anyarray, op)
 

@@ -5,6 +5,7 @@
 #include <phantomdb/exec/collation_library.hpp>
 #include <phantomdb/value/array.hpp>
 
+#include <string>
 #include <string_view>
 
 namespace phantomdb::exec::functions {
@@ -23,7 +24,7 @@ inline std::string_view sort_keys(call_context& context, std::string_view array,
         if (!cell.null) cell.value = datum{sort_key(context, cell.value.t, locale, keeps_text)};
         keys.add(cell);
     }
-    return context.memory.copy(keys.take());
+    return context.memory.copy(keys.take(texts.shape()));
 }
 
 /// The text that a sort key has kept.
@@ -31,7 +32,11 @@ inline std::string_view sort_key_text(std::string_view key) { return key.substr(
 
 inline std::string_view case_in_locale(call_context& context, std::string_view text, std::string_view locale,
                                        bool to_upper) {
-    return collations().change_case(context.memory, text, locale, to_upper);
+    if (locale != ascii_locale) return collations().change_case(context.memory, text, locale, to_upper);
+    std::string changed(text);
+    char const first = to_upper ? 'a' : 'A';
+    for (char& c : changed) c = c >= first && c < first + 26 ? static_cast<char>(c ^ 32) : c;
+    return context.memory.copy(changed);
 }
 
 }  // namespace phantomdb::exec::functions

@@ -154,6 +154,7 @@ void add_points(registry& all);
 void add_row_version(registry& all);
 void add_ordinary(registry& all);
 void add_operator_names(registry& all);
+void add_collations(registry& all);
 void add_hstore(registry& all);
 void add_citext(registry& all);
 void add_ltree(registry& all);

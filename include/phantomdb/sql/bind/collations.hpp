@@ -28,7 +28,7 @@ void require_locale(schema::collation_descriptor const& collation);
 
 constexpr bool is_collatable(type_id type) {
     type_id const plain = is_array(type) ? element_of(type) : type;
-    return is_string(plain) && plain != type_id::char_ && plain != type_id::citext;
+    return is_string(plain) && plain != type_id::char_;
 }
 /// 42804.
 void require_collatable(type_id type, int position);
@@ -48,7 +48,7 @@ void fill_collation(system_rows& rows);
 
 /// Makes a bound statement compare sort keys wherever a collation orders its text. COLLATE stands in it as a cast whose `detail` is a place
 /// in `written`. 42P21 and 42P22 where collations conflict. Does next to nothing where no collation is involved.
-void apply_collations(bound_statement& statement, name_space const& names,
+void apply_collations(bound_statement& statement, bind_context const& context,
                       std::span<schema::collation_descriptor const> written);
 
 }  // namespace phantomdb::sql

@@ -36,13 +36,18 @@ node binding::ordered_set_call(ast e, std::string const& name, std::vector<node>
     node const group = aggregate_call(e, "array_agg", {resolve_unknown(value)});
     expr(group).order = {};  // the function sorts
     node const descending = add_literal({type_id::boolean}, datum{std::int64_t{direction_of(order.front()).first}}, -1);
-    if (direct.empty()) return function_call(function_id::ordered_mode, {group, descending}, e.location());
-    if (is_array(type(direct.front()))) {
-        return function_call(interpolates ? function_id::percentiles_cont : function_id::percentiles_disc,
-                             {group, descending, typed(direct.front(), array_of(type_id::float8))}, e.location());
-    }
-    return function_call(interpolates ? function_id::percentile_cont : function_id::percentile_disc,
-                         {group, descending, typed(direct.front(), type_id::float8)}, e.location());
+    std::vector<node> operands{group, descending};
+    bool const is_list = !direct.empty() && is_array(type(direct.front()));
+    if (!direct.empty())
+        operands.push_back(typed(direct.front(), is_list ? array_of(type_id::float8) : type_id::float8));
+    if (interpolates)
+        return function_call(is_list ? function_id::percentiles_cont : function_id::percentile_cont, operands,
+                             e.location());
+    operands.push_back(add_text_literal({type_id::text}, "", -1));  // apply_collations puts a key recipe here
+    function_id const function = direct.empty() ? function_id::ordered_mode
+                                 : is_list      ? function_id::percentiles_disc
+                                                : function_id::percentile_disc;
+    return function_call(function, operands, e.location());
 }
 
 }  // namespace phantomdb::sql

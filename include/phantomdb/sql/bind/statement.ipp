@@ -72,7 +72,7 @@ bound_statement binding::take(ast statement) {
     made_.output = rows.source;
     note_columns(rows);
     refuse_ordered_row_versions(made_);
-    apply_collations(made_, context_.names, collations_);
+    apply_collations(made_, context_, collations_);
     if (made_.changes_descriptions) made_.columns.clear(), made_.collations.clear();  // they are not for the client
     return std::move(made_);
 }

@@ -11,6 +11,10 @@
 #include <string_view>
 #include <vector>
 
+namespace phantomdb::schema {
+class catalog;
+}
+
 namespace phantomdb::sql {
 
 /// A variable, as parameters of the statement.
@@ -42,6 +46,8 @@ public:
     virtual bool is_definition() const { return false; }
     /// The cursor that WHERE CURRENT OF means by a name, which may be that of a variable.
     virtual std::string_view cursor_named(std::string_view written) const { return written; }
+    /// The collation of the variable or field that `find` has given a parameter.
+    virtual schema::collation_descriptor parameter_collation(schema::catalog const&, std::size_t) const { return {}; }
 
 protected:
     ~variable_names() = default;

@@ -8,9 +8,15 @@
 ///     a = b, IN, joins      key(a) = key(b)
 ///     GROUP BY a            GROUP BY key(a), with min(a) in the place of a
 ///     DISTINCT, UNION       DISTINCT ON (key(a))
+///
+/// Records, `citext` and `hstore` get their keys from exec/functions/collation_key.hpp. A call of a routine passes its
+/// collation on in the call site.
 #pragma once
 
+#include <phantomdb/exec/collation_library.hpp>
+#include <phantomdb/exec/functions/collation_key.hpp>
 #include <phantomdb/sql/collation/derivation.hpp>
+#include <phantomdb/sql/routine/call_site.hpp>
 
 #include <algorithm>
 #include <map>
@@ -19,23 +25,34 @@ namespace phantomdb::sql {
 
 namespace {
 
+constexpr type_id type_of_elements(type_id type) { return is_array(type) ? element_of(type) : type; }
+
+/// Whether the type is text, or an array of text, whose keys `sort_key` and `sort_keys` make.
+constexpr bool is_collated_text(type_id type) {
+    return is_collatable(type) && type_of_elements(type) != type_id::citext;
+}
+
 class collation_writer {
     using node = query::node;
     using kind = query::expression_kind;
     using order = schema::collation_descriptor;
 
 public:
-    collation_writer(bound_statement& statement, order const& of_database, std::span<order const> written)
-        : statement_(statement), q_(statement.query), default_(of_database), columns_(q_.columns.size()) {
-        collation_finder finder(statement, written);
+    collation_writer(bound_statement& statement, bind_context const& context, order const& of_database,
+                     std::span<order const> written)
+        : statement_(statement),
+          q_(statement.query),
+          default_(of_database),
+          finder_(statement, context, written),
+          columns_(q_.columns.size()) {
         for (node e = 0; e < count(q_.expressions); ++e) {
-            results_.push_back(finder.of(e));
-            operands_.push_back(finder.of_operands(q_.expressions[e]));
+            results_.push_back(finder_.of(e));
+            operands_.push_back(finder_.of_inputs(q_.expressions[e]));
         }
         for (node source = 0; source < count(q_.sources); ++source) {
             query::slice const columns = q_.sources[source].columns;
             for (node i = 0; i < columns.count; ++i) {
-                derived_collation const one = columns_[columns.first + i] = finder.of_column(source, i);
+                derived_collation const one = columns_[columns.first + i] = finder_.of_column(source, i);
                 if (source == statement.output)
                     statement.collations.push_back(one.collation ? *one.collation : order());
             }
@@ -80,22 +97,55 @@ private:
         return one.is_bytewise() || (one.deterministic && !for_order) ? nullptr : &one;
     }
 
+    /// Returns the key recipe for a value of the type; it is empty where the type's own order or equality will do.
+    std::string recipe(type_id type, derived_collation const& derived, bool for_order) const {
+        type_id const element = type_of_elements(type);
+        if (element == type_id::hstore) return std::string(for_order ? exec::hstore_key_recipe : "");
+        if (element == type_id::citext && !for_order) return {};  // its equality takes no collation
+        if (is_collatable(type)) {
+            order const* const collation = needed(derived, for_order);
+            return collation ? exec::text_key_recipe(collation->icu_locale(), collation->deterministic) : "";
+        }
+        if (element != type_id::record) return {};
+        std::string fields = "(";
+        bool is_needed = false;
+        for (derived_collation const& field : derived.fields) {
+            std::string const part = recipe(field.field_type, field, for_order);
+            is_needed |= !part.empty();
+            fields += part.empty() ? exec::plain_key_recipe : std::string_view(part);
+        }
+        return is_needed ? fields + ')' : "";
+    }
+
     node constant(type_id type, datum raw) {
         query::literal held = query::literal_of({type}, raw);
         if (type == type_id::text) held.characters = q_.add_text(raw.t);
         statement_.literal_sources.emplace_back();
         return q_.add(query::expression{.nullable = false, .type = {type}, .detail = q_.add(held)});
     }
+    node text_constant(std::string_view text) { return constant(type_id::text, datum{text}); }
+    node null_of(sql_type type) {
+        statement_.literal_sources.emplace_back();
+        return q_.add(query::expression{.type = type, .detail = q_.add(query::literal{type})});
+    }
+    node cast_to(type_id type, node e) {
+        if (type_of(e) == type) return e;
+        return q_.add(query::expression{.kind = kind::cast, .type = {type}, .arguments = q_.add_list({e})});
+    }
+    /// Calls a function of exec/packed/collations.ipp.
+    node call(std::string_view name, sql_type type, std::vector<node> const& arguments) {
+        auto const overloads = packed_functions_named(name);
+        auto const exact =
+            std::ranges::find(overloads, type.id, [](function_id id) { return signature_of(id).result; });
+        return call(exact == overloads.end() ? overloads[0] : *exact, type, arguments);
+    }
     node call(function_id function, sql_type type, std::vector<node> const& arguments) {
         return q_.add(query::expression{
             .kind = kind::call, .type = type, .function = function, .arguments = q_.add_list(arguments)});
     }
     node call_in(order const& collation, function_id function, node text, bool flag) {
-        sql_type const wanted{signature_of(function).arguments[0]};
-        if (type_of(text) != wanted.id)
-            text = q_.add(query::expression{.kind = kind::cast, .type = wanted, .arguments = q_.add_list({text})});
         return call(function, {signature_of(function).result},
-                    {text, constant(type_id::text, datum{collation.icu_locale()}),
+                    {cast_to(signature_of(function).arguments[0], text), text_constant(collation.icu_locale()),
                      constant(type_id::boolean, datum{std::int64_t{flag}})});
     }
     node column(node source, node ordinal) {
@@ -107,7 +157,13 @@ private:
 
     /// What is compared in the place of a value.
     node keyed(node e, derived_collation const& derived, bool for_order) {
-        order const* const collation = is_collatable(type_of(e)) ? needed(derived, for_order) : nullptr;
+        if (!is_collated_text(type_of(e))) {
+            std::string const key = recipe(type_of(e), derived, for_order);
+            if (key.empty()) return e;
+            if (!is_array(type_of(e))) return call("phantom.collation_key", {type_id::bytea}, {e, text_constant(key)});
+            return call("phantom.collation_keys", {array_of(type_id::bytea)}, {e, text_constant(key)});
+        }
+        order const* const collation = needed(derived, for_order);
         if (collation == nullptr) return e;
         return call_in(*collation, is_array(type_of(e)) ? function_id::sort_keys : function_id::sort_key, e,
                        collation->deterministic);
@@ -120,7 +176,9 @@ private:
 
     void write_expression(node number) {
         query::expression e = q_.expressions[number];
-        if (e.arguments.count == 0 || !is_collatable(type_of(q_.lists[e.arguments.first]))) return;
+        if (e.arguments.count == 0) return;
+        type_id const first = type_of(q_.lists[e.arguments.first]);
+        if (!is_collatable(first) && !holds_records(first) && type_of_elements(first) != type_id::hstore) return;
         derived_collation const& derived = operands_[number];
         switch (e.kind) {
             case kind::call: write_call(e, derived); break;
@@ -133,8 +191,8 @@ private:
             case kind::greatest:
             case kind::least:
                 if (sql_type const type = e.type; write_extreme(e, derived)) {
-                    node const text = call(function_id::sort_key_text, type, {q_.add(e)});
-                    e = q_.expressions[text];
+                    node const chosen = without_key(q_.add(e), type);
+                    e = q_.expressions[chosen];
                 }
                 break;
             default: break;
@@ -143,18 +201,103 @@ private:
     }
 
     void write_call(query::expression& e, derived_collation const& derived) {
-        if (e.function != function_id::lower && e.function != function_id::upper) return write_comparison(e, derived);
+        if (calls_routine(e.function)) return write_call_site(e, derived);
+        std::string_view const name = signature_of(e.function).name;
+        if (name == "lower" || name == "upper" || name == "initcap") return write_case_change(e, derived);
+        if (name == "[mode]" || name == "[percentile_disc]") {
+            std::vector<node> operands = listed(e.arguments);
+            operands.back() = text_constant(recipe(type_of(operands[0]), derived, true));
+            e.arguments = q_.add_list(operands);
+        } else if (name == "array_position" || name == "array_positions" || name == "width_bucket") {
+            std::vector<node> operands = listed(e.arguments);
+            if (recipe(type_of(operands[0]), derived, name == "width_bucket").empty()) return;
+            for (std::size_t i : {0u, 1u}) operands[i] = keyed(operands[i], derived, true);
+            e.arguments = q_.add_list(operands);
+        } else {
+            write_comparison(e, derived);
+        }
+    }
+
+    /// Changes the literal itself, because the query of a CALL returns it.
+    void write_call_site(query::expression const& e, derived_collation const& derived) {
+        if (derived.collation == nullptr || derived.how == derived_collation::strength::conflict) return;
+        node const site =
+            text_constant(pl::call_site::with_collation(literal_argument(q_.view(), e, 0).t, derived.collation->id));
+        q_.expressions[q_.lists[e.arguments.first]] = q_.expressions[site];
+    }
+
+    /// Whether a column or a COLLATE says "C", where only ASCII has letter case and character classes.
+    static bool is_ascii_only(derived_collation const& derived) {
+        order const* const collation = derived.collation;
+        return collation != nullptr && collation != &collation_of_names() && !collation->of_icu &&
+               (collation->locale == "C" || collation->locale == "POSIX");
+    }
+
+    /// Returns the locale whose rules of letter case apply; it is empty where those of Unicode do.
+    std::string_view case_locale(derived_collation const& derived) const {
         order const* const collation = needed(derived, true);
-        if (collation == nullptr || !collation->of_icu) return;
-        node const changed = call_in(*collation, function_id::case_in_locale, q_.lists[e.arguments.first],
-                                     e.function == function_id::upper);
+        if (collation != nullptr && collation->of_icu)
+            return collation->icu_locale().empty() ? "und" : collation->icu_locale();
+        return is_ascii_only(derived) ? exec::ascii_locale : "";
+    }
+
+    node in_case(node text, std::string_view locale, bool to_upper) {
+        if (is_array(type_of(text)))
+            return call("phantom.lower_elements", {array_of(type_id::text)}, {text, text_constant(locale)});
+        return call(function_id::case_in_locale, {type_id::text},
+                    {text, text_constant(locale), constant(type_id::boolean, datum{std::int64_t{to_upper}})});
+    }
+
+    void write_case_change(query::expression& e, derived_collation const& derived) {
+        std::string_view const locale = case_locale(derived);
+        if (locale.empty()) return;
+        node const text = q_.lists[e.arguments.first];
+        node const changed = e.function == function_id::initcap
+                                 ? call("phantom.title_case", {type_id::text}, {text, text_constant(locale)})
+                                 : in_case(text, locale, e.function == function_id::upper);
         e = q_.expressions[changed];
     }
 
+    /// ILIKE is LIKE over both sides in lower case.
+    void write_ilike(query::expression& e, derived_collation const& derived) {
+        std::string_view const locale = case_locale(derived);
+        if (locale.empty()) return;
+        replace_operands(e, [&](node operand) { return in_case(operand, locale, false); });
+        e.function =
+            signature_of(e.function).name.starts_with('!') ? function_id::text_not_like : function_id::text_like;
+    }
+
+    /// Makes a regular expression fail where its result under the collation "C" may differ from that under Unicode.
+    void guard_ascii_regex(query::expression& e) {
+        std::string_view const name = signature_of(e.function).name;
+        std::vector<node> operands = listed(e.arguments);
+        if (type_of(operands[0]) != type_id::text && type_of(operands[0]) != type_id::bpchar) return;
+        node flags = text_constant(name.ends_with('*') ? "i" : "");
+        for (std::size_t i = name == "regexp_replace" ? 3 : 2; i < operands.size(); ++i) {
+            if (type_of(operands[i]) == type_id::text) flags = operands[i];
+        }
+        node const pattern = e.kind == kind::quantified ? text_constant("\\w") : cast_to(type_id::text, operands[1]);
+        operands[0] = call("phantom.for_ascii_regex", {type_of(operands[0])}, {operands[0], pattern, flags});
+        e.arguments = q_.add_list(operands);
+    }
+
+    /// Writes the functions and operators that search text.
+    void write_search(query::expression& e, derived_collation const& derived) {
+        std::string_view const name = signature_of(e.function).name;
+        type_id const type = type_of(q_.lists[e.arguments.first]);
+        bool const changes_elements = name == "array_remove" || name == "array_replace";
+        if (changes_elements && !recipe(type, derived, false).empty()) refuse(std::string(name));
+        if (!is_collated_text(type)) return;
+        refuse_search(name, derived);
+        if (name.ends_with("~~*")) return write_ilike(e, derived);
+        bool const is_regex = name == "~" || name == "!~" || name == "~*" || name == "!~*" ||
+                              name.starts_with("regexp_") || e.function == function_id::substring_regex;
+        if (is_regex && is_ascii_only(derived)) guard_ascii_regex(e);
+    }
+
     void refuse_search(std::string_view name, derived_collation const& derived) const {
-        constexpr std::string_view searches[] = {"strpos",       "position",        "replace",        "split_part",
-                                                 "starts_with",  "string_to_array", "array_position", "array_positions",
-                                                 "array_remove", "array_replace"};
+        constexpr std::string_view searches[] = {"strpos",     "position",    "replace",
+                                                 "split_part", "starts_with", "string_to_array"};
         if (derived.collation == nullptr || derived.collation->deterministic) return;
         if (name.find("~~") != name.npos) refuse(name.ends_with('*') ? "ILIKE" : "LIKE");
         if (name.find('~') != name.npos || name.starts_with("regexp_")) refuse("regular expressions");
@@ -165,17 +308,22 @@ private:
         constexpr function_id on_keys[] = {function_id::bytea_eq, function_id::bytea_ne, function_id::bytea_lt,
                                            function_id::bytea_le, function_id::bytea_gt, function_id::bytea_ge};
         std::string_view const name = signature_of(e.function).name;
-        std::vector<node> operands = listed(e.arguments);
-        bool const of_arrays = is_array(type_of(operands[0]));
-        bool const contains = of_arrays && (name == "@>" || name == "<@" || name == "&&");
+        type_id const type = type_of(q_.lists[e.arguments.first]);
+        bool const contains = is_array(type) && (name == "@>" || name == "<@" || name == "&&");
         auto const* const same = std::ranges::find(on_keys, name, [](function_id id) { return signature_of(id).name; });
-        if (same == std::end(on_keys) && !contains) return refuse_search(name, derived);
-        if (needed(derived, !contains && name != "=" && name != "<>") == nullptr) return;
-        for (node& operand : operands) operand = keyed(operand, derived, true);
+        if (same == std::end(on_keys) && !contains) return write_search(e, derived);
+        if (recipe(type, derived, !contains && name != "=" && name != "<>").empty()) return;
+        replace_operands(e, [&](node operand) { return keyed(operand, derived, true); });
+        if (!is_array(type)) e.function = *same;
+    }
+
+    /// Puts `replacement(operand)` in the place of each operand, also of the column of a subquery under ANY or ALL.
+    void replace_operands(query::expression& e, auto const& replacement) {
+        std::vector<node> operands = listed(e.arguments);
+        for (node& operand : operands) operand = replacement(operand);
         e.arguments = q_.add_list(operands);
-        if (!of_arrays) e.function = *same;
         if (e.kind != kind::quantified) return;
-        node const key = keyed(column(result_source(q_, e.relation), 0), derived, true);
+        node const key = replacement(column(result_source(q_, e.relation), 0));
         node const source = q_.add_source("", {query::column{{type_of(key)}}}, count(q_.relations));
         e.relation = q_.add(query::relation{.kind = query::relation_kind::project,
                                             .source = source,
@@ -184,31 +332,46 @@ private:
     }
 
     void write_nullif(query::expression& e, derived_collation const& derived) {
-        if (needed(derived, false) == nullptr) return;
+        if (recipe(e.type.id, derived, false).empty()) return;
         query::expression test = e;
         test.kind = kind::call;
         test.type = {type_id::boolean};
         write_comparison(test, derived);
-        statement_.literal_sources.emplace_back();
-        node const null = q_.add(query::expression{.type = e.type, .detail = q_.add(query::literal{e.type})});
+        node const null = null_of(e.type);
         e.kind = kind::case_when;
         e.arguments = q_.add_list({q_.add(test), null, q_.lists[e.arguments.first]});
     }
 
     void write_distinct_aggregate(query::expression& e, derived_collation const& derived) {
         std::string_view const name = signature_of(e.aggregate).name;
-        if (!e.flag || needed(derived, true) == nullptr) return;
+        type_id const type = type_of(q_.lists[e.arguments.first]);
+        if (!e.flag || recipe(type, derived, true).empty()) return;
         if (name == "count") e.arguments = keyed_for_equality(e.arguments);
         if (!name.ends_with("_agg")) return;
-        if (needed(derived, false) != nullptr) refuse(std::string(name) + "(DISTINCT)");
+        if (!recipe(type, derived, false).empty()) refuse(std::string(name) + "(DISTINCT)");
         if (e.order.count == 0)
             e.order = q_.add_keys({query::sort_key{keyed(q_.lists[e.arguments.first], derived, true)}});
     }
 
-    /// Makes it choose among keys that keep their text. False where bytes will do.
+    node with_key(node value, std::string_view key) {
+        return call("phantom.with_key", {array_of(type_id::record)}, {value, text_constant(key)});
+    }
+    /// Returns the value, of `type`, that `with_key` or a sort key has kept.
+    node without_key(node e, sql_type type) {
+        if (type_of(e) == type_id::text) return call(function_id::sort_key_text, type, {e});
+        return call("phantom.without_key", type, {e, null_of(type)});
+    }
+
+    /// Makes it choose among keys that keep their value. False where bytes will do.
     bool write_extreme(query::expression& e, derived_collation const& derived) {
-        order const* const collation = is_string(e.type.id) ? needed(derived, true) : nullptr;
-        if (collation == nullptr) return false;
+        std::string const key = recipe(e.type.id, derived, true);
+        if (key.empty()) return false;
+        if (!is_collated_text(e.type.id) || is_array(e.type.id)) {
+            e.type = {array_of(type_id::record)};
+            replace_operands(e, [&](node operand) { return with_key(operand, key); });
+            return true;
+        }
+        order const* const collation = needed(derived, true);
         e.type = {type_id::text};
         std::vector<node> operands = listed(e.arguments);
         for (node& operand : operands) {
@@ -231,10 +394,12 @@ private:
             std::string_view const name =
                 e.window == query::window_function::no_function ? signature_of(e.aggregate).name : "";
             if ((name == "min" || name == "max") && write_extreme(e, operands_[number])) {
-                e.aggregate = name == "min" ? aggregate_id::min_text : aggregate_id::max_text;
+                if (is_array(e.type.id))
+                    e.aggregate = name == "min" ? aggregate_id::min_array : aggregate_id::max_array;
+                else e.aggregate = name == "min" ? aggregate_id::min_text : aggregate_id::max_text;
                 number = q_.add(e);
                 q_.columns[q_.sources[source].columns.first + ordinal].type = e.type;
-                moved_[{source, ordinal}] = call(function_id::sort_key_text, type, {column(source, ordinal)});
+                moved_[{source, ordinal}] = without_key(column(source, ordinal), type);
             }
             ++ordinal;
         }
@@ -250,16 +415,21 @@ private:
             if (key == values[i]) continue;
             auto const old = q_.view().columns_of(r.source);
             std::vector<query::column> columns(old.begin(), old.end());
+            sql_type const type = old[i].type;
+            bool const is_record = type.id == type_id::record;  // which has no min
             columns.push_back(old[i]);
+            if (is_record) columns.back().type = {array_of(type_id::record)};
             columns[i].type = {type_of(key)};
             q_.sources[r.source].columns = {count(q_.columns), count(columns)};
             for (query::column const& one : columns) q_.columns.push_back(one);
-            aggregate_id const least = is_array(type_of(key)) ? aggregate_id::min_array : aggregate_id::min_text;
+            aggregate_id const least = is_string(type.id) ? aggregate_id::min_text : aggregate_id::min_array;
+            node const member = is_record ? with_key(values[i], exec::plain_key_recipe) : values[i];
             calls.push_back(q_.add(query::expression{.kind = kind::aggregate,
                                                      .type = columns.back().type,
                                                      .aggregate = least,
-                                                     .arguments = q_.add_list({values[i]})}));
-            moved_[{r.source, i}] = column(r.source, count(columns) - 1);
+                                                     .arguments = q_.add_list({member})}));
+            node const shown = column(r.source, count(columns) - 1);
+            moved_[{r.source, i}] = is_record ? without_key(shown, type) : shown;
         }
         r.aggregates = q_.add_list(calls);
     }
@@ -307,22 +477,51 @@ private:
     bound_statement& statement_;
     query::query_builder& q_;
     order const& default_;
+    collation_finder finder_;  ///< Only the constructor asks it, but its results point into it.
     std::vector<derived_collation> results_, operands_, columns_;  ///< by expression or column, as the binder left them
     std::map<std::pair<node, node>, node> moved_;                  ///< what is read in the place of (source, column)
 };
 
+/// Whether an expression has a collation that no column and no COLLATE gives it, or is ordered by a key recipe.
+bool has_collated_expression(bound_statement const& statement, bind_context const& context) {
+    auto const is_collated = [](declared_field const& field) {
+        return !field.collation.is_default() || type_of_elements(field.type.id) == type_id::hstore;
+    };
+    std::int32_t plain_record_type = 0;  // the last that was looked at
+    for (query::expression const& e : statement.query.expressions) {
+        if (physical_of(e.type.id) != physical::text) continue;
+        if (type_of_elements(e.type.id) == type_id::hstore) return true;
+        if (holds_records(e.type.id) && std::exchange(plain_record_type, e.type.modifier) != e.type.modifier &&
+            any_declared_field(*context.names.catalog, e.type, is_collated))
+            return true;
+        bool const is_declared = (e.kind == query::expression_kind::parameter && context.variables != nullptr) ||
+                                 is_call_of(e, function_id::in_domain) || is_routine_call(e);
+        if (is_declared && !declared_collation(context, statement.query.view(), e).is_default()) return true;
+    }
+    return std::ranges::any_of(statement.calls, [&](bound_call const& called) {
+        if (!called.returns_row) return false;
+        if (any_declared_field(*context.names.catalog, {type_id::record, static_cast<std::int32_t>(called.row_type)},
+                               is_collated))
+            return true;
+        auto const routine = context.names.catalog->get<schema::routine_descriptor>(called.routine);
+        return std::ranges::any_of(routine->parameters, [&](schema::routine_parameter const& parameter) {
+            return !domain_collation(*context.names.catalog, parameter.declared.domain).is_default();
+        });
+    });
+}
+
 }  // namespace
 
-void apply_collations(bound_statement& statement, name_space const& names,
+void apply_collations(bound_statement& statement, bind_context const& context,
                       std::span<schema::collation_descriptor const> written) {
     static schema::collation_descriptor const by_bytes;
-    auto const database = names.catalog->database(names.database);
+    auto const database = context.names.catalog->database(context.names.database);
     auto const& of_database = database ? database->collation : by_bytes;
     bool const has_column = std::ranges::any_of(statement.tables, [](auto const& table) {
         return std::ranges::any_of(table->columns, [](auto const& column) { return !column.collation.is_default(); });
     });
-    if (has_column || !written.empty() || !of_database.is_bytewise())
-        collation_writer(statement, of_database, written).run();
+    if (has_column || !written.empty() || !of_database.is_bytewise() || has_collated_expression(statement, context))
+        collation_writer(statement, context, of_database, written).run();
 }
 
 }  // namespace phantomdb::sql

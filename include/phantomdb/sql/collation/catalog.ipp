@@ -162,6 +162,9 @@ collation_descriptor column_collation(session_core& session, ast written, type_i
     int const position = character_position(text, written.location());
     collation_descriptor collation = collation_named(session.names(), written.list("collname"), position);
     require_collatable(type, position);
+    if (!collation.deterministic && type == type_id::citext)
+        throw error(errc::feature_not_supported, "nondeterministic collations are not supported for type citext")
+            .at(position);
     return collation;
 }
 

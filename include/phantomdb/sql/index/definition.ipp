@@ -9,6 +9,7 @@
 #include <phantomdb/schema/key_path.hpp>
 #include <phantomdb/sql/bind/collations.hpp>
 #include <phantomdb/sql/bind/immutability.hpp>
+#include <phantomdb/sql/collation/declared.hpp>
 #include <phantomdb/sql/define/ddl.hpp>
 #include <phantomdb/sql/define/expression_code.hpp>
 #include <phantomdb/sql/index/definition.hpp>
@@ -115,6 +116,19 @@ private:
         key.collation = statement.collations.empty() ? schema::collation_descriptor() : statement.collations[0];
     }
 
+    /// Index entries hold the bytes of arrays and records, which differ for some values that a collation takes as equal.
+    void refuse_unique_by_bytes(schema::index_key const& key) const {
+        sql_type const type = schema::type_of_key(table_, key);
+        if (!index_.unique || is_string(type.id)) return;
+        auto const is_nondeterministic = [](declared_field const& field) {
+            return !field.collation.deterministic && field.type.id != array_of(type_id::citext);
+        };
+        if (is_nondeterministic({type, key.collation}) ||
+            any_declared_field(session_.edit().now(), type, is_nondeterministic))
+            throw error(errc::feature_not_supported,
+                        "nondeterministic collations are not supported for unique indexes of arrays and records");
+    }
+
     /// Bytes serve equality, foreign keys and programs without ICU, so sort keys are kept only where asked for or needed.
     void choose_form(schema::index_key& key) const {
         type_id const type = schema::type_of_key(table_, key).id;
@@ -130,8 +144,9 @@ private:
             key.collation = session_.catalog().database(session_.database)->collation;
         bool const is_ordered = key.says_collation && !key.operator_class.ends_with("_pattern_ops") &&
                                 index_.method != schema::engine::hash;
-        bool const has_sort_key =
-            is_string(type) && !key.collation.is_bytewise() && (is_ordered || !key.collation.deterministic);
+        refuse_unique_by_bytes(key);
+        bool const has_sort_key = is_string(type) && type != type_id::citext && !key.collation.is_bytewise() &&
+                                  (is_ordered || !key.collation.deterministic);
         key.sort_version = has_sort_key ? exec::collations().version(key.collation.locale) : "";
     }
 

@@ -3,6 +3,7 @@
 
 #include <phantomdb/exec/table/row_program.hpp>
 #include <phantomdb/sql/routine/program.hpp>
+#include <phantomdb/sql/routine/variable_collation.hpp>
 
 #include <algorithm>
 #include <cstdint>
@@ -76,6 +77,14 @@ public:
     name_conflict on_conflict() const override { return code_.on_conflict; }
     std::string_view cursor_named(std::string_view written) const override {
         return cursor.empty() ? written : std::string_view(cursor);
+    }
+
+    schema::collation_descriptor parameter_collation(schema::catalog const& catalog,
+                                                     std::size_t parameter) const override {
+        if (parameter >= sources.size() || sources[parameter].field == presence) return {};
+        auto const [number, field] = sources[parameter];
+        if (field == scalar) return scalar_collation(catalog, code_, code_.variables[number]);
+        return field_collation(catalog, code_.variables[number], *shapes[number], static_cast<std::size_t>(field));
     }
 
     /// 55000, 42703.

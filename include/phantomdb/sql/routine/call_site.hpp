@@ -4,6 +4,8 @@
 #include <phantomdb/schema/routine_descriptor.hpp>
 
 #include <algorithm>
+#include <charconv>
+#include <cstdint>
 #include <sstream>
 #include <string>
 #include <string_view>
@@ -15,6 +17,7 @@ struct call_site {
     schema::object_id routine = 0;
     sql_type element{}, compatible{};  ///< what anyelement and anycompatible stand for
     std::vector<sql_type> columns{};   ///< that FROM expects, unless output parameters say them
+    std::uint32_t collation = 0;       ///< The collation of the arguments; 0 for the default.
 
     /// `declared` with its polymorphic type resolved; `unknown` where the call does not say.
     schema::declared_type resolved(schema::declared_type const& declared) const {
@@ -42,6 +45,12 @@ struct call_site {
         return out;
     }
 
+    /// Returns the text of a call site with a collation in it. The binder derives collations after it has written that text.
+    static std::string with_collation(std::string_view written, std::uint32_t id) {
+        std::string out(written.substr(0, std::min(written.find(" c"), written.find('*'))));
+        return out.append(" c").append(std::to_string(id)).append(written.ends_with('*') ? "*" : "");
+    }
+
     static call_site read(std::string_view written) {
         std::istringstream in{std::string(written)};
         call_site site;
@@ -50,6 +59,8 @@ struct call_site {
             sql_type& type = place == 0 ? site.element : place == 1 ? site.compatible : site.columns.emplace_back();
             type = {static_cast<type_id>(id), modifier};
         }
+        if (std::size_t const mark = written.find(" c"); mark != written.npos)
+            std::from_chars(written.data() + mark + 2, written.data() + written.size(), site.collation);
         return site;
     }
 };

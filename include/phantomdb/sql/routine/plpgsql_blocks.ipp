@@ -86,6 +86,7 @@ void plpgsql_parser::read_declaration(step& block, std::string const& label, vis
         read_cursor_declaration(added);
     } else {
         added.is_constant = accept("constant");
+        added.column_collation = collation_of_type_ahead();
         added.declared = read_type({";", ":=", "=", "default", "not", "collate"});
         if (added.declared.is_generic() || added.declared.type.id == type_id::void_)
             throw error(errc::feature_not_supported, "variable \"" + added.name + "\" has pseudo-type " +
@@ -120,6 +121,25 @@ void plpgsql_parser::read_cursor_declaration(variable& cursor) {
     if (!accept("is")) expect("for");
     cursor.cursor_query = add_statement(read_until({";"}));
     code_.scope = outer;
+}
+
+/// Returns the collation of the column or variable that a following `name%TYPE` names, or 0. Consumes no token.
+std::uint32_t plpgsql_parser::collation_of_type_ahead() {
+    std::size_t const first = at_;
+    auto const parts = read_dotted_name();
+    bool const is_copied = accept("%") && accept("type");
+    at_ = first;
+    if (!is_copied) return 0;
+    if (auto const like = find(parts); like && like->field.empty())
+        return code_.variables[like->variable].column_collation;
+    if (parts.size() < 2) return 0;
+    auto const relation = names_.find(parts.size() > 2 ? parts[parts.size() - 3] : "", parts[parts.size() - 2]);
+    auto const row = relation ? schema::describe_type(*names_.catalog, schema::row_type_id(relation->id)) : nullptr;
+    if (!row) return 0;
+    for (schema::column_descriptor const& column : *row->attributes) {
+        if (!column.dropped && column.name == parts.back()) return column.collation.id;
+    }
+    return 0;
 }
 
 schema::declared_type plpgsql_parser::read_type(word_list stops) {

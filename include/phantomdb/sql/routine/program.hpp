@@ -57,6 +57,7 @@ struct variable {
     sql_text* cursor_query = nullptr;
     std::vector<std::size_t> cursor_parameters;
     bool no_scroll = false;
+    std::uint32_t column_collation = 0;  ///< The collation of the column that %TYPE names, or 0.
 };
 
 struct step {
@@ -124,6 +125,7 @@ struct program {
     std::deque<sql_text> texts;
     std::vector<step> body;
     std::vector<std::shared_ptr<frame>> idle_frames;  ///< kept for their memory
+    std::uint32_t input_collation = 0;  ///< The collation that the call gives to all text variables, or 0.
 
     /// Adds a variable, and its name to `scope`.
     std::size_t declare(schema::catalog const& catalog, std::string const& name, std::string const& label,

@@ -4,10 +4,12 @@
 #include <phantomdb/database/catalog/quoting.hpp>
 #include <phantomdb/database/catalog/routine_text.hpp>
 #include <phantomdb/database/catalog/token_reader.hpp>
+#include <phantomdb/sql/bind/collations.hpp>
 #include <phantomdb/sql/define/domain.hpp>
 #include <phantomdb/sql/parse/types.hpp>
 #include <phantomdb/sql/routine/program.hpp>
 
+#include <algorithm>
 #include <memory>
 #include <optional>
 #include <span>
@@ -156,6 +158,16 @@ void declare_parameters(program& into, schema::catalog const& catalog, call_site
     if (entry.result.is_generic() && !into.is_sql) into.declare(catalog, "$0", entry.name, site.resolved(entry.result));
 }
 
+/// A body of RETURN or BEGIN ATOMIC has its collations from the day it was defined, and takes none from a call.
+std::uint32_t input_collation_of(schema::routine_descriptor const& entry, call_site const& site) {
+    if (!entry.body_path.empty()) return 0;
+    if (site.collation != 0) return site.collation;
+    bool const takes_text = std::ranges::any_of(entry.parameters, [&](schema::routine_parameter const& parameter) {
+        return parameter.is_input() && is_collatable(site.resolved(parameter.declared).type.id);
+    });
+    return takes_text ? schema::default_collation_id : 0;
+}
+
 /// LANGUAGE internal: a call of the built-in function with the routine's arguments.
 std::string call_of_built_in(schema::routine_descriptor const& entry) {
     std::string arguments;
@@ -202,11 +214,16 @@ void parse_sql_body(program& into) {
 std::shared_ptr<program> compile_routine(session_core& session, std::shared_ptr<schema::routine_descriptor const> entry,
                                          call_site const& site, schema::object_id table,
                                          schema::trigger_descriptor const* trigger) {
-    if (entry->is_aggregate()) return compile_aggregate(session, *entry, site);
+    if (entry->is_aggregate()) {
+        auto loop = compile_aggregate(session, *entry, site);
+        loop->input_collation = site.collation;
+        return loop;
+    }
     name_space const names = session.names();
     schema::catalog const& catalog = *names.catalog;
     auto code = std::make_shared<program>();
     code->routine = entry;
+    code->input_collation = input_collation_of(*entry, site);
     code->is_sql = entry->language == "sql" || entry->language == "internal";
     code->title = code->is_sql
                       ? "SQL function \"" + entry->name + "\""

@@ -1,0 +1,52 @@
+/// @file Determines the collations of a routine's variables and of their fields.
+#pragma once
+
+#include <phantomdb/sql/bind/binder.hpp>
+#include <phantomdb/sql/collation/declared.hpp>
+#include <phantomdb/sql/result_column.hpp>
+#include <phantomdb/sql/routine/program.hpp>
+
+#include <cstddef>
+#include <vector>
+
+namespace phantomdb::sql::pl {
+
+/// As in PostgreSQL, the collation of the call replaces that of the variable's type.
+inline schema::collation_descriptor scalar_collation(schema::catalog const& catalog, program const& code,
+                                                     variable const& scalar) {
+    if (!is_collatable(scalar.declared.type.id)) return {};
+    if (code.input_collation != 0) return collation_with_id(catalog, code.input_collation);
+    if (scalar.column_collation != 0) return collation_with_id(catalog, scalar.column_collation);
+    return domain_collation(catalog, scalar.declared.domain);
+}
+
+/// Returns the columns of a query as the shape of a `record` variable. A collated field does not name the column that
+/// it came from: its `table_column` is 0, and its `table_oid` is the id of the collation.
+inline std::vector<result_column> columns_with_collations(bound_statement const& query) {
+    std::vector<result_column> columns = query.columns;
+    for (std::size_t i = 0; i < columns.size() && i < query.collations.size(); ++i) {
+        if (!is_collatable(columns[i].type.id)) continue;
+        columns[i].table_oid = query.collations[i].id;
+        columns[i].table_column = 0;
+    }
+    return columns;
+}
+
+/// `shape` is the one that the record has now. It may also come from a cursor or from EXECUTE.
+inline schema::collation_descriptor field_collation(schema::catalog const& catalog, variable const& record,
+                                                    std::vector<result_column> const& shape, std::size_t ordinal) {
+    result_column const& field = shape[ordinal];
+    if (!is_collatable(field.type.id)) return {};
+    if (auto const columns = declared_columns(catalog, record.declared.type)) {
+        for (schema::column_descriptor const& column : *columns) {
+            if (!column.dropped && column.name == field.name) return collation_of_column(catalog, column);
+        }
+    }
+    if (field.table_oid == 0) return {};
+    if (field.table_column == 0) return collation_with_id(catalog, field.table_oid);
+    auto const origin = declared_columns(catalog, declared_row(schema::row_type_id(field.table_oid)).type);
+    auto const place = static_cast<std::size_t>(field.table_column - 1);
+    return origin && place < origin->size() ? (*origin)[place].collation : schema::collation_descriptor();
+}
+
+}  // namespace phantomdb::sql::pl
