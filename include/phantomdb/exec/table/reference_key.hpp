@@ -9,6 +9,7 @@
 #include <phantomdb/value/numeric.hpp>
 
 #include <algorithm>
+#include <cmath>
 #include <cstdint>
 #include <optional>
 #include <string>
@@ -27,6 +28,27 @@ inline std::optional<datum> in_type_of_target(datum from, type_id type, type_id 
         if (from.i > widest || from.i < -widest - 1) return std::nullopt;
     }
     return from;
+}
+
+/// Whether two equal values are also written alike. `1.0` and `1.00` are not, nor are `ann` and `Ann` as `citext`.
+inline bool have_same_image(type_id type, datum const& a, datum const& b) {
+    switch (physical_of(type)) {
+        case physical::text: return a.t == b.t;
+        case physical::numeric: return !a.n.is_finite() || a.n.scale() == b.n.scale();
+        case physical::floating: return std::signbit(a.d) == std::signbit(b.d);
+        case physical::interval: return a.v.months == b.v.months && a.v.days == b.v.days;
+        default: return true;
+    }
+}
+
+/// Whether an update has changed how a referenced key is written. Referential actions see that as a new key.
+inline bool is_respelled(schema::table_descriptor const& table, std::vector<std::int16_t> const& columns,
+                         schema::row_reference before, schema::row_reference after) {
+    for (std::int16_t column : columns) {
+        auto const at = static_cast<std::size_t>(column);
+        if (!have_same_image(table.columns[at].type.id, before.values[at], after.values[at])) return true;
+    }
+    return false;
 }
 
 inline bool has_null(std::vector<std::int16_t> const& columns, schema::row_reference row) {

@@ -53,7 +53,9 @@ inline void table_writer::note_parent_change(schema::table_layout const& layout,
         if (!child) continue;
         for (auto const& key : child->foreign_keys) {
             if (key.referenced_table != layout.table->id || detail::has_null(key.referenced_columns, before)) continue;
-            if (after && !differs(layout, key.referenced_columns, before, *after)) continue;
+            if (after && !differs(layout, key.referenced_columns, before, *after) &&
+                !detail::is_respelled(*layout.table, key.referenced_columns, before, *after))
+                continue;
             seen_targets_.clear();
             if (with_.as_replica || key.disabled_in_parent) continue;
             pending_check check{pending_check::kind::parent_row, referring_id, key.name, {}, after == nullptr};
