@@ -25,21 +25,23 @@ bool is_silent(call in, path_caller caller) {
     return caller == path_caller::operator_ || (in.size() > 3 && in.integer(3) != 0);
 }
 
-/// Returns false if an error was suppressed.
-bool walk_path(call in, path_caller caller, json_path_walk::sink out) {
+/// Suppresses a failure of the path if the caller is silent.
+void with_walk(call in, path_caller caller, function_ref<void(json_path_walk&)> use) {
     static std::string const& no_variables = *new std::string(parse_document("{}"));  // outlives static databases
     document_view const variables(in.size() > 2 ? in.bytes(2) : std::string_view(no_variables));
     if (!variables.is_object()) throw error(errc::invalid_parameter_value, "\"vars\" argument is not an object");
     auto const path = parsed_path(in.bytes(1));
     try {
-        json_path_walk(in, *path, caller == path_caller::operator_ ? document_view() : variables,
-                       caller == path_caller::zone_function)
-            .run(out);
-        return true;
+        json_path_walk walk(in, *path, caller == path_caller::operator_ ? document_view() : variables,
+                            caller == path_caller::zone_function);
+        use(walk);
     } catch (path_failure const& failure) {
-        if (is_silent(in, caller)) return false;
-        throw failure.reason;
+        if (!is_silent(in, caller)) throw failure.reason;
     }
+}
+
+void walk_path(call in, path_caller caller, json_path_walk::sink out) {
+    with_walk(in, caller, [&](json_path_walk& walk) { walk.run(is_silent(in, caller), out); });
 }
 
 /// All items, as an array.
@@ -52,9 +54,8 @@ document_view path_items(call in, path_caller caller) {
 }
 
 std::optional<bool> path_exists(call in, path_caller caller) {
-    bool const is_strict = parsed_path(in.bytes(1))->is_strict;  // then errors behind the first item count
-    bool exists = false;
-    if (!walk_path(in, caller, [&](path_item const&) { return exists = true, is_strict; })) return std::nullopt;
+    std::optional<bool> exists;
+    with_walk(in, caller, [&](json_path_walk& walk) { exists = walk.has_items(is_silent(in, caller)); });
     return exists;
 }
 

@@ -4,6 +4,7 @@
 /// no array is applied to an array's elements, one that wants an array takes any other item as an array of one, and what is missing is no error.
 #pragma once
 
+#include <phantomdb/exec/packed/json_object_ids.hpp>
 #include <phantomdb/exec/packed/registry.hpp>
 #include <phantomdb/value/cast.hpp>
 #include <phantomdb/value/packed/json_path.hpp>
@@ -31,9 +32,15 @@ public:
 
     /// `in` has the document first. Items live as long as the walk, the path and the arguments.
     json_path_walk(call in, json_path const& path, document_view variables, bool uses_zone)
-        : in_(in), path_(path), variables_(variables), uses_zone_(uses_zone) {}
+        : in_(in),
+          path_(path),
+          variables_(variables),
+          uses_zone_(uses_zone),
+          object_ids_(document_view(in.bytes(0)), variables) {}
 
-    void run(sink out) { evaluate(path_.top, {{}, 0, !path_.is_strict}, out); }
+    /// With `is_silent`, the caller is going to suppress a `path_failure`.
+    void run(bool is_silent, sink out) { evaluate(path_.top, {{}, 0, !path_.is_strict, is_silent}, out); }
+    bool has_items(bool is_silent) { return has_items(path_.top, {{}, 0, !path_.is_strict, is_silent}); }
 
 private:
     using truth = std::optional<bool>;
@@ -41,6 +48,7 @@ private:
         path_item current;
         std::int64_t last_index;
         bool allows_missing;
+        bool is_silent;  ///< A `path_failure` will not reach the user.
     };
 
     [[noreturn]] static void fail(sqlstate state, std::string message) {
@@ -82,6 +90,15 @@ private:
                 return false;
         }
         return true;
+    }
+    /// In strict mode, errors behind the first item count. In lax mode, a sign at the end skips what is not a number.
+    bool has_items(path_node const& node, scope const& at) {
+        if (!path_.is_strict && node.kind == path_kind::sign && node.steps.empty())
+            return std::ranges::any_of(collect(node.operands[0], at),
+                                       [](path_item const& item) { return item.document.is_number(); });
+        bool exists = false;
+        evaluate(node, at, [&](path_item const&) { return exists = true, path_.is_strict; });
+        return exists;
     }
     path_item start_of(path_node const& node, scope const& at) {
         switch (node.kind) {
@@ -133,10 +150,21 @@ private:
                            ? missing(at, "22039", "jsonpath wildcard array accessor can only be applied to an array")
                            : next(item);
             case path_kind::subscripts: return elements(step, item, at, next);
-            case path_kind::descendants: at.allows_missing = true; return descend(step, item, 0, next);
+            case path_kind::descendants:
+                at.allows_missing = true;
+                if (!at.is_silent || item.document.is_scalar()) return descend(step, item, 0, next);
+                return descend(step, item, 0, [&](path_item const& one) {
+                    try {
+                        return next(one);
+                    } catch (path_failure const&) {
+                        // PostgreSQL forgets a silent failure on the container itself when it goes on to its contents.
+                        if (&one != &item) throw;
+                        return true;
+                    }
+                });
             case path_kind::filter:
                 return unwrap(item, [&](path_item const& one) {
-                    return test(step.operands[0], {one, at.last_index, at.allows_missing}) != true || next(one);
+                    return test(step.operands[0], {one, at.last_index, at.allows_missing, true}) != true || next(one);
                 });
             case path_kind::method:
                 if (step.text == "type")
@@ -223,14 +251,16 @@ private:
                                                     : exact::ceil(number, memory_)));
     }
     bool key_values(document_view object, sink out) {
-        std::int64_t const id = object_ids_.try_emplace(object.bytes().data(), std::ssize(object_ids_)).first->second;
+        std::int64_t const id = object_ids_.id_of(object);
         for (std::size_t i = 0; i < object.size(); ++i) {
             builder_.begin_object();
             builder_.key("id"), builder_.number(id);
             builder_.key("key"), builder_.string(object.key(i));
             builder_.key("value"), builder_.value(object.member(i));
             builder_.end_object();
-            if (!out(built())) return false;
+            path_item const pair = built();
+            object_ids_.add_generated(pair.document);
+            if (!out(pair)) return false;
         }
         return true;
     }
@@ -288,7 +318,8 @@ private:
 
     // ---- predicates ----
 
-    truth test(path_node const& node, scope const& at) {
+    truth test(path_node const& node, scope at) {
+        at.is_silent = true;
         check_path_depth();
         if (node.kind == path_kind::is_unknown) return !test(node.operands[0], at).has_value();
         if (node.kind == path_kind::negation) {
@@ -301,10 +332,7 @@ private:
             return right == !deciding ? left : right;
         }
         try {
-            if (node.kind != path_kind::exists) return test_pairs(node, at);
-            bool exists = false;
-            evaluate(node.operands[0], at, [&](path_item const&) { return exists = true, path_.is_strict; });
-            return exists;
+            return node.kind == path_kind::exists ? has_items(node.operands[0], at) : test_pairs(node, at);
         } catch (path_failure const&) {
             return std::nullopt;
         }
@@ -370,7 +398,7 @@ private:
     bool uses_zone_;
     arena memory_;
     document_builder builder_;
-    std::unordered_map<char const*, std::int64_t> object_ids_;
+    json_object_ids object_ids_;
 };
 
 }  // namespace phantomdb::packed

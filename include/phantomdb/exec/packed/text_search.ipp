@@ -1,8 +1,13 @@
-/// @file Registers the little there is of text search: comparisons of tsvector, and `unaccent`.
+/// @file Registers the little there is of text search: comparison and concatenation of tsvector, and `unaccent`.
 #pragma once
 
 #include <phantomdb/exec/collation_library.hpp>
 #include <phantomdb/exec/packed/registry.hpp>
+#include <phantomdb/value/packed/tsvector.hpp>
+
+#include <algorithm>
+#include <string>
+#include <string_view>
 
 namespace phantomdb::packed {
 
@@ -13,9 +18,31 @@ std::string without_accents(std::string_view text) {
     return exec::linked_unaccent(text);
 }
 
+/// The positions of the right side follow the last one of the left side. A word ends at the highest position there is.
+std::string concatenated_tsvectors(std::string_view left, std::string_view right) {
+    lexeme_map lexemes = lexemes_of(left);
+    unsigned offset = 0;
+    for (auto const& [word, positions] : lexemes) {
+        if (!positions.empty()) offset = std::max(offset, positions.rbegin()->first);
+    }
+    for (auto const& [word, positions] : lexemes_of(right)) {
+        lexeme_positions& joined = lexemes[word];
+        for (auto const& [position, weight] : positions) {
+            if (!joined.contains(lexeme_position_max))
+                add_position(joined, std::min(position + offset, lexeme_position_max), weight);
+        }
+    }
+    return tsvector_of(lexemes);
+}
+
 }  // namespace
 
-void add_tsvector(registry& all) { all.add_comparisons<type_id::tsvector>(type_id::tsvector); }
+void add_tsvector(registry& all) {
+    constexpr type_id tsvector = type_id::tsvector;
+    all.add_comparisons<tsvector>(tsvector);
+    all.add("|| tsvector_concat", {tsvector, tsvector}, tsvector,
+            [](call in) { return concatenated_tsvectors(in.bytes(0), in.bytes(1)); });
+}
 
 void add_unaccent(registry& all) {
     constexpr type_id text = type_id::text;

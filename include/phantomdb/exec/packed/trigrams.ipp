@@ -8,6 +8,11 @@
 #include <phantomdb/value/array.hpp>
 #include <phantomdb/value/letter_case.hpp>
 
+#include <algorithm>
+#include <array>
+#include <set>
+#include <string>
+
 namespace phantomdb::packed {
 
 namespace {
@@ -80,6 +85,35 @@ float word_similarity(call in) {
     return best;
 }
 
+/// Returns the three bytes that PostgreSQL keeps of a trigram: its characters, or a hash of them if they are longer.
+/// The hash shifts a CRC-32 to the left, but uses the table that is made for shifting to the right.
+std::array<signed char, 3> compact_trigram(trigram one) {
+    std::string bytes;
+    for (int shift : {42, 21, 0}) append_utf8(bytes, static_cast<std::uint32_t>(one >> shift & last_character));
+    if (bytes.size() > 3) {
+        std::uint32_t hash = UINT32_MAX;
+        for (char c : bytes) {
+            std::uint32_t entry = hash >> 24 ^ static_cast<unsigned char>(c);
+            for (int bit = 0; bit < 8; ++bit) entry = entry >> 1 ^ ((entry & 1) != 0 ? 0xedb88320 : 0);
+            hash = entry ^ hash << 8;
+        }
+        for (std::size_t i = 0; i < 3; ++i) bytes[i] = static_cast<char>(~hash >> (8 * i));
+    }
+    return {static_cast<signed char>(bytes[0]), static_cast<signed char>(bytes[1]), static_cast<signed char>(bytes[2])};
+}
+
+std::string trigram_text(std::array<signed char, 3> const& code) {
+    auto const is_printable = [](signed char c) {
+        return c == ' ' || (c > 0 && utf8::is_alphanumeric(static_cast<char32_t>(c)));
+    };
+    if (std::ranges::all_of(code, is_printable)) return {code.begin(), code.end()};
+    std::string text = "0x";
+    for (signed char const byte : code) {
+        for (int shift : {4, 0}) text += "0123456789abcdef"[static_cast<unsigned char>(byte) >> shift & 15];
+    }
+    return text;
+}
+
 constexpr std::string_view similarity_setting = "pg_trgm.similarity_threshold";
 
 double trigram_threshold(call in, std::string_view setting) {
@@ -113,13 +147,10 @@ void add_trigrams(registry& all) {
         return in[0];
     });
     all.add("show_trgm", {text}, array_of(text), [](call in) {
+        std::set<std::array<signed char, 3>> codes;
+        for (trigram one : trigram_set(in.bytes(0))) codes.insert(compact_trigram(one));
         array_builder array(type_id::text);
-        for (trigram one : trigram_set(in.bytes(0))) {
-            std::string letters;
-            for (int shift : {42, 21, 0})
-                append_utf8(letters, static_cast<std::uint32_t>(one >> shift & last_character));
-            array.add(datum{std::string_view(letters)});
-        }
+        for (auto const& code : codes) array.add(datum{std::string_view(trigram_text(code))});
         return array.take();
     });
 }

@@ -491,7 +491,7 @@ private:
     node value_if(node test, node value);
     node has_value(node source, int column);
     bound_rows with_marker(node relation);
-    node is_present(scope_item const& item, node record);
+    node is_present(scope_item const& item);
     node field_at(node record, record_type const& shape, std::size_t ordinal);
     node field_named(node record, std::string const& name);
     static ast_list leading_subscripts(ast_list steps);

@@ -79,7 +79,9 @@ inline constexpr inline_function inline_functions[] = {
         when 'search_array' then true when 'search_nulls' then false end
         from pg_index join pg_class on oid = indexrelid where oid = arg1 and arg2 between 1 and indnkeyatts))"},
     {"pg_opfamily_is_visible", {"oid"}, "bool", "pg_opclass_is_visible(arg1)"},
-    {"pg_size_pretty", {"numeric"}, "text", "pg_size_pretty(arg1::int8)"},
+    {"pg_size_pretty", {"numeric"}, "text", R"(case when abs(arg1) < 10240 then arg1::text || ' bytes'
+        when abs(arg1) < 1e18 then pg_size_pretty(trunc(greatest(least(arg1, 1e18), -1e18))::int8)
+        else div(div(arg1, 562949953421312) + sign(arg1), 2)::text || ' PB' end)"},
     {"pg_get_keywords", {}, "", keyword_query},
     {"pg_char_to_encoding", {"name"}, "int4", "case upper(arg1) in ('UTF8', 'UTF-8', 'UNICODE') when true then 6 when false then -1 end"},
     {"pg_tablespace_size", {"oid"}, "int8", "case arg1 when 1663 then (select sum(pg_database_size(oid)) from pg_database) when 1664 then 0 end"},

@@ -113,7 +113,8 @@ node binding::whole_row(ast reference) {
         shape.fields.push_back({column.name, expr(fields.back()).type});
     }
     node const record = record_of(shape, fields, reference.location());
-    return item->completed ? value_if(is_present(*item, record), record) : record;
+    // As in PostgreSQL, the row of a join is made of its columns, and so is never NULL.
+    return item->completed && item->source != none ? value_if(is_present(*item), record) : record;
 }
 
 /// CASE WHEN test THEN value END.
@@ -149,8 +150,7 @@ bound_rows binding::with_marker(node relation) {
 }
 
 /// Whether an outer join found a row of the item: a missing row is NULL, which a row of NULLs is not.
-node binding::is_present(scope_item const& item, node record) {
-    if (item.source == none) return negated(function_call(function_id::record_is_null, {record}, -1), 0);
+node binding::is_present(scope_item const& item) {
     for (scope_column const& column : item.columns) {
         node const ordinal = column.prototype.column;
         if (!expr(column_of(item.source, ordinal)).nullable) return has_value(item.source, ordinal);

@@ -16,7 +16,9 @@ namespace {
 
 /// PostgreSQL makes its table of the same transliteration. The other rules are where that table differs.
 constexpr char16_t unaccent_rules[] =
-    u"::[^[:Z:] ←→↔ ǢǣǮǯǼ-ǿẛ];"
+    u"::[^[:Z:] ←→↔ ǢǣǮǯǼ-ǿẛ \\u0374 \\u037e \\u0387 \\u03d3 \\u03d4 \\u1f71 \\u1f73 \\u1f75 \\u1f77 \\u1f79 \\u1f7b"
+    u" \\u1f7d \\u1fbb \\u1fbe \\u1fc9 \\u1fcb \\u1fd3 \\u1fdb \\u1fe3 \\u1feb \\u1ff9 \\u1ffb \\u2126 \\u212a \\u212b"
+    u" \\u2329 \\u232a \\u2adc \\U0001d15e-\\U0001d164 \\U0001d1bb-\\U0001d1c0];"
     u"[\\u0300-\\u0362 \\u20dd-\\u20e0 \\u20e2-\\u20e4] > ; Ё > Е; ё > е; ℃ > '°C'; ℉ > '°F';"
     u"::[[:Greek:] & [:L:]] NFD; [:Greek:] { [:Mn:]+ > ;"
     u"::Latin-ASCII; ' ' > ;";
