@@ -55,6 +55,22 @@ begin
     return answers || (loose.m = 'ANN');
 end $$;
 select variables();
+create view contact as select id, m || '' as computed, m collate "C" as bytewise from person;
+create function dynamic_fields(query text) returns boolean[] language plpgsql as $$
+declare
+    executed record;
+    fetched record;
+    rows refcursor;
+begin
+    execute query into executed;
+    open rows for execute query;
+    fetch rows into fetched;
+    return array[executed.computed = 'ANN', executed.bytewise = 'ANN', fetched.computed = 'ANN', fetched.bytewise = 'ANN'];
+end $$;
+select dynamic_fields($$select m || '' as computed, m collate "C" as bytewise from person where id = 1$$);
+select dynamic_fields('select * from contact where id = 1');
+select dynamic_fields($$select * from (select m || '' as computed, m collate "C" as bytewise from person where id = 1) s$$);
+select dynamic_fields($$update person set id = 1 where id = 1 returning m || '' as computed, plain as bytewise$$);
 
 create table audit (what text);
 create function note_change() returns trigger language plpgsql as $$

@@ -97,7 +97,8 @@ void reply_buffer::row_description(std::vector<sql::result_column> const& column
         auto const& column = columns[i];
         auto const& type = facts(column.type.id);
         string(column.name);
-        integers(std::uint32_t{column.table_oid}, std::int16_t{column.table_column}, std::uint32_t{oid_of(column.type)},
+        std::uint32_t const table_oid = column.table_column == 0 ? 0 : column.table_oid;
+        integers(table_oid, std::int16_t{column.table_column}, std::uint32_t{oid_of(column.type)},
                  std::int16_t{type.size}, std::int32_t{wire_modifier(column.type)},
                  bind_message::format_of(formats, i));
     }

@@ -53,8 +53,7 @@ public:
             query::slice const columns = q_.sources[source].columns;
             for (node i = 0; i < columns.count; ++i) {
                 derived_collation const one = columns_[columns.first + i] = finder_.of_column(source, i);
-                if (source == statement.output)
-                    statement.collations.push_back(one.collation ? *one.collation : order());
+                if (source == statement.output) note_result_collation(one.collation ? *one.collation : order());
             }
         }
     }
@@ -95,6 +94,15 @@ private:
         }
         order const& one = derived.collation && !derived.collation->is_default() ? *derived.collation : default_;
         return one.is_bytewise() || (one.deterministic && !for_order) ? nullptr : &one;
+    }
+
+    /// Records the collation of the next result column. A `record` variable takes it from there if the column is computed.
+    void note_result_collation(order const& collation) {
+        std::size_t const ordinal = statement_.collations.size();
+        statement_.collations.push_back(collation);
+        if (collation.is_default() || ordinal >= statement_.columns.size()) return;
+        if (result_column& result = statement_.columns[ordinal]; result.table_column == 0)
+            result.table_oid = collation.id;
     }
 
     /// Returns the key recipe for a value of the type; it is empty where the type's own order or equality will do.

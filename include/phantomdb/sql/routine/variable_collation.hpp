@@ -1,7 +1,6 @@
 /// @file Determines the collations of a routine's variables and of their fields.
 #pragma once
 
-#include <phantomdb/sql/bind/binder.hpp>
 #include <phantomdb/sql/collation/declared.hpp>
 #include <phantomdb/sql/result_column.hpp>
 #include <phantomdb/sql/routine/program.hpp>
@@ -18,18 +17,6 @@ inline schema::collation_descriptor scalar_collation(schema::catalog const& cata
     if (code.input_collation != 0) return collation_with_id(catalog, code.input_collation);
     if (scalar.column_collation != 0) return collation_with_id(catalog, scalar.column_collation);
     return domain_collation(catalog, scalar.declared.domain);
-}
-
-/// Returns the columns of a query as the shape of a `record` variable. A collated field does not name the column that
-/// it came from: its `table_column` is 0, and its `table_oid` is the id of the collation.
-inline std::vector<result_column> columns_with_collations(bound_statement const& query) {
-    std::vector<result_column> columns = query.columns;
-    for (std::size_t i = 0; i < columns.size() && i < query.collations.size(); ++i) {
-        if (!is_collatable(columns[i].type.id)) continue;
-        columns[i].table_oid = query.collations[i].id;
-        columns[i].table_column = 0;
-    }
-    return columns;
 }
 
 /// `shape` is the one that the record has now. It may also come from a cursor or from EXECUTE.
