@@ -83,3 +83,31 @@ select initcap('o''neil a_b' collate "en-x-icu"), initcap('istanbul' collate "tr
 select 'I' collate "tr-x-icu" ilike 'ı', 'I' collate "tr-x-icu" not ilike 'i', 'I' collate "tr-x-icu" ilike any (array['ı', null]),
     'I' collate "tr-x-icu" ilike any (select 'i'), 'I'::char(2) collate "tr-x-icu" ilike 'ı ';
 select 'Émile' collate "C" ~* 'MILE', 'ab' collate "C" ~ '\w+', regexp_replace('éa' collate "C", 'A', 'i', 'i'), 'é '::char(2) collate "C" ~ 'é $';
+select 'É'::citext collate "C" like 'é', 'É'::citext collate "C" not like 'é', 'Aé'::citext collate "C" like 'a_', 'I'::citext collate "tr-x-icu" like 'i',
+    'I'::citext collate "tr-x-icu" like any (array['ı']), 'Émile'::citext collate "C" ~ 'MILE';
+
+-- PostgreSQL does not search in a nondeterministic collation.
+select m ^@ 'A' from person;
+select string_to_table(m, 'N') from person;
+select substring(m from 'N') from person;
+select 'a'::citext collate caseless like 'A';
+
+-- A literal with COLLATE still takes its type from its context.
+select 'a'::citext = 'A' collate "C", 'a'::char(3) = 'a ' collate "C", 'a'::citext in ('A' collate "C", 'b'), 1 = '1' collate "C",
+    'a'::char(3) < 'B' collate "en-x-icu", 'a' collate caseless = 'A', null collate "C" is null;
+select 'a' collate caseless = any (array['A']), 'A' = any (array['a' collate caseless]), 'a' collate caseless in ('A', 'b'), 'a' collate caseless in (select 'A'),
+    concat('a' collate caseless) = 'A', coalesce('a' collate caseless, 'b') = 'A', case 'a' collate caseless when 'A' then 1 end,
+    nullif('a' collate caseless, 'A'), 'a' collate "C" collate caseless = 'A', ('a' collate caseless)::varchar = 'A', 'b' collate "en-x-icu" between 'A' and 'C';
+select x = 'A' from (select 'a' collate caseless as x) s;
+select x = 'A' from (select 'a' collate caseless union all select 'b') s (x);
+select x = 'A' from (values ('a' collate caseless), ('b')) s (x);
+with w as (select 'a' collate caseless as x) select x = 'A', (select 'a' collate caseless) = 'A' from w;
+with recursive w (x, i) as (select 'a' collate caseless, 1 union all select x, i + 1 from w where i < 2) select x = 'A' from w;
+select count(*) from (select 'a' collate caseless union select 'A') s;
+select ('a' collate caseless, 1) = ('A', 1), to_jsonb(row('a' collate "C")), json_build_array('a' collate "C"), max('a' collate "C");
+select 'a' collate "C" as x order by 1;
+select 'a' collate "C" as x, count(*) from person group by 1;
+insert into person (id, plain) select 5, 'y' collate "C" returning id, plain, 'z' collate "C";
+prepare padded as select 'a'::char(3) = $1 collate "C";
+execute padded('a ');
+select row('a' collate "C", 1)::pair, row('a' collate "C", 1);

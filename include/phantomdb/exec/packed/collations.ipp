@@ -103,7 +103,7 @@ void add_collations(registry& all) {
                                  [](call in) { return value_without_key(in); });
     all.add("phantom.lower_elements", {texts, text}, texts, [](call in) { return lowercase_elements(in); });
     all.add("phantom.title_case", {text, text}, text, [](call in) { return title_case_in_locale(in); });
-    for (type_id const type : {text, type_id::bpchar})
+    for (type_id const type : {text, type_id::bpchar, type_id::citext})
         all.add("phantom.for_ascii_regex", {type, text, text}, type, [](call in) { return text_for_ascii_regex(in); });
 }
 

@@ -3,6 +3,7 @@
 
 #include <phantomdb/base/arena.hpp>
 #include <phantomdb/sql/bind/binding.hpp>
+#include <phantomdb/sql/bind/collations.hpp>
 #include <phantomdb/sql/parse/types.hpp>
 #include <phantomdb/value/cast.hpp>
 #include <phantomdb/value/text_io.hpp>
@@ -189,6 +190,14 @@ node binding::coerce(node e, sql_type to, coercion how) {
             typed.type = known;
             node made = q_.add(typed);
             return known == to ? made : make_cast(made, to, how == coercion::explicit_);
+        }
+        if (is_collate_mark(expr(e))) {  // COLLATE moves above the coercion, or goes if the type has no collation
+            node const value = coerce(argument(e, 0), to, how);
+            if (value == none || !is_collatable(to.id)) return value;
+            query::expression mark = expr(e);
+            mark.type = expr(value).type;
+            mark.arguments = q_.add_list({value});
+            return q_.add(mark);
         }
         return make_cast(e, to, how == coercion::explicit_);
     }

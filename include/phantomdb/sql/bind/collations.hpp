@@ -46,6 +46,10 @@ void fill_collation(system_rows& rows);
 
 // --- apply.ipp
 
+inline bool is_collate_mark(query::expression const& e) {
+    return e.kind == query::expression_kind::cast && e.detail != query::none;
+}
+
 /// Makes a bound statement compare sort keys wherever a collation orders its text. COLLATE stands in it as a cast whose `detail` is a place
 /// in `written`. 42P21 and 42P22 where collations conflict. Does next to nothing where no collation is involved.
 void apply_collations(bound_statement& statement, bind_context const& context,

@@ -374,8 +374,7 @@ node binding::collate_node(ast e) {
     node value = expression(e["arg"]);
     bool const shows = positions_ && !text_.empty();
     int const position = shows ? character_position(text_, e.location()) : 0;
-    value = resolve_unknown(value);
-    require_collatable(type(value), position);
+    if (type(value) != type_id::unknown) require_collatable(type(value), position);  // `coerce` gives it its type
     auto const collation = collation_named(context_.names, e.list("collname"), position, !shows);
     query::expression mark;  // for apply_collations
     mark.kind = query::expression_kind::cast;

@@ -266,7 +266,7 @@ private:
         e = q_.expressions[changed];
     }
 
-    /// ILIKE is LIKE over both sides in lower case.
+    /// ILIKE, and LIKE of `citext`, is LIKE over both sides in lower case.
     void write_ilike(query::expression& e, derived_collation const& derived) {
         std::string_view const locale = case_locale(derived);
         if (locale.empty()) return;
@@ -279,13 +279,15 @@ private:
     void guard_ascii_regex(query::expression& e) {
         std::string_view const name = signature_of(e.function).name;
         std::vector<node> operands = listed(e.arguments);
-        if (type_of(operands[0]) != type_id::text && type_of(operands[0]) != type_id::bpchar) return;
+        type_id const type = type_of(operands[0]);
+        if (type != type_id::text && type != type_id::bpchar && type != type_id::citext) return;
         node flags = text_constant(name.ends_with('*') ? "i" : "");
         for (std::size_t i = name == "regexp_replace" ? 3 : 2; i < operands.size(); ++i) {
             if (type_of(operands[i]) == type_id::text) flags = operands[i];
         }
+        if (type == type_id::citext) flags = text_constant("i");
         node const pattern = e.kind == kind::quantified ? text_constant("\\w") : cast_to(type_id::text, operands[1]);
-        operands[0] = call("phantom.for_ascii_regex", {type_of(operands[0])}, {operands[0], pattern, flags});
+        operands[0] = call("phantom.for_ascii_regex", {type}, {operands[0], pattern, flags});
         e.arguments = q_.add_list(operands);
     }
 
@@ -295,20 +297,21 @@ private:
         type_id const type = type_of(q_.lists[e.arguments.first]);
         bool const changes_elements = name == "array_remove" || name == "array_replace";
         if (changes_elements && !recipe(type, derived, false).empty()) refuse(std::string(name));
-        if (!is_collated_text(type)) return;
-        refuse_search(name, derived);
-        if (name.ends_with("~~*")) return write_ilike(e, derived);
+        if (!is_collatable(type)) return;
         bool const is_regex = name == "~" || name == "!~" || name == "~*" || name == "!~*" ||
                               name.starts_with("regexp_") || e.function == function_id::substring_regex;
+        bool const is_citext_like = type == type_id::citext && name.ends_with("~~");
+        refuse_search(is_citext_like ? "~~*" : name, is_regex, derived);
+        if (name.ends_with("~~*") || is_citext_like) return write_ilike(e, derived);
         if (is_regex && is_ascii_only(derived)) guard_ascii_regex(e);
     }
 
-    void refuse_search(std::string_view name, derived_collation const& derived) const {
-        constexpr std::string_view searches[] = {"strpos",     "position",    "replace",
-                                                 "split_part", "starts_with", "string_to_array"};
+    void refuse_search(std::string_view name, bool is_regex, derived_collation const& derived) const {
+        constexpr std::string_view searches[] = {"strpos",      "position", "replace",         "split_part",
+                                                 "starts_with", "^@",       "string_to_array", "string_to_table"};
         if (derived.collation == nullptr || derived.collation->deterministic) return;
         if (name.find("~~") != name.npos) refuse(name.ends_with('*') ? "ILIKE" : "LIKE");
-        if (name.find('~') != name.npos || name.starts_with("regexp_")) refuse("regular expressions");
+        if (is_regex) refuse("regular expressions");
         if (std::ranges::count(searches, name) > 0) refuse("substring searches");
     }
 

@@ -52,10 +52,6 @@ struct derived_collation {
     }
 };
 
-inline bool is_collate_mark(query::expression const& e) {
-    return e.kind == query::expression_kind::cast && e.detail != query::none;
-}
-
 /// Returns the payload of an argument that the binder has written as a literal.
 inline datum literal_argument(query::query_view const& q, query::expression const& call, std::size_t ordinal) {
     return query::datum_of(q, q.literals[q.expressions[q.list(call.arguments)[ordinal]].detail]);
@@ -181,7 +177,8 @@ private:
         derived_collation record;
         for (node const field : q_.list({e.arguments.first + 1, e.arguments.count - 1})) {
             record.fields.push_back(as_column(of(field)));
-            record.fields.back().field_type = q_.expressions[field].type.id;
+            type_id const type = q_.expressions[field].type.id;
+            record.fields.back().field_type = type == type_id::unknown ? type_id::text : type;
         }
         return record;
     }
@@ -228,11 +225,11 @@ private:
 
     derived_collation derive(query::expression const& e) {
         check_cancelled();
+        if (is_collate_mark(e)) return {strength::written, &written_[static_cast<std::size_t>(e.detail)]};
         if (!is_collatable(e.type.id) && !holds_records(e.type.id)) return {};
         if (is_named_record(e.type)) return of_named_record(e.type);
         if (is_call_of(e, function_id::record_field_at)) return of_field(e);
         if (holds_records(e.type.id)) return of_anonymous_record(e);
-        if (is_collate_mark(e)) return {strength::written, &written_[static_cast<std::size_t>(e.detail)]};
         bool const is_column = e.kind == query::expression_kind::column;
         derived_collation const inner = is_column ? of_column(e.source, e.column) : of_result_of_operands(e);
         if (inner.collation == nullptr)
