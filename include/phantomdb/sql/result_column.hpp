@@ -12,8 +12,9 @@ namespace phantomdb::sql {
 struct result_column {
     std::string name;
     sql_type type{};
-    std::uint32_t table_oid = 0;    ///< 0 where the column is computed
-    std::int16_t table_column = 0;  ///< attnum, from 1
+    /// A computed column has no table. It has the id of its collation here, or 0 for the default; clients always get 0.
+    std::uint32_t table_oid = 0;
+    std::int16_t table_column = 0;  ///< attnum, from 1; 0 where the column is computed
 };
 
 }  // namespace phantomdb::sql
