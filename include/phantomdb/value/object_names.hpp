@@ -7,6 +7,7 @@
 #include <algorithm>
 #include <cstdint>
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -35,6 +36,14 @@ struct enum_type {
     }
 };
 
+/// The values that the DETAIL of a constraint violation is about.
+enum class error_subject : std::uint8_t { row, index_key, foreign_key };
+
+struct shown_columns {
+    std::vector<std::int16_t> ordinals;
+    bool may_read_table = false;  ///< The role has SELECT on the table, and not just on columns.
+};
+
 /// Names of catalog objects. Values of the types of `is_object_reference` are object ids; their text is a name, which only the
 /// catalog knows. Whoever has a catalog implements this and hangs it into `format_settings`. Without it, such values read and
 /// print as numbers. Called by the thread that reads or prints.
@@ -58,6 +67,8 @@ public:
     virtual sql_type find_type(std::uint32_t) const { return {}; }
     /// Throws 23502 or 23514 unless the value is one of the domain with this object id.
     virtual void require_domain(std::uint32_t, nullable_datum const&) const {}
+    /// The columns of the table with this object id whose values an error may show; nothing where there is no restriction.
+    virtual std::optional<shown_columns> columns_shown_in(error_subject, std::uint32_t) const { return std::nullopt; }
 };
 
 }  // namespace phantomdb

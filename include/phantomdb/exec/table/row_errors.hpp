@@ -26,7 +26,7 @@ inline std::string shown_value(sql_type type, nullable_datum cell, format_settin
     return text;
 }
 
-/// "Failing row contains (1, null)."
+/// Returns "Failing row contains (1, null)." with all columns, whatever the role may read.
 inline std::string failing_row(schema::table_descriptor const& table, schema::row_reference row,
                                format_settings const& settings) {
     std::string text = "Failing row contains (";
@@ -40,28 +40,20 @@ inline std::string failing_row(schema::table_descriptor const& table, schema::ro
     return text + ").";
 }
 
-/// "Key (a, b)=(1, 2)"
-inline std::string key_text(schema::table_descriptor const& table, std::vector<std::int16_t> const& columns,
-                            std::vector<nullable_datum> const& values, std::vector<sql_type> const& types,
-                            format_settings const& settings) {
-    std::string names, shown;
-    for (std::size_t i = 0; i < columns.size(); ++i) {
-        names += (i ? ", " : "") + table.columns[static_cast<std::size_t>(columns[i])].name;
-        shown += (i ? ", " : "") + shown_value(types[i], values[i], settings, false);
-    }
-    return "Key (" + names + ")=(" + shown + ")";
-}
+// The next three functions follow PostgreSQL's privilege rules, for the session of `settings.names`.
 
-inline std::string key_text(schema::table_descriptor const& table, std::vector<std::int16_t> const& columns,
-                            schema::row_reference row, format_settings const& settings) {
-    std::vector<nullable_datum> values;
-    std::vector<sql_type> types;
-    for (std::int16_t column : columns) {
-        values.push_back(row.at(static_cast<std::size_t>(column)));
-        types.push_back(table.columns[static_cast<std::size_t>(column)].type);
-    }
-    return key_text(table, columns, values, types, settings);
-}
+/// Returns the DETAIL for a row that breaks a CHECK or NOT NULL constraint; empty where the role may see none of its columns.
+/// `check` is the expression of a CHECK constraint, or null.
+std::string failing_row_detail(schema::table_descriptor const& table, schema::row_reference row,
+                               format_settings const& settings, schema::expression_code const* check = nullptr);
+
+/// Returns "Key (a, b)=(1, 2)" for the columns of a foreign key, or just "Key" unless the role may read all of them.
+std::string key_text(schema::table_descriptor const& table, std::vector<std::int16_t> const& columns,
+                     schema::row_reference row, format_settings const& settings);
+
+/// Whether the role may see the values of all keys of the index.
+bool may_show_key(schema::table_descriptor const& table, schema::index_descriptor const& index,
+                  format_settings const& settings);
 
 /// For a row that `index_rows` has admitted.
 inline std::string index_key_text(schema::table_descriptor const& table, schema::index_descriptor const& index,
@@ -77,25 +69,31 @@ inline std::string index_key_text(schema::table_descriptor const& table, schema:
     return "Key (" + names + ")=(" + shown + ")";
 }
 
+/// The DETAIL of a unique index that cannot be built, where the role may not see the key.
+inline constexpr char const* hidden_duplicates = "Duplicate keys exist.";
+
+/// Returns the DETAIL for a row whose key a new unique index already has.
+inline std::string duplicated_key_detail(schema::table_descriptor const& table, schema::index_descriptor const& index,
+                                         schema::row_reference row, format_settings const& settings) {
+    if (!may_show_key(table, index, settings)) return hidden_duplicates;
+    return index_key_text(table, index, row, settings) + " is duplicated.";
+}
+
 [[noreturn]] inline void throw_null_in(schema::table_descriptor const& table, std::size_t column,
                                        schema::row_reference row, format_settings const& settings) {
     throw error(errc::not_null_violation, "null value in column \"" + table.columns[column].name + "\" of relation \"" +
                                               table.name + "\" violates not-null constraint")
-        .with_detail(failing_row(table, row, settings))
+        .with_detail(failing_row_detail(table, row, settings))
         .on_table(table.schema_name, table.name)
         .on_column(table.columns[column].name);
 }
 
-/// What is wrong with a row that has failed this check, if it is `phantom.valid(schema, column)`; else empty.
-std::string schema_violation(schema::expression_code const& check, schema::row_reference row);
-
 [[noreturn]] inline void throw_check_violation(schema::table_descriptor const& table, std::size_t check,
                                                schema::row_reference row, format_settings const& settings) {
     if (auto const& origin = table.checks[check].origin) throw outside_domain(origin.domain_name, origin.rule);
-    std::string const reason = schema_violation(table.checks[check].code, row);
     throw error(errc::check_violation, "new row for relation \"" + table.name + "\" violates check constraint \"" +
                                            table.checks[check].name + "\"")
-        .with_detail(reason.empty() ? failing_row(table, row, settings) : reason)
+        .with_detail(failing_row_detail(table, row, settings, &table.checks[check].code))
         .on_table(table.schema_name, table.name)
         .on_constraint(table.checks[check].name);
 }
@@ -104,7 +102,9 @@ std::string schema_violation(schema::expression_code const& check, schema::row_r
                                          schema::row_reference row, format_settings const& settings) {
     schema::index_descriptor const& broken = table.indexes[index];
     throw error(errc::unique_violation, "duplicate key value violates unique constraint \"" + broken.name + "\"")
-        .with_detail(index_key_text(table, broken, row, settings) + " already exists.")
+        .with_detail(may_show_key(table, broken, settings)
+                         ? index_key_text(table, broken, row, settings) + " already exists."
+                         : "")
         .on_table(table.schema_name, table.name)
         .on_constraint(broken.name);
 }

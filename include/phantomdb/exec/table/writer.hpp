@@ -247,7 +247,7 @@ public:
         if ((one.unique && is_there(entry_key_)) || (shared && entry_with(*shared, 0))) {
             schema::index_descriptor const& broken = layout.table->indexes[index];
             throw error(errc::unique_violation, "could not create unique index \"" + broken.name + "\"")
-                .with_detail(index_key_text(*layout.table, broken, row, with_.settings) + " is duplicated.")
+                .with_detail(duplicated_key_detail(*layout.table, broken, row, with_.settings))
                 .on_table(layout.table->schema_name, layout.table->name)
                 .on_constraint(broken.name);
         }

@@ -353,6 +353,9 @@ public:
         return true;
     }
 
+    /// Names the columns that the statement inserts, which errors may show. `use` is borrowed.
+    void set_use(relation_use const& use) { triggers_.set_uses({&use, 1}); }
+
     /// Rows that triggers did not want.
     std::uint64_t left_out() const { return left_out_; }
 
@@ -599,6 +602,7 @@ std::string run_copy_in(session_core& session, prepared_statement const& prepare
     sink.begin_copy_in(request);
 
     copy_target target(session, table, ordinals, is_binary, condition ? &*condition : nullptr);
+    target.set_use(use);
     std::uint64_t const count = is_binary ? import_binary_copy(session, table->name, ordinals.size(), target, sink)
                                           : copy_import(session, *table, request, std::move(decoder), target).run(sink);
     target.finish();

@@ -291,6 +291,7 @@ void rewrite(session_core& session, schema::table_descriptor const& before, sche
             if (auto at = wrong.detail.find(" already exists."); at != std::string::npos) {
                 wrong.detail.replace(at, std::string::npos, " is duplicated.");
             }
+            if (wrong.detail.empty()) wrong.detail = exec::hidden_duplicates;
             throw;
         }
     }

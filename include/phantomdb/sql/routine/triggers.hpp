@@ -8,6 +8,7 @@
 #pragma once
 
 #include <phantomdb/base/function_ref.hpp>
+#include <phantomdb/database/catalog/object_rights.hpp>
 #include <phantomdb/exec/table/trigger_events.hpp>
 #include <phantomdb/sql/session/core.hpp>
 
@@ -34,6 +35,17 @@ public:
     /// Steps 1 and 3 for all changes of a query.
     void begin_query(compiled_query const& query);
     void end_query(std::size_t turn);
+    /// How the statement uses tables; `begin_query` sets it. The span is borrowed.
+    std::span<relation_use const> uses() const { return uses_; }
+    void set_uses(std::span<relation_use const> of_statement) { uses_ = of_statement; }
+
+    /// A foreign key that is being enforced for a changed or deleted parent row.
+    struct referential_action {
+        schema::object_id caller = 0;  ///< the session's role before `as_owner`
+    };
+    /// Returns null outside of `as_owner`.
+    referential_action const* running_action() const { return action_; }
+
     /// 55006 if this statement, or one around it, writes to a table that `is_meant`.
     void refuse_use(std::string const& command, function_ref<bool(schema::object_id)> is_meant) const;
 
@@ -64,6 +76,8 @@ private:
     int before_levels_ =
         1;  ///< of pg_trigger_depth; 2 in the actions of foreign keys, which are triggers in PostgreSQL
     std::unique_ptr<queue> queue_;
+    std::span<relation_use const> uses_;
+    referential_action const* action_ = nullptr;
 };
 
 /// Fires the deferred triggers: `all`, or those that SET CONSTRAINTS has made immediate.

@@ -251,6 +251,12 @@ exec::writer_surroundings running_statement::writing() {
 }
 
 void running_statement::as_owner(schema::table_descriptor const& table, function_ref<void()> action) {
+    referential_action const current{action_ != nullptr ? action_->caller : session_.role};
+    struct restoring {
+        referential_action const*& place;
+        referential_action const* before;
+        ~restoring() { place = before; }
+    } const afterwards{action_, std::exchange(action_, &current)};
     auto const& routines = session_.catalog().all<schema::routine_descriptor>();
     if (routines.begin() == routines.end()) return action();
     schema::routine_descriptor definer;
@@ -262,6 +268,7 @@ void running_statement::as_owner(schema::table_descriptor const& table, function
 }
 
 void running_statement::begin_query(compiled_query const& query) {
+    uses_ = query.bound.uses;
     if (!query.has_triggers) return;
     using kind = query::relation_kind;
     query::query_view const q = query.bound.query.view();

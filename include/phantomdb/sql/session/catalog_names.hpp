@@ -9,6 +9,7 @@
 
 #include <cstdint>
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <unordered_map>
@@ -30,6 +31,8 @@ public:
     std::shared_ptr<record_type const> find_record(std::uint32_t id) const override;
     sql_type find_type(std::uint32_t id) const override;
     void require_domain(std::uint32_t id, nullable_datum const& cell) const override;
+    /// Defined in error_disclosure.ipp.
+    std::optional<shown_columns> columns_shown_in(error_subject subject, std::uint32_t id) const override;
 
 private:
     struct index_place {
