@@ -96,6 +96,7 @@
 #include <phantomdb/exec/table/change_feed.ipp>
 #include <phantomdb/exec/table/feed_reader.ipp>
 #include <phantomdb/exec/table/index_rows.ipp>
+#include <phantomdb/exec/table/older_document_keys.ipp>
 #include <phantomdb/exec/table/path_entries.ipp>
 #include <phantomdb/exec/table/path_scan.ipp>
 #include <phantomdb/exec/table/row_errors.ipp>

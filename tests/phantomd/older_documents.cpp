@@ -56,6 +56,11 @@ TEST_CASE("indexes that order documents by their bytes answer right, are kept up
         CHECK(state(client, "insert into by_document values ('2', 0)") == "23505");
         CHECK(state(client, "delete from by_document where j = '10'") == "23503");
         CHECK(state(client, "insert into refers values (3, '11')") == "23503");
+        CHECK(state(client, "insert into by_document values ('2.0', 0)") == "23505");
+        CHECK(state(client, "update by_document set j = '10.0' where j = '2'") == "23505");
+        CHECK(state(client, "insert into parts values (20, 1, null, '{\"n\": 12.000}')") == "23505");
+        CHECK(state(client, "update by_document set j = '2.0' where j = '2'").empty());
+        CHECK(state(client, "update by_document set j = '2' where j = '2'").empty());
         // A value that stays equal has other bytes, and so another key.
         CHECK(state(client, "update parts set j = '7.0', d = '{\"n\": 12.0}' where id = 12").empty());
         CHECK(state(client, "update parts set j = '7', d = '{\"n\": 12}' where id = 12").empty());

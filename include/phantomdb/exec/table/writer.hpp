@@ -97,6 +97,7 @@ public:
         if (!layout.is_numbered()) {
             if (locks) with_.transaction.lock(row_key_);
             if (!claim_row_key(locks, {})) refuse_duplicate(layout, 0, row, row_key_);
+            if (layout.table->indexes[0].documents_by_bytes) refuse_equal_document(layout, 0, row, {});
         }
         for (std::size_t i = 0; i < layout.indexes.size(); ++i) {
             if (!layout.indexes[i].primary) add_entry(layout, i, row, locks);
@@ -178,6 +179,7 @@ public:
             if (moves) with_.transaction.lock(row_key_);
         }
         if (moves && !claim_row_key(locks, old_key)) refuse_duplicate(layout, 0, after, row_key_);
+        if (moves && layout.table->indexes[0].documents_by_bytes) refuse_equal_document(layout, 0, after, old_key);
         for (std::size_t i = 0; i < layout.indexes.size(); ++i) {
             if (!layout.indexes[i].paths.empty()) {
                 update_path_entries(layout, i, before, old_key, after, locks);
@@ -398,6 +400,7 @@ private:
     void add_entry(schema::table_layout const& layout, std::size_t i, schema::row_reference row, bool locks) {
         auto const& index = layout.indexes[i];
         if (!index.paths.empty()) return static_cast<void>(add_path_entries(layout, i, row, locks));
+        if (layout.table->indexes[i].documents_by_bytes) refuse_equal_document(layout, i, row, {});
         if (!admit(layout, i, row)) return;
         schema::make_entry_key(entry_key_, index, row, row_key_);
         if (index.deferrable) check_deferrable(layout, i, row);
@@ -437,6 +440,10 @@ private:
         }
         return a != b;
     }
+
+    /// Throws `unique_violation` if a row other than that of `own_key` has an equal key. Defined in older_document_keys.ipp.
+    void refuse_equal_document(schema::table_layout const& layout, std::size_t i, schema::row_reference row,
+                               std::string_view own_key);
 
     // --- path indexes, in path_entries.ipp; `kept` are sorted entries that the row has both before and after
     /// The rest of the key of the row that has this unique value. Leaves that row's entry in `other_key_`.
