@@ -77,7 +77,7 @@ void finish_prepared_transaction(data_directory::engine& parts, std::string_view
         claim.remove();
         for (schema::object_id const sequence : effects.sequences) parts.sequences->forget(sequence);
     };
-    if (effects.defines) parts.catalog->commit_records(outcome, [&] { return parts.begin({}); }, commit);
+    if (effects.defines) parts.catalog->commit_records(outcome, commit);
     else commit();
     parts.saga_board->wake();
     if (effects.rewrites) parts.numbers.catch_up();

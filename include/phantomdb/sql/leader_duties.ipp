@@ -99,7 +99,7 @@ void leader_duties::around_commit(storage::write_batch& batch, std::function<voi
     batch.for_each(note_put, note, [](std::string_view, std::string_view) {});
     shared_.sequences.replace(sequences, [&] {
         if (!defines && !claims_ids) return commit();
-        shared_.catalog.commit_for_another_node(batch, defines, [&] { return shared_.shard->begin(); }, commit);
+        shared_.catalog.commit_for_another_node(batch, defines, commit);
     });
     if (changes_sagas) shared_.engine.saga_board->wake();
 }

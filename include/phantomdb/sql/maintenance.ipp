@@ -160,7 +160,7 @@ std::uint64_t disable_subscriptions(mvcc::local_shard& shard, exec::stored_catal
     if (count == 0) return 0;
     auto transaction = shard.begin();
     exec::stored_catalog::write(transaction, *before, edit.now(), edit.take_changes());
-    catalog.commit_records(transaction, [&] { return shard.begin(); }, [&] { transaction.commit(); });
+    catalog.commit_records(transaction, [&] { transaction.commit(); });
     return count;
 }
 

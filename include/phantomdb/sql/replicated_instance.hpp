@@ -65,7 +65,7 @@ public:
             std::lock_guard const hold(unfollowed_);
             ready_.store(true, std::memory_order_release);
         }
-        parts.catalog->follow([this] { return shard_.begin(); }, [] {});
+        parts.catalog->follow([] {});
         heed_prepared_transactions(parts);
     }
     /// For `shard_options::around_foreign`.
@@ -75,7 +75,7 @@ public:
             if (!ready_.load(std::memory_order_acquire)) return apply();
         }
         if (!changes(exec::stored_catalog::change_key())) return apply();
-        kept_->catalog->follow([this] { return shard_.begin(); }, apply);
+        kept_->catalog->follow(apply);
     }
 
     void apply(std::span<storage::logged_batch const> batches) override {

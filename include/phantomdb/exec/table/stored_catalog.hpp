@@ -1,17 +1,19 @@
 /// @file Defines `stored_catalog`: the catalog of an open database, kept in its store and shared by its sessions.
 ///
-/// 1. The newest committed catalog is published as an immutable value; who only reads takes it and is done.
+/// 1. The newest committed catalog is published as an immutable value (exec/table/published_catalog.hpp); readers just take it.
 /// 2. A transaction that changes the catalog works on catalogs of its own, one a statement, whose records are ordinary writes of the
 ///    transaction (`write`). It locks what it changes (exec/table/definition_locks.hpp); others may change other objects meanwhile,
 ///    so that it has to know which are its own (`own_definitions`).
-/// 3. Its commit makes the data visible and then publishes the newest catalog with these objects. `pair_with_snapshot` sees to it that nobody
-///    takes a snapshot from one side of this step and a catalog from the other.
+/// 3. Its commit makes the data visible and then publishes the newest catalog with these objects. `pair_with_snapshot` returns a
+///    snapshot and a catalog from the same side of this step, and does not wait for the commit.
 /// 4. Where other processes write as well (a group of nodes), what they have changed comes in by `follow`, in the same way. So do
 ///    the definitions of a remote transaction: the leader gives it ids, and commits it as one of its own (`commit_for_another_node`).
 #pragma once
 
+#include <phantomdb/base/function_ref.hpp>
 #include <phantomdb/exec/table/change_feed.hpp>
 #include <phantomdb/exec/table/leader_questions.hpp>
+#include <phantomdb/exec/table/published_catalog.hpp>
 #include <phantomdb/exec/table/row_numbers.hpp>
 #include <phantomdb/schema/catalog.hpp>
 #include <phantomdb/schema/catalog_archive.hpp>
@@ -23,7 +25,6 @@
 #include <memory>
 #include <mutex>
 #include <optional>
-#include <shared_mutex>
 #include <string>
 #include <utility>
 #include <vector>
@@ -45,108 +46,59 @@ public:
     using shared = std::shared_ptr<schema::catalog const>;
 
     /// Reads the catalog; an empty store gets the role `postgres` and the databases `postgres` and `template1`, each with a
-    /// schema `public`. `begin` begins transactions; `add_system` may add objects that are not stored.
-    template <class Begin>
-    explicit stored_catalog(Begin const& begin, std::function<void(schema::catalog_edit&)> add_system = {})
-        : add_system_(std::move(add_system)) {
+    /// schema `public`. `begin` begins transactions, and is kept; `add_system` may add objects that are not stored.
+    explicit stored_catalog(std::function<sql_transaction()> const& begin,
+                            published_catalog::system_objects add_system = {})
+        : published_(
+              std::make_unique<published_catalog>([begin] { return committed_view(begin()); }, std::move(add_system))) {
+        if (reload()) return;
         schema::catalog const nothing;
         schema::catalog_edit edit(nothing);
-        std::optional<schema::catalog_header> header;
-        {
-            sql_transaction transaction = begin();
-            header = load(transaction, edit);
-            published_lsn_ = transaction.snapshot_lsn();
-        }
-        std::uint64_t const version = header ? header->version : 1;
-        next_version_ = version + 1;
-        if (header) {
-            next_id_ = header->next_id;
-        } else {
-            found_empty(edit);
-            sql_transaction transaction = begin();
-            write(transaction, nothing, edit.now(), edit.take_changes());
-            write_header(transaction, version);
-            transaction.commit();
-        }
-        if (add_system_) add_system_(edit);
-        publish(std::move(edit).finish(version));
+        found_empty(edit);
+        sql_transaction transaction = begin();
+        write(transaction, nothing, edit.now(), edit.take_changes());
+        write_header(transaction, new_public_version());
+        transaction.commit();
+        reload();
     }
 
     /// Adds objects that are not stored, now and whenever the catalog is read again. As of `add_system` above, for who comes later.
-    void add_system(std::function<void(schema::catalog_edit&)> add) {
-        std::lock_guard hold(commit_mutex_);
-        commits_.fetch_add(1, std::memory_order_acq_rel);
-        add_system_ = std::move(add);
-        schema::catalog_edit edit(*current());
-        add_system_(edit);
-        publish(std::move(edit).finish(new_public_version()));
-        commits_.fetch_add(1, std::memory_order_acq_rel);
+    void add_system(published_catalog::system_objects add) {
+        change_in_progress const changing(*this);
+        published_->add_system(std::move(add), new_public_version());
     }
 
     /// The key that every change of the catalog writes.
-    static std::string change_key() { return schema::record_key(schema::record_kind::header, 0); }
+    static std::string change_key() { return published_catalog::header_key(); }
 
     /// Calls `apply`, which makes visible what another process has done to the catalog among other things, and publishes what the
     /// store then says.
-    template <class Begin, class Apply>
-    void follow(Begin const& begin, Apply const& apply) {
-        std::lock_guard hold(commit_mutex_);
-        commits_.fetch_add(1, std::memory_order_acq_rel);
-        try {
-            apply();
-            sql_transaction transaction = begin();
-            schema::catalog const nothing;
-            schema::catalog_edit edit(nothing);
-            auto const header = load(transaction, edit);
-            if (header) {
-                raise(next_id_, header->next_id);
-                raise(next_version_, header->version + 1);
-            }
-            if (header && header->version != version()) {
-                if (add_system_) add_system_(edit);
-                publish(std::move(edit).finish(header->version));
-                published_lsn_ = transaction.snapshot_lsn();
-            }
-        } catch (...) {
-            commits_.fetch_add(1, std::memory_order_acq_rel);
-            throw;
-        }
-        commits_.fetch_add(1, std::memory_order_acq_rel);
+    template <class Apply>
+    void follow(Apply const& apply) {
+        change_in_progress const changing(*this);
+        apply();
+        reload();
     }
 
     /// The newest committed catalog.
-    shared current() const {
-        std::lock_guard hold(mutex_);
-        return current_;
-    }
-    std::uint64_t version() const { return version_.load(std::memory_order_acquire); }
-    /// The version once nothing is being committed. Who has just got a lock from somebody who commits a change of the catalog sees
-    /// that change: locks are free a moment before the catalog is published.
-    std::uint64_t settled_version() const {
-        if (commits_.load(std::memory_order_acquire) % 2 != 0) std::shared_lock const wait(commit_mutex_);
-        return version();
-    }
+    shared current() const { return published_->current(); }
+    std::uint64_t version() const { return published_->version(); }
+    /// The version of the catalog that is visible in the store. A transaction that has just got a lock from a commit of DDL needs
+    /// this one, because locks are released before the committing session publishes its catalog.
+    std::uint64_t settled_version() const { return is_changing() ? published_->catch_up()->version() : version(); }
+    /// The catalog of that version.
+    shared settled() const { return is_changing() ? published_->catch_up() : current(); }
 
-    /// The newest catalog, once nothing is being committed.
-    shared settled() const {
-        settled_version();
-        return current();
-    }
-
-    /// Calls `take_snapshot` and gives the catalog that was the newest at that moment. `known`, if still the newest, is given
-    /// back without a lock.
+    /// Calls `take_snapshot`, possibly several times, and returns the catalog that belongs to the last snapshot. `known`, if still
+    /// the newest, is given back without a lock.
     template <class TakeSnapshot>
     shared pair_with_snapshot(shared const& known, TakeSnapshot&& take_snapshot) const {
-        for (;;) {
-            std::uint64_t before = commits_.load(std::memory_order_acquire);
-            if (before % 2 == 0) {
-                shared now = known && known->version() == version() ? known : current();
-                take_snapshot();
-                if (commits_.load(std::memory_order_acquire) == before) return now;
-            } else {
-                std::shared_lock wait(commit_mutex_);  // until the one who commits is done
-            }
+        if (std::uint64_t const before = commits_.load(std::memory_order_acquire); before % 2 == 0) {
+            shared now = known && known->version() == version() ? known : current();
+            take_snapshot();
+            if (commits_.load(std::memory_order_acquire) == before) return now;
         }
+        return pair_during_change(take_snapshot);
     }
 
     /// The same for a transaction that may have definitions of its own: gives `known`, its catalog, or the next one, where others have
@@ -161,13 +113,16 @@ public:
     }
 
     /// The same for those who only need to know whether the catalog is still the one of `known_version`: calls
-    /// `take_snapshot` and answers whether it was at that moment. Lock-free.
+    /// `take_snapshot` and answers whether it was at that moment. Lock-free unless DDL is being committed.
     template <class TakeSnapshot>
     bool is_still(std::uint64_t known_version, TakeSnapshot&& take_snapshot) const {
         std::uint64_t const before = commits_.load(std::memory_order_acquire);
-        if (before % 2 != 0 || version() != known_version) return false;
-        take_snapshot();
-        return commits_.load(std::memory_order_acquire) == before;
+        if (version() != known_version) return false;
+        if (before % 2 == 0) {
+            take_snapshot();
+            if (commits_.load(std::memory_order_acquire) == before) return true;
+        }
+        return pair_during_change(take_snapshot)->version() == known_version;
     }
 
     // --- for those who change it
@@ -220,9 +175,9 @@ public:
 
     /// For a transaction that has records of the catalog among its writes, and no catalog of its own: calls `commit`, which commits it,
     /// and publishes what the store then says.
-    template <class Begin, class Commit>
-    void commit_records(sql_transaction& transaction, Begin const& begin, Commit const& commit) {
-        follow(begin, [&] {
+    template <class Commit>
+    void commit_records(sql_transaction& transaction, Commit const& commit) {
+        follow([&] {
             write_header(transaction, new_public_version());
             commit();
         });
@@ -230,13 +185,13 @@ public:
 
     /// On the leader, for the batch of a remote transaction: adds the header, and calls `commit`. If it `defines` something, publishes
     /// what the store then says; else it only claims ids, as `commit_ahead` does.
-    template <class Begin, class Commit>
-    void commit_for_another_node(storage::write_batch& batch, bool defines, Begin const& begin, Commit const& commit) {
+    template <class Commit>
+    void commit_for_another_node(storage::write_batch& batch, bool defines, Commit const& commit) {
         auto const commit_as = [&](std::uint64_t version) {
             write_header(batch, version);
             commit();
         };
-        if (defines) return follow(begin, [&] { commit_as(new_public_version()); });
+        if (defines) return follow([&] { commit_as(new_public_version()); });
         std::lock_guard hold(commit_mutex_);
         commit_as(version());
     }
@@ -245,22 +200,60 @@ public:
     /// Throws what `commit` throws; then nothing is published.
     void commit(sql_transaction& transaction, shared next, own_definitions const& own) {
         if (transaction.choose_leader() != nullptr) return void(transaction.commit());
-        std::lock_guard hold(commit_mutex_);
-        commits_.fetch_add(1, std::memory_order_acq_rel);
+        change_in_progress const changing(*this);
+        if (shared const newest = current(); newest->version() != own.base->version() || private_versions_ != 0)
+            next = joined(*newest, *next, own.objects, new_public_version());
+        write_header(transaction, next->version());
+        published_->stage(std::move(next));
         try {
-            if (shared const newest = current(); newest->version() != own.base->version() || private_versions_ != 0)
-                next = joined(*newest, *next, own.objects, new_public_version());
-            write_header(transaction, next->version());
-            published_lsn_ = transaction.commit();
-            publish(std::move(next));
+            published_->publish_staged(transaction.commit());
         } catch (...) {
-            commits_.fetch_add(1, std::memory_order_acq_rel);
+            published_->stage(nullptr);
             throw;
         }
-        commits_.fetch_add(1, std::memory_order_acq_rel);
     }
 
 private:
+    /// Keeps other changes of the catalog out, and tells readers that the store may be ahead of the published catalog.
+    class change_in_progress {
+    public:
+        explicit change_in_progress(stored_catalog& owner) : hold_(owner.commit_mutex_), counter_(owner.commits_) {
+            counter_.fetch_add(1, std::memory_order_acq_rel);
+        }
+        ~change_in_progress() { counter_.fetch_add(1, std::memory_order_acq_rel); }
+
+    private:
+        std::lock_guard<std::mutex> const hold_;
+        std::atomic<std::uint64_t>& counter_;
+    };
+
+    bool is_changing() const { return commits_.load(std::memory_order_acquire) % 2 != 0; }
+
+    /// The store only moves forward, so a snapshot between two states with the same catalog has that catalog, too.
+    [[gnu::cold]] shared pair_during_change(function_ref<void()> take_snapshot) const {
+        for (shared before = published_->catch_up();;) {
+            take_snapshot();
+            shared after = published_->catch_up();
+            if (after == before) return after;
+            before = std::move(after);
+        }
+    }
+
+    static sql_view committed_view(sql_transaction transaction) {
+        sql_view view = transaction.view();
+        transaction.commit();  // It has written nothing, and is not to count as a rollback.
+        return view;
+    }
+
+    /// Returns false for an empty store.
+    bool reload() {
+        auto const header = published_->reload();
+        if (!header) return false;
+        raise(next_id_, header->next_id);
+        raise(next_version_, header->version + 1);
+        return true;
+    }
+
     std::uint64_t new_public_version() { return next_version_.fetch_add(1); }
     template <class Writes>
     void write_header(Writes& into, std::uint64_t version) const {
@@ -274,47 +267,10 @@ private:
         return std::move(edit).finish(version);
     }
 
-    /// Reads what is stored into `edit`; nothing where the store is empty.
-    std::optional<schema::catalog_header> load(sql_transaction& transaction, schema::catalog_edit& edit) const {
-        shared const known = current();
-        std::optional<schema::catalog_header> header;
-        std::string from, to;
-        schema::append_id(from, schema::catalog_records_id);
-        schema::append_id(to, schema::catalog_records_id + 1);
-        auto scan = transaction.view().scan(from, to);
-        storage::slice records[64];
-        while (std::size_t n = scan.next_chunk(records)) {
-            for (std::size_t i = 0; i < n; ++i) {
-                if (records[i].key == change_key()) header = codec::unpack<schema::catalog_header>(records[i].value);
-                else if (!known || !keep_unchanged(transaction, records[i], *known, edit))
-                    schema::load_record(edit, records[i].key, records[i].value);
-            }
-        }
-        return header;
-    }
-    /// Puts the descriptor of `known` into `edit` if nobody has written its record since. Transactions tell by the address of a descriptor
-    /// whether it has changed, and must not fail because another node has defined something else.
-    bool keep_unchanged(sql_transaction const& transaction, storage::slice const& record, schema::catalog const& known,
-                        schema::catalog_edit& edit) const {
-        if (record.key.size() != change_key().size() || transaction.view().base().get(record.key)->lsn > published_lsn_)
-            return false;
-        auto const kind = static_cast<schema::record_kind>(record.key[schema::id_bytes]);
-        schema::object_id const id = storage::object_of(record.key.substr(schema::id_bytes + 1));
-        if (schema::record_of(known, kind, id) != record.value) return false;
-        edit.take_over({{kind, id}}, known);
-        return true;
-    }
     template <class T>
     static void raise(std::atomic<T>& number, T least) {
         for (T now = number.load(); now < least && !number.compare_exchange_weak(now, least);) {
         }
-    }
-
-    void publish(shared next) {
-        std::uint64_t version = next->version();
-        std::lock_guard hold(mutex_);
-        current_ = std::move(next);
-        version_.store(version, std::memory_order_release);
     }
 
     // Object ids as PostgreSQL has them, where it has fixed ones.
@@ -345,14 +301,10 @@ private:
         }
     }
 
-    std::function<void(schema::catalog_edit&)> add_system_;
-    mutable std::mutex mutex_;
-    shared current_;
-    std::atomic<std::uint64_t> version_{0};
+    std::unique_ptr<published_catalog> const published_;
     std::atomic<std::uint64_t> next_version_{1}, private_versions_{0};
     std::atomic<schema::object_id> next_id_{schema::first_user_id};
-    mutable std::shared_mutex commit_mutex_;
-    storage::lsn_type published_lsn_ = 0;    // `current_` has every record up to here; guarded by `commit_mutex_`
+    std::mutex commit_mutex_;                // held by writers of the catalog only
     std::atomic<std::uint64_t> commits_{0};  // odd while a change is being committed
 };
 
