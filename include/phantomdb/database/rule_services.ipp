@@ -4,6 +4,7 @@
 #include <phantomdb/database/catalog/object_rights.hpp>
 #include <phantomdb/database/catalog/role_rights.hpp>
 #include <phantomdb/database/rule_services.hpp>
+#include <phantomdb/database/setting_groups.hpp>
 #include <phantomdb/database/system/call.hpp>
 #include <phantomdb/database/system/notification_limits.hpp>
 #include <phantomdb/database/system/outcome_records.hpp>
@@ -113,7 +114,7 @@ private:
         auto next = std::make_shared<sql::session_settings>(caller_.settings());
         if (arguments_[1].null) next->reset(name);
         else if (name == "role" || name == "session_authorization") set_role(*next, name, text(1));
-        else if (definition && name.starts_with("transaction_"))
+        else if (definition && sql::is_transaction_mode(name))
             set_mode(name, sql::canonical_setting(*definition, text(1), {}));
         else next->set(name, text(1));
         next->commit();

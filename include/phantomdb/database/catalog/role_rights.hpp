@@ -13,8 +13,11 @@ struct predefined_role {
     schema::object_id id;
     std::string_view name;
 };
-/// Their members see all of monitoring. They are not stored, and so cannot be changed.
-inline constexpr predefined_role monitoring_roles[] = {{3373, "pg_monitor"}, {3375, "pg_read_all_stats"}};
+inline constexpr schema::object_id monitor_role = 3373, read_all_settings_role = 3374, read_all_stats_role = 3375;
+/// These roles are not stored, and so cannot be changed.
+inline constexpr predefined_role monitoring_roles[] = {{monitor_role, "pg_monitor"},
+                                                       {read_all_settings_role, "pg_read_all_settings"},
+                                                       {read_all_stats_role, "pg_read_all_stats"}};
 
 /// How far memberships reach: through all of them, or only through roles that inherit (INHERIT).
 enum class membership : std::uint8_t { any, inherited };
@@ -42,6 +45,18 @@ inline bool is_superuser(schema::catalog const& catalog, schema::object_id role)
 /// Whether `who` may do what `role` may do, without SET ROLE.
 inline bool acts_for(schema::catalog const& catalog, schema::object_id who, schema::object_id role) {
     return is_superuser(catalog, who) || belongs_to(catalog, who, role, membership::inherited);
+}
+
+/// Whether `who` may read the settings that `is_restricted_setting` names, and see which file has set a value.
+inline bool reads_all_settings(schema::catalog const& catalog, schema::object_id who) {
+    return acts_for(catalog, who, read_all_settings_role) || acts_for(catalog, who, monitor_role);
+}
+
+/// Whether a superuser can log in with a password, even an expired one. Until then, local superusers need none.
+inline bool has_superuser_password(schema::catalog const& catalog) {
+    return std::ranges::any_of(catalog.roles(), [](auto const& entry) {
+        return entry.second->superuser && entry.second->can_login && !entry.second->password.empty();
+    });
 }
 
 /// Whether `who` may grant and revoke memberships in `role`: by the admin option of its own, or of a role it belongs to.

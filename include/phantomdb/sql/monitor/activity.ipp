@@ -114,8 +114,8 @@ void reset_statements(instance::shared_state& shared, schema::object_id role, sc
 }
 
 bool sees_everything(session_core const& reader) {
-    return std::ranges::any_of(monitoring_roles,
-                               [&](auto const& role) { return acts_for(reader.catalog(), reader.role, role.id); });
+    return acts_for(reader.catalog(), reader.role, read_all_stats_role) ||
+           acts_for(reader.catalog(), reader.role, monitor_role);
 }
 
 bool sees_role(session_core const& reader, schema::object_id role) {

@@ -4,6 +4,7 @@
 #include <phantomdb/database/catalog/quoting.hpp>
 #include <phantomdb/database/catalog/routine_text.hpp>
 #include <phantomdb/database/catalog/value_functions.hpp>
+#include <phantomdb/database/setting_groups.hpp>
 #include <phantomdb/query/function_resolution.hpp>
 #include <phantomdb/schema/object_uses.hpp>
 #include <phantomdb/sql/parse/escaped_strings.hpp>
@@ -230,11 +231,11 @@ void apply_routine_setting(session_core& session, schema::routine_descriptor& en
     if (kind == "VAR_RESET_ALL") return entry.settings.clear();
     auto const* const definition = find_setting(set.text("name"));
     std::string const name(definition ? definition->name : set.text("name"));
-    if (name == "role" || name == "session_authorization" || name.starts_with("transaction_"))
+    if (name == "role" || name == "session_authorization" || is_transaction_mode(name))
         throw error(errc::feature_not_supported, "SET " + name + " is not supported as a clause of a routine");
     std::erase_if(entry.settings, [&](std::string const& setting) { return setting.starts_with(name + "="); });
     if (kind != "VAR_SET_VALUE" && kind != "VAR_SET_CURRENT") return;
-    std::string const wanted = kind == "VAR_SET_VALUE" ? setting_value(set, text) : session.settings.show(name);
+    std::string const wanted = kind == "VAR_SET_VALUE" ? setting_value(set, text) : shown_setting(session, name);
     std::size_t const mark = session.settings.mark();
     session.settings.set(name, wanted, session_settings::scope::transaction);  // to hear what is wrong with it
     session.settings.rollback_to(mark);

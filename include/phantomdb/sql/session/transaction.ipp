@@ -1,5 +1,7 @@
 #include <phantomdb/cluster/replica.hpp>
+#include <phantomdb/database/catalog/role_rights.hpp>
 #include <phantomdb/database/sagas/board.hpp>
+#include <phantomdb/database/setting_groups.hpp>
 #include <phantomdb/sql/define/index_build.hpp>
 #include <phantomdb/sql/routine/triggers.hpp>
 #include <phantomdb/sql/session/core.hpp>
@@ -480,7 +482,7 @@ void apply_transaction_modes(session_core& session, ast_list options, std::strin
 
 bool set_transaction_mode(session_core& session, std::string_view name, std::string_view text) {
     auto const* const definition = find_setting(name);
-    if (!definition || !definition->name.starts_with("transaction_")) return false;
+    if (!definition || !is_transaction_mode(definition->name)) return false;
     std::string const value = canonical_setting(*definition, text, {});
     if (definition->name == "transaction_isolation") set_isolation(session, known_level(value));
     else if (definition->name == "transaction_read_only") set_read_only(session, value == "on");
@@ -493,6 +495,11 @@ std::string shown_setting(session_core const& session, std::string_view name) {
     if (definition && definition->name == "transaction_isolation") return std::string(session.level_name);
     if (definition && definition->name == "transaction_read_only") return session.read_only ? "on" : "off";
     if (definition && definition->name == "transaction_deferrable") return session.deferrable ? "on" : "off";
+    if (definition && is_restricted_setting(definition->name) && !reads_all_settings(session.catalog(), session.role)) {
+        throw error(
+            errc::insufficient_privilege,
+            "must be superuser or have privileges of pg_read_all_settings to examine \"" + std::string(name) + '"');
+    }
     return session.settings.show(name);
 }
 

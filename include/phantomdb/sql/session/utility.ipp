@@ -1,3 +1,5 @@
+#include <phantomdb/database/catalog/role_rights.hpp>
+#include <phantomdb/database/setting_groups.hpp>
 #include <phantomdb/schema/inheritance.hpp>
 #include <phantomdb/sql/define/ddl.hpp>
 #include <phantomdb/sql/define/domain.hpp>
@@ -183,6 +185,8 @@ std::string run_show(session_core& session, ast node, result_sink& sink) {
         std::vector<std::vector<std::string>> rows;
         for (auto const& definition : setting_definitions()) {
             if (definition.name == "role" || definition.name == "session_authorization") continue;
+            if (is_restricted_setting(definition.name) && !reads_all_settings(session.catalog(), session.role))
+                continue;
             rows.push_back({std::string(definition.name), shown_setting(session, definition.name),
                             std::string(definition.description)});
         }

@@ -71,7 +71,7 @@ void fill_identity_columns(system_rows& rows) {
 void fill_log_files(system_rows& rows) {
     using namespace std::chrono;
     if (!monitor::sees_everything(rows.session)) refuse_access("function", "pg_ls_waldir");
-    std::filesystem::path const directory = shown_setting(rows.session, "data_directory");
+    std::filesystem::path const directory = rows.session.settings.show("data_directory");
     if (directory.empty()) return;
     std::error_code failed;
     for (auto const& file : std::filesystem::directory_iterator(directory / "log", failed)) {

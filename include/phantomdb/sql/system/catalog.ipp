@@ -5,6 +5,7 @@
 #include <phantomdb/database/catalog/system_view.hpp>
 #include <phantomdb/database/catalog/value_functions.hpp>
 #include <phantomdb/database/catalog/valueless_types.hpp>
+#include <phantomdb/database/setting_groups.hpp>
 #include <phantomdb/query/function.hpp>
 #include <phantomdb/schema/access_methods.hpp>
 #include <phantomdb/schema/inheritance.hpp>
@@ -434,7 +435,9 @@ void fill_settings(system_rows& rows) {
                                               "user",    "database user",      "client",       "override",
                                               "session"};
     auto some = [](std::string_view text) { return text.empty() ? nullable_datum{} : nullable_datum{datum{text}}; };
+    bool const reads_all = reads_all_settings(rows.catalog, rows.session.role);
     for (auto const& one : setting_definitions()) {
+        if (!reads_all && is_restricted_setting(one.name)) continue;
         if (one.name == "role" || one.name == "session_authorization") continue;  // SHOW has them
         auto const held = rows.session.settings.describe(one.name);
         std::string least, most, choices;
@@ -453,12 +456,12 @@ void fill_settings(system_rows& rows) {
             choices = words.take();
         }
         nullable_datum line;
-        if (held.line > 0) line = datum{std::int64_t{held.line}};
-        std::string const now = one.name.starts_with("transaction_") ? shown_setting(rows.session, one.name) : held.now;
+        if (reads_all && held.line > 0) line = datum{std::int64_t{held.line}};
+        std::string const now = is_transaction_mode(one.name) ? shown_setting(rows.session, one.name) : held.now;
         rows.add(one.name, now, some(one.unit), one.category, one.description, nullptr,
                  contexts[static_cast<int>(one.context)], kinds[static_cast<int>(one.kind)],
                  sources[static_cast<int>(held.source)], some(least), some(most), some(choices), one.initial,
-                 held.reset, some(held.file), line, held.pending_restart);
+                 held.reset, reads_all ? some(held.file) : nullable_datum{}, line, held.pending_restart);
     }
 }
 
