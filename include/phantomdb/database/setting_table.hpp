@@ -22,7 +22,7 @@ inline std::vector<setting_definition> const& setting_definitions() {
     static auto const& table = *new std::vector<setting_definition> const{
         {"application_name", text, user, "", empty, empty, true, 0, 0, "Reporting and Logging / What to Log", "Sets the application name to be reported in statistics and logs."},
         {"archive_mode", choice, internal, "off", empty, "off", false, 0, 0, "Write-Ahead Log / Archiving", "Always off: the log is archived by phantomd --archive, which phantom.archive shows."},
-        {"array_nulls", boolean, user, "on", empty, empty, false, 0, 0, "Version and Platform Compatibility / Previous PostgreSQL Versions", pointless},
+        {"array_nulls", boolean, user, "on", empty, empty, false, 0, 0, "Version and Platform Compatibility / Previous PostgreSQL Versions", "When off, the text of an array may not have NULL without quotes."},
         {"auto_explain.log_min_duration", integer, superuser, "-1", "ms", empty, false, -1, INT32_MAX, "Reporting and Logging / What to Log", "Sets the minimum execution time above which plans will be logged."},
         {"autovacuum", boolean, sighup, "on", empty, empty, false, 0, 0, "Autovacuum", "Accepted for compatibility: stores give back the room of old versions in the background by themselves."},
         {"autovacuum_analyze_scale_factor", real, sighup, "0.1", empty, empty, false, 0, 100, "Autovacuum", "Number of tuple inserts, updates, or deletes prior to analyze as a fraction of reltuples."},
@@ -170,7 +170,7 @@ inline std::vector<setting_definition> const& setting_definitions() {
         {"phantomdb.track_statements", boolean, superuser, "on", empty, empty, false, 0, 0, "Statistics / Monitoring", "Collects statistics, plans and spans of statements."},
         {"plan_cache_mode", choice, user, "auto", empty, "auto,force_generic_plan,force_custom_plan", false, 0, 0, "Query Tuning / Other Planner Options", "Controls the planner's selection of custom or generic plan."},
         {"port", integer, postmaster, "5432", empty, empty, false, 0, 65535, "Connections and Authentication / Connection Settings", "Shows the TCP port the server listens on."},
-        {"quote_all_identifiers", boolean, user, "off", empty, empty, false, 0, 0, "Version and Platform Compatibility / Previous PostgreSQL Versions", unused},
+        {"quote_all_identifiers", boolean, user, "off", empty, empty, false, 0, 0, "Version and Platform Compatibility / Previous PostgreSQL Versions", "Makes quote_ident and format quote all identifiers."},
         {"random_page_cost", real, user, "4", empty, empty, false, 0, 0, "Query Tuning / Planner Cost Constants", unused},
         {"row_security", boolean, user, "on", empty, empty, false, 0, 0, "Client Connection Defaults / Statement Behavior", pointless},
         {"search_path", text, user, "\"$user\", public", empty, empty, false, 0, 0, "Client Connection Defaults / Statement Behavior", "Sets the schema search order for names that are not schema-qualified."},

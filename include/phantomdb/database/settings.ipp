@@ -2,11 +2,13 @@
 #pragma once
 
 #include <phantomdb/base/float_from_chars.hpp>
+#include <phantomdb/database/setting_groups.hpp>
 #include <phantomdb/database/setting_table.hpp>
 #include <phantomdb/database/settings.hpp>
 #include <phantomdb/plan/rewrite_names.hpp>
 #include <phantomdb/schema/access_methods.hpp>
 #include <phantomdb/value/interval_text.hpp>
+#include <phantomdb/value/locale_settings.hpp>
 #include <phantomdb/value/named_time_zone.hpp>
 #include <phantomdb/value/zone_abbreviations.hpp>
 
@@ -452,7 +454,7 @@ void session_settings::reset(std::string_view name) {
 void session_settings::reset_all() {
     for (auto& [key, what] : held_) {
         if ((!what.is_set && !what.has_local) || (what.definition && !what.definition->in_session())) continue;
-        if (key.starts_with("transaction_") || key == "session_authorization") continue;
+        if (is_transaction_mode(key) || key == "session_authorization") continue;
         held next = what;
         next.session = next.initial;
         next.has_local = next.is_set = false;
@@ -569,8 +571,9 @@ void session_settings::commit() {
 
 void session_settings::apply(std::string const& key, held const& what) {
     std::string const& now = what.now();
-    for (std::string_view bound : {"timezone", "datestyle", "intervalstyle", "search_path", "role",
-                                   "session_authorization", "phantomdb.skip_rewrites"}) {
+    for (std::string_view bound :
+         {"timezone", "datestyle", "intervalstyle", "search_path", "role", "session_authorization",
+          "phantomdb.skip_rewrites", "array_nulls", "quote_all_identifiers", "lc_monetary", "lc_numeric", "lc_time"}) {
         if (key == bound) ++binding_version_;
     }
     if ((key == "role" || key == "session_authorization") && on_role_change) on_role_change();
@@ -596,6 +599,12 @@ void session_settings::apply(std::string const& key, held const& what) {
         active_.client_encoding = find_encoding(now).value();
     } else if (key == "extra_float_digits") {
         active_.formats.extra_float_digits = std::stoi(now);
+    } else if (key == "array_nulls") {
+        active_.formats.refuses_array_nulls = now == "off";
+    } else if (key == "quote_all_identifiers") {
+        active_.formats.quotes_all_identifiers = now == "on";
+    } else if (key.starts_with("lc_")) {
+        apply_locale_setting(active_.formats, key, now);
     } else if (key == "bytea_output") {
         active_.formats.bytea_output = now == "hex" ? bytea_format::hex : bytea_format::escape;
     } else if (key == "search_path") {

@@ -333,6 +333,8 @@ std::string_view parse_array_text(sql_type type, std::string_view text, arena& m
     array_builder made(element.id);
     arena scratch;
     auto const shape = detail::array_text_reader(text).read([&](std::string const* one) {
+        if (one == nullptr && settings.refuses_array_nulls)
+            raise(errc::feature_not_supported, "NULL without quotes in an array is not supported with array_nulls off");
         made.add(one == nullptr ? nullable_datum{} : nullable_datum{parse_text(element, *one, scratch, settings)});
     });
     return memory.copy(made.take(shape));

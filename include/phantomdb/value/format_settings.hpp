@@ -21,6 +21,9 @@ enum class interval_style : std::uint8_t { postgres, postgres_verbose, sql_stand
 /// How bytea prints.
 enum class bytea_format : std::uint8_t { hex, escape };
 
+/// Output that `lc_monetary`, `lc_numeric` or `lc_time` changes in PostgreSQL. The values are bits.
+enum class localized_text : std::uint8_t { money = 1, currency_symbol = 2, separators = 4, date_names = 8 };
+
 /// The session's settings for text input and output. Copy freely.
 struct format_settings {
     time_zone const* zone = &utc_time_zone();
@@ -32,6 +35,9 @@ struct format_settings {
     date_style dates = date_style::iso;
     interval_style intervals = interval_style::postgres;
     object_names const* names = nullptr;  ///< borrowed; null: references to objects are numbers
+    bool refuses_array_nulls = false;     ///< `array_nulls` is off
+    bool quotes_all_identifiers = false;
+    std::uint8_t localized = 0;  ///< the bits of `localized_text` that the session's locales would change
 };
 
 }  // namespace phantomdb

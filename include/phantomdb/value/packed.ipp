@@ -3,6 +3,7 @@
 
 #include <phantomdb/base/per_thread.hpp>
 #include <phantomdb/value/letter_case.hpp>
+#include <phantomdb/value/locale_settings.hpp>
 #include <phantomdb/value/packed.hpp>
 #include <phantomdb/value/packed/bits.hpp>
 #include <phantomdb/value/packed/citext.hpp>
@@ -124,6 +125,7 @@ datum apply_packed_modifier(datum value, sql_type type, arena& memory, bool is_e
 }
 
 datum cast_packed(datum value, type_id from, sql_type to, arena& memory, format_settings const& settings) {
+    if (from == type_id::money || to.id == type_id::money) refuse_localized(settings, localized_text::money);
     switch (to.id) {
         case type_id::cidr: return memory.copy(packed::ip_address::of(value.t).network().bytes());
         case type_id::macaddr: return memory.copy(packed::shortened_mac(value.t));

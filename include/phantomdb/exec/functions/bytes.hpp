@@ -282,9 +282,9 @@ inline constexpr std::string_view quoted_words[] = {"all",
                                                     "xmlserialize",
                                                     "xmltable"};
 
-inline std::string quoted_identifier(std::string_view name) {
+inline std::string quoted_identifier(std::string_view name, bool always = false) {
     auto starts = [](char c) { return (c >= 'a' && c <= 'z') || c == '_'; };
-    bool plain = !name.empty() && starts(name[0]) &&
+    bool plain = !always && !name.empty() && starts(name[0]) &&
                  std::all_of(name.begin(), name.end(), [&](char c) { return starts(c) || (c >= '0' && c <= '9'); });
     if (plain && !std::binary_search(std::begin(quoted_words), std::end(quoted_words), name)) return std::string(name);
     std::string out = "\"";
@@ -387,7 +387,7 @@ inline std::int64_t bytea_bit_count(std::string_view bytes) {
 }
 
 inline std::string_view quote_ident(call_context& context, std::string_view name) {
-    return context.memory.copy(detail::quoted_identifier(name));
+    return context.memory.copy(detail::quoted_identifier(name, context.settings.quotes_all_identifiers));
 }
 inline std::string_view text_quote_literal(call_context& context, std::string_view text) {
     return context.memory.copy(detail::quoted_literal(text));

@@ -4,6 +4,7 @@
 #include <phantomdb/exec/functions/kernel.hpp>
 #include <phantomdb/value/format_settings.hpp>
 #include <phantomdb/value/interval.hpp>
+#include <phantomdb/value/locale_settings.hpp>
 #include <phantomdb/value/utf8.hpp>
 
 #include <algorithm>
@@ -200,7 +201,8 @@ struct date_template {
     std::vector<date_item> items;
     bool fixed = false;  ///< FX: no tolerance in reading
 
-    explicit date_template(std::string_view text) {
+    /// Throws `feature_not_supported` for a name with the prefix TM that the session's `lc_time` would translate.
+    date_template(std::string_view text, format_settings const& settings) {
         for (std::size_t at = 0; at < text.size();) {
             bool fill_mode = false;
             std::size_t begin = at;
@@ -210,6 +212,7 @@ struct date_template {
                 else if (phantomdb::detail::is_word(two, "fx")) fixed = true, at += 2;
                 else break;
             }
+            bool const translates = at != begin && text.substr(begin, at - begin).find("TM") != text.npos;
             date_word const* found = nullptr;
             for (auto const& word : date_words) {
                 if (text.substr(at, word.text.size()) == word.text &&
@@ -218,6 +221,10 @@ struct date_template {
                 }
             }
             if (found) {
+                using enum date_part;
+                if (translates && (found->part == day_name || found->part == day_abbreviation ||
+                                   found->part == month_name || found->part == month_abbreviation))
+                    refuse_localized(settings, localized_text::date_names);
                 date_item item{found->part, text.substr(at, found->text.size()), found->digits, fill_mode, {}};
                 at += found->text.size();
                 if (phantomdb::detail::is_word(text.substr(at, 2), "th")) {
@@ -477,7 +484,7 @@ inline std::optional<std::string_view> timestamp_to_char(call_context& context, 
                                                          std::string_view form) {
     if (form.empty() || !is_finite_timestamp(local)) return std::nullopt;
     auto fields = detail::fields_of_local(local);
-    return context.memory.copy(detail::date_printer(fields).print(detail::date_template(form)));
+    return context.memory.copy(detail::date_printer(fields).print(detail::date_template(form, context.settings)));
 }
 inline std::optional<std::string_view> timestamptz_to_char(call_context& context, std::int64_t instant,
                                                            std::string_view form) {
@@ -487,7 +494,7 @@ inline std::optional<std::string_view> timestamptz_to_char(call_context& context
     fields.has_zone = true;
     fields.seconds_east = offset.seconds_east;
     fields.zone = offset.abbreviation;
-    return context.memory.copy(detail::date_printer(fields).print(detail::date_template(form)));
+    return context.memory.copy(detail::date_printer(fields).print(detail::date_template(form, context.settings)));
 }
 inline std::optional<std::string_view> interval_to_char(call_context& context, interval span, std::string_view form) {
     if (form.empty()) return std::nullopt;
@@ -502,7 +509,7 @@ inline std::optional<std::string_view> interval_to_char(call_context& context, i
     fields.microsecond = span.microseconds % microseconds_per_second;
     fields.day_of_year = span.months * std::int64_t{30} + span.days;
     fields.days = days_from_civil({fields.year, 1, 1}) + 30 * fields.month + fields.day - 1;
-    return context.memory.copy(detail::date_printer(fields).print(detail::date_template(form)));
+    return context.memory.copy(detail::date_printer(fields).print(detail::date_template(form, context.settings)));
 }
 
 }  // namespace phantomdb::exec::functions

@@ -112,7 +112,9 @@ private:
             if (kind == 'L') text = "NULL";
         } else {
             std::string_view plain = output(context_, in_.type(last_), value.value);
-            text = kind == 's' ? std::string(plain) : kind == 'I' ? quoted_identifier(plain) : quoted_literal(plain);
+            text = kind == 's'   ? std::string(plain)
+                   : kind == 'I' ? quoted_identifier(plain, context_.settings.quotes_all_identifiers)
+                                 : quoted_literal(plain);
         }
         auto length = static_cast<std::int64_t>(character_count(text));
         std::string blanks(length < width ? static_cast<std::size_t>(width - length) : 0, ' ');

@@ -6,6 +6,7 @@
 
 #include <phantomdb/exec/functions/arithmetic.hpp>
 #include <phantomdb/exec/functions/kernel.hpp>
+#include <phantomdb/value/locale_settings.hpp>
 #include <phantomdb/value/numeric_text.hpp>
 #include <phantomdb/value/utf8.hpp>
 
@@ -25,6 +26,17 @@ public:
     explicit number_template(std::string_view text) {
         long_loop pace;
         for (std::size_t at = 0; at < text.size(); pace.step(16)) at += read_item(text, at);
+    }
+
+    /// Throws `feature_not_supported` if the template has a pattern that the session's locales would change.
+    static void check_locale(std::string_view text, format_settings const& settings) {
+        if (settings.localized == 0) return;
+        number_template const form(text);
+        if (form.has_local_point_) refuse_localized(settings, localized_text::separators);
+        for (item const& one : form.items_) {
+            if (one.kind == item_kind::group) refuse_localized(settings, localized_text::separators);
+            if (one.kind == item_kind::currency) refuse_localized(settings, localized_text::currency_symbol);
+        }
     }
 
     bool is_roman() const { return roman_; }
@@ -105,6 +117,7 @@ private:
                 if (decimal_) fail("multiple decimal points");
                 if (multiplies_) fail("cannot use \"V\" and decimal point together");
                 decimal_ = true;
+                has_local_point_ = c == 'd';
                 items_.push_back({item_kind::point});
                 return 1;
             case ',': items_.push_back({item_kind::comma}); return 1;
@@ -359,6 +372,7 @@ private:
 
 public:
     bool roman_lower_ = false;
+    bool has_local_point_ = false;
 };
 
 /// Reads a number along a template: each item takes what it stands for, or passes over what it does not know.
@@ -538,6 +552,7 @@ std::string print_double(double value, std::string_view form_text) {
 }  // namespace detail
 
 inline std::string_view numeric_to_char(call_context& context, numeric value, std::string_view form) {
+    detail::number_template::check_locale(form, context.settings);
     return context.memory.copy(detail::print_numeric(value, form));
 }
 namespace detail {
@@ -552,13 +567,16 @@ std::string_view integer_to_char(call_context& context, std::int64_t value, std:
 inline constexpr auto int4_to_char = &detail::integer_to_char<std::int32_t>;
 inline constexpr auto int8_to_char = &detail::integer_to_char<std::int64_t>;
 inline std::string_view float8_to_char(call_context& context, double value, std::string_view form) {
+    detail::number_template::check_locale(form, context.settings);
     return context.memory.copy(detail::print_double<15>(value, form));
 }
 inline std::string_view float4_to_char(call_context& context, double value, std::string_view form) {
+    detail::number_template::check_locale(form, context.settings);
     return context.memory.copy(detail::print_double<6>(value, form));
 }
 inline std::optional<numeric> to_number(call_context& context, std::string_view text, std::string_view form) {
     if (form.empty()) return std::nullopt;
+    detail::number_template::check_locale(form, context.settings);
     return detail::number_template(form).read_number(text, context.memory);
 }
 

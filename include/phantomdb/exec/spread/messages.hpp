@@ -25,7 +25,7 @@
 namespace phantomdb::exec {
 
 /// To be raised with any change to these messages, to the states of aggregates, or to what a member of the IR or of a plan means.
-inline constexpr int fragment_format = 1;
+inline constexpr int fragment_format = 2;
 
 /// Differs between builds that could understand a plan differently: by their version, their lists of functions, or their collations.
 inline std::uint64_t build_fingerprint() {
@@ -113,7 +113,7 @@ struct fragment_request {
         archive & code & parameters & bounds & rows_to_read & zone & transaction_timestamp & statement_timestamp &
             timing;
         archive & formats.now & formats.extra_float_digits & formats.bytea_output & formats.order & formats.dates &
-            formats.intervals;
+            formats.intervals & formats.refuses_array_nulls & formats.quotes_all_identifiers & formats.localized;
     }
 };
 

@@ -1,6 +1,7 @@
 /// @file Defines the types that are one big-endian number with a text of its own: xid, xid8, cid, tid, pg_lsn and money.
 #pragma once
 
+#include <phantomdb/value/locale_settings.hpp>
 #include <phantomdb/value/packed/forms.hpp>
 
 #include <cstdio>
@@ -59,7 +60,8 @@ inline void print_lsn(std::string& out, type_id, std::string_view stored, format
 inline constexpr forms lsn_forms{read_lsn, print_lsn};
 
 /// Cents, written as in the locale "C": `-$1,234.56` or `(1234.56)`.
-inline std::string read_money(type_id, std::string_view text, format_settings const&) {
+inline std::string read_money(type_id, std::string_view text, format_settings const& settings) {
+    refuse_localized(settings, localized_text::money);
     std::string_view rest = text;
     auto skip_symbol = [&] {
         skip_spaces(rest);
@@ -88,7 +90,8 @@ inline std::string read_money(type_id, std::string_view text, format_settings co
         throw error(errc::numeric_value_out_of_range, "value " + in_quotes(text) + " is out of range for type money");
     return bytes_of(static_cast<uint128>(cents), 8);
 }
-inline void print_money(std::string& out, type_id, std::string_view stored, format_settings const&) {
+inline void print_money(std::string& out, type_id, std::string_view stored, format_settings const& settings) {
+    refuse_localized(settings, localized_text::money);
     auto const cents = number_of<std::int64_t>(stored);
     std::string digits = to_text(abs(numeric::from(cents, 2)));
     for (std::size_t at = digits.size() - 3; at > 3;) digits.insert(at -= 3, 1, ',');
