@@ -36,6 +36,10 @@ inline constexpr system_view catalog_views[] = {
          union all select 1255, oid, proowner, proacl from pg_proc) o (class, id, holder, acl)
         cross join lateral (select holder union select grantee from aclexplode(acl)) r (who)
         join pg_database d on d.datname = current_database() where id >= 16384 and r.who >= 16384)"},
+    {3429, "pg_statistic_ext_data", R"(stxoid oid = e.oid; stxdinherit bool = s.inherited; stxdndistinct text = s.n_distinct;
+        stxddependencies text = s.dependencies; stxdmcv text = s.most_common_vals; stxdexpr _text)",
+        R"(pg_statistic_ext e join pg_namespace n on n.oid = e.stxnamespace
+        join pg_stats_ext s on s.statistics_schemaname = n.nspname and s.statistics_name = e.stxname)"},
     {12008, "pg_views", "schemaname = nspname; viewname = relname; viewowner = pg_get_userbyid(relowner); definition text = pg_get_viewdef(c.oid)",
         "pg_class c join pg_namespace n on n.oid = relnamespace where relkind = 'v' and c.oid >= 16384"},
     {12210, "pg_shadow", R"(usename = u.usename; usesysid oid = u.usesysid; usecreatedb bool = u.usecreatedb; usesuper bool = u.usesuper;

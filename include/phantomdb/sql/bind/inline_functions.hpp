@@ -82,6 +82,9 @@ inline constexpr inline_function inline_functions[] = {
     {"pg_size_pretty", {"numeric"}, "text", R"(case when abs(arg1) < 10240 then arg1::text || ' bytes'
         when abs(arg1) < 1e18 then pg_size_pretty(trunc(greatest(least(arg1, 1e18), -1e18))::int8)
         else div(div(arg1, 562949953421312) + sign(arg1), 2)::text || ' PB' end)"},
+    {"pg_available_extensions", {}, "", "name, default_version, comment from pg_available_extensions"},
+    {"pg_available_extension_versions", {}, "",
+        "name, version, superuser, trusted, relocatable, schema, requires, comment from pg_available_extension_versions"},
     {"pg_get_keywords", {}, "", keyword_query},
     {"pg_char_to_encoding", {"name"}, "int4", "case upper(arg1) in ('UTF8', 'UTF-8', 'UNICODE') when true then 6 when false then -1 end"},
     {"pg_tablespace_size", {"oid"}, "int8", "case arg1 when 1663 then (select sum(pg_database_size(oid)) from pg_database) when 1664 then 0 end"},

@@ -50,6 +50,15 @@ struct privilege_change {
     std::vector<schema::object_id> grantees;  ///< 0: PUBLIC
 };
 
+/// Accepts the privilege MAINTAIN, which dumps of PostgreSQL 17 list among the others. It is not stored.
+void accept_maintain(session_core& session, ast statement, ast privilege) {
+    if (statement.text("objtype") != "OBJECT_TABLE" || !privilege.list("cols").empty())
+        throw error(errc::invalid_grant_operation, "privilege type MAINTAIN is only valid for tables");
+    if (!statement.flag("is_grant")) return;
+    session.note(severity::warning, errc::feature_not_supported, "privilege MAINTAIN has no effect",
+                 "Maintenance commands need the privileges that they need in PostgreSQL 15.");
+}
+
 privilege_change change_of(session_core& session, ast node) {
     privilege_change made;
     made.grants = node.flag("is_grant");
@@ -64,6 +73,10 @@ privilege_change change_of(session_core& session, ast node) {
     made.all = node.list("privileges").empty();
     for (ast one : node.list("privileges")) {
         std::string_view const word = one.text("priv_name");
+        if (word == "maintain") {
+            accept_maintain(session, node, one);
+            continue;
+        }
         schema::right_set const right = word.empty() ? 0 : right_named(word);
         if (one.list("cols").empty()) {
             made.rights |= right;
@@ -331,6 +344,7 @@ void change_defaults(session_core& session, privilege_change const& change, sche
     privilege_list const usual = place == 0 ? default_privileges_of(kind, owner) : privilege_list{};
     privilege_list list = known == role.defaults.end() ? usual : known->grants;
     schema::right_set const rights = change.all ? all_rights_of(kind) : change.rights;
+    if (rights == 0) return;
     for (schema::object_id grantee : change.grantees) {
         schema::catalog const& now = session.edit().now();
         if (change.grants) grant_rights(list, {grantee, owner, rights, change.with_option ? rights : 0}, owner, now);

@@ -116,6 +116,15 @@ private:
     std::map<std::string_view, ast> said_;
 };
 
+/// Call this once the edit has the role.
+void warn_of_open_superusers(session_core& session, role_options const& options, schema::object_id role) {
+    schema::catalog const& now = session.edit().now();
+    if (!options.has("password") || now.role(role)->password.empty() || has_superuser_password(now)) return;
+    session.note(severity::warning, errc::warning, "no superuser has a password",
+                 "Until one has, superusers can log in from the server's machine without a password.",
+                 "Set one with ALTER ROLE postgres PASSWORD 'password'.");
+}
+
 // ---- memberships ----
 
 void require_admin_option(session_core& session, schema::object_id role) {
@@ -179,6 +188,20 @@ void revoke_membership(session_core& session, membership_change const& what, ast
     }
 }
 
+/// Accepts the options of PostgreSQL 16 (sql/parse/membership_options.hpp) where they ask for what a membership does anyway.
+void check_membership_options(ast grant, schema::role_descriptor const& member) {
+    if (grant.text("set_opt") == "false") {
+        throw error(errc::feature_not_supported, "memberships WITH SET FALSE are not supported")
+            .with_detail("A member can always SET ROLE to the role.");
+    }
+    std::string_view const inherit = grant.text("inherit_opt");
+    if (inherit.empty() || (inherit == "true") == member.inherits) return;
+    std::string const wanted = member.inherits ? "NOINHERIT" : "INHERIT";
+    throw error(errc::feature_not_supported,
+                "the INHERIT option of a membership cannot differ from that of role \"" + member.name + "\"")
+        .with_hint("Leave the option out, or make the role " + wanted + ", which holds for all of its memberships.");
+}
+
 }  // namespace
 
 // ---- the statements ----
@@ -211,6 +234,7 @@ std::string create_role(session_core& session, ast node, std::string_view text) 
             role.member_of.push_back({group, session.role, false});
     }
     session.edit().put(std::move(role));
+    warn_of_open_superusers(session, options, id);
     grant_membership(session, {id, session.role, true}, options.roles("adminmembers"));
     grant_membership(session, {id, session.role, false}, options.roles("rolemembers"));
     return "CREATE ROLE";
@@ -240,7 +264,9 @@ std::string alter_role(session_core& session, ast node, std::string_view text) {
         return "ALTER ROLE";
     }
     options.apply(session, role);
+    schema::object_id const id = role.id;
     session.edit().put(std::move(role));
+    warn_of_open_superusers(session, options, id);
     return "ALTER ROLE";
 }
 
@@ -315,7 +341,7 @@ void comment_on_role(session_core& session, std::string const& name, std::string
 std::string grant_role(session_core& session, ast node) {
     schema::object_id grantor = session.role;
     if (node["grantor"]) grantor = role_of(session, node["grantor"])->id;
-    for (ast member : node.list("grantee_roles")) role_of(session, member);
+    for (ast member : node.list("grantee_roles")) check_membership_options(node, *role_of(session, member));
     for (ast one : node.list("granted_roles")) {
         std::string const name(one.text("priv_name"));
         if (name.empty() || !one.list("cols").empty()) {

@@ -4,7 +4,9 @@
 #include <phantomdb/base/stack_left.hpp>
 #include <phantomdb/env/left_behind.hpp>
 #include <phantomdb/env/memory_gauge.hpp>
+#include <phantomdb/sql/parse/membership_options.hpp>
 #include <phantomdb/sql/parse/parser.hpp>
+#include <phantomdb/sql/parse/parser_threads.hpp>
 
 #include <boost/json/stream_parser.hpp>
 
@@ -14,6 +16,7 @@
 #include <array>
 #include <charconv>
 #include <new>
+#include <optional>
 
 namespace phantomdb::sql {
 
@@ -164,11 +167,31 @@ boost::json::value read_tree(std::string_view text, boost::json::storage_ptr mem
 
 struct pg_result {
     PgQueryParseResult result;
-    explicit pg_result(char const* text) : result(pg_query_parse(text)) {}
+    explicit pg_result(char const* text) {
+        prepare_thread_for_parser();
+        result = pg_query_parse(text);
+    }
     ~pg_result() { pg_query_free_parse_result(result); }
     pg_result(pg_result const&) = delete;
     pg_result& operator=(pg_result const&) = delete;
 };
+
+/// Adds each of `all` to the tree of the statement that it was taken from.
+void add_membership_options(boost::json::value& tree, std::vector<membership_options> const& all) {
+    auto next = all.begin();
+    for (boost::json::value& entry : tree.at("stmts").as_array()) {
+        ast const part(&entry);
+        auto const end = static_cast<std::size_t>(part.number("stmt_location") + part.number("stmt_len"));
+        if (next == all.end() || (part.number("stmt_len") != 0 && next->begin >= end)) continue;
+        auto* const grant = entry.at("stmt").as_object().if_contains("GrantRoleStmt");
+        if (grant == nullptr) throw error(errc::syntax_error, "syntax error at or near \"WITH\"");
+        boost::json::object& fields = grant->as_object();
+        if (next->admin) fields["admin_opt"] = true;
+        if (next->inherit) fields["inherit_opt"] = *next->inherit ? "true" : "false";
+        if (next->set) fields["set_opt"] = *next->set ? "true" : "false";
+        ++next;
+    }
+}
 
 }  // namespace
 
@@ -194,8 +217,14 @@ parsed_script parse_uninterrupted(std::string_view script) {
     auto& content = *made.content_;
     content.text.assign(script);
     parser_memory const counted(script);
-    pg_result parsed(content.text.c_str());
-    if (PgQueryError const* failed = parsed.result.error) {
+    std::optional<pg_result> parsed(std::in_place, content.text.c_str());
+    std::vector<membership_options> memberships;
+    if (parsed->result.error != nullptr) {
+        std::string older_syntax = content.text;
+        memberships = take_membership_options(older_syntax);
+        if (!memberships.empty()) parsed.emplace(older_syntax.c_str());
+    }
+    if (PgQueryError const* failed = parsed->result.error) {
         std::string_view message = failed->message;
         if (message.starts_with("memory exhausted") || message.starts_with("stack depth")) throw too_complex();
         // libpg_query already counts the position in characters.
@@ -207,7 +236,8 @@ parsed_script parse_uninterrupted(std::string_view script) {
         throw shown;
     }
 
-    content.tree = read_tree(parsed.result.parse_tree, &content.memory);
+    content.tree = read_tree(parsed->result.parse_tree, &content.memory);
+    if (!memberships.empty()) add_membership_options(content.tree, memberships);
 
     for (ast part : ast(&content.tree).list("stmts")) {
         std::size_t begin = skip_space(content.text, static_cast<std::size_t>(part.number("stmt_location")));
