@@ -47,8 +47,8 @@ std::string requests_in(std::string_view input, std::size_t piece_bytes) {
 TEST_CASE("damaged HTTP requests are read or refused") {
     std::string const sound =
         "GET /1?a=%41+b&c HTTP/1.1\r\nHost: localhost\r\n\r\n"
-        "POST /2 HTTP/1.1\r\nAuthorization: Bearer x\r\nContent-Length: 2\r\nExpect: 100-continue\r\n\r\n{}"
-        "POST /3 HTTP/1.1\r\nTransfer-Encoding: chunked\r\n\r\n1\r\n[\r\n1;x=y\r\n]\r\n0\r\n\r\n";
+        "POST /2 HTTP/1.1\r\nHost: a\r\nAuthorization: Bearer x\r\nContent-Length: 2\r\nExpect: 100-continue\r\n\r\n{}"
+        "POST /3 HTTP/1.1\r\nHost: a\r\nTransfer-Encoding: chunked\r\n\r\n1\r\n[\r\n1;x=y\r\n]\r\n0\r\n\r\n";
     for (std::size_t piece = 1; piece <= sound.size(); ++piece) REQUIRE(requests_in(sound, piece) == "/1A b/2{}/3[]");
     std::mt19937 random(8432);
     for (int round = 0; round < 20000; ++round) {

@@ -27,6 +27,7 @@ enum class status {
     misdirected = 421,
     headers_too_large = 431,
     internal_error = 500,
+    not_implemented = 501,
     unavailable = 503,
 };
 
@@ -46,6 +47,7 @@ struct request {
     std::string host, origin, media_type;  ///< in lower case; empty where not sent
     std::string token;                     ///< of `Authorization: Bearer`
     bool is_forwarded = false;             ///< it has a header that proxies add
+    bool accepts_gzip = false;             ///< `Accept-Encoding` allows it
 
     std::optional<std::string> parameter(std::string_view name) const;
 };

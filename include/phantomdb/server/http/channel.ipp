@@ -7,6 +7,8 @@
 
 #include <algorithm>
 #include <charconv>
+#include <cstdio>
+#include <ctime>
 #include <limits>
 
 namespace phantomdb::server::http {
@@ -46,20 +48,93 @@ std::string_view take_until(std::string_view& text, char separator) {
     return front;
 }
 
+/// Returns the elements of all header fields of this name, in lower case and without white space.
+std::vector<std::string> header_elements(beast_http::request_header<> const& head, beast_http::field name) {
+    std::vector<std::string> elements;
+    for (auto [line, end] = head.equal_range(name); line != end; ++line) {
+        std::string list = lower_ascii(std::string(line->value()));
+        std::erase_if(list, [](char c) { return c == ' ' || c == '\t'; });
+        for (std::string_view rest = list; !rest.empty();) {
+            if (auto const element = take_until(rest, ','); !element.empty()) elements.emplace_back(element);
+        }
+    }
+    return elements;
+}
+
+/// Throws unless the end of the body is unambiguous (RFC 9112, 6.1 and 6.3). `is_chunked` is how Beast will read it.
+void require_known_framing(beast_http::request_header<> const& head, bool is_chunked) {
+    using beast_http::field;
+    if (head.count(field::transfer_encoding) == 0) return;
+    if (head.version() < 11 || head.count(field::content_length) != 0)
+        throw refusal(status::bad_request, "Transfer-Encoding needs HTTP/1.1, and excludes Content-Length");
+    auto const codings = header_elements(head, field::transfer_encoding);
+    if (!is_chunked || codings.empty() || codings.back() != "chunked")
+        throw refusal(status::bad_request, "Transfer-Encoding does not end in chunked");
+    if (codings.size() > 1) throw refusal(status::not_implemented, "the only supported Transfer-Encoding is chunked");
+}
+
+/// An entry for gzip overrides one for `*`, and a weight of zero excludes (RFC 9110, 12.5.3).
+bool allows_gzip(beast_http::request_header<> const& head) {
+    bool allows_any = false;
+    for (std::string_view element : header_elements(head, beast_http::field::accept_encoding)) {
+        auto const coding = take_until(element, ';');
+        bool const is_excluded = element.starts_with("q=") && element.find_first_not_of("0.", 2) == element.npos;
+        if (coding == "gzip" || coding == "x-gzip") return !is_excluded;
+        if (coding == "*") allows_any = !is_excluded;
+    }
+    return allows_any;
+}
+
+/// Removes scheme and authority from a target in absolute form, and returns the authority. Returns nothing for any other form.
+std::optional<std::string> take_authority(std::string_view& target) {
+    std::string const start = lower_ascii(std::string(target.substr(0, 8)));
+    if (!start.starts_with("http://") && start != "https://") return std::nullopt;
+    target.remove_prefix(start.find("//") + 2);
+    auto const authority = target.substr(0, target.find_first_of("/?"));
+    if (authority.empty() || authority.find('@') != authority.npos)
+        throw refusal(status::bad_request, "the address lacks a host, or names a user");
+    target.remove_prefix(authority.size());
+    return lower_ascii(std::string(authority));
+}
+
+/// Returns the time as in "Sun, 06 Nov 1994 08:49:37 GMT", whatever the locale of the program.
+std::string http_date_now() {
+    static constexpr char const* days[] = {"Sun", "Mon", "Tue", "Wed", "Thu", "Fri", "Sat"};
+    static constexpr char const* months[] = {"Jan", "Feb", "Mar", "Apr", "May", "Jun",
+                                             "Jul", "Aug", "Sep", "Oct", "Nov", "Dec"};
+    std::time_t const now = std::time(nullptr);
+    std::tm utc{};
+    ::gmtime_r(&now, &utc);
+    char text[96];
+    std::snprintf(text, sizeof text, "%s, %02d %s %d %02d:%02d:%02d GMT", days[utc.tm_wday], utc.tm_mday,
+                  months[utc.tm_mon], utc.tm_year + 1900, utc.tm_hour, utc.tm_min, utc.tm_sec);
+    return text;
+}
+
 request request_of(beast_http::request_header<> const& head) {
     using beast_http::field;
     if (head.count(field::host) > 1 || head.count(field::origin) > 1)
         throw refusal(status::bad_request, "Host or Origin is sent twice");
+    if (head.count(field::host) == 0 && head.version() >= 11)
+        throw refusal(status::bad_request, "a request of HTTP/1.1 needs a Host");
     request result;
     result.method = std::string(head.method_string());
     std::string_view target(head.target().data(), head.target().size());
+    auto const authority = take_authority(target);
     result.path = take_until(target, '?');
+    if (authority && result.path.empty()) result.path = "/";
     while (!target.empty()) {
         auto assignment = take_until(target, '&');
         auto const name = take_until(assignment, '=');
         result.query.emplace_back(percent_decoded(name), percent_decoded(assignment));
     }
     result.host = lower_ascii(std::string(head[field::host]));
+    if (authority && *authority != result.host) {
+        // The target decides (RFC 9112, 3.2.2). A proxy may have routed by Host, so the request does not count as local.
+        result.is_forwarded = !result.host.empty();
+        result.host = *authority;
+    }
+    result.accepts_gzip = allows_gzip(head);
     result.origin = lower_ascii(std::string(head[field::origin]));
     std::string const type(head[field::content_type]), credentials(head[field::authorization]);
     result.media_type = lower_ascii(type.substr(0, type.find_first_of("; ")));
@@ -105,6 +180,7 @@ std::optional<request> channel::next() {
     waits_since_ = std::chrono::steady_clock::now();
     if (!stays_open_) return std::nullopt;
     has_responded_ = false;
+    stays_open_ = false;  // After a malformed request it is not known where the next one begins.
     parser_ = std::make_unique<parser>();
     parser_->header_limit(head_limit_bytes);
     parser_->body_limit(std::numeric_limits<std::uint64_t>::max());  // `body` has the limit, which depends on the route
@@ -112,7 +188,10 @@ std::optional<request> channel::next() {
         if (!parse_some()) return std::nullopt;
     }
     waits_since_ = moment::max();
-    return request_of(parser_->get());
+    require_known_framing(parser_->get(), parser_->chunked());
+    request result = request_of(parser_->get());
+    stays_open_ = true;
+    return result;
 }
 
 std::string channel::body(std::size_t limit_bytes) {
@@ -122,7 +201,9 @@ std::string channel::body(std::size_t limit_bytes) {
                           "the request is longer than " + std::to_string(limit_bytes >> 20) + " MB");
     };
     require_fit(parser_->content_length().value_or(0));
-    if (parser_->get().count(beast_http::field::expect) != 0) wire_.write("HTTP/1.1 100 Continue\r\n\r\n");
+    if (parser_->get().version() >= 11 &&
+        std::ranges::count(header_elements(parser_->get(), beast_http::field::expect), "100-continue") != 0)
+        wire_.write("HTTP/1.1 100 Continue\r\n\r\n");
     std::string& content = parser_->get().body();
     for (std::size_t milestone = 0; !parser_->is_done(); require_fit(content.size())) {
         if (content.size() >= milestone) {
@@ -137,7 +218,7 @@ std::string channel::body(std::size_t limit_bytes) {
 
 std::string channel::head(status code, std::string_view type, name_values const& headers) {
     has_responded_ = true;
-    stays_open_ = parser_->is_done() && parser_->keep_alive() && parser_->get().version() >= 11;
+    stays_open_ = stays_open_ && parser_->is_done() && parser_->keep_alive() && parser_->get().version() >= 11;
     std::string text = "HTTP/1.1 " + std::to_string(static_cast<int>(code)) + ' ' +
                        std::string(beast_http::obsolete_reason(static_cast<beast_http::status>(code))) + "\r\n";
     auto const add = [&](std::string_view name, std::string_view content) {
@@ -146,6 +227,7 @@ std::string channel::head(status code, std::string_view type, name_values const&
     auto const add_default = [&](std::string_view name, std::string_view content) {
         if (std::ranges::none_of(headers, [&](auto const& header) { return header.first == name; })) add(name, content);
     };
+    add("Date", http_date_now());
     add("Content-Type", type);
     add("X-Content-Type-Options", "nosniff");
     add("Cross-Origin-Resource-Policy", "same-origin");

@@ -3,11 +3,9 @@
 
 #include <phantomdb/server/http/channel.hpp>
 
-#include <string_view>
-
 namespace phantomdb::server::http {
 
 /// Answers for `/` and `/assets/…`. Throws 404 for any other path.
-void serve_console_file(channel& talk, std::string_view path);
+void serve_console_file(channel& talk, request const& head);
 
 }  // namespace phantomdb::server::http

@@ -3,6 +3,8 @@
 #include <phantomdb/server/http/console_files.hpp>
 #include <phantomdb/sql/scram_verifier.hpp>
 
+#include <boost/beast/zlib/inflate_stream.hpp>
+
 #include <span>
 
 namespace phantomdb::server::http {
@@ -23,6 +25,27 @@ std::string_view media_type_of(std::string_view path) {
     return path.ends_with(".svg") ? "image/svg+xml" : "text/plain; charset=utf-8";
 }
 
+/// Decompresses a gzip file of the build (RFC 1952), whose header has no optional field but a name.
+std::string unzipped_asset(std::string_view gzip) {
+    namespace zlib = boost::beast::zlib;
+    constexpr std::size_t header_bytes = 10;
+    constexpr char has_name = 8;
+    std::size_t const begin = (gzip[3] & has_name) != 0 ? gzip.find('\0', header_bytes) + 1 : header_bytes;
+    std::size_t size = 0;  // The last four bytes have it, the least significant first.
+    for (std::size_t i = 1; i <= 4; ++i) size = size << 8 | static_cast<unsigned char>(gzip[gzip.size() - i]);
+    std::string content(size, '\0');
+    zlib::z_params buffers{};
+    buffers.next_in = gzip.data() + begin;
+    buffers.avail_in = gzip.size() - begin;
+    buffers.next_out = content.data();
+    buffers.avail_out = size;
+    boost::system::error_code status_of_stream;
+    zlib::inflate_stream().write(buffers, zlib::Flush::sync, status_of_stream);
+    if (buffers.total_out != size)
+        throw error(errc::internal_error, "a file of the console cannot be read: " + status_of_stream.message());
+    return content;
+}
+
 /// The editor makes a style element, for which each response has a nonce of its own.
 void serve_console_page(channel& talk, std::string page) {
     constexpr std::string_view mark = "{nonce}";
@@ -39,14 +62,17 @@ void serve_console_page(channel& talk, std::string page) {
 
 }  // namespace
 
-void serve_console_file(channel& talk, std::string_view path) {
+void serve_console_file(channel& talk, request const& head) {
+    std::string_view const path = head.path;
     for (embedded_file const& file : embedded_files) {
         if (file.path != path) continue;
         std::string_view const bytes(reinterpret_cast<char const*>(file.bytes.data()), file.bytes.size());
         if (path == "/") return serve_console_page(talk, std::string(bytes));
         // The name of an asset holds a hash of its content.
-        return talk.respond(status::ok, media_type_of(path), bytes,
-                            {{"Content-Encoding", "gzip"}, {"Cache-Control", "max-age=31536000, immutable"}});
+        name_values headers{{"Cache-Control", "max-age=31536000, immutable"}, {"Vary", "Accept-Encoding"}};
+        if (!head.accepts_gzip) return talk.respond(status::ok, media_type_of(path), unzipped_asset(bytes), headers);
+        headers.emplace_back("Content-Encoding", "gzip");
+        return talk.respond(status::ok, media_type_of(path), bytes, headers);
     }
     throw refusal(status::not_found, "there is nothing at this address");
 }

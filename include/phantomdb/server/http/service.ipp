@@ -196,7 +196,7 @@ struct service::state {
                           error(errc::invalid_authorization, "this server takes connections over TLS only")
                               .with_hint("Use https://."));
         }
-        if (!is_api) return serve_console_file(talk, head.path);
+        if (!is_api) return serve_console_file(talk, head);
         if (head.media_type != route->media_type)
             throw refusal(status::unsupported_media_type, "send Content-Type: " + std::string(route->media_type));
         route->serve({open_database(), *sessions, talk, head, peer});
