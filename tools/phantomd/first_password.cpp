@@ -65,7 +65,7 @@ void set_first_password(sql::instance& store, std::string const& password, serve
     for (int round = 1;; ++round) {
         // Asked first: a node that takes writes has applied all that earlier leaders did, a password too.
         bool const takes_writes = replica == nullptr || replica->takes_writes();
-        if (store.password_set()) return;
+        if (store.superuser_password_set()) return;
         if (takes_writes) {
             try {
                 alter_role(store, password);

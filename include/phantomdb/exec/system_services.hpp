@@ -8,6 +8,7 @@
 #include <functional>
 #include <span>
 #include <string>
+#include <string_view>
 
 namespace phantomdb::exec {
 
@@ -38,6 +39,10 @@ public:
 
     /// The channels of LISTEN.
     virtual std::span<std::string const> listening_channels() const { return {}; }
+
+    /// The ends of the client's connection, as `env::text_of` writes them. Any other text means that there is no TCP connection.
+    virtual std::string_view client_endpoint() const { return {}; }
+    virtual std::string_view server_endpoint() const { return {}; }
 };
 
 }  // namespace phantomdb::exec

@@ -16,7 +16,8 @@ void require_some_password(sql::instance& store, std::string const& address);
 /// Whether phantomdb.require_tls refuses this client a connection in clear.
 bool needs_tls(server_context const& context, peer_address const& peer);
 
-bool needs_password(server_context const& context, peer_address const& peer);
+/// `role` is null where the client names a role that does not exist.
+bool needs_password(server_context const& context, peer_address const& peer, schema::role_descriptor const* role);
 bool password_has_expired(schema::role_descriptor const& role);
 
 /// Returns the role, or throws 28P01 or 28000. `knows_password` is asked where a password is needed. It gets no verifier for a role

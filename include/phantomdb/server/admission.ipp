@@ -26,10 +26,12 @@ bool needs_tls(server_context const& context, peer_address const& peer) {
     return wanted != "off" && !(wanted == "remote" && peer.local);
 }
 
-bool needs_password(server_context const& context, peer_address const& peer) {
+bool needs_password(server_context const& context, peer_address const& peer, schema::role_descriptor const* role) {
     auto const who = context.who_must_authenticate;
-    return !peer.local || who == authentication::scram ||
-           (who == authentication::automatic && context.store.password_set());
+    if (!peer.local || who == authentication::scram) return true;
+    if (who == authentication::trust) return false;
+    // The password of another role must not leave the server without a superuser that can log in.
+    return role != nullptr && role->superuser ? context.store.superuser_password_set() : context.store.password_set();
 }
 
 bool password_has_expired(schema::role_descriptor const& role) {
@@ -43,7 +45,7 @@ schema::role_descriptor authenticate_role(
     server_context const& context, peer_address const& peer, std::string const& user,
     function_ref<bool(std::optional<sql::scram_verifier> const&)> knows_password) {
     auto role = context.store.find_role(user);
-    if (needs_password(context, peer)) {
+    if (needs_password(context, peer, role ? &*role : nullptr)) {
         bool const has_expired = role && password_has_expired(*role);
         if (has_expired) context.log.write(log_level::warning, "password has expired", {{"user", user}});
         // Whoever asks is not told whether the role is there, has a password, or had one.

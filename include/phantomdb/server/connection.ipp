@@ -4,6 +4,7 @@
 #include <phantomdb/server/admission.hpp>
 #include <phantomdb/server/connection.hpp>
 #include <phantomdb/server/scram.hpp>
+#include <phantomdb/server/socket_transport.hpp>
 #include <phantomdb/sql/follower_sessions.hpp>
 #include <phantomdb/sql/monitor/session_audit.hpp>
 #include <phantomdb/value/letter_case.hpp>
@@ -347,6 +348,7 @@ void connection::converse(sql::session_options options) {
     std::optional<client_faults> faults;
     if (context_.faults) faults.emplace(*context_.faults, options);
     sql::session session(context_.store, std::move(options));
+    session.set_server_address(local_address_of(*wire_));
     needs_leadership_ = leads && !session.writes_anywhere();
     std::int32_t cancel_key = 0;
     std::memcpy(&cancel_key, sql::random_bytes(sizeof cancel_key).data(), sizeof cancel_key);

@@ -79,4 +79,7 @@ private:
     ssl_st* encrypted_ = nullptr;
 };
 
+/// Returns the address and port of the server's end of a TCP connection; empty for any other transport.
+std::string local_address_of(transport const& wire);
+
 }  // namespace phantomdb::server

@@ -1,8 +1,10 @@
 #pragma once
 
+#include <phantomdb/env/address.hpp>
 #include <phantomdb/server/socket_transport.hpp>
 
 #include <fcntl.h>
+#include <netdb.h>
 #include <openssl/bio.h>
 #include <openssl/err.h>
 #include <openssl/ssl.h>
@@ -14,14 +16,17 @@
 #include <algorithm>
 #include <cerrno>
 #include <climits>
+#include <system_error>
 
 namespace phantomdb::server {
 
 namespace {
 
 std::string tls_problem() {
-    char const* reason = ERR_reason_error_string(ERR_get_error());
+    auto const code = ERR_get_error();
     ERR_clear_error();
+    if (ERR_GET_LIB(code) == ERR_LIB_SYS) return std::generic_category().message(ERR_GET_REASON(code));
+    char const* reason = ERR_reason_error_string(code);
     return reason ? reason : "unknown reason";
 }
 
@@ -226,6 +231,19 @@ void socket_transport::stop_reading() {
 void socket_transport::cut() {
     stopped_reading_ = true;
     ::shutdown(descriptor_, SHUT_RDWR);
+}
+
+std::string local_address_of(transport const& wire) {
+    auto const* const socket = dynamic_cast<socket_transport const*>(&wire);
+    sockaddr_storage storage{};
+    auto* const address = reinterpret_cast<sockaddr*>(&storage);
+    socklen_t size = sizeof storage;
+    if (socket == nullptr || ::getsockname(socket->descriptor(), address, &size) != 0) return {};
+    if (storage.ss_family != AF_INET && storage.ss_family != AF_INET6) return {};
+    char host[NI_MAXHOST], port[NI_MAXSERV];
+    if (::getnameinfo(address, size, host, sizeof host, port, sizeof port, NI_NUMERICHOST | NI_NUMERICSERV) != 0)
+        return {};
+    return env::text_of({host, static_cast<std::uint16_t>(std::stoi(port))});
 }
 
 }  // namespace phantomdb::server

@@ -76,6 +76,8 @@ public:
     std::string setting(std::string_view name) const;
     /// Whether any role has a password.
     bool password_set() const;
+    /// Whether a superuser that can log in has a password.
+    bool superuser_password_set() const;
 
     /// Reads the configuration files again, as pg_reload_conf() does, and puts in force what can change while the database is
     /// open. The lines that are not in force, and why; where one of them cannot be read, everything stays as it was. Throws io_error.

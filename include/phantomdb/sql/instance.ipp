@@ -1,5 +1,6 @@
 #include <phantomdb/cluster/replica.hpp>
 #include <phantomdb/database/archive/archive.hpp>
+#include <phantomdb/database/catalog/role_rights.hpp>
 #include <phantomdb/env/machine_memory.hpp>
 #include <phantomdb/env/memory_gauge.hpp>
 #include <phantomdb/mvcc/store_services.hpp>
@@ -389,6 +390,8 @@ bool instance::password_set() const {
     }
     return false;
 }
+
+bool instance::superuser_password_set() const { return has_superuser_password(*state_->catalog.current()); }
 
 std::vector<configuration_line> instance::reload() {
     state_->reload();

@@ -230,6 +230,8 @@ public:
     transaction_status status() const;
     /// Whether it writes on a node of a cluster that does not lead: it began with phantomdb.on_follower = serve.
     bool writes_anywhere() const;
+    /// Sets the address and port that the client has connected to, for `inet_server_addr()` and `inet_server_port()`.
+    void set_server_address(std::string address);
     /// Asks the running statement to stop with 57014. From any thread.
     void cancel();
     /// Ends the session's work for good: the running statement stops with 57P01. From any thread.

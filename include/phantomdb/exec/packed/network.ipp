@@ -1,14 +1,38 @@
 /// @file Defines the functions and operators of network addresses. A cidr uses those of inet.
 #pragma once
 
+#include <phantomdb/env/address.hpp>
 #include <phantomdb/exec/packed/registry.hpp>
+#include <phantomdb/exec/system_services.hpp>
+#include <phantomdb/value/packed.hpp>
 #include <phantomdb/value/packed/network.hpp>
+
+#include <optional>
 
 namespace phantomdb::packed {
 
 namespace {
 
 ip_address ip_at(call in, std::size_t i) { return ip_address::of(in.bytes(i)); }
+
+using endpoint_getter = std::string_view (exec::system_services::*)() const;
+
+/// Returns nothing in an embedded database and on a Unix socket.
+std::optional<env::host_and_port> connection_endpoint(call in, endpoint_getter end) {
+    return in.context.services ? env::parse_address((in.context.services->*end)()) : std::nullopt;
+}
+
+nullable_datum endpoint_address(call in, endpoint_getter end) {
+    auto const endpoint = connection_endpoint(in, end);
+    if (!endpoint) return {};
+    std::string const without_zone = endpoint->host.substr(0, endpoint->host.find('%'));
+    return parse_packed_text(sql_type{type_id::inet}, without_zone, in.context.memory, in.context.settings);
+}
+
+nullable_datum endpoint_port(call in, endpoint_getter end) {
+    auto const endpoint = connection_endpoint(in, end);
+    return endpoint ? nullable_datum{datum{std::int64_t{endpoint->port}}} : nullable_datum{};
+}
 
 void require_one_family(call in, std::string const& verb) {
     if (ip_at(in, 0).width != ip_at(in, 1).width)
@@ -98,6 +122,16 @@ void add_network(registry& all) {
     all.add("inet_merge", {inet, inet}, cidr, [](call in) { return common_network(ip_at(in, 0), ip_at(in, 1)); });
     all.add("inet_same_family", {inet, inet}, boolean,
             [](call in) { return ip_at(in, 0).width == ip_at(in, 1).width; });
+
+    using services = exec::system_services;
+    all.add<registry::stable>("inet_client_addr", {}, inet,
+                              [](call in) { return endpoint_address(in, &services::client_endpoint); });
+    all.add<registry::stable>("inet_client_port", {}, int4,
+                              [](call in) { return endpoint_port(in, &services::client_endpoint); });
+    all.add<registry::stable>("inet_server_addr", {}, inet,
+                              [](call in) { return endpoint_address(in, &services::server_endpoint); });
+    all.add<registry::stable>("inet_server_port", {}, int4,
+                              [](call in) { return endpoint_port(in, &services::server_endpoint); });
 
     for (type_id mac : {type_id::macaddr, type_id::macaddr8}) {
         all.add_comparisons<type_id::bytea>(mac);

@@ -3,6 +3,7 @@
 #include <phantomdb/server/admission.hpp>
 #include <phantomdb/server/http/api.hpp>
 #include <phantomdb/server/http/json.hpp>
+#include <phantomdb/server/socket_transport.hpp>
 #include <phantomdb/sql/monitor/session_audit.hpp>
 
 #include <thread>
@@ -42,7 +43,7 @@ void serve_login(api_call const& call) {
     std::string token;
     try {
         if (!proof) proof = check_login(call, options.user, password);
-        token = call.sessions.open(*proof, call.peer, options);
+        token = call.sessions.open(*proof, call.peer, local_address_of(call.talk.wire()), options);
     } catch (error const& failure) {
         ++call.context.counters.refused;
         sql::monitor::audit_refused_login(call.context.store, options, failure);

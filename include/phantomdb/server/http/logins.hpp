@@ -54,7 +54,8 @@ public:
     };
 
     /// Starts a session and returns its token. Throws what the session's constructor throws, and 53300.
-    std::string open(credential proof, peer_address const& peer, sql::session_options options);
+    std::string open(credential proof, peer_address const& peer, std::string server_address,
+                     sql::session_options options);
     credential credential_of(std::string_view token);
     void cancel(std::string_view token);
     /// With a `grace`, the session goes on if it is used within that time: a page cannot tell being closed from being reloaded.

@@ -57,11 +57,13 @@ logins::~logins() {
     if (sweeper_.joinable()) sweeper_.join();
 }
 
-std::string logins::open(credential proof, peer_address const& peer, sql::session_options options) {
+std::string logins::open(credential proof, peer_address const& peer, std::string server_address,
+                         sql::session_options options) {
     std::string const user = options.user = proof.role.name, database = options.database;
     refuse_if_draining(context_, peer);
     require_session_room(context_, user);
     auto const login = std::make_shared<entry>(context_, std::move(proof), peer, std::move(options));
+    login->session.set_server_address(std::move(server_address));
     ++context_.counters.connections;
     context_.log.write(
         log_level::info, "session started",
@@ -81,7 +83,7 @@ bool logins::is_valid(entry const& login) const {
     auto const role = context_.store.find_role(login.proof.role.name);
     if (!role || role->id != login.proof.role.id || !role->can_login || role->password != login.proof.role.password)
         return false;
-    return login.proof.showed_password ? !password_has_expired(*role) : !needs_password(context_, login.peer);
+    return login.proof.showed_password ? !password_has_expired(*role) : !needs_password(context_, login.peer, &*role);
 }
 
 std::shared_ptr<logins::entry> const& logins::find(std::string_view token) const {

@@ -30,6 +30,7 @@ std::unique_ptr<session_core> session_like(session_core& model) {
     options.application_name = "debugger of " + std::to_string(model.number);
     auto copy = std::make_unique<session_core>(model.shared, std::move(options));
     copy->is_debugged = true;
+    copy->server_address = model.server_address;
     copy->set_role("session_authorization", model.facts.session_user, session_settings::scope::session);
     copy->set_role("role", model.settings.raw("role"), session_settings::scope::session);
     if (copy->login_role != model.login_role || copy->session_role != model.session_role || copy->role != model.role) {

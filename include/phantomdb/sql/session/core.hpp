@@ -405,6 +405,11 @@ private:
     std::map<std::string, prepared_statement> defaults_;               ///< by expression and type
     std::map<std::string, schema::object_id, std::less<>> roles_set_;  ///< by the names that the settings hold
     std::set<lazy_query*> lazy_queries_;
+
+public:
+    std::string server_address;  ///< of `session::set_server_address`
+    std::string_view client_endpoint() const override { return options.client_address; }
+    std::string_view server_endpoint() const override { return server_address; }
 };
 
 // ---- transaction statements (transaction.ipp, two_phase.ipp) ----

@@ -647,6 +647,8 @@ transaction_status session::status() const {
     }
 }
 
+void session::set_server_address(std::string address) { state_->server_address = std::move(address); }
+
 void session::cancel() { state_->interrupt(mvcc::interrupt_reason::user_request); }
 void session::terminate() { state_->interrupt(mvcc::interrupt_reason::shutdown); }
 
