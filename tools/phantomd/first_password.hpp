@@ -12,6 +12,6 @@
 /// read, 22023 for an empty password.
 std::optional<std::string> read_first_password(std::filesystem::path const& file);
 
-/// Gives `password` to the role postgres unless some role has one. In a cluster the leader does it, and the others wait for that.
+/// Gives `password` to the role postgres unless a superuser has one. In a cluster the leader does it, and the others wait for that.
 void set_first_password(phantomdb::sql::instance& store, std::string const& password,
                         phantomdb::server::event_log& log);

@@ -73,9 +73,10 @@ struct command_line {
 };
 
 constexpr char const* more_help = R"help(
-Local clients (loopback and Unix socket) are trusted until a role has a password; from then on, and always for clients
-from other machines, SCRAM-SHA-256 is asked for. The first password comes from --first-password-file or the variable
-PHANTOMDB_FIRST_PASSWORD; or set it before the server starts, or over a local connection:
+Local clients (loopback and Unix socket) are trusted until a role has a password, and local superusers until a superuser
+has one. From then on, and always for clients from other machines, SCRAM-SHA-256 is asked for. The first password comes
+from --first-password-file or the variable PHANTOMDB_FIRST_PASSWORD; or set it before the server starts, or over a local
+connection:
   phantomsql DIR -c "alter role postgres password '...'"
 
 A server that runs makes backups and checks itself, while it serves:
@@ -198,7 +199,7 @@ void describe(CLI::App& app, command_line& line) {
                 {"scram", server::authentication::scram}},
                "who needs a password: auto (see below; the default), trust (nobody local), scram (all)");
     app.add_option("--first-password-file", line.first_password_file,
-                   "while no role has a password, give the first line of this file to the role postgres");
+                   "while no superuser has a password, give the first line of this file to the role postgres");
     app.add_option("--max-connections", line.max_connections, "sessions at a time (max_connections; default: 100)")
         ->check(CLI::Range(1, 100000));
     app.add_option("--login-timeout", line.login_timeout_s, "seconds a client may take to log in")
