@@ -79,7 +79,7 @@ TEST_CASE("all nodes answer readers while DDL waits for the disks of the followe
 #if defined(__SANITIZE_ADDRESS__) || defined(__SANITIZE_THREAD__)
     PHANTOMDB_SKIP("sanitizers don't let anything be loaded before them");
 #endif
-    test::real_cluster cluster(3, {"-c", "phantomdb.election_timeout=3000"}, test::network::relayed,
+    test::real_cluster cluster(3, {"-c", "phantomdb.election_timeout=1500"}, test::network::relayed,
                                test::disks::stalling);
     int const leader = cluster.leader();
     int definer = leader;
