@@ -82,6 +82,28 @@ class Dumps(ShellTest):
             create view v as select c in ('A', 'B') as a, c between 'A' and 'B' as b from t;
             create function f(c citext) returns boolean return c = 'A';""", "select *, f('a') from v"), "t|t|t\n")
 
+    def test_standard_bodies_that_use_later_objects(self) -> None:
+        self.assertEqual(self.restored("""
+            create table t (a int); insert into t values (4), (5); create view v as table t;
+            create domain positive as int check (value > 0); create aggregate total(int) (sfunc = int4pl, stype = int);
+            create function counted() returns bigint return (select count(*) from v);
+            create function summed() returns int return (select total(i) from generate_series(1, 3) i);
+            create function doubled(i int) returns int immutable return i::positive * 2;
+            create function outermost() returns bigint return counted() + 1;
+            create procedure add(i int) begin atomic insert into t values (i); end;
+            create view w as select counted(), summed(), outermost();
+            create table d (a int check (doubled(a) < 9), b bigint default counted(), c int generated always as (doubled(a)) stored);
+            insert into d (a) values (1); create materialized view m as table w;""",
+            "call add(6); insert into d (a) values (2); table d; table w; table m"), "1|2|2\n2|3|4\n3|6|4\n2|6|3\n")
+
+    def test_standard_bodies_keep_the_schemas_of_their_names(self) -> None:
+        self.assertEqual(self.restored("""
+            create schema s; create table s.t as select 1 as a; create table public.t as select 2 as a;
+            create function public.g() returns int return 2; create function s.g() returns int return 1;
+            set search_path = s;
+            create function public.reads() returns int return (select a from t);
+            create function public.calls() returns int return g();""", "select reads(), calls()"), "1|1\n")
+
     def test_backslashes_whatever_the_target_is_set_to(self) -> None:
         self.run_sql("to", "alter database postgres set standard_conforming_strings = off")
         self.assertEqual(self.restored("create view v as select 'a\\tb' as t", "table v"), "a\\tb\n")

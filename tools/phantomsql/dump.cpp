@@ -1,5 +1,6 @@
 #include "dump.hpp"
 
+#include "dump_bodies.hpp"
 #include "dump_omissions.hpp"
 #include "dump_privileges.hpp"
 #include "dump_programs.hpp"
@@ -92,7 +93,8 @@ ORDER BY 2, 3)";
 class dumping {
 public:
     /// `trial` may be null.
-    dumping(target& from, text_sink const& out, rehearsal* trial) : from_(from), out_(out), trial_(trial) {}
+    dumping(target& from, text_sink const& out, rehearsal* trial)
+        : from_(from), out_(out), trial_(trial), bodies_(from) {}
 
     void run() {
         section("Schemas",
@@ -139,6 +141,8 @@ public:
                                 "pg_namespace n ON n.oid = c.relnamespace WHERE c.relkind IN ('v', 'm') AND") +
                     users_schema + "ORDER BY c.oid");
         routines(routines_after::views);
+        if (bodies_.has_late())
+            section("Bodies of routines that use tables, views or types", bodies_.late_definitions());
         // Rows may name any relation, as regclass.
         for (auto const& [oid, name] : made) rows(oid, name);
         sequence_values();
@@ -171,7 +175,7 @@ public:
                 "FROM pg_attribute a JOIN pg_class c ON c.oid = a.attrelid JOIN pg_namespace n ON n.oid = "
                 "c.relnamespace WHERE a.attoptions::text LIKE '%reservable=on%' AND" +
                     std::string(users_schema) + "ORDER BY c.oid, a.attnum");
-        // Feeds begin after the rows are loaded, which are no changes.
+        // Feeds are enabled after the rows are loaded, so that they do not record the load.
         section("Change feeds", "SELECT format('ALTER TABLE %I.%I SET (%s);', n.nspname, c.relname, " +
                                     storage_options("=") +
                                     ") FROM pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace WHERE " +
@@ -255,7 +259,7 @@ private:
         if (!with_operators && !has_rows(" FROM pg_proc WHERE oid >= 16384")) return;
         if (stage == routines_after::enums) define("\nSET check_function_bodies = off;");
         // By age, as an operator needs its function, and a body with RETURN may need an operator.
-        section("Routines", "SELECT pg_get_functiondef(x.oid) || ';', x.oid, 1" + users_routines(stage) +
+        section("Routines", "SELECT " + bodies_.first_definition() + ", x.oid, 1" + users_routines(stage) +
                                 (with_operators ? " UNION ALL " + users_operators(stage) : "") + " ORDER BY 2, 3");
     }
 
@@ -364,6 +368,7 @@ private:
     target& from_;
     text_sink const& out_;
     rehearsal* trial_;
+    standard_bodies bodies_;
 };
 
 }  // namespace
