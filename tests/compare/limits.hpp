@@ -17,15 +17,10 @@ inline constexpr std::string_view long_keys = "Keys (of rows and of indexes) are
 /// The round ends there.
 inline constexpr std::string_view removed_targets = "whether a WITH may refer to rows that another part of it removes";
 
-/// After a wait.
-inline constexpr std::string_view second_run =
-    "`FOR UPDATE` below a LIMIT or in a subquery takes whatever rows match then";
-
 /// Errors of classes 22 and 23, and 40001, count as one.
 inline constexpr std::string_view errors_of_rows =
     "the error that is reported may be that of another row than in PostgreSQL";
 
-inline constexpr std::string_view all[] = {definitions_elsewhere, long_keys, removed_targets, second_run,
-                                           errors_of_rows};
+inline constexpr std::string_view all[] = {definitions_elsewhere, long_keys, removed_targets, errors_of_rows};
 
 }  // namespace phantomdb::compare::limits
