@@ -1,4 +1,4 @@
-/// @file The first password, the ends of a connection, errors of TLS files, and what RFC 9110 and RFC 9112 ask of HTTP.
+/// @file Tests the first password, the addresses of a connection, errors in TLS files, and RFC 9110 and RFC 9112.
 #include <netinet/in.h>
 #include <sys/socket.h>
 

@@ -148,7 +148,7 @@ private:
         ++entry.count;
         return true;
     }
-    /// Where the caller holds the key until it unlocks it, gives it to the transaction as well.
+    /// Grants the advisory lock to the transaction too, if the caller holds it at session level.
     void share_lock() {
         auto const entry = services_.advisory_locks_.find(integer(0));
         if (entry != services_.advisory_locks_.end() && entry->second.count > 0)

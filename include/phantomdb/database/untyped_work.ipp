@@ -417,7 +417,7 @@ struct untyped_work::engine {
     bool changed_sagas = false;       // their workers are woken after the commit
     bool is_step = false;             // of a saga, which commits it together with its record
     bool is_changing = false;         // what is read now belongs to a change
-    bool is_reading = false;          // a query runs, and may call the program
+    bool is_reading = false;          // A query is running, and may call back into the program.
 
 private:
     template <class End>

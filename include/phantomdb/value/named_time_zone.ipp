@@ -159,7 +159,7 @@ private:
 /// What an abbreviation has meant in one zone: MSK was four hours east of UTC from 2011 to 2014, and three otherwise.
 class abbreviated_time_zone final : public time_zone {
 public:
-    /// `meanings` is not empty. It has the offsets by the second since 2000-01-01 UTC at which they began to hold.
+    /// `meanings` is not empty. Each offset is listed under its start time, in seconds since 2000-01-01 UTC.
     abbreviated_time_zone(time_zone const& zone, std::map<std::int64_t, zone_offset> meanings)
         : zone_(zone), meanings_(std::move(meanings)) {}
 

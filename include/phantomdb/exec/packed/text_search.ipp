@@ -1,4 +1,4 @@
-/// @file Registers the little there is of text search: comparison and concatenation of tsvector, and `unaccent`.
+/// @file Registers the supported parts of text search: comparison and concatenation of tsvector, and `unaccent`.
 #pragma once
 
 #include <phantomdb/exec/collation_library.hpp>

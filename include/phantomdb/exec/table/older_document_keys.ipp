@@ -1,7 +1,7 @@
 /// @file Keeps unique indexes over jsonb unique where an older version made them.
 ///
 /// Their keys are the bytes of the documents, so `1.0` and `1.00` have different keys although they are equal. A writer locks the key in
-/// its current form, which is the same for equal documents, and compares it with all rows of the index. REINDEX ends that.
+/// its current form, which is the same for equal documents, and compares it with all rows of the index. REINDEX converts the keys.
 #pragma once
 
 #include <phantomdb/base/cancellation.hpp>

@@ -177,7 +177,7 @@ std::vector<std::size_t> plan_compiler::keep_read_columns(output_layout& layout)
     return positions;
 }
 
-/// Whether each pair of rows has to be judged and passed on before the next one is made.
+/// Whether each pair of rows has to be tested and passed on before the next one is made.
 bool plan_compiler::pairs_one_by_one(plan::plan_node const& join) {
     if (!pacing_.has_side_effects()) return false;
     bool const may_stop = above_.limited || join.join == query::join_kind::semi || join.join == query::join_kind::anti;

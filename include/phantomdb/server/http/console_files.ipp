@@ -31,7 +31,7 @@ std::string unzipped_asset(std::string_view gzip) {
     constexpr std::size_t header_bytes = 10;
     constexpr char has_name = 8;
     std::size_t const begin = (gzip[3] & has_name) != 0 ? gzip.find('\0', header_bytes) + 1 : header_bytes;
-    std::size_t size = 0;  // The last four bytes have it, the least significant first.
+    std::size_t size = 0;  // The last four bytes hold the size, in little-endian order.
     for (std::size_t i = 1; i <= 4; ++i) size = size << 8 | static_cast<unsigned char>(gzip[gzip.size() - i]);
     std::string content(size, '\0');
     zlib::z_params buffers{};

@@ -5,7 +5,7 @@
 ///   2. Each WHEN is a change over the rows with its number. `relation::all` makes it refuse to meet a row twice.
 ///   3. Deletes run first and inserts last, so that unique keys are free before they are taken.
 ///
-/// Where triggers or side effects could tell in which order the rows are changed, the common table holds one row of the join, and the
+/// If triggers or side effects could observe in which order the rows are changed, the common table holds one row of the join, and the
 /// changes run for each row in turn.
 #pragma once
 

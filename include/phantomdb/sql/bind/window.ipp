@@ -326,7 +326,7 @@ node binding::range_boundary(window& of, node distance, query::frame_bound bound
     node const added = offset == type_id::int8 ? must_coerce(typed, {compared, -1}, coercion::implicit) : typed;
     node const edge = operation(is_less ? "-" : "+", key.expression, added, location_of(distance));
     if (compared != type_id::float8 && given != type_id::numeric) return edge;
-    // Infinity less infinity is no number. PostgreSQL lets such a frame reach all numbers.
+    // Infinity minus infinity is NaN. PostgreSQL lets such a frame reach all numbers.
     std::string const farthest = is_start != key.descending ? "'-Infinity'" : "'Infinity'";
     std::string const own = is_less ? "'Infinity'" : "'-Infinity'";
     return inline_expression("case when arg2 = 'Infinity' and arg1 = " + own + " then " + farthest + " else arg3 end",

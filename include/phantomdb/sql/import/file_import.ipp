@@ -88,7 +88,7 @@ bool keep_as_text(std::vector<import_column>& columns, std::string const& name) 
     return is_known;
 }
 
-/// Notes what would surprise the user who writes a query on a new column.
+/// Adds a note if the name of a new column needs quotes, or has lost symbols of its heading.
 void explain_name(import_column const& column, note_list& notes) {
     if (import_name_needs_quotes(column.name))
         notes.push_back("column " + cited(column.name) + " needs its double quotes in SQL");
@@ -362,7 +362,7 @@ std::string import_table_name(std::string_view source_name) {
 }
 
 bool import_name_needs_quotes(std::string_view name) {
-    // `quoted_identifier` also quotes names that work without, such as `time` and `größe`, so the grammar has the last word.
+    // `quoted_identifier` also quotes names that work without, such as `time` and `größe`, so the parser decides.
     if (exec::functions::detail::quoted_identifier(name) == name) return false;
     try {
         parse("CREATE TABLE " + std::string(name) + " ()");

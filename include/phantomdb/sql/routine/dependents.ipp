@@ -355,7 +355,7 @@ void preserve_overloads(session_core& session, shared_catalog const& before, std
         piece.text = edits.apply(query, piece.before.size(), piece.before.size() + piece.text.size());
         if (auto const pinned = overloads_of(session, piece); pinned && pinned->ids == wanted.ids) return;
         piece.text = written;
-        if (!current) return;  // The call is ambiguous now, and says so when it is used.
+        if (!current) return;  // The call is ambiguous now, and fails when it is used.
         throw error(errc::feature_not_supported, "cannot add an overload that would change the meaning of " +
                                                      dropping(session).description(piece.owner))
             .with_hint("Drop that object first, and create it again afterwards.");

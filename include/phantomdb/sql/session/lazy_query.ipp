@@ -233,7 +233,7 @@ lazy_query::lazy_query(session_core& session, std::shared_ptr<compiled_query con
 
 lazy_query::~lazy_query() { close(); }
 
-/// Does nothing where no thread is to be had, unless the query would then have too many side effects.
+/// Does nothing if no thread is available, unless the query has side effects that must not run ahead.
 void lazy_query::start_thread() {
     constexpr std::size_t stack_bytes = std::size_t{8} << 20;  // as a client's thread in the server
     std::size_t in_session = 0;

@@ -300,7 +300,7 @@ private:
         return error(errc::lock_not_available, "could not obtain lock on advisory lock: this session itself keeps it")
             .with_hint("Take a key either for the session or for its transaction.");
     }
-    /// Where the session holds the key, gives it to the transaction as well.
+    /// Grants the advisory lock to the transaction too, if the session holds it.
     void share_advisory_lock() const {
         auto const found = session_.advisory.find(integer(0));
         if (found == session_.advisory.end() || found->second.count == 0) return;
