@@ -1,4 +1,6 @@
-"""Runs ruff over the project's Python, and mypy over benchmarks and tests/packaging. Ends with 77 where they cannot be installed.
+"""Runs ruff over the project's Python, and mypy over tests/packaging and all that is not a test. The SDKs have their own checks.
+
+Ends with 77 where the two cannot be installed.
 
 check.py BUILD_FOLDER      installs both into BUILD_FOLDER/style, where they stay for the next run
 """
@@ -24,11 +26,27 @@ OLDER = {
     "tests/docs/links.py",
     "tests/docs/pages.py",
     "tests/style/layers_bite.py",
+    "tools/bench",
+    "tools/check_format",
+    "tools/check_layers",
+    "tools/count_tests",
 }
+# These are older than the type check, and only ruff reads them.
+UNTYPED = {"deploy/conan/conanfile.py", "deploy/conan/test_package/conanfile.py"}
+FOLDERS = ("benchmarks", "cmake", "deploy", "docs", "examples", "tests", "tools")
+
+
+def is_python(path: pathlib.Path) -> bool:
+    """A script without a suffix is recognized by its first line."""
+    if path.suffix or not path.is_file():
+        return path.suffix == ".py"
+    with path.open("rb") as file:
+        line = file.readline(200)
+    return line.startswith(b"#!") and b"python" in line
 
 
 def checked_files() -> list[str]:
-    found = (path.relative_to(PROJECT) for folder in ("benchmarks", "deploy", "tests") for path in (PROJECT / folder).rglob("*.py"))
+    found = (path.relative_to(PROJECT) for folder in FOLDERS for path in (PROJECT / folder).rglob("*") if is_python(path))
     return sorted(str(path) for path in found if str(path) not in OLDER)
 
 
@@ -42,10 +60,10 @@ def main() -> int:
         print(f"skipped: {problem}")
         return 77
     files = checked_files()
-    sources = [name for name in files if name.startswith(("benchmarks/", "tests/packaging/"))]
+    sources = [name for name in files if name.startswith("tests/packaging/") or not (name.startswith("tests/") or name in UNTYPED)]
     commands = [
         [str(work / "packages" / "bin" / "ruff"), "check", "--no-cache", *files],
-        [sys.executable, "-m", "mypy", "--strict", f"--cache-dir={work / 'mypy'}", *sources],
+        [sys.executable, "-m", "mypy", "--strict", "--scripts-are-modules", f"--cache-dir={work / 'mypy'}", *sources],
     ]
     statuses = [subprocess.run(command, cwd=PROJECT, env=os.environ | environment).returncode for command in commands]
     return 1 if any(statuses) else 0
