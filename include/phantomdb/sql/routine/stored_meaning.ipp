@@ -26,9 +26,50 @@ namespace phantomdb::sql::ddl {
 
 namespace {
 
+/// Whether a routine, a column or a type has the row type of one of these relations. A text can then read their columns
+/// without naming them.
+bool has_row_type_users(schema::catalog const& catalog, std::set<schema::object_id> const& relations) {
+    auto const is_row = [&](sql_type type) {
+        return holds_records(type.id) && type.modifier > 0 &&
+               relations.contains(schema::object_of_type(static_cast<schema::object_id>(type.modifier)));
+    };
+    auto const has_row = [&](std::vector<schema::column_descriptor> const& columns) {
+        return std::ranges::any_of(columns, is_row, &schema::column_descriptor::type);
+    };
+    for (auto const& entry : catalog.all<schema::routine_descriptor>()) {
+        if (is_row(entry.second->result.type)) return true;
+        for (schema::routine_parameter const& parameter : entry.second->parameters) {
+            if (is_row(parameter.declared.type)) return true;
+        }
+    }
+    for (auto const& entry : catalog.tables()) {
+        if (has_row(entry.second->columns)) return true;
+    }
+    for (auto const& entry : catalog.views()) {
+        if (has_row(entry.second->columns)) return true;
+    }
+    for (auto const& entry : catalog.types()) {
+        schema::type_descriptor const& type = *entry.second;
+        if ((type.attributes && has_row(*type.attributes)) || (type.domain && is_row(type.domain->value.type)))
+            return true;
+    }
+    return false;
+}
+
+/// Whether the catalog has a routine or an operator with one of these names.
+bool has_overload_named(schema::catalog const& catalog, std::set<std::string> const& names) {
+    auto const has_name = [&](auto const& objects) {
+        for (auto const& entry : objects) {
+            if (names.contains(entry.second->name)) return true;
+        }
+        return false;
+    };
+    return has_name(catalog.all<schema::routine_descriptor>()) || has_name(catalog.all<schema::operator_descriptor>());
+}
+
 /// The effects of one statement on how names are resolved.
 struct name_changes {
-    std::set<std::string> names;           ///< The old and new names of objects that were created, renamed or dropped.
+    std::set<std::string> names;  ///< The old and new names of objects that were created, renamed, dropped or reshaped.
     std::set<std::string> overloaded;      ///< The names of routines and operators that were created or renamed.
     std::set<schema::object_id> reshaped;  ///< The tables and views whose columns were added, renamed or dropped.
     bool is_indirect = false;              ///< Columns, labels or schemas changed, which a text can use without a name.
@@ -40,6 +81,7 @@ struct name_changes {
                     session.catalog().get<Descriptor>(object.second).get());
             });
         }
+        if (!reshaped.empty()) is_indirect = is_indirect || has_row_type_users(before, reshaped);
     }
 
 private:
@@ -63,7 +105,7 @@ private:
             auto const name = &schema::column_descriptor::name;
             if (std::ranges::equal(earlier->columns, later->columns, {}, name, name)) return;
             reshaped.insert(later->id);
-            is_indirect = true;
+            names.emplace(to.name);
         }
     }
 };
@@ -315,9 +357,11 @@ void preserve_stored_meanings(session_core& session, shared_catalog const& befor
     session.finish_edit();
     if (before == session.current_catalog) return;
     name_changes changes(session, *before);
-    if (changes.is_indirect) settle_older_natural_joins(session, before);
+    if (changes.is_indirect || !changes.reshaped.empty()) settle_older_natural_joins(session, before);
     if (!changes.reshaped.empty()) check_views(session, before, changes, statement);
-    if (!changes.overloaded.empty()) preserve_overloads(session, before, changes.overloaded);
+    // A stored call names its schema, so only a second routine of that name can capture it.
+    if (!changes.overloaded.empty() && has_overload_named(*before, changes.overloaded))
+        preserve_overloads(session, before, changes.overloaded);
     while (preserve_bodies(session, before, changes, statement)) changes = name_changes(session, *before);
 }
 
