@@ -24,14 +24,18 @@ bool binding::number_branches(node subject, std::vector<node>& conditions) {
                      .with_hint("Compute the subject in a subquery in FROM, or in a variable."),
                  location_of(subject));
     };
-    if (!common || is_array(*common) || !is_known_type(array_of(*common))) refuse("values of this type");
+    if (!common) refuse("values of this type");
     auto const has_effects = [&](node value) { return plan::expression_has_side_effects(q_.view(), value); };
     if (std::any_of(values.begin() + 1, values.end(), has_effects)) refuse("volatile functions in WHEN");
     sql_type const wanted = meant_by(*common, values);
     for (node& one : values) {
         if ((one = coerce(one, wanted, coercion::implicit)) == none) refuse("values of this type");
     }
-    subject = std::exchange(values[0], add_null(wanted));  // a NULL subject finds this, and no WHEN NULL
+    subject = std::exchange(values[0], add_null(wanted));          // a NULL subject finds this, and no WHEN NULL
+    if (is_array(*common) || !is_known_type(array_of(*common))) {  // No array can hold these, but a record can.
+        subject = inline_expression("ROW(arg1)", {subject});
+        for (node& one : values) one = inline_expression("ROW(arg1)", {one});
+    }
     node const number = inline_expression("nullif(pg_catalog.array_position(arg1, arg2) - 1, 0)",
                                           {function_call(function_id::array_of_elements, values, -1), subject});
     std::int64_t place = 0;
