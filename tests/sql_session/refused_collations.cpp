@@ -23,10 +23,7 @@ TEST_CASE("what a collation cannot do is refused") {
           "create unique index on plain (p)", "create table t (c citext collate caseless)",
           "alter table ordered alter a type text[] collate caseless",
           "select pair from pair intersect select pair from pair", "select array_agg(distinct pair) from pair",
-          "select array_remove(array[pair], pair) from pair", "select array_replace(a, 'a', 'b') from plain",
-          R"(select 'é' collate "C" ~ '\w')", R"(select 'É' collate "C" ~* 'é')",
-          R"(select regexp_replace('É' collate "C", 'é', '', 'gi'))",
-          R"(select 'é' collate "C" ~ any (array['[[:alpha:]]']))"}) {
+          "select array_remove(array[pair], pair) from pair", "select array_replace(a, 'a', 'b') from plain"}) {
         INFO(statement);
         CHECK(s.run(statement).sqlstate == "0A000");
     }

@@ -5,10 +5,11 @@
 #include <phantomdb/exec/functions/collation.hpp>
 #include <phantomdb/exec/functions/collation_key.hpp>
 #include <phantomdb/exec/packed/registry.hpp>
+#include <phantomdb/exec/regex/syntax.hpp>
 #include <phantomdb/value/array.hpp>
 #include <phantomdb/value/record.hpp>
 
-#include <algorithm>
+#include <cstddef>
 #include <string>
 #include <string_view>
 
@@ -66,27 +67,20 @@ std::string_view title_case_in_locale(call in) {
     return in.context.memory.copy(text);
 }
 
-bool is_all_ascii(std::string_view text) {
-    return std::ranges::none_of(text, [](char c) { return (c & 0x80) != 0; });
-}
-
-/// Returns the text, which is about to be matched with a pattern and flags under the collation "C". There, no
-/// character beyond ASCII has a case or a class, but the regular expression engine follows Unicode.
-datum text_for_ascii_regex(call in) {
-    if (is_all_ascii(in.bytes(0))) return in[0];
-    std::string_view const pattern = in.bytes(1);
-    bool const ignores_case = in.bytes(2).find('i') != pattern.npos || pattern.starts_with("(?");
-    bool depends_on_locale = ignores_case && !is_all_ascii(pattern);
-    for (std::size_t at = 0; at + 1 < pattern.size(); ++at) {
-        std::string_view const escapes = ignores_case ? "wWsSmMyYuUx" : "wWsSmMyY";
-        depends_on_locale |= (pattern[at] == '[' && pattern[at + 1] == ':') ||
-                             (pattern[at] == '\\' && escapes.find(pattern[at + 1]) != escapes.npos);
+/// Returns the pattern, or the array of patterns, with `ascii_director` before each.
+std::string ascii_patterns(call in) {
+    auto const marked = [](std::string_view pattern) {
+        return std::string(exec::regex::ascii_director).append(pattern);
+    };
+    if (!is_array(in.arguments.type(0).id)) return marked(in.bytes(0));
+    array_value const patterns(in.bytes(0));
+    array_builder array(patterns.element_type());
+    for (std::size_t i = 0; i < patterns.size(); ++i) {
+        nullable_datum const cell = patterns[i];
+        std::string const pattern = cell.null ? "" : marked(cell.value.t);
+        array.add(cell.null ? cell : nullable_datum{datum{std::string_view(pattern)}});
     }
-    if (!depends_on_locale) return in[0];
-    throw error(errc::feature_not_supported,
-                "character classes and case folding of regular expressions are not supported for non-ASCII text in "
-                "collation \"C\"")
-        .with_hint("Use COLLATE \"default\" to match by the rules of Unicode.");
+    return array.take(patterns.shape());
 }
 
 }  // namespace
@@ -103,8 +97,8 @@ void add_collations(registry& all) {
                                  [](call in) { return value_without_key(in); });
     all.add("phantom.lower_elements", {texts, text}, texts, [](call in) { return lowercase_elements(in); });
     all.add("phantom.title_case", {text, text}, text, [](call in) { return title_case_in_locale(in); });
-    for (type_id const type : {text, type_id::bpchar, type_id::citext})
-        all.add("phantom.for_ascii_regex", {type, text, text}, type, [](call in) { return text_for_ascii_regex(in); });
+    for (type_id const type : {text, texts, type_id::citext, array_of(type_id::citext)})
+        all.add("phantom.ascii_pattern", {type}, type, [](call in) { return ascii_patterns(in); });
 }
 
 }  // namespace phantomdb::packed

@@ -51,6 +51,7 @@ public:
     token bounds();
 
     options const& chosen() const { return options_; }
+    bool is_ascii_only() const { return is_ascii_only_; }
 
 private:
     bool at_end(std::size_t ahead = 0) const { return at_ + ahead >= text_.size(); }
@@ -62,6 +63,8 @@ private:
     void read_embedded_options();
     void skip_blanks();
 
+    /// Returns the members that can have a class or a case under the pattern's collation.
+    character_set in_locale(character_set const& members) const;
     token character(char32_t c) const;
     token class_of(character_set members, bool negated) const;
     token advanced_or_extended();
@@ -87,6 +90,7 @@ private:
     options options_;
     std::uint32_t groups_ = 0;
     token::kind before_ = token::kind::end;  ///< the token before: basic expressions ask for it
+    bool is_ascii_only_ = false;
 };
 
 }  // namespace phantomdb::exec::regex

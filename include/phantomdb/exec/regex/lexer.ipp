@@ -47,6 +47,8 @@ token plain_token(token::kind what) {
 }  // namespace
 
 lexer::lexer(std::string_view pattern, options with) : options_(with) {
+    is_ascii_only_ = pattern.starts_with(ascii_director);
+    if (is_ascii_only_) pattern.remove_prefix(ascii_director.size());
     text_.reserve(pattern.size());
     for (std::size_t at = 0; at < pattern.size();) text_ += utf8::next(pattern, at);
     if (options_.language == dialect::literal) return;
@@ -83,7 +85,7 @@ void lexer::read_embedded_options() {
 
 void lexer::skip_blanks() {
     while (options_.expanded && !at_end()) {
-        if (is_space(text_[at_])) {
+        if (is_space(text_[at_]) && (text_[at_] < 0x80 || !is_ascii_only_)) {
             ++at_;
         } else if (text_[at_] == '#') {
             while (!at_end() && text_[at_] != '\n') ++at_;
@@ -106,11 +108,16 @@ token lexer::next(std::uint32_t groups) {
     return result;
 }
 
+character_set lexer::in_locale(character_set const& members) const {
+    if (!is_ascii_only_) return members;
+    return members.complement().with(character_set({{0x80, last_character}})).complement();
+}
+
 token lexer::character(char32_t c) const {
     token result;
     result.what = token::kind::set;
     // Only the two cases of a character count, not itself: the title case U+01C5 does not match U+01C5.
-    if (options_.ignore_case) {
+    if (options_.ignore_case && (c < 0x80 || !is_ascii_only_)) {
         char32_t const lower = lower_case(c), upper = upper_case(c);
         result.members = character_set({{lower, lower}, {upper, upper}});
     } else {
@@ -296,12 +303,12 @@ std::optional<std::uint32_t> lexer::referred_group() {
 token lexer::escape() {
     char32_t const name = text_[at_++];
     switch (name) {
-        case 'd': return class_of(*named_set("digit"), false);
-        case 'D': return class_of(*named_set("digit"), true);
-        case 's': return class_of(*named_set("space"), false);
-        case 'S': return class_of(*named_set("space"), true);
-        case 'w': return class_of(*named_set("word"), false);
-        case 'W': return class_of(*named_set("word"), true);
+        case 'd': return class_of(in_locale(*named_set("digit")), false);
+        case 'D': return class_of(in_locale(*named_set("digit")), true);
+        case 's': return class_of(in_locale(*named_set("space")), false);
+        case 'S': return class_of(in_locale(*named_set("space")), true);
+        case 'w': return class_of(in_locale(*named_set("word")), false);
+        case 'W': return class_of(in_locale(*named_set("word")), true);
         case 'A': return place_token(assertion::text_begin);
         case 'Z': return place_token(assertion::text_end);
         case 'm': return place_token(assertion::word_begin);

@@ -92,7 +92,9 @@ character_set lexer::bracket_item() {
             if (options_.ignore_case && (name == "upper" || name == "lower")) name = "alpha";
             character_set const* const found = named_set(name);
             if (!found) invalid_expression("invalid character class");
-            return *found;
+            // PostgreSQL's control characters are the same in every locale.
+            if (name == "cntrl" && is_ascii_only_) return character_set({{0, 0x1f}, {0x7f, 0x9f}});
+            return in_locale(*found);
         }
         if (kind == '=') {
             std::u32string const name = bracket_name('=');
@@ -113,7 +115,7 @@ character_set lexer::bracket_item() {
     if (at_end()) invalid_expression(unbalanced_brackets);
     if (first > last) invalid_expression("invalid character range");
     character_set const range({{first, last}});
-    return options_.ignore_case ? range.with_both_cases() : range;
+    return options_.ignore_case ? in_locale(range).with_both_cases().with(range) : range;
 }
 
 }  // namespace phantomdb::exec::regex

@@ -157,7 +157,8 @@ bool search::confirm_reference(part const& one, std::size_t first, std::size_t l
         for (std::size_t in_group = group.first; in_group < group.last;) {
             if (at == last) return false;
             char32_t const theirs = utf8::next(text_, in_group), ours = utf8::next(text_, at);
-            bool const same = theirs == ours || (compiled().ignores_case() && lower_case(theirs) == lower_case(ours));
+            bool const same = theirs == ours || (compiled().ignores_case_of(std::max(theirs, ours)) &&
+                                                 lower_case(theirs) == lower_case(ours));
             if (!same) return false;
         }
     }

@@ -19,6 +19,7 @@ public:
     parser(std::string_view pattern, options with) : lexer_(pattern, with) {
         result_.groups.push_back(0);
         result_.ignore_case = lexer_.chosen().ignore_case;
+        result_.is_ascii_only = lexer_.is_ascii_only();
         advance();
         result_.root = alternatives(0, false);
         if (seen_.what != token::kind::end) invalid_expression("parentheses () not balanced");

@@ -48,7 +48,7 @@ public:
     std::size_t group_count() const { return group_count_; }
     std::vector<lookaround> const& lookarounds() const { return lookarounds_; }
     bool has_references() const { return has_references_; }
-    bool ignores_case() const { return ignores_case_; }
+    bool ignores_case_of(char32_t c) const { return ignores_case_ && (c < 0x80 || !is_ascii_only_); }
 
     alphabet const& letters() const { return letters_; }
     bool contains(std::uint32_t set, letter which) const { return members_[set * letters_.size() + which]; }
@@ -73,7 +73,7 @@ private:
     std::vector<part> parts_;
     std::vector<lookaround> lookarounds_;
     std::size_t group_count_;
-    bool has_references_, ignores_case_, has_places_ = false;
+    bool has_references_, ignores_case_, is_ascii_only_, has_places_ = false;
     alphabet letters_;
     std::vector<bool> members_;
     std::vector<neighbour> kinds_;

@@ -33,9 +33,9 @@ struct asked_neighbours {
     }
 };
 
-character_set const& word_characters() {
-    static character_set const& set = *named_set("word");
-    return set;
+character_set const& word_characters(syntax const& tree) {
+    static character_set const ascii({{'0', '9'}, {'A', 'Z'}, {'_', '_'}, {'a', 'z'}});
+    return tree.is_ascii_only ? ascii : *named_set("word");
 }
 
 std::vector<character_set const*> sets_to_tell_apart(syntax const& tree) {
@@ -44,7 +44,7 @@ std::vector<character_set const*> sets_to_tell_apart(syntax const& tree) {
     for (auto const& one : tree.sets) sets.push_back(&one);
     asked_neighbours const asked(tree);
     if (asked.lines) sets.push_back(&newline);
-    if (asked.words) sets.push_back(&word_characters());
+    if (asked.words) sets.push_back(&word_characters(tree));
     return sets;
 }
 
@@ -202,6 +202,7 @@ program::program(syntax&& tree)
       group_count_(tree.groups.size() - 1),
       has_references_(tree.has_references),
       ignores_case_(tree.ignore_case),
+      is_ascii_only_(tree.is_ascii_only),
       letters_(sets_to_tell_apart(tree)) {
     builder build{tree, parts_};
     state_id const begin = build.fresh(), end = build.fresh();
@@ -226,9 +227,9 @@ program::program(syntax&& tree)
     has_places_ = asked.edges;
     for (letter one = 0; one < letters_.size(); ++one) {
         char32_t const c = letters_.example(one);
-        kinds_.push_back(asked.lines && c == '\n'                       ? neighbour::newline
-                         : asked.words && word_characters().contains(c) ? neighbour::word
-                                                                        : neighbour::other);
+        kinds_.push_back(asked.lines && c == '\n'                           ? neighbour::newline
+                         : asked.words && word_characters(tree).contains(c) ? neighbour::word
+                                                                            : neighbour::other);
     }
 }
 

@@ -17,6 +17,10 @@ enum class dialect : std::uint8_t {
     literal,   ///< no character is special
 };
 
+/// The binder puts this before a pattern that is matched under the collation "C". No character beyond ASCII then has a case
+/// or belongs to a class. It is three stars and the noncharacter U+FDD0, with which no valid expression begins.
+inline constexpr std::string_view ascii_director = "***\xef\xb7\x90";
+
 struct options {
     dialect language = dialect::advanced;
     bool ignore_case = false;
@@ -75,6 +79,7 @@ struct syntax {
     node_id root = 0;
     bool has_references = false;
     bool ignore_case = false;
+    bool is_ascii_only = false;  ///< The pattern began with `ascii_director`.
 };
 
 /// Reads `pattern`. Throws 2201B, with PostgreSQL's words, for what is no regular expression.

@@ -275,20 +275,16 @@ private:
             signature_of(e.function).name.starts_with('!') ? function_id::text_not_like : function_id::text_like;
     }
 
-    /// Makes a regular expression fail where its result under the collation "C" may differ from that under Unicode.
-    void guard_ascii_regex(query::expression& e) {
-        std::string_view const name = signature_of(e.function).name;
-        std::vector<node> operands = listed(e.arguments);
-        type_id const type = type_of(operands[0]);
-        if (type != type_id::text && type != type_id::bpchar && type != type_id::citext) return;
-        node flags = text_constant(name.ends_with('*') ? "i" : "");
-        for (std::size_t i = name == "regexp_replace" ? 3 : 2; i < operands.size(); ++i) {
-            if (type_of(operands[i]) == type_id::text) flags = operands[i];
-        }
-        if (type == type_id::citext) flags = text_constant("i");
-        node const pattern = e.kind == kind::quantified ? text_constant("\\w") : cast_to(type_id::text, operands[1]);
-        operands[0] = call("phantom.for_ascii_regex", {type}, {operands[0], pattern, flags});
-        e.arguments = q_.add_list(operands);
+    /// Makes a regular expression follow the collation "C". Its pattern is the second operand, or the column of a subquery.
+    void write_ascii_regex(query::expression& e) {
+        std::size_t ordinal = 0;
+        replace_operands(e, [&](node operand) {
+            type_id const type = type_of(operand);
+            if (ordinal++ != 1 || !is_collatable(type)) return operand;
+            type_id const text = is_array(type) ? array_of(type_id::text) : type_id::text;
+            type_id const wanted = type_of_elements(type) == type_id::citext ? type : text;
+            return call("phantom.ascii_pattern", {wanted}, {cast_to(wanted, operand)});
+        });
     }
 
     /// Writes the functions and operators that search text.
@@ -303,7 +299,7 @@ private:
         bool const is_citext_like = type == type_id::citext && name.ends_with("~~");
         refuse_search(is_citext_like ? "~~*" : name, is_regex, derived);
         if (name.ends_with("~~*") || is_citext_like) return write_ilike(e, derived);
-        if (is_regex && is_ascii_only(derived)) guard_ascii_regex(e);
+        if (is_regex && is_ascii_only(derived)) write_ascii_regex(e);
     }
 
     void refuse_search(std::string_view name, bool is_regex, derived_collation const& derived) const {
