@@ -57,7 +57,10 @@ public:
         run_type_changes(type_changes);
         for (ast command : postponed_drops) run_command(command);
         for (auto pass = passes.upper_bound(alter_pass::change_type); pass != passes.end(); ++pass) {
-            for (ast command : pass->second) run_command(command);
+            for (ast command : pass->second) {
+                if (pass_of(command) == alter_pass::change_type) run_type_changes({command});
+                else run_command(command);
+            }
             fill_new_columns();
         }
     }

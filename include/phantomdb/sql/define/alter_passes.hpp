@@ -5,6 +5,7 @@
 
 #include <cstdint>
 #include <map>
+#include <set>
 #include <string_view>
 #include <vector>
 
@@ -16,6 +17,7 @@ enum class alter_pass : std::uint8_t {
     drop,
     change_type,
     add_column,
+    change_added_column,  ///< PostgreSQL would run these before the column exists, and fail.
     set_not_null,
     add_key,  ///< PRIMARY KEY and UNIQUE, which foreign keys of the same statement may reference
     add_constraint,
@@ -40,7 +42,16 @@ inline alter_pass pass_of(ast command) {
 
 inline std::map<alter_pass, std::vector<ast>> commands_by_pass(ast_list commands) {
     std::map<alter_pass, std::vector<ast>> passes;
-    for (ast command : commands) passes[pass_of(command)].push_back(command);
+    std::set<std::string_view> added;
+    for (ast command : commands) {
+        std::string_view const what = command.text("subtype");
+        alter_pass pass = pass_of(command);
+        if (pass == alter_pass::add_column) added.insert(command["def"].text("colname"));
+        bool const alters_column =
+            pass < alter_pass::add_column && what != "AT_DropColumn" && what != "AT_DropConstraint";
+        if (alters_column && added.contains(command.text("name"))) pass = alter_pass::change_added_column;
+        passes[pass].push_back(command);
+    }
     return passes;
 }
 
