@@ -125,3 +125,24 @@ TEST_CASE("a table needs the newest record format only while a foreign key is di
     CHECK((keys[0].disabled_in_child && !keys[0].disabled_in_parent));
     CHECK((!keys[1].disabled_in_child && keys[1].disabled_in_parent));
 }
+
+TEST_CASE("ALTER TABLE can change a column that it has just added") {
+    stage s;
+    REQUIRE(s.run("create table t (id int); insert into t values (1)").ok());
+    REQUIRE(s.run("alter table t add z int not null default 7, alter z drop default, alter z type text").ok());
+    CHECK(s.rows("select z || '!' from t") == "7!");
+    CHECK(s.run("insert into t values (2)").sqlstate == "23502");
+}
+
+TEST_CASE("CREATE TABLE AS warns and uses the base type where an outer join violates a domain") {
+    stage s;
+    REQUIRE(s.run("create domain required as int not null; create domain positive as int check (value > 0);"
+                  "create table t (id int, r required, p positive); insert into t values (1, 1, 1)")
+                .ok());
+    collecting_sink sink(s.session);
+    s.session.run("create table c as select g, r, p from generate_series(1, 3) g left join t on id = g", sink);
+    CHECK(sink.notices ==
+          std::vector<std::string>{"column \"r\" has the base type of its domain, because it contains null values"});
+    CHECK(s.run("update c set g = g + 1").tag == "UPDATE 3");
+    CHECK(s.run("update c set p = -1").sqlstate == "23514");
+}

@@ -109,6 +109,28 @@ std::shared_ptr<prepared_statement const> without_into(prepared_statement const&
     return made;
 }
 
+/// An outer join can put NULL into a column whose domain forbids it. Every write of a row checks its domains, so such a row could never
+/// be updated. The column gets the domain's base type instead.
+void drop_violated_domain(session_core& session, schema::object_id id, std::size_t ordinal) {
+    schema::table_descriptor table = *session.catalog().table(id);
+    try {
+        for (schema::check_descriptor const& check : table.checks) {
+            if (check.origin && static_cast<std::size_t>(check.origin.column) == ordinal)
+                verify_check(session, table, check);
+        }
+    } catch (error const& wrong) {
+        if (!wrong.code.view().starts_with("23")) throw;
+        session.note(severity::warning, errc::warning,
+                     "column \"" + table.columns[ordinal].name +
+                         "\" has the base type of its domain, because it contains null values",
+                     wrong.message);
+        table.columns[ordinal].domain = 0;
+        copy_domain(session.catalog(), table, ordinal);
+        session.edit().put(std::move(table));
+        session.finish_edit();
+    }
+}
+
 }  // namespace
 
 std::string create_table_as(session_core& session, prepared_statement const& prepared,
@@ -173,10 +195,17 @@ std::string create_table_as(session_core& session, prepared_statement const& pre
     auto layout = session.layouts.of(session.catalog().table(id));
     exec::table_writer writer(session.writing());
     std::size_t count = 0;
+    std::vector<bool> has_null_in_domain(domains.size());
     each_row_of(session, *source, parameters, [&](schema::row_reference row) {
         writer.insert(*layout, row);
         ++count;
+        for (std::size_t i = 0; i < domains.size(); ++i) {
+            if (domains[i] != 0 && row.nulls[i] != 0) has_null_in_domain[i] = true;
+        }
     });
+    for (std::size_t i = 0; i < domains.size(); ++i) {
+        if (has_null_in_domain[i]) drop_violated_domain(session, id, i);
+    }
     return "SELECT " + std::to_string(count);
 }
 
