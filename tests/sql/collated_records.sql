@@ -111,3 +111,5 @@ insert into person (id, plain) select 5, 'y' collate "C" returning id, plain, 'z
 prepare padded as select 'a'::char(3) = $1 collate "C";
 execute padded('a ');
 select row('a' collate "C", 1)::pair, row('a' collate "C", 1);
+
+select distinct 'a' collate "C" order by 'a' collate "C";

@@ -192,6 +192,8 @@ std::size_t binding::output_target(ast item, std::vector<target>& targets, claus
 std::size_t binding::expression_target(ast item, std::vector<target>& targets, clause where) {
     node value = resolve_unknown(expression(item, where));
     for (std::size_t i = 0; i < targets.size(); ++i) {
+        if (type(targets[i].value) == type_id::unknown && equal(resolve_unknown(targets[i].value), value))
+            targets[i].value = value;
         if (equal(targets[i].value, value)) return i;
     }
     targets.push_back({"", value, true});
