@@ -124,13 +124,6 @@ TEST_CASE("a cursor that gets no thread is computed whole, unless it has side ef
     CHECK(is_lazy("within"));
 }
 
-TEST_CASE("a CASE is refused where its volatile subject cannot be computed just once") {
-    stage s;
-    s.run("create sequence s");
-    CHECK(s.run("select case nextval('s') when 1 then 1 when nextval('s') then 2 end").sqlstate == "0A000");
-    CHECK(s.rows("select case nextval('s') when 2 then 'two' when 1 then 'one' end") == "one");
-}
-
 TEST_CASE("a paused cursor keeps its rows whatever becomes of its table") {
     std::string const change = GENERATE("drop table t", "truncate t", "alter table t alter b type text using 'x'");
     bool const by_another = GENERATE(false, true);

@@ -66,7 +66,7 @@ enum class expression_kind : std::uint8_t {
     is_truth,     ///< IS [NOT] TRUE/FALSE/UNKNOWN: `detail` is a `truth_test`
     is_distinct,  ///< `function` is the "=" for the arguments; null-safe; `flag` set for IS NOT DISTINCT
     case_when,    ///< condition, result, condition, result, …, else (always there; a null literal if absent)
-                  ///< `flag`: the conditions are n = 1, n = 2, …, for one volatile n that is computed once
+                  ///< `flag`: the conditions are calls with one volatile first argument, which is computed once
     coalesce,
     nullif,    ///< `function` is the "=" for the arguments
     greatest,  ///< by the order of the common type, nulls ignored

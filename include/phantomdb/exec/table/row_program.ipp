@@ -197,12 +197,12 @@ nullable_datum sameness(program_part const& part, program_run const& run) {
 
 inline nullable_datum case_when(program_part const& part, program_run const& run) {
     std::size_t const count = part.operands.size();
-    if (part.flag) {  // the conditions are `number = 1`, `number = 2`, …
-        nullable_datum const number = part.operands[0]->operand(0, run);
-        return (*part.operands.at(number.null ? count - 1 : static_cast<std::size_t>(2 * number.value.i - 1)))(run);
-    }
+    // With `flag`, all conditions compare one volatile subject, which is computed once.
+    nullable_datum const subject = part.flag ? part.operands[0]->operand(0, run) : nullable_datum{};
     for (std::size_t i = 0; i + 1 < count; i += 2) {
-        if (is_true(part.operand(i, run))) return part.operand(i + 1, run);
+        program_part const& test = *part.operands[i];
+        if (is_true(part.flag ? test.ask(run, subject, test.operand(1, run), test.types[1].type) : test(run)))
+            return part.operand(i + 1, run);
     }
     return count % 2 == 1 ? part.operand(count - 1, run) : nullable_datum{};
 }

@@ -285,25 +285,21 @@ private:
 /// CASE WHEN: each result only for the rows it is for.
 class case_expression final : public computed_expression {
 public:
-    /// `number`, if there is one, says which branch to take, from 1.
-    case_expression(std::vector<any_expression> parts, sql_type type, any_expression number = nullptr)
-        : computed_expression(type), parts_(std::move(parts)), number_(std::move(number)) {}
+    case_expression(std::vector<any_expression> parts, sql_type type)
+        : computed_expression(type), parts_(std::move(parts)) {}
     kernel_input evaluate(dynamic_context& context, chunk const& rows) override {
         std::vector<std::uint16_t> open(rows.count), chosen;
         for (std::size_t i = 0; i < rows.count; ++i) open[i] = static_cast<std::uint16_t>(rows.row(i));
         chunk part = rows;
-        kernel_input const numbers = number_ && !open.empty() ? number_->evaluate(context, rows) : kernel_input{};
         std::size_t i = 0;
         for (; i + 1 < parts_.size() && !open.empty(); i += 2) {
             part.selection = open.data();
             part.count = open.size();
-            kernel_input held = number_ ? numbers : parts_[i]->evaluate(context, part);
+            kernel_input held = parts_[i]->evaluate(context, part);
             chosen.clear();
             std::size_t kept = 0;
             for (std::uint16_t row : open) {
-                if (is_true_at(held, row) &&
-                    (!number_ || value_at(held, row).i == static_cast<std::int64_t>(i / 2 + 1)))
-                    chosen.push_back(row);
+                if (is_true_at(held, row)) chosen.push_back(row);
                 else open[kept++] = row;
             }
             open.resize(kept);
@@ -322,7 +318,6 @@ private:
         for (std::uint16_t row : rows) put(row, cell_at(v, row));
     }
     std::vector<any_expression> parts_;
-    any_expression number_;
 };
 
 class coalesce_expression final : public computed_expression {

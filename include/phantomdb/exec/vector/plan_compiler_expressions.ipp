@@ -2,6 +2,7 @@
 #pragma once
 
 #include <phantomdb/exec/vector/array_expression.hpp>
+#include <phantomdb/exec/vector/case_subject.hpp>
 #include <phantomdb/exec/vector/plan_compiler.hpp>
 #include <phantomdb/exec/vector/subquery_expression.hpp>
 #include <phantomdb/plan/expression_facts.hpp>
@@ -167,10 +168,25 @@ any_expression plan_compiler::expression(node number, output_layout const& in) {
             return std::make_unique<equality_expression>(expression(arguments[0], in), expression(arguments[1], in),
                                                          kernel_of(e.function), which, e.type);
         }
-        case kind::case_when:
-            return std::make_unique<case_expression>(
-                expressions(arguments, in), e.type,
-                e.flag ? expression(q_.list(q_.expressions[arguments[0]].arguments)[0], in) : nullptr);
+        case kind::case_when: {
+            if (!e.flag) return std::make_unique<case_expression>(expressions(arguments, in), e.type);
+            auto const subject = std::make_shared<kernel_input>();
+            std::vector<any_expression> parts;
+            for (std::size_t i = 0; i + 1 < arguments.size(); i += 2) {
+                query::expression const& test = q_.expressions[arguments[i]];
+                require_compilable(test.kind == kind::call && test.arguments.count == 2, "a CASE has lost its subject");
+                std::vector<any_expression> operands;
+                operands.push_back(std::make_unique<computed_subject>(subject));
+                operands.push_back(expression(q_.list(test.arguments)[1], in));
+                parts.push_back(std::make_unique<call_expression>(kernel_of(test.function), std::move(operands),
+                                                                  test.type, std::vector<std::size_t>{}, false));
+                parts.push_back(expression(arguments[i + 1], in));
+            }
+            parts.push_back(expression(arguments.back(), in));
+            return std::make_unique<case_with_subject>(
+                expression(q_.list(q_.expressions[arguments[0]].arguments)[0], in), subject,
+                std::make_unique<case_expression>(std::move(parts), e.type));
+        }
         case kind::coalesce: return std::make_unique<coalesce_expression>(expressions(arguments, in), e.type);
         case kind::greatest:
         case kind::least:

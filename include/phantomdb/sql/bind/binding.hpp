@@ -389,7 +389,7 @@ private:
     node built_in_notation(ast e, std::vector<node>& operands);
 
     // bind_volatile_case
-    bool number_branches(node subject, std::vector<node>& conditions);
+    bool share_subject(node subject, std::vector<node> const& values, std::vector<node>& conditions);
 
     // bind_variables
     std::optional<bound_variable> find_variable(ast reference) const;

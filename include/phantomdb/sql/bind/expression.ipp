@@ -208,9 +208,9 @@ node binding::case_node(ast e) {
     std::size_t const set_calls = set_call_count();
     node subject = none;
     if (e.has("arg")) subject = resolve_unknown(expression(e["arg"]));
-    std::vector<node> conditions, results;
+    std::vector<node> whens, conditions, results;
     for (ast branch : e.list("args")) {
-        node when = expression(branch["expr"]);
+        node const when = whens.emplace_back(expression(branch["expr"]));
         conditions.push_back(subject == none
                                  ? to_boolean(when, "CASE/WHEN")
                                  : to_boolean(named_operation({"="}, subject, when, branch.location()), "CASE/WHEN"));
@@ -226,7 +226,7 @@ node binding::case_node(ast e) {
     sql_type type = common_type(values, "CASE");
     std::vector<node> operands;
     query::expression made;
-    made.flag = subject != none && number_branches(subject, conditions);
+    made.flag = subject != none && share_subject(subject, whens, conditions);
     made.nullable = false;
     auto take = [&](node value) {
         node typed = must_coerce(value, type, coercion::implicit);
