@@ -2,6 +2,7 @@
 #pragma once
 
 #include <phantomdb/database/settings.hpp>
+#include <phantomdb/exec/table/definition_locks.hpp>
 #include <phantomdb/sql/routine/frame.hpp>
 
 #include <algorithm>
@@ -63,6 +64,8 @@ frame::outcome frame::guarded_block(step const& now) {
         session_.transaction->release(before.mark);
         return ended;
     } catch (error& wrong) {
+        // The schema change that has called this routine has to run again, which no handler may prevent.
+        if (session_.kept_notices != nullptr && dynamic_cast<exec::definitions_moved const*>(&wrong) != nullptr) throw;
         handler = std::ranges::find_if(now.branches, [&](step::branch const& branch) {
             return std::ranges::any_of(branch.states,
                                        [&](sqlstate wanted) { return is_handled_by(wrong.code, wanted); });

@@ -2,6 +2,7 @@
 #include <phantomdb/database/catalog/role_rights.hpp>
 #include <phantomdb/database/sagas/board.hpp>
 #include <phantomdb/database/setting_groups.hpp>
+#include <phantomdb/exec/table/definition_locks.hpp>
 #include <phantomdb/sql/define/index_build.hpp>
 #include <phantomdb/sql/routine/triggers.hpp>
 #include <phantomdb/sql/session/core.hpp>
@@ -164,8 +165,10 @@ void session_core::start_statement(bool reads) {
         return;
     }
     auto const refresh = [&] { transaction->refresh_snapshot(); };
-    if (!shared.catalog.is_still(committed_catalog().version(), refresh))
-        adopt(shared.catalog.pair_with_snapshot(current_catalog, defined, refresh));
+    if (shared.catalog.is_still(committed_catalog().version(), refresh)) return;
+    // An open edit is a copy of the older catalog. Committing it would take back what other transactions have defined since.
+    if (edit_) throw exec::definitions_moved();
+    adopt(shared.catalog.pair_with_snapshot(current_catalog, defined, refresh));
 }
 
 /// A cursor that outlives its transaction needs all of its rows before the commit.
