@@ -82,7 +82,12 @@ compiled plan_compiler::common_use(node number) {
     bool const may_pause = has_effects && (cursor_transaction_ || std::ranges::any_of(q_.expressions, is_exists) ||
                                            std::ranges::any_of(q_.relations, stops_input));
     auto& child = common_tables_[r.left];
-    if (!child) child = std::make_shared<any_operator>(compile(body, {.limited = may_pause}).run);
+    if (!child) {
+        // A CTE is computed again for each outer row or round of a recursion that it reads.
+        bool const reruns =
+            pacing_.has_side_effects() && (!plan::uses_of_relation(q_, r.left).empty() || reads_round_outside(r.left));
+        child = std::make_shared<any_operator>(compile(body, {.limited = may_pause, .reruns = reruns}).run);
+    }
     if (!may_pause) return {detail::erased<common_rows>(number, child, r.left, layout.types), layout};
     return {detail::erased<paused_common_rows>(number, child, r.left, layout.types, above_.limited), layout};
 }

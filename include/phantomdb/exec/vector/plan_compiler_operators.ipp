@@ -17,6 +17,7 @@
 #include <phantomdb/exec/vector/scan_filter.hpp>
 #include <phantomdb/plan/expression_facts.hpp>
 #include <phantomdb/plan/index_conditions.hpp>
+#include <phantomdb/plan/side_effects.hpp>
 
 namespace phantomdb::exec {
 
@@ -196,6 +197,9 @@ compiled plan_compiler::simple(node number) {
         case operator_kind::sort: {
             compiled child = input_of(number);
             if (needs_pacing(r)) pace(child);
+            // The LIMIT above computes its counts as well, so the sort can use only those that give the same value twice.
+            auto const varies = [&](node e) { return e != none && plan::calls_volatile_function(q_, e); };
+            if (varies(p.bound) || varies(p.bound_offset)) return sorted(std::move(child), q_.keys(r.sort), {}, number);
             return sorted(std::move(child), q_.keys(r.sort),
                           {{optional(p.bound), false}, {optional(p.bound_offset), true}}, number);
         }
