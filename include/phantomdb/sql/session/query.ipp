@@ -1,3 +1,4 @@
+#include <phantomdb/cluster/replica.hpp>
 #include <phantomdb/cluster/shards/placed_rows.hpp>
 #include <phantomdb/database/catalog/index_text.hpp>
 #include <phantomdb/exec/vector/executable.hpp>
@@ -250,6 +251,10 @@ std::string run_compiled(session_core& session, prepared_statement const& prepar
 
 bool await_locked_tables(session_core& session, compiled_query const& query) {
     if (!session.shared.barriers.may_exist() || session.transaction->has_collector()) return false;
+    auto const& replica = session.shared.replica;
+    bool const cannot_ask_leader = replica && !replica->takes_writes() &&
+                                   (session.settings.active().reads_locally || !replica->leader_takes_calls());
+    if (query.bound.tables.empty() || cannot_ask_leader) return false;
     session.shared.barriers.await(session, query.bound.tables);
     return renew_snapshot(session);
 }

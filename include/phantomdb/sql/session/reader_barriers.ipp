@@ -1,4 +1,3 @@
-#include <phantomdb/cluster/replica.hpp>
 #include <phantomdb/exec/table/table_locks.hpp>
 #include <phantomdb/sql/session/core.hpp>
 #include <phantomdb/sql/session/reader_barriers.hpp>
@@ -58,10 +57,6 @@ void reader_barriers::await(session_core& session,
             stored.push_back(table->id);
     }
     if (stored.empty()) return;
-    auto const& replica = session.shared.replica;
-    if (replica && !replica->takes_writes() &&
-        (session.settings.active().reads_locally || !replica->leader_takes_calls()))
-        return;
     std::uint64_t const tested = version();
     exec::sql_transaction test = begin_barrier_test(session);
     if (passes_lock(test, barrier_lock_key(0), update, mvcc::lock_wait::skip)) {
