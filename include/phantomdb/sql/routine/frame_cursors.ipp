@@ -3,6 +3,7 @@
 
 #include <phantomdb/database/catalog/quoting.hpp>
 #include <phantomdb/sql/routine/frame.hpp>
+#include <phantomdb/sql/routine/short_loops.hpp>
 #include <phantomdb/sql/session/compiled_query.hpp>
 #include <phantomdb/sql/session/portal_rows.hpp>
 
@@ -133,7 +134,16 @@ frame::outcome frame::for_cursor(step const& now) {
 }
 
 frame::outcome frame::for_query(step const& now) {
-    query_result const answer = all_rows(now, row_demand(row_demand::reader::loop));
+    query_result answer = all_rows(now, row_demand(row_demand::reader::loop));
+    if (auto const known = answer.pending && !now.is_dynamic && !may_commit ? bound(*now.subject) : nullptr;
+        known && known->prepared.compiled && only_locks_rows(*known->prepared.compiled)) {
+        std::vector<nullable_datum> parameters;
+        for (auto const source : known->sources) parameters.push_back(parameter(source));
+        query_result first =
+            run_prepared(first_rows_of(known->prepared, first_loop_batch), parameters, SIZE_MAX, known.get());
+        if (first.rows.size() < first_loop_batch || is_limited_to(*known->prepared.compiled, first_loop_batch))
+            answer = std::move(first);
+    }
     if (answer.pending || answer.failure) {
         std::string const name = unnamed_cursor();
         session_.portals.emplace(name, portal_of(now, answer));
