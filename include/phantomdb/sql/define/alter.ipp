@@ -1,5 +1,6 @@
 #include <phantomdb/query/function.hpp>
 #include <phantomdb/schema/access_methods.hpp>
+#include <phantomdb/schema/implied_types.hpp>
 #include <phantomdb/schema/target_index.hpp>
 #include <phantomdb/sql/bind/collations.hpp>
 #include <phantomdb/sql/define/alter_passes.hpp>
@@ -790,9 +791,16 @@ private:
             type_id given = type_of_expression(expression, true);
             if (given == type_id::unknown) {  // a constant in quotes, which has meant a value of the old type
                 given = from.id;
-                bool const keeps_label = is_catalog_type(from.id) && is_string(to.id);  // whatever becomes of the enum
-                if (from.id != to.id && !is_generated && !keeps_label)
-                    expression += "::" + format_type(names, {from.id, is_catalog_type(from.id) ? from.modifier : -1});
+                // Only a name with its schema makes the default depend on the type.
+                auto const old_type =
+                    is_catalog_type(from.id)
+                        ? schema::describe_type(session_.edit().now(), static_cast<schema::object_id>(from.modifier))
+                        : nullptr;
+                std::string const type_name = old_type ? quote_name(old_type->schema_name) + "." +
+                                                             quote_name(old_type->labels.name) +
+                                                             (is_array(from.id) ? "[]" : "")
+                                                       : format_type(names, {from.id, -1});
+                if (from.id != to.id && !is_generated) expression += "::" + type_name;
             }
             if (!converts(given)) {
                 throw error(errc::datatype_mismatch,
