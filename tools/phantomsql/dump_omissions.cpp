@@ -61,6 +61,8 @@ std::vector<omission> common_omissions() {
          relations_where(
              R"(relkind = 'r' AND NOT relispartition AND (x.oid IN (SELECT attrelid FROM pg_attribute WHERE NOT attislocal
              AND NOT attisdropped) OR x.oid IN (SELECT conrelid FROM pg_constraint WHERE NOT conislocal)))")},
+        {"that the triggers of foreign keys are disabled on tables (the keys load as enforced)",
+         relations_where("x.oid IN (SELECT tgrelid FROM pg_trigger WHERE tgisinternal AND tgenabled = 'D')")},
         {"aggregates whose function the server does not name",
          named_objects("pg_proc", "pro") +
              "AND x.oid IN (SELECT aggfnoid::oid FROM pg_aggregate WHERE aggtransfn::oid = 0)"},

@@ -170,6 +170,22 @@ inline void fill_trigger(system_rows& rows) {
                      make_array(type_id::int2vector, columns), arguments, unless_empty(trigger.condition),
                      unless_empty(trigger.old_table), unless_empty(trigger.new_table));
         }
+        // Foreign keys need no triggers. A disabled side of one is shown as PostgreSQL's disabled internal trigger.
+        for (schema::foreign_key_descriptor const& key : table.foreign_keys) {
+            schema::object_id const constraint = derived_id(table.id, key.name);
+            auto const add_disabled = [&](std::string const& prefix, schema::object_id on, schema::object_id other,
+                                          int events) {
+                std::string const name = prefix + std::to_string(constraint);
+                rows.add(derived_id(on, name), on, 0, name, 0, events + 1, "D", true, other, 0, constraint,
+                         key.deferrable, key.initially_deferred, 0, make_array(type_id::int2vector, std::vector<int>()),
+                         std::string(), nullptr, nullptr, nullptr);
+            };
+            constexpr int on_insert = 4, on_delete = 8, on_update = 16;
+            if (key.disabled_in_child)
+                add_disabled("RI_ConstraintTrigger_c_", table.id, key.referenced_table, on_insert + on_update);
+            if (key.disabled_in_parent)
+                add_disabled("RI_ConstraintTrigger_a_", key.referenced_table, table.id, on_delete + on_update);
+        }
     });
 }
 
