@@ -44,6 +44,16 @@ class Dumps(ShellTest):
                 "d|lsm|{shard_by=id}", "e||{security_barrier=true}", "u"])
         self.assertEqual(self.run_sql("to", "select changes from phantom.feeds"), "0\n")
 
+    def test_disabled_foreign_keys_are_named(self) -> None:
+        self.run_sql("from", """
+            create table parent (id int primary key); create table child (id int references parent);
+            create table other (id int references parent);
+            alter table child disable trigger all; alter table parent disable trigger all;""")
+        self.assertIn("foreign keys are disabled on tables (the keys load as enforced) (2): public.child, public.parent\n",
+                      self.shell("from", "--dump").stderr)
+        self.run_sql("from", "alter table child enable trigger all; alter table parent enable trigger all")
+        self.assertEqual(self.shell("from", "--dump").stderr, "")
+
     def test_insertion_order(self) -> None:
         self.assertEqual(self.restored("""
             set phantomdb.row_order = insertion; create table a (id int primary key);
