@@ -573,7 +573,8 @@ void session_settings::apply(std::string const& key, held const& what) {
     std::string const& now = what.now();
     for (std::string_view bound :
          {"timezone", "datestyle", "intervalstyle", "search_path", "role", "session_authorization",
-          "phantomdb.skip_rewrites", "array_nulls", "quote_all_identifiers", "lc_monetary", "lc_numeric", "lc_time"}) {
+          "phantomdb.skip_rewrites", "array_nulls", "quote_all_identifiers", "lc_monetary", "lc_numeric", "lc_time",
+          "plpgsql.extra_errors", "plpgsql.extra_warnings"}) {
         if (key == bound) ++binding_version_;
     }
     if ((key == "role" || key == "session_authorization") && on_role_change) on_role_change();

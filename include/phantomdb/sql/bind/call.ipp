@@ -110,15 +110,18 @@ node binding::call(std::string_view name, std::vector<node> operands, std::int64
     if (found.id == function_id::pg_typeof && types[0] == type_id::unknown) {
         return add_literal({type_id::regtype}, datum{std::int64_t{facts(type_id::unknown).oid}}, location);
     }
-    bool const returns_its_model = signature.name.ends_with("_populate_record");
+    bool const returns_its_model =
+        signature.name.ends_with("_populate_record") || signature.name.ends_with("_populate_recordset");
     schema::object_id const domain = found.id == function_id::pg_typeof || returns_its_model
-                                         ? domain_of_value(made_, *context_.names.catalog, operands[0])
+                                         ? exact_domain_of_value(made_, context_, operands[0])
                                          : 0;
-    if (domain != 0 && !context_.marks_base_types) throw needs_base_type_marks();
     if (domain != 0 && !returns_its_model)
         return add_literal({type_id::regtype}, datum{std::int64_t{domain}}, location);
     node made = function_call(found.id, std::move(operands), location);
-    if (signature.is_set_returning()) return set_function(made);
+    if (signature.is_set_returning()) {
+        made = set_function(made);
+        if (function_item_ && scope_->where == clause::from_function) return made;  // `from_function` checks the rows.
+    }
     return domain != 0 ? in_domain(made, *schema::describe_type(*context_.names.catalog, domain), -1) : made;
 }
 

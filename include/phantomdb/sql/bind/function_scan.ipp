@@ -6,7 +6,9 @@
 #pragma once
 
 #include <phantomdb/plan/side_effects.hpp>
+#include <phantomdb/schema/implied_types.hpp>
 #include <phantomdb/sql/bind/binding.hpp>
+#include <phantomdb/sql/bind/lineage.hpp>
 #include <phantomdb/sql/parse/types.hpp>
 
 #include <algorithm>
@@ -264,6 +266,7 @@ binding::from_item binding::from_function(ast item) {
     if (several) {
         // Each function names its column.
     } else if (set) {
+        node const called = set_call_of(expr(value));
         rows.relation = scope_->set_calls.back().scan;
         scope_->set_calls.pop_back();
         rows.source = rel(rows.relation).source;
@@ -271,6 +274,19 @@ binding::from_item binding::from_function(ast item) {
         for (node i = 0; i < columns.count; ++i) {
             auto const& column = q_.columns[static_cast<std::size_t>(columns.first + i)];
             rows.columns.push_back({std::string(q_.view().name(column.name)), column.type, true, {}, 0});
+        }
+        schema::object_id const domain = signature_of(expr(called).function).name.ends_with("_populate_recordset")
+                                             ? exact_domain_of_value(made_, context_, argument(called, 0))
+                                             : 0;
+        if (domain != 0) {  // A filter checks each row even where the query reads none of its fields.
+            node const checked = in_domain(value, *schema::describe_type(*context_.names.catalog, domain), -1);
+            query::expression test;
+            test.kind = expression_kind::is_not_null;
+            test.type = {type_id::boolean};
+            test.arguments = q_.add_list({checked});
+            node const conditions[] = {q_.add(test)};
+            rows.relation = unary(relation_kind::filter, rows.relation);
+            rel(rows.relation).expressions = q_.add_list(conditions);
         }
     } else {
         rows = projected(unary(relation_kind::nothing, none), {{name, value}}, name);

@@ -5,6 +5,7 @@
 #include <phantomdb/schema/catalog.hpp>
 #include <phantomdb/sql/bind/binder.hpp>
 
+#include <string_view>
 #include <vector>
 
 namespace phantomdb::sql {
@@ -15,8 +16,14 @@ schema::object_id domain_of_value(bound_statement const& bound, schema::catalog 
 /// The binder throws this when it needs the domain of a value, and `bind` then starts again with the marks. Other
 /// statements do without them, because a cast keeps the planner from using an index.
 struct needs_base_type_marks {};
+/// Returns `domain_of_value` while a statement is being bound. Throws `needs_base_type_marks` if they could matter.
+schema::object_id exact_domain_of_value(bound_statement const& bound, bind_context const& context, query::node value);
 /// Returns the domain of each result column.
 std::vector<schema::object_id> domains_of_result(bound_statement const& bound, schema::catalog const& catalog);
+/// Does the same for a statement that `context` has bound without the marks, and binds it again if they could matter.
+/// Returns an empty vector if no column has a domain.
+std::vector<schema::object_id> exact_domains_of_result(bound_statement const& bound, ast statement,
+                                                       std::string_view text, bind_context const& context);
 /// Wraps the value in a cast to its own type, which hides its domain.
 query::node as_base_type(query::query_builder& query, query::node value);
 

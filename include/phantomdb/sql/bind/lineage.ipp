@@ -26,6 +26,8 @@ public:
     struct origins {
         std::vector<query::node> expressions;
         std::vector<schema::column_descriptor const*> columns;
+        std::vector<std::pair<query::node, query::node>>
+            scans;  ///< Each is a set-returning call and one of its columns.
     };
 
     explicit lineage(bound_statement const& bound) : bound_(bound), query_(bound.query.view()) {}
@@ -99,7 +101,8 @@ private:
                     state.expressions.push_back(query_.list(relation.aggregates)[column - count]);
                 return;
             case function_scan:
-                if (count > 0) state.result.expressions.push_back(expressions[std::min(column, count - 1)]);
+                if (count == 1) state.result.scans.emplace_back(expressions[0], column);
+                else if (count > 0) state.result.scans.emplace_back(expressions[std::min(column, count - 1)], 0);
                 return;
             case set_operation:
             case recursive: state.columns.emplace_back(relation.right, column); [[fallthrough]];
@@ -125,6 +128,23 @@ std::vector<query::node> chosen_operands(query::query_view const& query, query::
     return results;
 }
 
+schema::object_id domain_of_parameter(bound_statement const& bound, query::expression const& value) {
+    if (value.kind != query::expression_kind::parameter) return 0;
+    for (auto const& [place, domain] : bound.parameter_domains) {
+        if (place == static_cast<std::size_t>(value.detail)) return domain;
+    }
+    return 0;
+}
+
+/// A row variable is bound as `CASE WHEN is_present THEN ROW(…) END`, and that boolean parameter has the row's domain.
+schema::object_id domain_of_row_variable(bound_statement const& bound, schema::catalog const& catalog,
+                                         query::expression const& value) {
+    if (value.kind != query::expression_kind::case_when || value.type.id != type_id::record) return 0;
+    query::query_view const query = bound.query.view();
+    auto const type = catalog.type(domain_of_parameter(bound, query.expressions[query.list(value.arguments)[0]]));
+    return type && type->domain->value.type.id == type_id::record ? type->id : 0;
+}
+
 /// Returns the domain of an expression that computes its value, or 0.
 schema::object_id domain_of_computation(bound_statement const& bound, schema::catalog const& catalog,
                                         query::expression const& value) {
@@ -133,11 +153,14 @@ schema::object_id domain_of_computation(bound_statement const& bound, schema::ca
     auto const literal_at = [&](query::node i) {
         return query::datum_of(query, query.literals[query.expressions[operands[i]].detail]);
     };
+    if (value.kind == query::expression_kind::parameter) return domain_of_parameter(bound, value);
+    if (value.kind == query::expression_kind::case_when) return domain_of_row_variable(bound, catalog, value);
     bool const is_call = value.kind == query::expression_kind::call;
     if (is_call && value.function == function_id::in_domain) return static_cast<schema::object_id>(literal_at(1).i);
     if (is_call && (calls_routine(value.function) || value.function == function_id::routine_rows)) {
-        auto const routine = catalog.get<schema::routine_descriptor>(pl::call_site::read(literal_at(0).t).routine);
-        return routine && !routine->result.is_row() ? routine->result.domain : 0;
+        pl::call_site const site = pl::call_site::read(literal_at(0).t);
+        auto const routine = catalog.get<schema::routine_descriptor>(site.routine);
+        return routine ? site.resolved(routine->result).domain : 0;
     }
     if (is_call && value.function == function_id::record_field_at) {
         auto const shape = schema::describe_record(catalog, oid_of(query.expressions[operands[0]].type));
@@ -160,6 +183,26 @@ schema::object_id domain_of_computation(bound_statement const& bound, schema::ca
     return element == 0 ? 0 : element + 1;  // The array of a type has the next id.
 }
 
+/// Returns the domain of a column of a set-returning call. A routine in FROM has a column for each field of its rows.
+schema::object_id domain_of_scan(bound_statement const& bound, schema::catalog const& catalog,
+                                 query::expression const& call, std::size_t column) {
+    if (call.function != function_id::routine_rows) return domain_of_computation(bound, catalog, call);
+    query::query_view const query = bound.query.view();
+    std::string_view const site_text =
+        query::datum_of(query, query.literals[query.expressions[query.list(call.arguments)[0]].detail]).t;
+    pl::call_site const site = pl::call_site::read(site_text);
+    auto const routine = catalog.get<schema::routine_descriptor>(site.routine);
+    if (!routine) return 0;
+    schema::declared_type const result = site.resolved(routine->result);
+    if (!result.is_row() || site_text.ends_with('*')) return result.domain;
+    if (auto const row = schema::describe_record(catalog, result.row_type()))
+        return column < row->fields.size() ? row->fields[column].domain : 0;
+    for (schema::routine_parameter const& parameter : routine->parameters) {
+        if (parameter.is_output() && column-- == 0) return site.resolved(parameter.declared).domain;
+    }
+    return 0;
+}
+
 schema::object_id common_domain(bound_statement const& bound, schema::catalog const& catalog,
                                 query::expression const& value) {
     query::query_view const query = bound.query.view();
@@ -167,9 +210,14 @@ schema::object_id common_domain(bound_statement const& bound, schema::catalog co
                            value.kind == query::expression_kind::scalar_subquery ||
                            !chosen_operands(query, value).empty();
     if (!is_traced) return domain_of_computation(bound, catalog, value);
-    auto const origins =
-        lineage(bound).trace(value, [&](query::expression const& part) { return chosen_operands(query, part); });
+    if (schema::object_id const domain = domain_of_row_variable(bound, catalog, value)) return domain;
+    auto const origins = lineage(bound).trace(value, [&](query::expression const& part) {
+        return domain_of_row_variable(bound, catalog, part) != 0 ? std::vector<query::node>()
+                                                                 : chosen_operands(query, part);
+    });
     std::set<schema::object_id> domains;
+    for (auto const& [call, column] : origins.scans)
+        domains.insert(domain_of_scan(bound, catalog, query.expressions[call], static_cast<std::size_t>(column)));
     for (auto const* const column : origins.columns) domains.insert(column->domain);
     for (query::node const origin : origins.expressions)
         domains.insert(domain_of_computation(bound, catalog, query.expressions[origin]));
@@ -192,6 +240,12 @@ schema::object_id domain_of_value(bound_statement const& bound, schema::catalog 
     return common_domain(bound, catalog, bound.query.view().expressions[value]);
 }
 
+schema::object_id exact_domain_of_value(bound_statement const& bound, bind_context const& context, query::node value) {
+    schema::object_id const domain = domain_of_value(bound, *context.names.catalog, value);
+    if (domain != 0 && !context.marks_base_types) throw needs_base_type_marks();
+    return domain;
+}
+
 std::vector<schema::object_id> domains_of_result(bound_statement const& bound, schema::catalog const& catalog) {
     std::vector<schema::object_id> domains;
     for (std::size_t i = 0; i < bound.columns.size(); ++i) {
@@ -206,6 +260,18 @@ std::vector<schema::object_id> domains_of_result(bound_statement const& bound, s
                                                                                                                 : 0);
     }
     return domains;
+}
+
+std::vector<schema::object_id> exact_domains_of_result(bound_statement const& bound, ast statement,
+                                                       std::string_view text, bind_context const& context) {
+    schema::catalog const& catalog = *context.names.catalog;
+    auto const& types = catalog.types();
+    if (types.begin() == types.end() || bound.output == query::none) return {};
+    auto const is_base_type = [](schema::object_id domain) { return domain == 0; };
+    if (std::ranges::all_of(domains_of_result(bound, catalog), is_base_type)) return {};
+    bind_context marking = context;
+    marking.marks_base_types = true;
+    return domains_of_result(sql::bind(statement, text, marking), catalog);
 }
 
 query::node as_base_type(query::query_builder& query, query::node value) {

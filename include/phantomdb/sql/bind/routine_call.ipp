@@ -12,6 +12,7 @@
 
 #include <algorithm>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -131,6 +132,28 @@ schema::declared_type type_in_call(pl::call_site& site, schema::declared_type co
     return site.resolved(declared);
 }
 
+/// Notes in the call site that a polymorphic type is a domain, where all of its typed arguments have that domain.
+/// `domain_of_argument` returns nothing for an argument without a type.
+template <class DomainOf>
+void resolve_polymorphic_domains(schema::catalog const& catalog, pl::overload& match,
+                                 DomainOf const& domain_of_argument) {
+    for (bool const is_compatible : {false, true}) {
+        std::set<schema::object_id> domains;
+        for (std::size_t i = 0; i < match.wanted.size(); ++i) {
+            schema::declared_type const& wanted = match.wanted[i];
+            if (!wanted.is_generic() || wanted.is_compatible() != is_compatible) continue;
+            std::optional<schema::object_id> const given = domain_of_argument(i);
+            if (!given) continue;
+            auto const element = wanted.is_generic_array() ? schema::element_domain(catalog, *given) : nullptr;
+            domains.insert(element ? element->id : wanted.is_generic_array() || wanted.is_generic_range() ? 0 : *given);
+        }
+        auto const domain = domains.size() == 1 ? schema::describe_type(catalog, *domains.begin()) : nullptr;
+        if (!domain || !domain->domain) continue;
+        (is_compatible ? match.site.compatible : match.site.element) = domain->domain->value.type;
+        (is_compatible ? match.site.compatible_domain : match.site.element_domain) = domain->id;
+    }
+}
+
 /// Completes `columns`, which has the output parameters, for a function in FROM.
 void add_columns_in_from(name_space const& space, std::string_view text, ast_list definitions, pl::overload& match,
                          std::vector<result_column>& columns) {
@@ -181,11 +204,8 @@ node binding::routine_call(ast e, std::vector<node> const& operands, bool is_cal
     if (!positions_) space.role = 0;  // whoever defined the stored text could use the schema
     std::optional<pl::overload> match;
     try {
-        match = choose_overload(space, e, std::move(given), is_call_statement, [&](std::size_t i) {
-            schema::object_id const domain = domain_of_value(made_, catalog, operands[i]);
-            if (domain != 0 && !context_.marks_base_types) throw needs_base_type_marks();
-            return domain;
-        });
+        match = choose_overload(space, e, std::move(given), is_call_statement,
+                                [&](std::size_t i) { return exact_domain_of_value(made_, context_, operands[i]); });
         if (!match) return none;
         if (!match->routine->is_aggregate()) refuse_aggregate_clauses(e, match->routine->name);
     } catch (error& failed) {
@@ -212,21 +232,35 @@ node binding::overload_call(pl::overload& match, ast e, std::vector<node> const&
             throw error(errc::datatype_mismatch, "polymorphic arguments are not all alike");
     }
 
+    if (!entry.is_aggregate()) {
+        resolve_polymorphic_domains(catalog, match, [&](std::size_t i) -> std::optional<schema::object_id> {
+            if (type(operands[i]) == type_id::unknown) return std::nullopt;
+            return exact_domain_of_value(made_, context_, operands[i]);
+        });
+    }
+
     bound_call noted{entry.id, positions_ && e ? location : -1};
     if (e.list("funcname").size() == 1) noted.missing_prefix = quote_name(catalog.schema(entry.schema)->name) + ".";
     std::vector<node> inputs{none};
     for (std::size_t p = 0; p < passed.size(); ++p) {
         schema::routine_parameter const& parameter = entry.parameters[p];
-        sql_type const wanted = type_in_call(match.site, parameter.declared).value_type();
+        schema::declared_type const declared = type_in_call(match.site, parameter.declared);
+        sql_type const wanted = declared.value_type();
         bool const is_spread = parameter.mode == 'v' && match.spreads;
-        for (node& given_value : passed[p])
+        auto const domain = is_spread ? schema::element_domain(catalog, declared.domain)
+                                      : schema::describe_type(catalog, declared.domain);
+        for (node& given_value : passed[p]) {
+            // A value of the domain is not checked again: an outer join may have made it NULL.
+            bool const is_checked = domain && (type(given_value) == type_id::unknown ||
+                                               exact_domain_of_value(made_, context_, given_value) != domain->id);
             given_value = must_coerce(given_value, is_spread ? element_of(wanted) : wanted, coercion::assignment);
+            if (is_checked) given_value = in_domain(given_value, *domain, -1);
+        }
         if (is_spread) {
             inputs.push_back(function_call(function_id::array_of_elements, passed[p], -1));
             expr(inputs.back()).type = wanted;
         } else if (parameter.is_input()) {
-            auto const domain = schema::describe_type(catalog, parameter.declared.domain);
-            inputs.push_back(domain ? in_domain(passed[p][0], *domain, -1) : passed[p][0]);
+            inputs.push_back(passed[p][0]);
         }
         if (!parameter.is_output()) continue;
         bool const is_numbered = parameter.name.empty() && entry.result.is_row();

@@ -48,6 +48,8 @@ public:
     virtual std::string_view cursor_named(std::string_view written) const { return written; }
     /// The collation of the variable or field that `find` has given a parameter.
     virtual schema::collation_descriptor parameter_collation(schema::catalog const&, std::size_t) const { return {}; }
+    /// Returns the domain of the variable or field that `find` has given a parameter, or 0.
+    virtual schema::object_id parameter_domain(schema::catalog const&, std::size_t) const { return 0; }
 
 protected:
     ~variable_names() = default;

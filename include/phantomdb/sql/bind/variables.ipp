@@ -57,6 +57,8 @@ node binding::variable_part(bound_variable::part const& part) {
     parameter.kind = query::expression_kind::parameter;
     parameter.detail = static_cast<node>(part.parameter);
     parameter.type = made_.parameters[part.parameter] = part.type;
+    if (schema::object_id const domain = context_.variables->parameter_domain(*context_.names.catalog, part.parameter))
+        made_.parameter_domains.emplace_back(part.parameter, domain);
     return q_.add(parameter);
 }
 

@@ -209,7 +209,7 @@ std::string create_schema(session_core& session, prepared_statement const& prepa
 std::string create_sequence(session_core& session, ast node, std::string_view text);
 std::string alter_sequence(session_core& session, ast node, std::string_view text);
 std::string create_view(session_core& session, prepared_statement const& prepared);
-/// Returns the columns of a view with their domains, which the catalog does not store.
+/// Returns the columns of a view with their domains, which older versions did not store.
 std::vector<schema::column_descriptor> columns_with_domains(session_core& session, schema::view_descriptor const& view);
 /// Returns the stored query of a view with USING in place of each NATURAL.
 std::string without_natural_joins(session_core& session, std::string const& query);

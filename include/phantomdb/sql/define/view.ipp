@@ -112,6 +112,8 @@ std::string create_view(session_core& session, prepared_statement const& prepare
     settle_types(session, node["query"], text, edits);
     view.query = edits.apply(text, begin, prepared.parsed->end);
     view.columns = columns_of(bound);
+    auto const domains = exact_domains_of_result(bound, source->node(), text, context);
+    for (std::size_t i = 0; i < domains.size(); ++i) view.columns[i].domain = domains[i];
     ast_list aliases = node.list("aliases");
     if (aliases.size() > view.columns.size()) {
         throw error(errc::syntax_error, "CREATE VIEW specifies more column names than columns");

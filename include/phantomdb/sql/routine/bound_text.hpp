@@ -2,8 +2,10 @@
 #pragma once
 
 #include <phantomdb/exec/table/row_program.hpp>
+#include <phantomdb/sql/routine/extra_checks.hpp>
 #include <phantomdb/sql/routine/program.hpp>
 #include <phantomdb/sql/routine/variable_collation.hpp>
+#include <phantomdb/sql/routine/variable_domain.hpp>
 
 #include <algorithm>
 #include <cstdint>
@@ -87,6 +89,13 @@ public:
         return field_collation(catalog, code_.variables[number], *shapes[number], static_cast<std::size_t>(field));
     }
 
+    schema::object_id parameter_domain(schema::catalog const& catalog, std::size_t parameter) const override {
+        if (parameter >= sources.size()) return 0;
+        auto const [number, field] = sources[parameter];
+        if (field == scalar || field == presence) return code_.variables[number].declared.domain;
+        return field_domain(catalog, code_, shapes[number], static_cast<std::size_t>(field));
+    }
+
     /// 55000, 42703.
     static std::size_t field_number(variable const& record, row_shape const& shape, std::string const& field) {
         if (!shape)
@@ -107,8 +116,11 @@ public:
     sql_type simple_type{};
     bool reads_words = false;  ///< it is simple and settled, and its parameters are few scalar variables that `is_word`
     bool sets_word = false;    ///< it is assigned to a variable of `simple_type` that `is_word` and has no domain
-    bool is_plain_insert = false;  ///< `insert_values` takes it
-    std::string cursor;            ///< the value of the variable behind WHERE CURRENT OF
+    bool is_plain_insert = false;                   ///< `insert_values` takes it
+    std::string cursor;                             ///< the value of the variable behind WHERE CURRENT OF
+    std::vector<schema::object_id> column_domains;  ///< The domains of `columns`; empty where none has one.
+    schema::object_id value_domain = 0;             ///< The domain of the only column, or 0.
+    check_level on_more_rows = check_level::off;    ///< The level of `too_many_rows` at `settings_version`.
 
 private:
     program const& code_;

@@ -18,13 +18,16 @@ struct call_site {
     sql_type element{}, compatible{};  ///< what anyelement and anycompatible stand for
     std::vector<sql_type> columns{};   ///< that FROM expects, unless output parameters say them
     std::uint32_t collation = 0;       ///< The collation of the arguments; 0 for the default.
+    schema::object_id element_domain = 0, compatible_domain = 0;  ///< The domains of `element` and `compatible`, or 0.
 
     /// `declared` with its polymorphic type resolved; `unknown` where the call does not say.
     schema::declared_type resolved(schema::declared_type const& declared) const {
         if (!declared.is_generic()) return declared;
         sql_type type = declared.is_compatible() ? compatible : element;
         if (declared.is_generic_array() && type.id != type_id::unknown) type.id = array_of(type.id);
-        if (!declared.is_generic_range()) return {type};
+        schema::object_id domain = declared.is_compatible() ? compatible_domain : element_domain;
+        if (declared.is_generic_array() && domain != 0) ++domain;  // The array of a type has the next id.
+        if (!declared.is_generic_range()) return {type, schema::pseudo_type::plain, domain};
         for (type_id range = type_id::int4range; is_range(range);
              range = static_cast<type_id>(static_cast<int>(range) + 1)) {
             if (subtype_of(range) == type.id)
@@ -33,7 +36,7 @@ struct call_site {
         return {};
     }
 
-    /// The id, then number and modifier of each type unless there are none.
+    /// The id, then number and modifier of each type unless there are none, then `d` and the domains if there are any.
     std::string text() const {
         std::string out = std::to_string(routine);
         if (element == sql_type{} && compatible == sql_type{} && columns.empty()) return out;
@@ -42,6 +45,11 @@ struct call_site {
         };
         add(element), add(compatible);
         for (sql_type const type : columns) add(type);
+        if (element_domain != 0 || compatible_domain != 0)
+            out.append(" d")
+                .append(std::to_string(element_domain))
+                .append(" ")
+                .append(std::to_string(compatible_domain));
         return out;
     }
 
@@ -59,6 +67,8 @@ struct call_site {
             sql_type& type = place == 0 ? site.element : place == 1 ? site.compatible : site.columns.emplace_back();
             type = {static_cast<type_id>(id), modifier};
         }
+        if (std::size_t const mark = written.find(" d"); mark != written.npos)
+            std::istringstream(std::string(written.substr(mark + 2))) >> site.element_domain >> site.compatible_domain;
         if (std::size_t const mark = written.find(" c"); mark != written.npos)
             std::from_chars(written.data() + mark + 2, written.data() + written.size(), site.collation);
         return site;

@@ -10,6 +10,7 @@
 #include <phantomdb/sql/parse/escaped_strings.hpp>
 #include <phantomdb/sql/parse/source_text.hpp>
 #include <phantomdb/sql/routine/define.hpp>
+#include <phantomdb/sql/routine/extra_checks.hpp>
 #include <phantomdb/sql/routine/frame.hpp>
 #include <phantomdb/sql/routine/stored_meaning.hpp>
 
@@ -223,6 +224,7 @@ void check_routine_body(session_core& session, shared_routine const& entry) {
     if (session.settings.raw("check_function_bodies") != "on" && entry->body_path.empty()) return;
     pl::routine_surroundings const inside(session, *entry);
     auto const code = pl::compile_routine(session, entry, {entry->id, {type_id::int4}, {type_id::int4}}, 0);
+    if (!code->is_sql) pl::report_shadowed_variables(session, *code);
     if (code->is_sql && !is_generic) pl::frame(session, *code).check_sql_body();
 }
 

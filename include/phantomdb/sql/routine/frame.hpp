@@ -29,6 +29,7 @@ namespace phantomdb::sql::pl {
 struct typed_datum {
     sql_type type{};
     nullable_datum cell{};
+    schema::object_id domain = 0;  ///< As in PostgreSQL, an assignment to this domain does not check the value again.
 };
 
 /// Whether an assignment needs no conversion.
@@ -106,6 +107,10 @@ private:
         return to.field.empty() && code_.variables[to.variable].declared.is_row();
     }
     void require_domain(schema::object_id domain, nullable_datum const& cell);
+    /// Checks `cell`, the converted value of `given`, unless `given` is of the domain already.
+    void require_domain(schema::object_id domain, nullable_datum const& cell, typed_datum const& given) {
+        if (domain != given.domain) require_domain(domain, cell);
+    }
     void assign_whole(std::size_t number, typed_datum const& given);
     /// Gives each of several variables a field of a record.
     void assign_apart(std::vector<destination> const& into, typed_datum const& given);

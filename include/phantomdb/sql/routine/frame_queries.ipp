@@ -3,9 +3,11 @@
 
 #include <phantomdb/database/catalog/routine_text.hpp>
 #include <phantomdb/exec/vector/chunk_flow.hpp>
+#include <phantomdb/sql/bind/lineage.hpp>
 #include <phantomdb/sql/define/expression_code.hpp>
 #include <phantomdb/sql/instance_state.hpp>
 #include <phantomdb/sql/parse/escaped_strings.hpp>
+#include <phantomdb/sql/routine/extra_checks.hpp>
 #include <phantomdb/sql/routine/frame.hpp>
 #include <phantomdb/sql/routine/triggers.hpp>
 #include <phantomdb/sql/session/compiled_query.hpp>
@@ -64,7 +66,10 @@ private:
 /// What the statement of an EXECUTE can name in a trigger: the parameters of USING, and behind them the transition tables.
 class dynamic_names final : public variable_names {
 public:
-    void add(std::string name, sql_type type) { parts_.push_back({std::move(name), type, parts_.size()}); }
+    void add(std::string name, sql_type type, schema::object_id domain = 0) {
+        parts_.push_back({std::move(name), type, parts_.size()});
+        domains_.push_back(domain);
+    }
 
     std::optional<bound_variable> find(std::span<std::string_view const> names) override {
         for (bound_variable::part const& part : parts_) {
@@ -73,9 +78,13 @@ public:
         return std::nullopt;
     }
     name_conflict on_conflict() const override { return name_conflict::use_column; }
+    schema::object_id parameter_domain(schema::catalog const&, std::size_t parameter) const override {
+        return domains_[parameter];
+    }
 
 private:
     std::vector<bound_variable::part> parts_;
+    std::vector<schema::object_id> domains_;
 };
 
 bool consists_of(bound_statement const& bound, query::relation_kind kind) {
@@ -177,6 +186,7 @@ std::shared_ptr<bound_text> frame::bind_anew(sql_text& text, sql_type wanted) {
     auto next = std::make_shared<bound_text>(code_, text, std::move(shapes));
     next->catalog_version = session_.catalog().version();
     next->settings_version = session_.settings.binding_version();
+    if (!text.is_expression) next->on_more_rows = level_of_check(session_, "too_many_rows");
     ast const node = next->prepared.inner ? next->prepared.inner->node() : text.parsed.node;
     if (!next->prepared.inner && !is_query(node)) return text.bound = next;
     try {
@@ -195,6 +205,8 @@ std::shared_ptr<bound_text> frame::bind_anew(sql_text& text, sql_type wanted) {
         if (!query.cacheable) next->catalog_version = 0;
         if (next->prepared.inner) return text.bound = next;
         next->columns = std::make_shared<std::vector<result_column> const>(query.columns);
+        next->column_domains = exact_domains_of_result(query, node, text.script.text(), context);
+        if (next->column_domains.size() == 1) next->value_domain = next->column_domains[0];
         next->is_plain_insert =
             consists_of(query, query::relation_kind::insert) && query.columns.empty() && !node.has("withClause");
         if (query.columns.size() == 1 && !node.has("fromClause") && consists_of(query, query::relation_kind::project)) {
@@ -205,6 +217,7 @@ std::shared_ptr<bound_text> frame::bind_anew(sql_text& text, sql_type wanted) {
                 auto& conversion = steps.parts.emplace_back();
                 conversion.what = schema::expression_code::step::cast;
                 conversion.type = next->simple_type = wanted;
+                next->value_domain = 0;
                 conversion.operands = {static_cast<std::uint32_t>(steps.parts.size() - 2)};
             }
             next->simple = exec::row_program::of(steps, &settled_call_);
@@ -264,11 +277,12 @@ inline nullable_datum frame::compute_words(bound_text const& known) {
 }
 
 typed_datum frame::evaluate(sql_text& text, sql_type wanted) {
-    if (is_over_words(text)) return {text.bound->simple_type, compute_words(*text.bound)};
+    if (is_over_words(text)) return {text.bound->simple_type, compute_words(*text.bound), text.bound->value_domain};
     if (!is_bound(text)) bind_anew(text, wanted);
     bound_text const& known = *text.bound;
     if (!known.simple) return evaluate_query(text);
-    return {known.simple_type, compute(known)};
+    schema::object_id const domain = known.value_domain;
+    return {known.simple_type, compute(known), domain};
 }
 
 typed_datum frame::evaluate_query(sql_text& text) {
@@ -277,6 +291,7 @@ typed_datum frame::evaluate_query(sql_text& text) {
         throw error(errc::syntax_error, "query returned " + std::to_string(answer.columns->size()) + " columns");
     if (answer.rows.size() > 1) throw error(errc::cardinality_violation, "query returned more than one row");
     typed_datum result{answer.columns->front().type, answer.rows.size() == 0 ? nullable_datum{} : answer.rows.at(0, 0)};
+    result.domain = text.bound->value_domain;
     if (!result.cell.null) result.cell.value = kept_in(memory_, result.type.id, result.cell.value);
     return result;
 }
@@ -400,15 +415,17 @@ query_result frame::run_dynamic(step const& now, row_demand demand) {
     if (!text) throw error(errc::null_value_not_allowed, "query string argument of EXECUTE is null");
     std::vector<value> values;
     std::vector<sql_type> types;
+    dynamic_names names;
+    bool has_domains = false;
     for (sql_text* const argument : now.arguments) {
         typed_datum const given = evaluate(*argument);
+        names.add(std::string("$").append(std::to_string(types.size() + 1)), given.type, given.domain);
+        has_domains = has_domains || given.domain != 0;
         values.push_back(given.cell.null ? value(given.type) : value(given.type, given.cell.value));
         types.push_back(given.type);
     }
     std::vector<nullable_datum> parameters;
     for (value const& held : values) parameters.push_back(held.get());
-    dynamic_names names;
-    for (std::size_t i = 0; i < types.size(); ++i) names.add(std::string("$").append(std::to_string(i + 1)), types[i]);
     for (std::size_t const number : {code_.old_table, code_.new_table}) {
         if (number == 0) continue;
         names.add(code_.variables[number].name, types.emplace_back(code_.variables[number].declared.type));
@@ -428,7 +445,8 @@ query_result frame::run_dynamic(step const& now, row_demand demand) {
             prepared.parsed = part;
             prepared.given_types = types;
             // A cursor would outlive `names`.
-            if (types.size() > values.size() && !part.node.is("DeclareCursorStmt")) prepared.variables = &names;
+            if ((has_domains || types.size() > values.size()) && !part.node.is("DeclareCursorStmt"))
+                prepared.variables = &names;
             if (ast const query = parametrized_part(part.node)) {
                 auto inner = std::make_shared<prepared_statement>(*inner_statement(prepared, query));
                 inner->given_types = types;
@@ -482,7 +500,14 @@ void frame::execute(step const& now) {
         return;
     }
     bool const wants_one = now.flag || (is_query(node) && !node.is("SelectStmt"));
-    query_result const answer = run_subject(now, now.into.empty() ? 0 : now.is_dynamic ? SIZE_MAX : wants_one ? 2 : 1);
+    check_level on_more_rows = wants_one ? check_level::error : check_level::off;
+    if (!wants_one && !now.into.empty() && !now.is_dynamic) {
+        bound_text const* const known = now.subject->bound.get();
+        bool const is_current = known && known->settings_version == session_.settings.binding_version();
+        on_more_rows = is_current ? known->on_more_rows : level_of_check(session_, "too_many_rows");
+    }
+    std::size_t const most = on_more_rows == check_level::off ? 1 : 2;
+    query_result const answer = run_subject(now, now.into.empty() ? 0 : now.is_dynamic ? SIZE_MAX : most);
     row_count_ = now.into.empty() ? answer.count : static_cast<std::int64_t>(answer.rows.size());
     if (is_query(node)) set_found(row_count_ > 0);
     if (now.into.empty()) {
@@ -493,9 +518,10 @@ void frame::execute(step const& now) {
     }
     if (!answer.columns) throw error(errc::syntax_error, "INTO used with a command that cannot return data");
     if (now.flag && row_count_ == 0) throw error(no_data_found, "query returned no rows");
-    if (wants_one && row_count_ > 1)
-        throw error(too_many_rows, "query returned more than one row")
-            .with_hint(now.is_dynamic ? "" : "Make sure the query returns a single row, or use LIMIT 1.");
+    if (on_more_rows != check_level::off && row_count_ > 1)
+        report_check(session_, on_more_rows,
+                     error(too_many_rows, "query returned more than one row")
+                         .with_hint(now.is_dynamic ? "" : "Make sure the query returns a single row, or use LIMIT 1."));
     assign_row(now.into, answer, 0);
 }
 

@@ -206,7 +206,8 @@ void frame::return_rows(step const& now) {
     query_result const answer = run_text(*now.subject, is_set ? SIZE_MAX : 1);
     std::vector<destination> const result{{program::result}};
     for (std::size_t row = 0; row < answer.rows.size(); ++row) {
-        if (is_whole_result(*answer.columns)) assign(result[0], {answer.rows.types()[0], answer.rows.at(row, 0)});
+        if (is_whole_result(*answer.columns))
+            assign(result[0], {answer.rows.types()[0], answer.rows.at(row, 0), known->value_domain});
         else assign_row(result, answer, row);
         if (is_set) on_row();
     }

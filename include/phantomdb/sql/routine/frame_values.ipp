@@ -2,7 +2,9 @@
 #pragma once
 
 #include <phantomdb/sql/instance_state.hpp>
+#include <phantomdb/sql/routine/extra_checks.hpp>
 #include <phantomdb/sql/routine/frame.hpp>
+#include <phantomdb/sql/routine/variable_domain.hpp>
 #include <phantomdb/value/cast.hpp>
 #include <phantomdb/value/text_io.hpp>
 
@@ -14,6 +16,29 @@
 #include <vector>
 
 namespace phantomdb::sql::pl {
+
+schema::object_id field_domain(schema::catalog const& catalog, program const& code, row_shape const& shape,
+                               std::size_t ordinal) {
+    auto const domain_in = [&](std::vector<schema::object_id> const& domains) {
+        return ordinal < domains.size() ? domains[ordinal] : 0;
+    };
+    for (variable const& record : code.variables) {
+        if (record.shape == shape) return domain_in(record.field_domains);
+    }
+    for (sql_text const& text : code.texts) {
+        if (text.bound && text.bound->columns == shape) return domain_in(text.bound->column_domains);
+    }
+    result_column const& field = (*shape)[ordinal];
+    if (field.table_column == field_of_domain) return field.table_oid;
+    if (field.table_column == 0) return 0;
+    auto const place = static_cast<std::size_t>(field.table_column - 1);
+    auto const domain_of_origin = [&](auto const& relation) -> schema::object_id {
+        if (!relation || place >= relation->columns.size()) return 0;
+        return relation->columns[place].type.id == field.type.id ? relation->columns[place].domain : 0;
+    };
+    auto const table = catalog.table(field.table_oid);
+    return table ? domain_of_origin(table) : domain_of_origin(catalog.view(field.table_oid));
+}
 
 void frame::reset() {
     for (std::size_t number = 0; number < slots_.size(); ++number) clear(number);
@@ -53,7 +78,7 @@ void frame::assign(destination const& to, typed_datum const& given) {
         std::size_t const field = bound_text::field_number(meant, row.shape, to.field);
         sql_type const type = (*row.shape)[field].type;
         nullable_datum const cell = converted(given, type);
-        if (!meant.field_domains.empty()) require_domain(meant.field_domains[field], cell);
+        if (!meant.field_domains.empty()) require_domain(meant.field_domains[field], cell, given);
         if (meant.declared.domain != 0) {
             record_variable next = row;
             next.fields[field].assign(type, cell);
@@ -69,7 +94,7 @@ void frame::assign(destination const& to, typed_datum const& given) {
                     "null value cannot be assigned to variable \"" + meant.name + "\" declared NOT NULL");
     if (meant.declared.is_row()) return assign_whole(to.variable, given);
     nullable_datum const cell = converted(given, meant.declared.type);
-    require_domain(meant.declared.domain, cell);
+    require_domain(meant.declared.domain, cell, given);
     slots_[to.variable].scalar.assign(meant.declared.type, cell);
 }
 
@@ -81,7 +106,7 @@ void frame::require_domain(schema::object_id domain, nullable_datum const& cell)
 
 void frame::assign_whole(std::size_t number, typed_datum const& given) {
     schema::declared_type const& declared = code_.variables[number].declared;
-    if (given.cell.null) return require_domain(declared.domain, {}), clear(number);
+    if (given.cell.null) return require_domain(declared.domain, {}, given), clear(number);
     bool const is_composite = given.type.id == type_id::record;
     if (!is_composite && number == program::result)
         throw error(errc::datatype_mismatch,
@@ -97,9 +122,11 @@ void frame::assign_apart(std::vector<destination> const& into, typed_datum const
     std::optional<record_value> fields;
     if (!given.cell.null) fields.emplace(given.cell.value.t);
     for (destination const& to : into) {
+        if (fields && fields->at_end()) report_field_count(session_);
         record_field const field = fields ? fields->next() : record_field{};
         assign(to, {field.type, field.cell});
     }
+    if (fields && !fields->at_end()) report_field_count(session_);
 }
 
 /// A result of PL/pgSQL is not converted: its fields have to be of the declared types.
@@ -130,6 +157,7 @@ void frame::assign_fields(std::size_t number, row_shape const& shape, field_read
     if (number == program::result) require_result_shape(*shape);
     row_shape const& fixed =
         code_.variables[number == program::result && code_.is_trigger() ? program::new_row : number].shape;
+    if (fixed && fixed->size() != shape->size()) report_field_count(session_);
     record_variable next{fixed ? fixed : shape, {}, true};
     next.fields.reserve(next.shape->size());
     for (result_column const& column : *next.shape) {
@@ -140,8 +168,12 @@ void frame::assign_fields(std::size_t number, row_shape const& shape, field_read
     }
     variable const& meant = code_.variables[number];
     for (std::size_t i = 0; i < meant.field_domains.size(); ++i) {
-        // A NULL may come from a query without rows, or from a field that was never assigned.
-        if (!next.fields[i].is_null()) require_domain(meant.field_domains[i], next.fields[i].get());
+        schema::object_id const domain = meant.field_domains[i];
+        if (domain == 0) continue;
+        // A NULL that has the domain already comes from an outer join, or from a field that was never assigned.
+        bool const is_exempt = next.fields[i].is_null() && i < shape->size() &&
+                               field_domain(session_.catalog(), code_, shape, i) == domain;
+        if (!is_exempt) require_domain(domain, next.fields[i].get());
     }
     if (meant.declared.domain != 0) require_domain(meant.declared.domain, value_of_record(meant.declared, next).get());
     slots_[number].record = std::move(next);
@@ -154,9 +186,20 @@ void frame::assign_record(std::size_t number, record_variable const& from) {
 
 void frame::assign_row(std::vector<destination> const& into, query_result const& from, std::size_t row) {
     auto const field = [&](std::size_t i) { return row < from.rows.size() ? from.rows.at(row, i) : nullable_datum{}; };
-    if (into.size() == 1 && is_record(into[0])) return assign_fields(into[0].variable, from.columns, field);
-    for (std::size_t i = 0; i < into.size(); ++i)
-        assign(into[i], i < from.columns->size() ? typed_datum{(*from.columns)[i].type, field(i)} : typed_datum{});
+    bool const has_row = row < from.rows.size();
+    if (into.size() == 1 && is_record(into[0])) {
+        // Without a row, the NULLs are of the variable's own types.
+        row_shape const& own = code_.variables[into[0].variable].shape;
+        return assign_fields(into[0].variable, has_row || !own ? from.columns : own, field);
+    }
+    if (into.size() != from.columns->size() && has_row) report_field_count(session_);
+    for (std::size_t i = 0; i < into.size(); ++i) {
+        typed_datum given = i < from.columns->size() ? typed_datum{(*from.columns)[i].type, field(i)} : typed_datum{};
+        if (given.cell.null && has_row && i < from.columns->size() &&
+            (code_.variables[into[i].variable].declared.domain != 0 || !into[i].field.empty()))
+            given.domain = field_domain(session_.catalog(), code_, from.columns, i);
+        assign(into[i], given);
+    }
 }
 
 std::size_t frame::chosen_record(sql_text const& text) const {

@@ -95,7 +95,9 @@ invocation::~invocation() {
 void invocation::pass(std::span<nullable_datum const> inputs) {
     for (std::size_t i = 0; i < inputs.size(); ++i) {
         std::size_t const number = code_->inputs[i];
-        frame_->assign({number}, {code_->variables[number].declared.value_type(), inputs[i]});
+        schema::declared_type const& declared = code_->variables[number].declared;
+        // The binder has converted each argument to its parameter's domain.
+        frame_->assign({number}, {declared.value_type(), inputs[i], declared.domain});
     }
 }
 

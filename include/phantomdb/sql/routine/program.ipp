@@ -29,10 +29,10 @@ schema::declared_type declared_type_of(ast type_name, std::string_view text, nam
         parts.pop_back();
         auto const home = relation();
         if (!home) throw error(errc::undefined_table, "relation \"" + std::string(parts.back()) + "\" does not exist");
-        if (auto const table = names.catalog->table(home->id); table && table->find_column(name) >= 0)
-            declared.domain = table->columns[static_cast<std::size_t>(table->find_column(name))].domain;
-        for (result_column const& field : fields_of_type(*names.catalog, schema::row_type_id(home->id))) {
-            if (field.name == name) return declared.type = field.type, declared;
+        if (auto const row = schema::describe_record(*names.catalog, schema::row_type_id(home->id))) {
+            for (record_type::field const& field : row->fields) {
+                if (field.name == name) return {field.type, schema::pseudo_type::plain, field.domain};
+            }
         }
         throw error(errc::undefined_column,
                     "column \"" + name + "\" of relation \"" + std::string(parts.back()) + "\" does not exist");

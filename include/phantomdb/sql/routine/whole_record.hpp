@@ -8,6 +8,7 @@
 #include <phantomdb/value/record.hpp>
 #include <phantomdb/value/value.hpp>
 
+#include <cstdint>
 #include <memory>
 #include <string_view>
 #include <vector>
@@ -16,6 +17,9 @@ namespace phantomdb::sql::pl {
 
 /// Names and types of fields. Shared, so that equal pointers spare a comparison.
 using row_shape = std::shared_ptr<std::vector<result_column> const>;
+
+/// The `table_column` of a field of a composite value that has a domain. The field's `table_oid` is then that domain.
+inline constexpr std::int16_t field_of_domain = -1;
 
 struct record_variable {
     row_shape shape;  ///< null: a variable of type `record` that was never assigned
@@ -55,9 +59,12 @@ inline value value_of_record(schema::declared_type const& declared, record_varia
 
 inline record_variable record_of_value(std::string_view bytes, format_settings const& formats) {
     record_value record(bytes);
-    auto columns = std::make_shared<std::vector<result_column>>(columns_of_record(*record.describe(formats)));
+    auto const type = record.describe(formats);
+    auto columns = std::make_shared<std::vector<result_column>>(columns_of_record(*type));
     record_variable row{columns, {}, true};
     for (result_column& column : *columns) {
+        if (schema::object_id const domain = type->fields[row.fields.size()].domain)
+            column.table_oid = domain, column.table_column = field_of_domain;
         record_field const field = record.next();
         if (!field.cell.null && field.type.id != column.type.id)
             column.type = field.type;  // the type was altered since
