@@ -331,6 +331,7 @@ public:
 
     storage::lsn_type lsn() const { return base_.lsn(); }
     typename Store::snapshot_type const& base() const { return base_; }
+    own_writes const& own() const { return own_; }
 
 private:
     typename Store::snapshot_type base_;
