@@ -68,7 +68,11 @@ void frame::open(step const& now) {
     now.subject->is_cursor = !now.is_dynamic && now.subject->parsed.node.is("SelectStmt");
     query_result const answer = all_rows(now, row_demand(row_demand::reader::cursor));
     auto cursor = portal_of(now, answer);
-    if (now.subject->is_cursor) cursor->row_keys = compile(session_, bound(*now.subject)->prepared)->bound.row_keys;
+    if (now.subject->is_cursor) {
+        auto const query = compile(session_, bound(*now.subject)->prepared);
+        cursor->row_keys = query->bound.row_keys;
+        note_origin(session_, *cursor, *query);
+    }
     if (!cursor->row_keys.empty()) {
         std::vector<result_column> visible = *answer.columns;
         visible.resize(cursor->row_keys.front().first_column);

@@ -1,6 +1,7 @@
 #include <phantomdb/sql/session/compiled_query.hpp>
 #include <phantomdb/sql/session/core.hpp>
 #include <phantomdb/sql/session/portal_rows.hpp>
+#include <phantomdb/value/record.hpp>
 
 #include <algorithm>
 
@@ -96,6 +97,34 @@ void hide_row_keys(portal& cursor) {
     shown.resize(cursor.row_keys.front().first_column);
     cursor.rows->show_columns(shown.size());
     cursor.columns = std::make_shared<std::vector<result_column> const>(std::move(shown));
+}
+
+/// Returns the primary key that the row has now which a cursor has read with `key`. The result is empty if the row is gone.
+std::vector<value> present_key(session_core& session, cursor_origin& origin, schema::table_layout const& layout,
+                               std::vector<value> key) {
+    std::vector<datum> values(layout.table->columns.size());
+    std::vector<std::uint8_t> const nulls(values.size());
+    for (std::size_t i = 0; i < key.size(); ++i) {
+        if (key[i].type().id != layout.row_key[i].type) return key;  // ALTER TABLE has rewritten the keys.
+        values[static_cast<std::size_t>(layout.row_key[i].column)] = key[i].get().value;
+    }
+    std::string const read = schema::row_key(layout, {values.data(), nulls.data()});
+    auto const present = origin.locate(*session.transaction, read);
+    if (present == read) return key;
+    auto const row = present ? session.transaction->get(*present) : mvcc::found_value();
+    if (!row) return {};
+    for (std::size_t i = 0; i < key.size(); ++i)
+        key[i] = value(key[i].type(), layout.read(*row, static_cast<std::size_t>(layout.row_key[i].column)).value);
+    return key;
+}
+
+bool holds_dropped_enum(session_core& session, sql_type type) {
+    if (!is_catalog_type(type.id) || type.modifier < 0) return false;
+    if (is_array(type.id)) type = element_of(type);
+    if (type.id == type_id::enumeration) return session.objects.find_enum(oid_of(type)) == nullptr;
+    auto const shape = type.id == type_id::record ? session.objects.find_record(oid_of(type)) : nullptr;
+    return shape && std::ranges::any_of(shape->fields,
+                                        [&](auto const& field) { return holds_dropped_enum(session, field.type); });
 }
 
 constexpr sqlstate invalid_cursor_definition{"42P11"};
@@ -222,6 +251,7 @@ std::string run_declare(session_core& session, prepared_statement const& outer,
                    [&](result_sink& into) { return run_query(session, *made->statement, parameters, into); });
     }
     hide_row_keys(*made);
+    note_origin(session, *made, *query);
     made->created_at = session.statement_time;
     session.portals.emplace(name, std::move(made));
     return "DECLARE CURSOR";
@@ -247,6 +277,7 @@ std::string run_fetch(session_core& session, ast node, result_sink& sink) {
             throw error(errc::object_not_in_prerequisite_state, "cursor can only scan forward")
                 .with_hint("Declare it with SCROLL option to enable backward scan.");
         }
+        if (to != nullptr) require_enums(session, *from);
         if (to != nullptr && from->binary) to->begin_binary_rows(*from->columns);
         else if (to != nullptr) to->begin_rows(*from->columns);
         return forward ? rows.forward(most, to) : rows.backward(most, to);
@@ -312,9 +343,44 @@ std::vector<value> key_under_cursor(session_core& session, std::string_view name
     auto const matches = std::ranges::count_if(cursor->row_keys, is_meant);
     if (matches == 0) throw refusal("is not a simply updatable scan of table \"" + table.name + "\"");
     if (matches > 1) throw refusal("has multiple FOR UPDATE/SHARE references to table \"" + table.name + "\"");
-    portal_rows const& rows = *cursor->rows;
+    portal_rows& rows = *cursor->rows;
     if (rows.has_failed() || rows.position() == 0 || rows.is_after_last()) throw refusal("is not positioned on a row");
-    return rows.current(std::ranges::find_if(cursor->row_keys, is_meant)->first_column, primary->keys.size());
+    auto key = rows.current(std::ranges::find_if(cursor->row_keys, is_meant)->first_column, primary->keys.size());
+    if (!rows.origin() || key.front().is_null()) return key;
+    return present_key(session, *rows.origin(), *session.layouts.of(session.catalog().table(table.id)), std::move(key));
+}
+
+void note_origin(session_core& session, portal& cursor, compiled_query const& query) {
+    if (cursor.row_keys.empty() || !cursor.rows) return;
+    exec::sql_view const* const fixed = session.routines.fixed_view;
+    auto const is_locked = [&](row_key const& key) {
+        return std::ranges::count(query.locked_tables, key.table->id) != 0;
+    };
+    cursor.rows->origin().emplace(fixed ? *fixed : session.transaction->view(),
+                                  std::ranges::any_of(cursor.row_keys, is_locked));
+}
+
+bool has_missed_cursor_row(session_core& session, prepared_statement const& prepared, bool has_changed_rows) {
+    ast const statement = prepared.node();
+    if (!statement.has("whereClause") || !statement["whereClause"].is("CurrentOfExpr")) return false;
+    std::string_view const name = statement["whereClause"].text("cursor_name");
+    auto const cursor = session.portals.find(prepared.variables ? prepared.variables->cursor_named(name) : name);
+    if (cursor == session.portals.end() || !cursor->second->rows) return false;
+    auto const& origin = cursor->second->rows->origin();
+    return origin && origin->is_outdated(*session.transaction, has_changed_rows);
+}
+
+void require_enums(session_core& session, portal const& cursor) {
+    auto const is_dropped = [&](auto const& typed) { return holds_dropped_enum(session, typed.type); };
+    for (result_column const& column : *cursor.columns) {
+        // The type of an anonymous record does not name its fields, so any type of the query could be among them.
+        auto const& query = cursor.statement->compiled;
+        bool const is_anonymous = holds_records(column.type.id) && column.type.modifier < 0 && query;
+        if (is_anonymous ? std::ranges::none_of(query->bound.query.expressions, is_dropped) : !is_dropped(column))
+            continue;
+        throw error(errc::feature_not_supported,
+                    "the enum type in column \"" + column.name + "\" was dropped after the cursor was opened");
+    }
 }
 
 std::string run_close(session_core& session, ast node) {

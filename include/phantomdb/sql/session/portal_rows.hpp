@@ -2,6 +2,7 @@
 #pragma once
 
 #include <phantomdb/sql/session/core.hpp>
+#include <phantomdb/sql/session/cursor_origin.hpp>
 #include <phantomdb/sql/session/lazy_query.hpp>
 
 #include <cstdint>
@@ -59,6 +60,9 @@ public:
     /// Computes and keeps all remaining rows. Throws if one of them fails.
     void complete();
 
+    /// A cursor that WHERE CURRENT OF can name has this until its transaction ends.
+    std::optional<cursor_origin>& origin() { return origin_; }
+
 private:
     std::int64_t computed() const { return dropped_ + static_cast<std::int64_t>(kept_.rows()); }
     void compute(std::int64_t wanted);
@@ -75,6 +79,7 @@ private:
     way_back way_ = way_back::kept;
     bool is_complete_ = true, has_failed_ = false, is_running_ = false;
     std::unique_ptr<lazy_query> query_;
+    std::optional<cursor_origin> origin_;
 };
 
 /// Opens a query for which `lazy_query::has_side_effects` holds, within the running statement. No row is computed or locked yet.
@@ -82,6 +87,12 @@ private:
 std::shared_ptr<portal_rows> open_with_side_effects(session_core& session, prepared_statement const& prepared,
                                                     std::span<nullable_datum const> parameters,
                                                     portal_rows::way_back way);
+/// Sets the `origin` of a cursor that has just been opened for `query` and has row keys.
+void note_origin(session_core& session, portal& cursor, compiled_query const& query);
+/// Returns whether `prepared` has WHERE CURRENT OF and must run again, because a transaction that it has waited for has moved its row.
+bool has_missed_cursor_row(session_core& session, prepared_statement const& prepared, bool has_changed_rows);
+/// Throws `feature_not_supported` if a column of the cursor holds an enum that has been dropped.
+void require_enums(session_core& session, portal const& cursor);
 /// Closes a cursor. Throws `invalid_cursor_state` if its own query asks for that.
 void close_cursor(session_core& session, std::string_view name);
 

@@ -78,6 +78,7 @@ std::vector<value> portal_rows::current(std::size_t first_column, std::size_t co
 
 void portal_rows::complete() {
     way_ = way_back::kept;
+    origin_.reset();
     if (!is_complete_) compute(lazy_query::all_rows);
     raise_failure();
 }

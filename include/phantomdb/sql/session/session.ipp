@@ -510,6 +510,7 @@ void start_or_resume(session_core& core, portal& bound, bool has_limit, result_s
 
 std::int64_t fetch_from_portal(session_core& core, portal& bound, std::int64_t most, result_sink& sink) {
     if (bound.rows->has_failed()) throw cannot_be_run(core, bound);
+    require_enums(core, bound);
     auto const alarm = bound.rows->is_complete() ? std::nullopt : core.limit_time();
     sink.begin_rows(*bound.columns);
     std::int64_t const count = bound.rows->forward(most, &sink);
