@@ -5,4 +5,5 @@
 #include <phantomdb/sql/routine/frame_steps.ipp>
 #include <phantomdb/sql/routine/frame_values.ipp>
 #include <phantomdb/sql/routine/invoke.ipp>
+#include <phantomdb/sql/routine/row_by_row.ipp>
 #include <phantomdb/sql/routine/triggers.ipp>

@@ -67,7 +67,17 @@ struct function_rows {
         arena memory;  // the text of the rows in `out`
         flow_signal signal = flow_signal::more;
         std::int64_t number = 0;
+        auto const pass = [&] {
+            context.call.check_cancelled();
+            signal = sink(out.take());
+            out.clear();
+            memory.reset();
+            context.call.memory.reset();
+            return signal == flow_signal::more;
+        };
         auto emit = [&](std::span<nullable_datum const> columns) {
+            // A routine emits no cells where its next row has side effects, which have to wait until that row is wanted.
+            if (columns.empty() && function == function_id::routine_rows) return out.size() == 0 || pass();
             for (std::size_t i = 0; i < columns.size() && i < types.size(); ++i) {
                 nullable_datum cell = columns[i];
                 if (!cell.null) cell.value = kept_in(memory, types[i].id, cell.value);
@@ -75,14 +85,7 @@ struct function_rows {
             }
             if (ordinality) out.put(types.size() - 1, datum{++number});
             out.next_row();
-            if (out.full()) {
-                context.call.check_cancelled();
-                signal = sink(out.take());
-                out.clear();
-                memory.reset();
-                context.call.memory.reset();
-            }
-            return signal == flow_signal::more;
+            return out.full() ? pass() : signal == flow_signal::more;
         };
         row_function_of(function)(own.call, {cells.data(), inputs.data(), cells.size()}, emit);
         if (signal == flow_signal::stop || out.size() == 0) return signal;

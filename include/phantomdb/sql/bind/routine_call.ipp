@@ -300,7 +300,9 @@ node binding::overload_call(pl::overload& match, ast e, std::vector<node> const&
                                               : result.value_type();
     // The mark asks for one column of whole rows in place of their fields.
     bool const wants_whole_rows = entry.returns_set && result.is_row() && !is_in_from;
-    inputs[0] = add_text_literal({type_id::text}, match.site.text() + (wants_whole_rows ? "*" : ""), -1);
+    std::string site = match.site.text();
+    if (entry.returns_set && !is_in_from && entry.language == "sql") site += pl::call_site::row_by_row_mark;
+    inputs[0] = add_text_literal({type_id::text}, site + (wants_whole_rows ? "*" : ""), -1);
     called.arguments = q_.add_list(inputs);
     made_.calls.push_back(noted);
     if (is_in_from) return routine_scan(q_.add(called), noted.columns);

@@ -53,6 +53,9 @@ struct call_site {
         return out;
     }
 
+    /// Follows `text()` in a call whose rows are computed only as they are read: routine/row_by_row.ipp.
+    static constexpr std::string_view row_by_row_mark = " r";
+
     /// Returns the text of a call site with a collation in it. The binder derives collations after it has written that text.
     static std::string with_collation(std::string_view written, std::uint32_t id) {
         std::string out(written.substr(0, std::min(written.find(" c"), written.find('*'))));

@@ -78,6 +78,10 @@ public:
     void assign(destination const& to, typed_datum const& given);
     /// Runs the body. Errors get the routine's line of CONTEXT.
     void run();
+    /// Runs a set-returning body in SQL, but only opens its last query if that has side effects. `on_row` is not called.
+    query_result open_result();
+    /// Calls `on_row` for the rows that `answer` holds, or for its next pending row. Returns false once nothing is left.
+    bool return_next_rows(query_result& answer);
     /// Binds the statements of a body in SQL without running them.
     void check_sql_body();
 
@@ -188,6 +192,7 @@ private:
     void set_result(sql_text* text);
     void return_query(step const& now);
     void return_rows(step const& now);
+    void return_answer(query_result const& answer);
     void end_transaction(step const& now);
 
     // frame_errors

@@ -203,11 +203,17 @@ void frame::return_rows(step const& now) {
     bool const is_set = code_.routine->returns_set;
     if (known->simple && !is_set && (!is_record({program::result}) || is_whole_result(*known->columns)))
         return assign({program::result}, evaluate(*now.subject));
-    query_result const answer = run_text(*now.subject, is_set ? SIZE_MAX : 1);
+    return_answer(run_text(*now.subject, is_set ? SIZE_MAX : 1));
+}
+
+void frame::return_answer(query_result const& answer) {
+    bool const is_set = code_.routine->returns_set;
+    auto const& last = code_.body.back().subject->bound;
+    schema::object_id const domain = last ? last->value_domain : 0;
     std::vector<destination> const result{{program::result}};
     for (std::size_t row = 0; row < answer.rows.size(); ++row) {
         if (is_whole_result(*answer.columns))
-            assign(result[0], {answer.rows.types()[0], answer.rows.at(row, 0), known->value_domain});
+            assign(result[0], {answer.rows.types()[0], answer.rows.at(row, 0), domain});
         else assign_row(result, answer, row);
         if (is_set) on_row();
     }

@@ -226,7 +226,7 @@ std::string run_call(session_core& session, prepared_statement const& prepared,
 
 namespace phantomdb::sql {
 
-/// All rows are computed first: the operators above must not run with the routine's role and settings.
+/// Rows are emitted outside of the routine: the operators above must not run with the routine's role and settings.
 void session_core::routine_rows(std::span<nullable_datum const> arguments,
                                 std::function<bool(std::span<nullable_datum const>)> const& emit) {
     auto const code = pl::program_of_call(*this, arguments[0]);
@@ -239,23 +239,31 @@ void session_core::routine_rows(std::span<nullable_datum const> arguments,
     if (result.declared.row_type() != 0 && has_fields && types != pl::call_site::read(arguments[0].value.t).columns)
         throw error(errc::datatype_mismatch, "function return row and query-specified return row do not match");
     exec::tuple_store rows(types);
-    {
+    bool const is_row_by_row = arguments[0].value.t.find(pl::call_site::row_by_row_mark) != std::string_view::npos;
+    std::optional<pl::query_result> opened;
+    auto const compute_rows = [&] {
         pl::invocation running(*this, code);
         running->on_row = [&] {
             rows.push_cells([&](std::size_t c) {
                 return has_fields ? running->returned_record().fields[c].get() : running->returned_value();
             });
         };
-        if (!pl::is_spared_by_null(*code, arguments)) {
+        if (!opened && !pl::is_spared_by_null(*code, arguments)) {
             running.pass(arguments.subspan(1));
-            running->run();
+            if (is_row_by_row) opened = running->open_result();
+            else running->run();
         }
         if (!code->routine->returns_set) running->on_row();
-    }
+        return opened && running->return_next_rows(*opened);
+    };
     std::vector<nullable_datum> cells(types.size());
-    for (std::size_t r = 0; r < rows.size(); ++r) {
-        for (std::size_t c = 0; c < cells.size(); ++c) cells[c] = rows.at(r, c);
-        if (!emit(cells)) return;
+    for (bool has_more = true; has_more; rows.clear()) {
+        has_more = compute_rows();
+        for (std::size_t r = 0; r < rows.size(); ++r) {
+            for (std::size_t c = 0; c < cells.size(); ++c) cells[c] = rows.at(r, c);
+            if (!emit(cells)) return;
+        }
+        if (has_more && !emit({})) return;  // No cells: the rows so far are passed on now.
     }
 }
 
