@@ -12,6 +12,7 @@
 #include <phantomdb/plan/rewrite/compact.hpp>
 #include <phantomdb/plan/rewrite/copied_common_tables.hpp>
 #include <phantomdb/plan/rewrite/folded_projects.hpp>
+#include <phantomdb/plan/rewrite/implied_conditions.hpp>
 #include <phantomdb/plan/rewrite/index_ends.hpp>
 #include <phantomdb/plan/rewrite/outer_joins.hpp>
 #include <phantomdb/plan/rewrite/pushed_conditions.hpp>
@@ -39,6 +40,7 @@ public:
 
     plan run() {
         // Which rows a subquery locks is part of the result, so this does not depend on the setting.
+        if (locks_below_filter()) condition_deriver(q_, tables_).run();
         if ((is_skipped("all") || is_skipped("push_conditions")) && locks_in_subquery() && compact(q_, most_nodes_))
             condition_pusher(q_, tables_).run(), compact(q_, most_nodes_);
         if (is_wide_union() && !is_skipped("all")) {
@@ -91,6 +93,13 @@ private:
         auto const count = [&](relation_kind kind) { return std::ranges::count(q_.relations, kind, &relation::kind); };
         return count(relation_kind::lock_rows) > 0 && count(relation_kind::project) > 1 &&
                q_.relations.size() <= most_relations;
+    }
+
+    bool locks_below_filter() const {
+        auto const is_lock = [](relation const& r) { return r.kind == relation_kind::lock_rows; };
+        return locks_in_subquery() && std::ranges::any_of(q_.relations, [&](relation const& r) {
+                   return r.kind == relation_kind::filter && has_relation(q_.view(), r.left, is_lock);
+               });
     }
 
     /// Too large for all rewrites, but shallow, as a table with a thousand children is. Conditions still have to reach their indexes.
