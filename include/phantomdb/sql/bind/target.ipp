@@ -204,8 +204,13 @@ std::size_t binding::expression_target(ast item, std::vector<target>& targets, c
 std::pair<bool, bool> binding::direction_of(ast item) const {
     bool descending = item.text("sortby_dir") == "SORTBY_DESC";
     if (item.text("sortby_dir") == "SORTBY_USING") {
-        std::string_view const symbol = item.names("useOp").back();
-        if (symbol != "<" && symbol != ">") {
+        operator_name const name = written_operator(item, "useOp");
+        std::string_view const symbol = name.symbol;
+        // A user's operator cannot be in an operator family.
+        bool is_defined = false;
+        for (auto const& [id, entry] : context_.names.catalog->all<schema::operator_descriptor>())
+            is_defined |= entry->name == symbol && context_.names.catalog->schema(entry->schema)->name == name.schema;
+        if (is_defined || (symbol != "<" && symbol != ">")) {
             throw at(
                 error(errc::wrong_object_type, "operator " + std::string(symbol) + " is not a valid ordering operator")
                     .with_hint("Ordering operators must be \"<\" or \">\" members of btree operator families."),
