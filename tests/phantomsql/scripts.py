@@ -63,6 +63,16 @@ class Scripts(ShellTest):
         self.assertEqual(self.run_script(HABITS, "-At"), HABITS_PRINT)
         self.assertFalse((self.folder / "touched").exists())
 
+    def test_strings_follow_standard_conforming_strings(self) -> None:
+        script = r"""
+set standard_conforming_strings = off; select 'it\'s; :DBNAME \echo x', '\\'; select 2;
+begin; set local standard_conforming_strings = on;
+select 'a\'; commit;
+select 'b\';', x'1';
+"""
+        for place in ("db", self.server()):
+            self.assertEqual(self.shell(place, "-qAt", given=script).stdout, "it's; :DBNAME echo x|\\\n2\na\\\nb';|0001\n")
+
     def test_mistakes(self) -> None:
         causes = {"\\chart": "no statement", "table t \\gset": "more than one row", "\\endif": "no matching", "\\set a 'b": "not closed",
                   "\\if :typo \\else \\echo RAN \\endif": "neither true nor false", "select 'a' \\chart": "one of numbers",

@@ -91,6 +91,7 @@ public:
     }
     void cancel() override { session_.cancel(); }
     char transaction_status() const override { return static_cast<char>(session_.status()); }
+    bool has_standard_strings() const override { return session_.setting("standard_conforming_strings") == "on"; }
     std::string database() const override { return database_; }
     std::vector<notification> take_notifications() override {
         std::vector<notification> list;

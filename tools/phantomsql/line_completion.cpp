@@ -115,7 +115,7 @@ line_choices complete_line(shell& sh, std::string const& line, std::size_t curso
     statement_splitter splitter = sh.input.splitter;
     std::size_t backslash = head.npos;
     for (std::size_t at = 0; at < head.size();) {
-        auto const reason = splitter.scan(head, at);
+        auto const reason = splitter.scan(head, at, sh.connection().has_standard_strings());
         if (reason == statement_splitter::stop::backslash) backslash = at++;
         if (reason != statement_splitter::stop::colon || (++at < head.size() && !is_variable_name(head.substr(at))))
             continue;

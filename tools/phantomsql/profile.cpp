@@ -30,10 +30,10 @@ run_profile measure(shell& sh, std::string const& statement) {
 }
 
 /// A second statement would run unmeasured, and might be a COMMIT.
-void require_one_statement(std::string const& text) {
+void require_one_statement(std::string const& text, bool standard_strings) {
     statement_splitter splitter;
     for (std::size_t at = 0; at < text.size();) {
-        auto const reason = splitter.scan(text, at);
+        auto const reason = splitter.scan(text, at, standard_strings);
         if (reason == statement_splitter::stop::end_of_input) return;
         if (reason != statement_splitter::stop::semicolon) ++at;
         else if (!trimmed(text.substr(at)).empty()) throw command_error("takes one statement");
@@ -82,7 +82,7 @@ void commands::profile(command_call const& call) {
         return compare_profiles(sh, {words.begin() + 1, words.end()});
     }
     std::string const statement = call.statement();
-    require_one_statement(statement);
+    require_one_statement(statement, sh.connection().has_standard_strings());
     run_profile const run = measure(sh, statement);
     if (sh.profiles.size() == 2) sh.profiles.erase(sh.profiles.begin());
     sh.profiles.emplace_back(run.statement, run.json);

@@ -96,6 +96,10 @@ public:
         char words[256];
         PQcancel(cancel_, words, sizeof words);
     }
+    bool has_standard_strings() const override {
+        char const* const setting = PQparameterStatus(connection_, "standard_conforming_strings");
+        return setting == nullptr || std::string_view(setting) == "on";
+    }
     char transaction_status() const override {
         switch (PQtransactionStatus(connection_)) {
             case PQTRANS_INTRANS:

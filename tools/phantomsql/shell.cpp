@@ -127,14 +127,14 @@ bool shell::feed_line(std::string line) {
         bool const skips = input.is_skipping();
         statement_splitter& splitter = skips ? input.skipping_splitter : input.splitter;
         std::size_t const from = at;
-        stop const reason = splitter.scan(line, at);
+        stop const reason = splitter.scan(line, at, target_->has_standard_strings());
         auto const keep = [&](std::string_view text) {
             if (!skips) input.buffer += text;
         };
         keep(std::string_view(line).substr(from, at - from));
         if (reason == stop::end_of_input) {
             std::size_t newline = 0;
-            splitter.scan("\n", newline);  // ends a line comment
+            splitter.scan("\n", newline, true);  // ends a line comment
             keep("\n");
             if (input.buffer.find_first_not_of(" \t\r\n") == std::string::npos ||
                 (input.is_interactive && input.splitter.is_blank()))

@@ -17,7 +17,8 @@ public:
     enum class stop { end_of_input, semicolon, backslash, colon };
 
     /// Goes on at `text[at]`; leaves `at` behind the semicolon, at the backslash or colon, or at the end.
-    stop scan(std::string_view text, std::size_t& at) {
+    /// Without `standard_strings`, a backslash escapes in ordinary strings too.
+    stop scan(std::string_view text, std::size_t& at, bool standard_strings) {
         for (; at < text.size(); ++at) {
             char c = text[at];
             char next = at + 1 < text.size() ? text[at + 1] : '\0';
@@ -32,8 +33,10 @@ public:
                         if (next != ':') return stop::colon;
                         ++at;
                     } else if (c == '\'') {
-                        bool escapes = at > 0 && (text[at - 1] == 'E' || text[at - 1] == 'e') &&
-                                       (at < 2 || !is_word(text[at - 2]));
+                        bool const escapes = standard_strings
+                                                 ? has_prefix(text, at, "e")
+                                                 : !has_prefix(text, at, "b") && !has_prefix(text, at, "x") &&
+                                                       !has_prefix(text, at, "u&");
                         state_ = escapes ? state::escape_string : state::string;
                     } else if (c == '"') {
                         state_ = state::identifier;
@@ -112,6 +115,12 @@ private:
     static bool is_word(char c) {
         return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') || c == '_' ||
                (c & 0x80) != 0;
+    }
+    /// Whether the quote at `at` follows `prefix`, and that begins a word.
+    static bool has_prefix(std::string_view text, std::size_t at, std::string_view prefix) {
+        if (at < prefix.size()) return false;
+        std::size_t const from = at - prefix.size();
+        return strncasecmp(&text[from], prefix.data(), prefix.size()) == 0 && (from == 0 || !is_word(text[from - 1]));
     }
     /// Leaves `at` at its last letter.
     void pass_word(std::string_view text, std::size_t& at) {

@@ -60,6 +60,8 @@ public:
     /// What NOTIFY has sent since the last call. Does not wait.
     virtual std::vector<notification> take_notifications() = 0;
     virtual bool needs_working_directory() const { return false; }
+    /// Whether the session has `standard_conforming_strings` on.
+    virtual bool has_standard_strings() const = 0;
 };
 
 /// Opens a directory (created if it is not there) or connects to a postgresql:// URL or key=value string.
