@@ -101,7 +101,7 @@ commit;
 delete from t where current of c returning *;
 rollback;
 
--- TRUNCATE between two changes of the key never hides the row: it is found, or the statement is refused.
+-- TRUNCATE between two changes of the key does not hide the row.
 create table scratch (n int);
 do $$
 declare c cursor for select * from t where n = 1; r record;
@@ -113,9 +113,6 @@ begin
   truncate scratch;
   update t set id = 102 where current of c;
   assert found;
-  begin
-    update t set n = 1 where current of c;
-    assert found;
-  exception when feature_not_supported then null;
-  end;
+  update t set n = 1 where current of c;
+  assert found;
 end $$;

@@ -121,6 +121,7 @@ public:
           id_(other.id_),
           epoch_(other.epoch_),
           changes_(other.changes_),
+          row_moves_(other.row_moves_),
           is_admitted_(other.is_admitted_),
           owner_(std::move(other.owner_)),
           link_(std::move(other.link_)),
@@ -280,7 +281,7 @@ public:
         }
         if (!is_erased && is_committed(key)) return false;
         if (is_erased || !old_key.empty()) [[unlikely]]
-            erase(row_history::move_notice(writes().size(), old_key, key));
+            erase(row_history::move_notice(++row_moves_, old_key, key));
         return true;
     }
 
@@ -569,6 +570,7 @@ private:
     std::uint64_t id_;
     std::uint64_t epoch_;
     std::uint32_t changes_ = 0;
+    std::uint64_t row_moves_ = 0;  // numbers the notices of `claim_row_key`
     bool is_admitted_ = false;
     lock_collector* collector_ = nullptr;
     std::unique_ptr<lock_owner> owner_;  // made for the first lock

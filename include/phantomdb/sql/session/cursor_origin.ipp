@@ -7,7 +7,6 @@
 
 #include <cstddef>
 #include <optional>
-#include <set>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -44,9 +43,6 @@ std::optional<std::string> cursor_origin::after_own_moves(exec::sql_transaction&
     std::string const prefix = mvcc::notice_prefix(mvcc::notice_kind::row_move);
     std::size_t const header_bytes = mvcc::row_history::move_notice(0, {}, {}).size();
     exec::sql_view const view = transaction.view();
-    // TRUNCATE shrinks the write set, whose size numbers the notices. They may then be out of order.
-    bool const is_ordered = view.own().erased() == writes_.erased();
-    std::set<std::string> passed_keys;
     auto notices = view.own()->cursor();
     for (notices.seek(prefix); notices.valid() && notices.key().starts_with(prefix); notices.next()) {
         std::string_view const notice = notices.key(), keys = notice.substr(header_bytes);
@@ -54,18 +50,10 @@ std::optional<std::string> cursor_origin::after_own_moves(exec::sql_transaction&
         std::size_t const from_bytes = byte(header_bytes - 2) * 256 + byte(header_bytes - 1);
         std::string_view const from = keys.substr(0, from_bytes), to = keys.substr(from_bytes);
         bool const is_relevant = to.empty() || from == key || to == key;
-        if ((is_ordered && !is_relevant) || (writes_ && writes_->get(notice))) continue;
-        if (!is_relevant) {
-            passed_keys.emplace(from), passed_keys.emplace(to);
-            continue;
-        }
+        if (!is_relevant || (writes_ && writes_->get(notice))) continue;
         if (to.empty()) {
             throw error(errc::feature_not_supported,
                         "WHERE CURRENT OF is not supported after the transaction has changed a very long primary key");
-        }
-        if (!is_ordered && (from != key || passed_keys.contains(std::string(to)))) {
-            throw error(errc::feature_not_supported,
-                        "WHERE CURRENT OF cannot follow several changes of a primary key across a TRUNCATE");
         }
         if (from != key) return std::nullopt;  // Another row has taken the key.
         key = to;
