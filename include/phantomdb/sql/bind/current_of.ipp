@@ -2,7 +2,7 @@
 ///
 /// 1. The query of a cursor gets the primary keys of its tables as further columns, which its client does not see.
 /// 2. CURRENT OF becomes `key = value`, with the present key of the cursor's row (session/cursor_origin.hpp). Such a
-///    statement is bound anew for each run.
+///    statement is bound again for each run.
 #include <phantomdb/sql/bind/binding.hpp>
 
 #include <algorithm>
