@@ -110,6 +110,9 @@ foreach(folder IN LISTS folders)
     endforeach()
 endforeach()
 
+if(TEST sql.scripts)  # The scripts mostly wait for locks and servers, so they start early and run beside other tests.
+    set_tests_properties(sql.scripts PROPERTIES COST 900 TIMEOUT 1800)
+endif()
 if(PHANTOMDB_LONG_TESTS AND TEST sql.scripts)
     set_tests_properties(sql.scripts PROPERTIES ENVIRONMENT PHANTOMDB_LONG_TESTS=1 TIMEOUT 3600)
 endif()
