@@ -11,7 +11,7 @@ endif()
 project(phantomdb ${version_argument} LANGUAGES CXX DESCRIPTION "A database that is one template core")
 set(PROJECT_VERSION ${version})
 
-# In another project, AUTO defines the targets whose libraries are there; only those that it links are built (docs/install/cmake.md).
+# In another project, AUTO defines the targets whose libraries are there; only those that it links are built (docs/start/install/cmake.md).
 if(PROJECT_IS_TOP_LEVEL)
     set(usually ON)
 else()
@@ -37,7 +37,7 @@ endif()
 include(toolchain)
 include(parts)
 
-# The embedding API: headers, and the engine behind them (docs/design/compile_time.md) compiled once.
+# The embedding API: headers, and the engine behind them (docs/internals/typed-api.md) compiled once.
 add_library(phantomdb INTERFACE)
 add_library(phantomdb::phantomdb ALIAS phantomdb)
 target_compile_features(phantomdb INTERFACE cxx_std_20)
@@ -66,7 +66,7 @@ if(APPLE)
     target_link_libraries(phantomdb_engine PUBLIC iconv)
 endif()
 
-# Programs' own transactions on simulated nodes (docs/testing.md). Clients are fibers, which are written for Linux.
+# Programs' own transactions on simulated nodes (docs/guides/testing.md). Clients are fibers, which are written for Linux.
 if(CMAKE_SYSTEM_NAME STREQUAL "Linux")
     add_library(phantomdb_testing STATIC tools/testing/testing.cpp)
     add_library(phantomdb::testing ALIAS phantomdb_testing)

@@ -34,7 +34,7 @@ def parse(words: list[str]) -> argparse.Namespace:
         return command
 
     analytics = add("analytics", "TPC-H and everyday statements beside PostgreSQL and DuckDB.", 3, "tpch, speed or 'q05,q1*,cursor'")
-    analytics.add_argument("--output", type=absolute, metavar="FILE", help="a whole run at scale 1 writes docs/analytics-benchmarks.md")
+    analytics.add_argument("--output", type=absolute, metavar="FILE", help="a whole run at scale 1 writes docs/benchmarks/analytics.md")
     joins = add("joins", "Join orders against the best one. Each round runs ANALYZE anew.", 1, "job, complex or '29*,c05'")
     joins.add_argument("--job", type=absolute, metavar="FOLDER", help="a copy of github.com/gregrahn/join-order-benchmark")
     joins.add_argument("--complex", type=absolute, metavar="FOLDER", help="a copy of github.com/DataManagementLab/JOB-Complex")
@@ -65,7 +65,7 @@ def measure(arguments: argparse.Namespace, options: Options) -> bool:
     from . import page
 
     is_whole = not options.only and options.scale == 1
-    return page.run(options, arguments.output or (PROJECT / "docs/analytics-benchmarks.md" if is_whole else None))
+    return page.run(options, arguments.output or (PROJECT / "docs/benchmarks/analytics.md" if is_whole else None))
 
 
 def main(words: list[str], build: Callable[[pathlib.Path, str], None]) -> int:

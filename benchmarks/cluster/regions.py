@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Commits in a home region, beside the same nodes without regions. Prints a table; docs/regions.md says what is measured.
+"""Commits in a home region, beside the same nodes without regions. Prints a table; docs/operations/regions.md says what is measured.
 
     benchmarks/cluster/regions.py build/release [--rounds 5] [--seconds 5] [--delay-ms 50]
 """

@@ -1,4 +1,4 @@
-// The routes of docs/http.md, as a program uses them.
+// The routes of docs/reference/http.md, as a program uses them.
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { once } from "node:events";

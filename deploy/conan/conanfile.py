@@ -1,4 +1,4 @@
-"""The recipe for Conan 2; docs/install/conan.md. It builds the checkout that it stands in, with the libraries of the system."""
+"""The recipe for Conan 2; docs/start/install/conan.md. It builds the checkout that it stands in, with the libraries of the system."""
 
 import pathlib
 import re

@@ -1,4 +1,4 @@
-# The server as an image; docs/install/image.md. From the root of the source:
+# The server as an image; docs/start/install/image.md. From the root of the source:
 #     docker build -f deploy/image/Dockerfile -t phantomdb .
 # With --build-context packages=dist it takes the deb that tools/package made, and compiles nothing.
 ARG BASE=debian:12-slim

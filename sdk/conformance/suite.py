@@ -23,7 +23,7 @@ from judge import SUITE, Play, Runner, expect, scenarios
 from languages import LANGUAGES, SDK, Language, code_block
 from stage import Json, Stage
 
-MANUAL = SDK.parent / "docs/clients.md"
+MANUAL = SDK.parent / "docs/guides/sdks.md"
 SHOP = (SDK / "samples/shop.expected").read_text()
 DDL = re.compile(r"(^|;|BEGIN)\s*(create|alter|drop|comment)\s", re.IGNORECASE)
 # Diesel sends this at each start, to any server.

@@ -1,4 +1,4 @@
-"""The debugger, the profiler and running plans, as docs/debugger.md describes them."""
+"""The debugger, the profiler and running plans, as docs/guides/debugging.md describes them."""
 
 import contextlib
 from typing import Any

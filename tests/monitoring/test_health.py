@@ -12,7 +12,7 @@ import psycopg
 import servers
 from served import PHANTOMD, Served
 
-PAGE = (pathlib.Path(__file__).resolve().parents[2] / "docs" / "monitoring.md").read_text()
+PAGE = (pathlib.Path(__file__).resolve().parents[2] / "docs" / "operations" / "monitoring.md").read_text()
 
 
 class Health(Served):

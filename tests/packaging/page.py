@@ -1,4 +1,4 @@
-"""Takes files, commands and their output from the pages of docs/install, and gives them a repository to clone."""
+"""Takes files, commands and their output from the pages of docs/start/install, and gives them a repository to clone."""
 
 from __future__ import annotations
 
@@ -39,7 +39,7 @@ class Section:
 
 
 def section(page: str, heading: str, **placeholders: str) -> Section:
-    text = (PROJECT / "docs/install" / page).read_text()
+    text = (PROJECT / "docs/start/install" / page).read_text()
     _, found, rest = text.partition(f"\n## {heading}\n")
     body = rest.partition("\n## ")[0]
     for name, value in placeholders.items():

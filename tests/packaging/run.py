@@ -1,4 +1,4 @@
-"""Tries the ways to install PhantomDB, with the commands of docs/install and the programs of a build.
+"""Tries the ways to install PhantomDB, with the commands of docs/start/install and the programs of a build.
 
     run.py BUILD            all checks, the long ones too; tools/try_installs calls this
     run.py BUILD NAME...    some of them

@@ -1,4 +1,4 @@
-# platforms.windows, platforms.macos   The engine compiles for these systems. tools/platforms is the long form: docs/platforms.md.
+# platforms.windows, platforms.macos   The engine compiles for these systems. tools/platforms is the long form: docs/start/platforms.md.
 #                                      Skipped without mingw-w64, and where pip cannot install zig.
 foreach(system windows macos)
     add_test(NAME platforms.${system}

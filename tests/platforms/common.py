@@ -19,8 +19,8 @@ WARNINGS = "-Wall -Wextra -Wpedantic -Wshadow -Werror"
 
 
 def block(language: str, containing: str) -> list[str]:
-    """The lines of the one fenced block of docs/platforms.md that fits."""
-    (found,) = (one for one in pages.blocks("docs/platforms.md") if one.language == language and containing in one.text)
+    """The lines of the one fenced block of docs/start/platforms.md that fits."""
+    (found,) = (one for one in pages.blocks("docs/start/platforms.md") if one.language == language and containing in one.text)
     return list(found.lines)
 
 

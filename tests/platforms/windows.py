@@ -66,7 +66,7 @@ def page_program_runs(work: pathlib.Path) -> bool:
     command, *shown = common.block("console", "$ wine app.exe")
     shutil.rmtree(work / "store.phantom", ignore_errors=True)
     runs = [run(command.split()[1:], work) for _ in ("creates", "opens")]
-    return report("the program of docs/platforms.md", runs == [(True, "\n".join(shown) + "\n")] * 2, f"{runs}\n")
+    return report("the program of docs/start/platforms.md", runs == [(True, "\n".join(shown) + "\n")] * 2, f"{runs}\n")
 
 
 def directory_travels(work: pathlib.Path, first: list[str], second: list[str], name: str) -> bool:

@@ -1,6 +1,6 @@
 """Writes the Ninja file that builds programs for Windows.
 
-The engine and the page's program are built by the commands of docs/platforms.md, with mingw-w64's g++. The tests are compiled by
+The engine and the page's program are built by the commands of docs/start/platforms.md, with mingw-w64's g++. The tests are compiled by
 clang against the same libraries, which is quicker, and linked with that engine. Run by itself, this prints the name of that clang.
 """
 

@@ -1,4 +1,4 @@
-"""What docs/replication.md promises of reservable columns. PHANTOMDB_RESERVATION_ROUNDS=100 makes a long run of the test by chance."""
+"""What docs/operations/replication.md promises of reservable columns. PHANTOMDB_RESERVATION_ROUNDS=100 makes a long run of the test by chance."""
 
 import concurrent.futures
 import os

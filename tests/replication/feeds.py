@@ -1,4 +1,4 @@
-"""What docs/changes.md promises of phantom.changes."""
+"""What docs/guides/change-feeds.md promises of phantom.changes."""
 
 import concurrent.futures
 import json

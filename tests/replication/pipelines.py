@@ -1,4 +1,4 @@
-"""Statements that a client sends in one batch share their calls for rows of other nodes: docs/planner.md."""
+"""Statements that a client sends in one batch share their calls for rows of other nodes: docs/guides/query-tuning.md."""
 
 import signal
 import socket

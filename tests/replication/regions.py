@@ -1,4 +1,4 @@
-"""Places and goals, lost regions, draining and replacement on real nodes: docs/regions.md."""
+"""Places and goals, lost regions, draining and replacement on real nodes: docs/operations/regions.md."""
 
 import concurrent.futures
 import contextlib

@@ -1,4 +1,4 @@
-"""Rows that are on other nodes: every way to read and write them, through moves and kills. docs/design/shards.md."""
+"""Rows that are on other nodes: every way to read and write them, through moves and kills. docs/internals/shards.md."""
 
 import shutil
 import subprocess

@@ -1,4 +1,4 @@
-"""What docs/reservations.md promises of one database. PHANTOMDB_RESERVATION_ROUNDS=100 makes a long run of the tests by chance."""
+"""What docs/guides/reservable-columns.md promises of one database. PHANTOMDB_RESERVATION_ROUNDS=100 makes a long run of the tests by chance."""
 
 import concurrent.futures
 import contextlib

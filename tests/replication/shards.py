@@ -1,4 +1,4 @@
-"""Shards on real nodes: turned on under load, split, moved, drained and lost. docs/shards.md."""
+"""Shards on real nodes: turned on under load, split, moved, drained and lost. docs/operations/shards.md."""
 
 import concurrent.futures
 import contextlib

@@ -1,4 +1,4 @@
-"""Queries run where their rows are, and answer as a single server does: docs/planner.md."""
+"""Queries run where their rows are, and answer as a single server does: docs/guides/query-tuning.md."""
 
 import io
 import re

@@ -1,4 +1,4 @@
-"""What docs/replication.md promises."""
+"""What docs/operations/replication.md promises."""
 
 import concurrent.futures
 import random

@@ -1,4 +1,4 @@
-// The statements that cannot recheck a changed row run again as a whole, on one later snapshot: docs/transactions.md.
+// The statements that cannot recheck a changed row run again as a whole, on one later snapshot: docs/guides/transactions.md.
 #include "sql_session/stage.hpp"
 #include "support/catch.hpp"
 

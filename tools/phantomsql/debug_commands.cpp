@@ -1,4 +1,4 @@
-// The debugger and the look into running statements. Both are SQL (docs/debugger.md); this only asks and prints.
+// The debugger and the look into running statements. Both are SQL (docs/guides/debugging.md); this only asks and prints.
 
 #include "commands.hpp"
 #include "result_output.hpp"

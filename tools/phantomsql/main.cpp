@@ -1,4 +1,4 @@
-// phantomsql: the shell of PhantomDB. docs/shell.md is its manual.
+// phantomsql: the shell of PhantomDB. docs/guides/shell.md is its manual.
 
 #include "administration.hpp"
 #include "command_line.hpp"

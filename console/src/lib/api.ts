@@ -1,4 +1,4 @@
-// The routes below /api/, as docs/http.md describes them.
+// The routes below /api/, as docs/reference/http.md describes them.
 
 export type Cell = string | null;
 export type Parameter = string | number | boolean | null;

@@ -6,7 +6,7 @@ imagePullSecrets: []
 # 3 to 9. The first three found the cluster, the others join it; five vote at most. Before lowering it: select phantom.remove_node(N).
 replicas: 3
 
-# helm upgrade alone cannot change these. See "Grow the volumes" in docs/install/kubernetes.md.
+# helm upgrade alone cannot change these. See "Grow the volumes" in docs/start/install/kubernetes.md.
 storage:
   size: 10Gi
   className: ""  # the cluster's default

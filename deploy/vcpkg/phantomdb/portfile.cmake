@@ -1,4 +1,4 @@
-# An overlay port, which builds the checkout that it stands in; docs/install/vcpkg.md.
+# An overlay port, which builds the checkout that it stands in; docs/start/install/vcpkg.md.
 # Without SQL, which needs libpg_query for PostgreSQL 15.
 vcpkg_check_linkage(ONLY_STATIC_LIBRARY)
 get_filename_component(SOURCE_PATH "${CMAKE_CURRENT_LIST_DIR}/../../.." ABSOLUTE)

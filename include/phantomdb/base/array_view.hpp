@@ -1,7 +1,7 @@
 /// @file Defines `array_view`, a read-only view of consecutive values that costs the compiler little.
 ///
 /// What typed queries are lowered, planned and run with passes through every file of a user's program. `std::span` asks five
-/// concepts for each type it views and each type it is made from; this asks one question (docs/design/compile_time.md has
+/// concepts for each type it views and each type it is made from; this asks one question (docs/internals/typed-api.md has
 /// the measurement). Where compile time does not matter, use `std::span`, to which a view converts.
 #pragma once
 

@@ -1,7 +1,7 @@
 /// @file Recognises the durations and time points of `<chrono>` by their shape.
 ///
 /// `<chrono>` brings streams and locales with it, a sixth of what a program with a typed query costs to compile. Whoever has a
-/// duration or a time point in hand has included it; the headers such a program includes need not (docs/design/compile_time.md).
+/// duration or a time point in hand has included it; the headers such a program includes need not (docs/internals/typed-api.md).
 #pragma once
 
 #include <cstdint>

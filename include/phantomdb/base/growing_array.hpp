@@ -1,7 +1,7 @@
 /// @file Defines `growing_array`, a vector for constant expressions that costs the compiler little.
 ///
 /// Queries are built, lowered and planned inside the compiler. There each call of a function is a step of the evaluation and each
-/// member a thing to instantiate, and `std::vector` takes a dozen of both to append a value. See docs/design/compile_time.md
+/// member a thing to instantiate, and `std::vector` takes a dozen of both to append a value. See docs/internals/typed-api.md
 /// for the measurement. Values are default-constructed ahead of their use, so this is for small, cheap types.
 #pragma once
 

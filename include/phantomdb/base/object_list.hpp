@@ -1,7 +1,7 @@
 /// @file Defines `object_list`, a list of objects whose memory is handled by code that is compiled once for all types.
 ///
 /// Each typed query has rows of its own type, and `std::vector` of a new type costs the compiler about a quarter of what the query
-/// costs in all. See docs/design/compile_time.md.
+/// costs in all. See docs/internals/typed-api.md.
 #pragma once
 
 #include <cstddef>

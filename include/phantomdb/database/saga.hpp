@@ -7,7 +7,7 @@
 ///
 /// A step is a function or a lambda without captures: `(transaction&, State&)`, or with a `saga_call const&` behind. It runs on a
 /// thread of the runner in a SERIALIZABLE transaction, which also stores the state and the saga's progress. What it throws undoes the
-/// transaction: `saga_refusal` and errors of the classes 22, 23 and P0 turn the saga back, anything else is tried again. docs/sagas.md
+/// transaction: `saga_refusal` and errors of the classes 22, 23 and P0 turn the saga back, anything else is tried again. docs/guides/sagas.md
 /// is the manual.
 #pragma once
 

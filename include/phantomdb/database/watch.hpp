@@ -4,7 +4,7 @@
 ///     auto feed = pdb::watch<orders>(db, saved_position);    // without a position: from now on
 ///     while (auto change = feed.next(5s)) { ship(*change->after); saved_position = change->position; }
 ///
-/// docs/changes.md is the manual.
+/// docs/guides/change-feeds.md is the manual.
 #pragma once
 
 #include <phantomdb/database/database.hpp>

@@ -1,4 +1,4 @@
-/// @file Defines the keys of change feeds, and how a commit writes its time into them. docs/design/change-feeds.md has the reasons.
+/// @file Defines the keys of change feeds, and how a commit writes its time into them. docs/internals/change-feeds.md has the reasons.
 ///
 ///     11 · 0 · 't'                          →  time of the newest commit that wrote any of these keys
 ///     11 · 0 · 'r'                          →  exec/table/restore_history.hpp

@@ -2,7 +2,7 @@
 ///
 /// The transaction reads its own node's store and keeps its writes to itself, as any other. Once a lock is granted, that store has
 /// everything that the leader had applied at that moment, so the newest value under a locked key is the true one.
-/// cluster/coordinator.hpp is the model; docs/design/writes-on-any-node.md has the reasons.
+/// cluster/coordinator.hpp is the model; docs/internals/cluster.md has the reasons.
 #pragma once
 
 #include <phantomdb/base/chrono_shape.hpp>

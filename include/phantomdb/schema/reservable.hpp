@@ -1,4 +1,4 @@
-/// @file Defines what can be told of reservable columns from their table's descriptor: docs/design/reservations.md.
+/// @file Defines what can be told of reservable columns from their table's descriptor: docs/internals/transactions.md.
 #pragma once
 
 #include <phantomdb/schema/descriptor.hpp>

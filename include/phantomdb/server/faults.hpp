@@ -1,4 +1,4 @@
-/// @file Defines `fault_source` and `client_faults`: what `phantomd --faults` does to its clients on purpose (docs/testing.md).
+/// @file Defines `fault_source` and `client_faults`: what `phantomd --faults` does to its clients on purpose (docs/guides/testing.md).
 ///
 /// 1. A client has a *stream*: its name is the start-up setting `phantomdb.faults`, or else the server's seed and the connection's
 ///    number. A named stream goes on over new connections.

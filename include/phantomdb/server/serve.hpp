@@ -24,7 +24,7 @@ struct serve_options {
     std::size_t max_connections = 100;
     std::filesystem::path certificate{}, key{};  ///< PEM files for TLS; empty: none
     bool logs = false;                           ///< what happens to connections, on standard error
-    std::string http{};  ///< `host:port` for the console, probes and metrics (docs/console.md); empty: none
+    std::string http{};  ///< `host:port` for the console, probes and metrics (docs/operations/console.md); empty: none
     std::vector<std::string> http_names{};  ///< names by which browsers may call it, beside localhost
     std::string metrics{};                  ///< `host:port` for /health, /ready and /metrics alone; empty: none
 };

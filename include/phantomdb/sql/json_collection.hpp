@@ -15,7 +15,7 @@
 
 namespace phantomdb {
 
-/// Owns a `connection` and its plans: keep it, and use it from one thread at a time. docs/documents.md has the JSON and its errors.
+/// Owns a `connection` and its plans: keep it, and use it from one thread at a time. docs/guides/documents.md has the JSON and its errors.
 template <class Collection>
 class json_collection {
 public:

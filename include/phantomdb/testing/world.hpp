@@ -1,4 +1,4 @@
-/// @file Defines `world` and `for_seeds`: a program's own transactions on three simulated nodes, under faults (docs/testing.md).
+/// @file Defines `world` and `for_seeds`: a program's own transactions on three simulated nodes, under faults (docs/guides/testing.md).
 ///
 ///     pdb::testing::for_seeds(200, [](pdb::testing::world<shop>& world) {
 ///         world.db().insert(concert{1, 100});                             // no faults yet

@@ -2,7 +2,7 @@
 ///
 /// These functions take short and long numerics (value/datum.hpp). A result is long only if no short one holds it, and then borrows from
 /// `memory` or from an argument. Scales and errors are PostgreSQL's: 22003 beyond the limits, 22012 for a division by zero. Work on long
-/// numbers can be cancelled (57014). docs/design/numbers.md has the reasons.
+/// numbers can be cancelled (57014). docs/internals/values.md has the reasons.
 #pragma once
 
 #include <phantomdb/base/arena.hpp>

@@ -11,7 +11,7 @@
 // - A target row has at most one join partner.
 // - IN and EXISTS correlate by `part`, which never changes: PostgreSQL rechecks a semi-join only with its first partner.
 // - So do subqueries in SET, and those that read a modifying CTE. If a column that they depend on has changed, phantomd
-//   may restart the statement on a later snapshot (docs/transactions.md).
+//   may restart the statement on a later snapshot (docs/guides/transactions.md).
 // - A locking subquery is one that PostgreSQL runs once and completely.
 // - MERGE reads a constant source, except in `merge_after_wait`.
 

@@ -1,4 +1,4 @@
-// The statement in the debugger of the editor's session. docs/debugger.md describes the functions and views.
+// The statement in the debugger of the editor's session. docs/guides/debugging.md describes the functions and views.
 import { signal } from "@preact/signals";
 import type { Cell, Column, Parameter } from "../../lib/api";
 import { editorSession } from "../../lib/login";

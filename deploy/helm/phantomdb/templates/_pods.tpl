@@ -15,7 +15,7 @@ tolerations: {{ toJson .Values.tolerations }}
 
 {{/* What all containers have. */}}
 {{- define "phantomdb.container" -}}
-image: {{ required "Name the image that you built and pushed: --set image=REGISTRY/phantomdb:TAG (docs/install/image.md)" .Values.image | quote }}
+image: {{ required "Name the image that you built and pushed: --set image=REGISTRY/phantomdb:TAG (docs/start/install/image.md)" .Values.image | quote }}
 imagePullPolicy: {{ .Values.imagePullPolicy }}
 securityContext:
   allowPrivilegeEscalation: false

@@ -1,5 +1,5 @@
 /// @file Defines `shard_map`: which nodes keep which keys. It is stored as rows that every node has, so it changes in log order, and each
-/// snapshot has a map of its own. docs/design/shards.md has the reasons.
+/// snapshot has a map of its own. docs/internals/shards.md has the reasons.
 ///
 ///     12 · 'b' · u32 object     →  u32 root: the object is cut at the same bytes as the root, and lies beside it. 0: on every node
 ///     12 · 'n'                  →  the last number that was given to a shard or a fill

@@ -6,7 +6,7 @@
 ///     shard_filler    copies shards to this node
 ///
 /// Here are the reports, and what follows from them: how much past is kept, when a fill counts, and the two rules of
-/// docs/design/shards.md about the log and images. Like `coordinator`, it has no threads, clocks or sockets of its own.
+/// docs/internals/shards.md about the log and images. Like `coordinator`, it has no threads, clocks or sockets of its own.
 #pragma once
 
 #include <phantomdb/cluster/shards/shard_filler.hpp>

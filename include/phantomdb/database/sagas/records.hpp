@@ -1,4 +1,4 @@
-/// @file Defines what the store keeps of sagas. Private to the library; docs/design/sagas.md has the reasons.
+/// @file Defines what the store keeps of sagas. Private to the library; docs/internals/sagas.md has the reasons.
 ///
 ///     10 · 'd' · database · name · 0                  definition
 ///     10 · 's' · database · name · 0 · key            record

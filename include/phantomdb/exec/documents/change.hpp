@@ -1,4 +1,4 @@
-/// @file Defines changes in JSON, such as `{"$inc": {"age": 1}}`. docs/documents.md has the rules.
+/// @file Defines changes in JSON, such as `{"$inc": {"age": 1}}`. docs/guides/documents.md has the rules.
 #pragma once
 
 #include <phantomdb/exec/documents/path.hpp>

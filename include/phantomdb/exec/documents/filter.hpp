@@ -1,4 +1,4 @@
-/// @file Defines filters in JSON: which are well formed, and which documents they match. docs/documents.md has the rules.
+/// @file Defines filters in JSON: which are well formed, and which documents they match. docs/guides/documents.md has the rules.
 #pragma once
 
 #include <phantomdb/exec/documents/path.hpp>

@@ -1,4 +1,4 @@
-/// @file Registers the SQL functions over documents: those of docs/documents.md, and the parts that sql/documents/ writes statements of.
+/// @file Registers the SQL functions over documents: those of docs/guides/documents.md, and the parts that sql/documents/ writes statements of.
 #pragma once
 
 #include <phantomdb/base/per_thread.hpp>

@@ -1,4 +1,4 @@
-/// @file Defines the function behind the system column `xmin`: a hash of the row's values (docs/design/row-versions.md).
+/// @file Defines the function behind the system column `xmin`: a hash of the row's values (docs/internals/transactions.md).
 #pragma once
 
 #include <phantomdb/codec/hash64.hpp>

@@ -7,7 +7,7 @@
 ///    at once, so they share a sync.
 /// 5. A transaction that goes on to change the row in another way waits for the other reservations, and has an ordinary write then.
 ///
-/// docs/design/reservations.md has the reasons. Compiled into the SQL library.
+/// docs/internals/transactions.md has the reasons. Compiled into the SQL library.
 #pragma once
 
 #include <phantomdb/exec/call_context.hpp>

@@ -1,4 +1,4 @@
-/// @file Defines the routes below /api/. docs/http.md says what each takes and gives.
+/// @file Defines the routes below /api/. docs/reference/http.md says what each takes and gives.
 #pragma once
 
 #include <phantomdb/server/http/channel.hpp>

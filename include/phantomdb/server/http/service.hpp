@@ -1,4 +1,4 @@
-/// @file Defines `http::service`: probes, metrics, SQL over HTTP and the console. Start here; docs/design/console.md has the reasons.
+/// @file Defines `http::service`: probes, metrics, SQL over HTTP and the console. Start here; docs/internals/server.md has the reasons.
 ///
 ///     http::service web(options, log);             // /health and /ready answer while the database opens
 ///     … open the database, make its context …

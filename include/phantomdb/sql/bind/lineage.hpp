@@ -31,7 +31,7 @@ query::node as_base_type(query::query_builder& query, query::node value);
 /// system table.
 inline constexpr type_id user_row_version_mark = type_id::xid;
 /// Throws `feature_not_supported` if the statement treats the `xmin` of a user's table as a transaction id rather than as
-/// an opaque version. See docs/design/row-versions.md.
+/// an opaque version. See docs/internals/transactions.md.
 void refuse_ordered_row_versions(bound_statement const& bound);
 
 }  // namespace phantomdb::sql

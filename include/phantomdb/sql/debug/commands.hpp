@@ -1,4 +1,4 @@
-/// @file Declares `answer`: the SQL functions of the debugger. Private to the library; docs/debugger.md is the manual.
+/// @file Declares `answer`: the SQL functions of the debugger. Private to the library; docs/guides/debugging.md is the manual.
 #pragma once
 
 #include <phantomdb/query/function.hpp>

@@ -1,4 +1,4 @@
-/// @file Defines `debugger`: one statement that runs a piece at a time. Private to the library; docs/design/debugger.md has the reasons.
+/// @file Defines `debugger`: one statement that runs a piece at a time. Private to the library; docs/internals/routines.md has the reasons.
 ///
 /// 1. The statement gets a session and a thread of its own, with the role and the settings of its owner, and a transaction that is never committed.
 /// 2. Whenever an operator passes a chunk on, the first rows are copied. If that is where the owner wanted to go, the thread waits there.

@@ -1,4 +1,4 @@
-/// @file Defines the statements of materialized views. Each is a table and a view that no name finds: docs/design/materialized-views.md.
+/// @file Defines the statements of materialized views. Each is a table and a view that no name finds: docs/internals/catalog.md.
 #pragma once
 
 #include <phantomdb/sql/define/ddl.hpp>

@@ -1,4 +1,4 @@
-/// @file Defines `file_import`: from the bytes of a CSV or JSON file to a table. Start here; docs/design/shell.md has the reasons.
+/// @file Defines `file_import`: from the bytes of a CSV or JSON file to a table. Start here; docs/internals/clients.md has the reasons.
 ///
 ///     file_import file(bytes, options);                 // reads all rows; show file.layout() to the user
 ///     run(file.create_table("people"));

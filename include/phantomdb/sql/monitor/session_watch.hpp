@@ -1,4 +1,4 @@
-/// @file Defines `session_watch`: what a session notes of its own work. Start here; docs/design/monitoring.md has the reasons.
+/// @file Defines `session_watch`: what a session notes of its own work. Start here; docs/internals/server.md has the reasons.
 ///
 /// 1. `begin_message` publishes the text that the client sent.
 /// 2. `statement` times each statement of it. `run_plan` has the operators of the outermost query count their rows.

@@ -1,4 +1,4 @@
-/// @file Defines the SQL functions about feeds and replication; docs/changes.md and docs/replication.md say what they do. Private to the library.
+/// @file Defines the SQL functions about feeds and replication; docs/guides/change-feeds.md and docs/operations/replication.md say what they do. Private to the library.
 #pragma once
 
 #include <phantomdb/exec/table/change_feed.hpp>

@@ -2,7 +2,7 @@
 ///
 ///     for (;;) subscriber.apply(ask_the_publisher("select phantom.send_changes($1)", subscriber.request()));
 ///
-/// phantomd runs this loop for each of `enabled_subscriptions`. docs/design/change-feeds.md has the reasons.
+/// phantomd runs this loop for each of `enabled_subscriptions`. docs/internals/change-feeds.md has the reasons.
 #pragma once
 
 #include <phantomdb/schema/replication_descriptor.hpp>

@@ -1,4 +1,4 @@
-/// @file Defines the ways into routines: calls in queries, CALL and DO. docs/design/routines.md has the reasons.
+/// @file Defines the ways into routines: calls in queries, CALL and DO. docs/internals/routines.md has the reasons.
 #pragma once
 
 #include <phantomdb/sql/session/core.hpp>

@@ -10,7 +10,7 @@
 ///
 /// A query with side effects (plan/side_effects.hpp) takes neither shortcut, because it must not compute a row twice or too early.
 ///
-/// docs/design/sessions.md has the reasons.
+/// docs/internals/sessions.md has the reasons.
 #pragma once
 
 #include <phantomdb/base/function_ref.hpp>

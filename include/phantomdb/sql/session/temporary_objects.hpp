@@ -6,7 +6,7 @@
 /// 4. Where the session may write on any node, the schema's comment names the node that has the claim. Only that node can judge it
 ///    then, for as long as it is a member of the cluster.
 ///
-/// docs/design/session-objects.md has the reasons.
+/// docs/internals/sessions.md has the reasons.
 #pragma once
 
 #include <phantomdb/schema/descriptor.hpp>

@@ -1,4 +1,4 @@
-/// @file Defines PREPARE TRANSACTION, COMMIT PREPARED and ROLLBACK PREPARED. docs/design/two-phase-commit.md has the reasons.
+/// @file Defines PREPARE TRANSACTION, COMMIT PREPARED and ROLLBACK PREPARED. docs/internals/transactions.md has the reasons.
 #pragma once
 
 #include <phantomdb/database/prepared_transactions.hpp>

@@ -1,4 +1,4 @@
-/// @file Defines the SQL functions about shards; docs/shards.md says what they do. Private to the library.
+/// @file Defines the SQL functions about shards; docs/operations/shards.md says what they do. Private to the library.
 ///
 /// For a session on a node. Changes are part of its transaction, which has the map locked from then on. 55000 while there are no shards.
 #pragma once
