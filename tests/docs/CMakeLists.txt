@@ -1,7 +1,7 @@
 # docs.<page>    The examples of a page, taken from the page: compiled, run, and compared with what the page shows (check.py).
 # docs.links                Files and pages that the documentation names are there.
 if(TARGET phantomdb_sql)
-    foreach(page README.md docs/guides/typed-queries.md docs/guides/sql-from-cpp.md)
+    foreach(page README.md docs/guides/typed-queries.md docs/guides/sql-from-cpp.md docs/start/embed.md)
         cmake_path(GET page STEM name)
         string(TOLOWER "${name}" name)
         set(source "${CMAKE_CURRENT_BINARY_DIR}/${name}.cpp")
