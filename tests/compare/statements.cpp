@@ -58,8 +58,8 @@ TEST_CASE("generated statements do the same with and without indexes") {
     CHECK(play(servers.pair(), 101, 103).size() > 20);
 }
 
-TEST_CASE("whatever excuses a difference stands in limits.md") {
-    std::ifstream file(PHANTOMDB_SOURCE_FOLDER "/docs/limits.md");
+TEST_CASE("the manual lists every difference that the comparison excuses") {
+    std::ifstream file(PHANTOMDB_SOURCE_FOLDER "/docs/reference/sql-differences.md");
     std::ostringstream page;
     page << file.rdbuf();
     // Lines are broken anywhere.
