@@ -4,6 +4,7 @@
 #pragma once
 
 #include <phantomdb/base/error.hpp>
+#include <phantomdb/database/catalog/quoting.hpp>
 #include <phantomdb/value/format_settings.hpp>
 #include <phantomdb/value/text_encoding.hpp>
 
@@ -196,8 +197,5 @@ private:
 
 /// Reads a boolean as SET does (on, off, true, yes, 1, unambiguous beginnings); -1 if it is none.
 int boolean_word(std::string_view text);
-
-/// Splits a list of identifiers ("$user", public) into names.
-std::vector<std::string> split_identifiers(std::string_view text);
 
 }  // namespace phantomdb::sql

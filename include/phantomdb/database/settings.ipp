@@ -336,33 +336,6 @@ int boolean_word(std::string_view text) {
     return -1;
 }
 
-std::vector<std::string> split_identifiers(std::string_view text) {
-    std::vector<std::string> names;
-    for (std::size_t i = 0; i < text.size();) {
-        if (text[i] == ' ' || text[i] == ',' || text[i] == '\t' || text[i] == '\n') {
-            ++i;
-            continue;
-        }
-        std::string name;
-        if (text[i] == '"') {
-            for (++i; i < text.size(); ++i) {
-                if (text[i] == '"') {
-                    if (i + 1 >= text.size() || text[i + 1] != '"') break;
-                    ++i;
-                }
-                name += text[i];
-            }
-            if (i < text.size()) ++i;
-        } else {
-            std::size_t begin = i;
-            while (i < text.size() && text[i] != ',' && text[i] != ' ') ++i;
-            name = lower(text.substr(begin, i - begin));
-        }
-        names.push_back(std::move(name));
-    }
-    return names;
-}
-
 session_settings::session_settings() {
     for (auto const& definition : setting_definitions()) {
         held made;

@@ -17,12 +17,7 @@
 /// each word.
 #pragma once
 
+#include <phantomdb/exec/table/flow_signal.hpp>
+
 #include <concepts>
 #include <cstdint>
-
-namespace phantomdb::exec {
-
-/// A sink's answer. `stop` ends the statement's (or a subquery's) run early and is no error.
-enum class flow_signal : bool { more, stop };
-
-}  // namespace phantomdb::exec

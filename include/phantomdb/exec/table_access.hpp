@@ -3,8 +3,8 @@
 
 #include <phantomdb/base/assert.hpp>
 #include <phantomdb/base/config.hpp>
-#include <phantomdb/exec/flow.hpp>
 #include <phantomdb/exec/scan_bounds.hpp>
+#include <phantomdb/exec/table/flow_signal.hpp>
 #include <phantomdb/exec/table/path_scan.hpp>
 #include <phantomdb/plan/plan.hpp>
 #include <phantomdb/schema/table_layout.hpp>

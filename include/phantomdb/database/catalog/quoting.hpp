@@ -3,6 +3,7 @@
 
 #include <string>
 #include <string_view>
+#include <vector>
 
 namespace phantomdb::sql {
 
@@ -10,5 +11,7 @@ namespace phantomdb::sql {
 std::string quote_name(std::string_view name);
 /// A string literal.
 std::string quote_text(std::string_view text);
+/// Splits a list of identifiers ("$user", public) into names.
+std::vector<std::string> split_identifiers(std::string_view text);
 
 }  // namespace phantomdb::sql

@@ -176,4 +176,30 @@ std::string quote_text(std::string_view text) {
     return quoted + '\'';
 }
 
+std::vector<std::string> split_identifiers(std::string_view text) {
+    std::vector<std::string> names;
+    for (std::size_t i = 0; i < text.size();) {
+        if (text[i] == ' ' || text[i] == ',' || text[i] == '\t' || text[i] == '\n') {
+            ++i;
+            continue;
+        }
+        std::string name;
+        if (text[i] == '"') {
+            for (++i; i < text.size(); ++i) {
+                if (text[i] == '"') {
+                    if (i + 1 >= text.size() || text[i + 1] != '"') break;
+                    ++i;
+                }
+                name += text[i];
+            }
+            if (i < text.size()) ++i;
+        } else {
+            for (; i < text.size() && text[i] != ',' && text[i] != ' '; ++i)
+                name += text[i] >= 'A' && text[i] <= 'Z' ? static_cast<char>(text[i] - 'A' + 'a') : text[i];
+        }
+        names.push_back(std::move(name));
+    }
+    return names;
+}
+
 }  // namespace phantomdb::sql

@@ -6,7 +6,6 @@
 #include <phantomdb/database/catalog/object_rights.hpp>
 #include <phantomdb/database/catalog/quoting.hpp>
 #include <phantomdb/database/catalog/routine_text.hpp>
-#include <phantomdb/database/settings.hpp>
 #include <phantomdb/schema/implied_types.hpp>
 
 #include <algorithm>

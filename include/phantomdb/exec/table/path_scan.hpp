@@ -2,8 +2,8 @@
 #pragma once
 
 #include <phantomdb/base/function_ref.hpp>
-#include <phantomdb/exec/flow.hpp>
 #include <phantomdb/exec/scan_bounds.hpp>
+#include <phantomdb/exec/table/flow_signal.hpp>
 #include <phantomdb/plan/plan.hpp>
 #include <phantomdb/schema/table_layout.hpp>
 #include <phantomdb/storage/slice.hpp>
