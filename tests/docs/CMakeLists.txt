@@ -19,3 +19,16 @@ if(TARGET phantomdb_sql)
 endif()
 add_test(NAME docs.links COMMAND Python3::Interpreter "${CMAKE_CURRENT_SOURCE_DIR}/links.py")
 add_test(NAME docs.cpp_api COMMAND Python3::Interpreter "${CMAKE_CURRENT_SOURCE_DIR}/cpp_api.py")
+if(TARGET phantomd)
+    # The pages of docs/reference/ that are generated from the programs are current.
+    add_test(NAME docs.reference COMMAND Python3::Interpreter "${CMAKE_CURRENT_SOURCE_DIR}/reference.py" "${PROJECT_BINARY_DIR}")
+    set_tests_properties(docs.reference PROPERTIES TIMEOUT 300 SKIP_RETURN_CODE 77)
+endif()
+# docs.server_tutorial, docs.cluster_tutorial    The commands of a tutorial are run, and must print what it shows (tutorials.py).
+if(TARGET phantomd)
+    foreach(name server cluster)
+        add_test(NAME docs.${name}_tutorial COMMAND Python3::Interpreter "${CMAKE_CURRENT_SOURCE_DIR}/tutorials.py"
+                                                    docs/start/${name}.md "${PROJECT_BINARY_DIR}")
+        set_tests_properties(docs.${name}_tutorial PROPERTIES TIMEOUT 900 SKIP_RETURN_CODE 77)
+    endforeach()
+endif()
