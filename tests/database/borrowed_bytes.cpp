@@ -3,9 +3,9 @@
 #include "query/shop.hpp"
 #include "support/catch.hpp"
 
-#include <phantomdb/exec/statement_view.hpp>
-#include <phantomdb/exec/table_access.hpp>
 #include <phantomdb/phantomdb.hpp>
+#include <phantomdb/table/statement_view.hpp>
+#include <phantomdb/table/table_access.hpp>
 
 #include <algorithm>
 #include <array>

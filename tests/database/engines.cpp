@@ -4,7 +4,7 @@
 
 #include <phantomdb/codec/engine.hpp>
 #include <phantomdb/database/database.hpp>
-#include <phantomdb/database/directory_engine.hpp>
+#include <phantomdb/instance/directory_engine.hpp>
 #include <phantomdb/query/dsl_functions.hpp>
 
 namespace pdb = phantomdb;

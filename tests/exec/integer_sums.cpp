@@ -1,4 +1,4 @@
-#include <phantomdb/exec/functions/numeric_aggregates.hpp>
+#include <phantomdb/functions/numeric_aggregates.hpp>
 
 #include "support/catch.hpp"
 

@@ -2,7 +2,7 @@
 
 #include "support/catch.hpp"
 
-#include <phantomdb/exec/table_access.hpp>
+#include <phantomdb/table/table_access.hpp>
 
 #include <random>
 

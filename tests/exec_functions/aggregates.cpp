@@ -3,7 +3,7 @@
 #include "support/catch.hpp"
 #include "support/postgres.hpp"
 
-#include <phantomdb/exec/functions/aggregate.hpp>
+#include <phantomdb/functions/aggregate.hpp>
 
 #include <map>
 

@@ -2,8 +2,8 @@
 #include "calls.hpp"
 #include "support/catch.hpp"
 
-#include <phantomdb/exec/functions/comparison.hpp>
-#include <phantomdb/exec/functions/row_function.hpp>
+#include <phantomdb/functions/comparison.hpp>
+#include <phantomdb/functions/row_function.hpp>
 
 #include <set>
 

@@ -1,7 +1,7 @@
 /// @file Calls of SQL functions through their kernels, with arguments and results as text.
 #pragma once
 
-#include <phantomdb/exec/functions/kernel.hpp>
+#include <phantomdb/functions/kernel.hpp>
 #include <phantomdb/query/function_resolution.hpp>
 #include <phantomdb/value/text_io.hpp>
 

@@ -1,7 +1,7 @@
 /// @file What a regular expression finds in a text, written down: by the library, and by PostgreSQL.
 #pragma once
 
-#include <phantomdb/exec/functions/regex_cache.hpp>
+#include <phantomdb/functions/regex_cache.hpp>
 #include <phantomdb/value/utf8.hpp>
 
 #include <string>

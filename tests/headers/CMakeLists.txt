@@ -43,8 +43,8 @@ endforeach()
 
 # A header that includes one of these gets it precompiled, and so sees nothing that it would not see alone. The largest come first.
 # Clang checks where it is at hand: its precompiled headers hold instantiated templates, too.
-set(bases sql/session/core sql/bind/binder database/directory_engine exec/vector/dynamic_context mvcc/local_shard exec/table/stored_catalog
-          exec/table/sql_transaction sql/parse/ast exec/functions/kernel
+set(bases sql/session/core sql/bind/binder instance/directory_engine exec/vector/dynamic_context mvcc/local_shard table/stored_catalog
+          table/sql_transaction sql/parse/ast functions/kernel
           schema/catalog query/ir value/value env/environment base/error)
 set(compiler ${CMAKE_CXX_COMPILER})
 if(Clang_FOUND)

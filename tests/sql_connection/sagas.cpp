@@ -1,8 +1,8 @@
 // Typed sagas: alone, beside SQL, and in programs that are killed. Those in SQL are in tests/recovery/sagas.py.
 #include "support/catch.hpp"
 
-#include <phantomdb/database/directory_engine.hpp>
 #include <phantomdb/database/saga.hpp>
+#include <phantomdb/instance/directory_engine.hpp>
 #include <phantomdb/schema/store_keys.hpp>
 #include <phantomdb/sql/connection.hpp>
 #include <phantomdb/sql/upkeep.hpp>

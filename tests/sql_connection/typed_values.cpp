@@ -1,6 +1,6 @@
 // Typed calls give the values that SQL gives on the same table, or an error.
 
-#include <phantomdb/database/directory_engine.hpp>
+#include <phantomdb/instance/directory_engine.hpp>
 #include <phantomdb/phantomdb.hpp>
 #include <phantomdb/sql.hpp>
 

@@ -1,6 +1,6 @@
 /// @file A snapshot and its catalog belong together at every step of a commit of DDL. One thread plays both sides, so waiting would hang.
-#include <phantomdb/exec/table/stored_catalog.hpp>
 #include <phantomdb/mvcc/local_shard.hpp>
+#include <phantomdb/table/stored_catalog.hpp>
 
 #include <memory>
 

@@ -2,7 +2,7 @@
 
 #include "sql_session/stage.hpp"
 
-#include <phantomdb/database/configuration.hpp>
+#include <phantomdb/instance/configuration.hpp>
 
 #include <filesystem>
 #include <fstream>

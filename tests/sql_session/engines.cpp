@@ -3,8 +3,8 @@
 #include "sql_session/stage.hpp"
 
 #include <phantomdb/codec/engine.hpp>
-#include <phantomdb/exec/table/unfinished_indexes.hpp>
 #include <phantomdb/sql/instance_state.hpp>
+#include <phantomdb/table/index/unfinished_indexes.hpp>
 
 #include <chrono>
 #include <filesystem>

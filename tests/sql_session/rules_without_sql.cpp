@@ -1,6 +1,6 @@
 // What SQL declares for rows holds for typed writes of a program that has no SQL.
 #include <phantomdb/database/transaction_companion.hpp>
-#include <phantomdb/exec/functions/scalar_calls.hpp>
+#include <phantomdb/functions/scalar_calls.hpp>
 #include <phantomdb/phantomdb.hpp>
 #include <phantomdb/sql/connection.hpp>
 

@@ -3,7 +3,7 @@
 
 #include "sql_process.hpp"
 
-#include <phantomdb/exec/table/restore_history.hpp>
+#include <phantomdb/table/feed/restore_history.hpp>
 
 #include <deque>
 #include <memory>

@@ -7,7 +7,7 @@
 
 #include "scheduler.hpp"
 
-#include <phantomdb/database/directory_engine.hpp>
+#include <phantomdb/instance/directory_engine.hpp>
 #include <phantomdb/sql/instance.hpp>
 #include <phantomdb/sql/session.hpp>
 #include <phantomdb/storage/memory_store.hpp>

@@ -1,9 +1,9 @@
 /// phantomd: serves a data directory to PostgreSQL clients.
 #include <phantomdb/base/config.hpp>
 #include <phantomdb/cluster/options.hpp>
-#include <phantomdb/database/archive/archive.hpp>
-#include <phantomdb/database/configuration.hpp>
 #include <phantomdb/env/address.hpp>
+#include <phantomdb/instance/archive/archive.hpp>
+#include <phantomdb/instance/configuration.hpp>
 #include <phantomdb/server/background_log.hpp>
 #include <phantomdb/server/cluster_log.hpp>
 #include <phantomdb/server/faults.hpp>

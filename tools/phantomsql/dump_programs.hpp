@@ -3,7 +3,7 @@
 
 #include "queries.hpp"
 
-#include <phantomdb/database/catalog/extension_list.hpp>
+#include <phantomdb/catalog/extension_list.hpp>
 
 #include <string>
 

@@ -1,1 +1,1 @@
-#include <phantomdb/exec/vector/executable.ipp>
+#include <phantomdb/exec/compiler/executable.ipp>

@@ -1,1 +1,1 @@
-#include <phantomdb/exec/functions/arithmetic.ipp>
+#include <phantomdb/functions/arithmetic.ipp>

@@ -1,1 +1,1 @@
-#include <phantomdb/exec/functions/arrays.ipp>
+#include <phantomdb/functions/arrays.ipp>

@@ -1,1 +1,1 @@
-#include <phantomdb/exec/functions/bytes.ipp>
+#include <phantomdb/functions/bytes.ipp>

@@ -1,1 +1,1 @@
-#include <phantomdb/exec/functions/collecting_aggregates.ipp>
+#include <phantomdb/functions/collecting_aggregates.ipp>

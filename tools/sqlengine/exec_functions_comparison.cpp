@@ -1,1 +1,1 @@
-#include <phantomdb/exec/functions/comparison.ipp>
+#include <phantomdb/functions/comparison.ipp>

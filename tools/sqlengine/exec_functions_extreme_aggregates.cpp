@@ -1,1 +1,1 @@
-#include <phantomdb/exec/functions/extreme_aggregates.ipp>
+#include <phantomdb/functions/extreme_aggregates.ipp>

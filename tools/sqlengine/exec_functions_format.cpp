@@ -1,1 +1,1 @@
-#include <phantomdb/exec/functions/format.ipp>
+#include <phantomdb/functions/format.ipp>

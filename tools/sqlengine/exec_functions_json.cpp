@@ -1,1 +1,1 @@
-#include <phantomdb/exec/functions/json.ipp>
+#include <phantomdb/functions/json.ipp>

@@ -1,1 +1,1 @@
-#include <phantomdb/exec/functions/json_build.ipp>
+#include <phantomdb/functions/json_build.ipp>

@@ -1,1 +1,1 @@
-#include <phantomdb/exec/functions/kernel_tables.ipp>
+#include <phantomdb/functions/kernel_tables.ipp>

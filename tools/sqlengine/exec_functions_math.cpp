@@ -1,1 +1,1 @@
-#include <phantomdb/exec/functions/math.ipp>
+#include <phantomdb/functions/math.ipp>

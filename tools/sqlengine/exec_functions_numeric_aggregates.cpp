@@ -1,1 +1,1 @@
-#include <phantomdb/exec/functions/numeric_aggregates.ipp>
+#include <phantomdb/functions/numeric_aggregates.ipp>

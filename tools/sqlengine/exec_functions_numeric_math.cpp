@@ -1,1 +1,1 @@
-#include <phantomdb/exec/functions/numeric_math.ipp>
+#include <phantomdb/functions/numeric_math.ipp>

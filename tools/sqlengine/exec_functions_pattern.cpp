@@ -1,1 +1,1 @@
-#include <phantomdb/exec/functions/pattern.ipp>
+#include <phantomdb/functions/pattern.ipp>

@@ -1,2 +1,2 @@
 // Instantiates the kernels of the functions of records.
-#include <phantomdb/exec/functions/record_kernels.ipp>
+#include <phantomdb/functions/record_kernels.ipp>

@@ -1,1 +1,1 @@
-#include <phantomdb/exec/functions/regex.ipp>
+#include <phantomdb/functions/regex.ipp>

@@ -1,1 +1,1 @@
-#include <phantomdb/exec/functions/row_functions.ipp>
+#include <phantomdb/functions/row_functions.ipp>

@@ -1,1 +1,1 @@
-#include <phantomdb/exec/functions/session.ipp>
+#include <phantomdb/functions/session.ipp>

@@ -1,1 +1,1 @@
-#include <phantomdb/exec/functions/system.ipp>
+#include <phantomdb/functions/system.ipp>

@@ -1,1 +1,1 @@
-#include <phantomdb/exec/functions/temporal.ipp>
+#include <phantomdb/functions/temporal.ipp>

@@ -1,1 +1,1 @@
-#include <phantomdb/exec/functions/text.ipp>
+#include <phantomdb/functions/text.ipp>

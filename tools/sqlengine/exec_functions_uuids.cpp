@@ -1,1 +1,1 @@
-#include <phantomdb/exec/functions/uuids.ipp>
+#include <phantomdb/functions/uuids.ipp>

@@ -1,2 +1,2 @@
-#include <phantomdb/exec/vector/plan_compiler_changes.ipp>
-#include <phantomdb/exec/vector/plan_compiler_effects.ipp>
+#include <phantomdb/exec/compiler/plan_compiler_changes.ipp>
+#include <phantomdb/exec/compiler/plan_compiler_effects.ipp>

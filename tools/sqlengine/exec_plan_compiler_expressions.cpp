@@ -1,1 +1,1 @@
-#include <phantomdb/exec/vector/plan_compiler_expressions.ipp>
+#include <phantomdb/exec/compiler/plan_compiler_expressions.ipp>

@@ -1,1 +1,1 @@
-#include <phantomdb/exec/vector/plan_compiler_joins.ipp>
+#include <phantomdb/exec/compiler/plan_compiler_joins.ipp>

@@ -1,1 +1,1 @@
-#include <phantomdb/exec/vector/plan_compiler_operators.ipp>
+#include <phantomdb/exec/compiler/plan_compiler_operators.ipp>

@@ -1,1 +1,1 @@
-#include <phantomdb/exec/vector/plan_compiler_windows.ipp>
+#include <phantomdb/exec/compiler/plan_compiler_windows.ipp>

@@ -1,1 +1,1 @@
-#include <phantomdb/exec/table/reservations.ipp>
+#include <phantomdb/table/reservations/reservations.ipp>

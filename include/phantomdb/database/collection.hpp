@@ -9,7 +9,7 @@
 #pragma GCC diagnostic push
 #pragma GCC diagnostic ignored "-Wsign-conversion"  // as in phantomdb.hpp
 
-#include <phantomdb/exec/documents/id.hpp>
+#include <phantomdb/functions/documents/id.hpp>
 #include <phantomdb/query/dsl_functions.hpp>
 #include <phantomdb/schema/document.hpp>
 #include <phantomdb/schema/table.hpp>

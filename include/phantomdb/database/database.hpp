@@ -9,10 +9,10 @@
 /// unless the options say otherwise.
 #pragma once
 
-#include <phantomdb/database/data_directory.hpp>
 #include <phantomdb/database/explain.hpp>
 #include <phantomdb/database/unit_of_work.hpp>
 #include <phantomdb/database/untyped_database.hpp>
+#include <phantomdb/instance/data_directory.hpp>
 
 #include <memory>
 #include <optional>

@@ -8,16 +8,16 @@
 /// anything is written.
 #pragma once
 
+#include <phantomdb/catalog/quoting.hpp>
 #include <phantomdb/database/bound_schema.hpp>
-#include <phantomdb/database/catalog/quoting.hpp>
-#include <phantomdb/database/data_directory.hpp>
-#include <phantomdb/database/feed_rules.hpp>
-#include <phantomdb/exec/table/definition_locks.hpp>
-#include <phantomdb/exec/table/sequences.hpp>
-#include <phantomdb/exec/table/stored_catalog.hpp>
-#include <phantomdb/exec/table/table_locks.hpp>
-#include <phantomdb/exec/table/writer.hpp>
+#include <phantomdb/instance/data_directory.hpp>
+#include <phantomdb/instance/feed_rules.hpp>
 #include <phantomdb/schema/relation_name.hpp>
+#include <phantomdb/table/definition_locks.hpp>
+#include <phantomdb/table/sequences.hpp>
+#include <phantomdb/table/stored_catalog.hpp>
+#include <phantomdb/table/table_locks.hpp>
+#include <phantomdb/table/writer.hpp>
 #include <phantomdb/value/text_io.hpp>
 
 #include <algorithm>

@@ -16,7 +16,7 @@
 
 #include <phantomdb/base/fixed_string.hpp>
 #include <phantomdb/database/database.hpp>
-#include <phantomdb/database/sagas/untyped_saga.hpp>
+#include <phantomdb/database/untyped_saga.hpp>
 #include <phantomdb/schema/document.hpp>
 
 #pragma GCC diagnostic pop

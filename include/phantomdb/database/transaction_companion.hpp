@@ -2,10 +2,10 @@
 #pragma once
 
 #include <phantomdb/base/arena.hpp>
-#include <phantomdb/database/data_directory.hpp>
-#include <phantomdb/exec/table/lent_transaction.hpp>
-#include <phantomdb/exec/table/trigger_events.hpp>
+#include <phantomdb/instance/data_directory.hpp>
 #include <phantomdb/schema/table_layout.hpp>
+#include <phantomdb/table/lent_transaction.hpp>
+#include <phantomdb/table/trigger_events.hpp>
 #include <phantomdb/value/value.hpp>
 
 #include <cstddef>

@@ -3,8 +3,8 @@
 
 #include <phantomdb/base/array_view.hpp>
 #include <phantomdb/base/function_ref.hpp>
-#include <phantomdb/database/data_directory.hpp>
 #include <phantomdb/database/untyped_work.hpp>
+#include <phantomdb/instance/data_directory.hpp>
 #include <phantomdb/mvcc/options.hpp>
 
 #include <memory>

@@ -4,7 +4,7 @@
 #include <phantomdb/base/array_view.hpp>
 #include <phantomdb/base/chrono_shape.hpp>
 #include <phantomdb/base/function_ref.hpp>
-#include <phantomdb/database/data_directory.hpp>
+#include <phantomdb/instance/data_directory.hpp>
 
 #include <cstddef>
 #include <cstdint>

@@ -1,10 +1,10 @@
 /// @file Defines what database/untyped_feed.hpp declares.
 #pragma once
 
-#include <phantomdb/database/feed_rules.hpp>
 #include <phantomdb/database/migration.hpp>
 #include <phantomdb/database/schema_binding.hpp>
 #include <phantomdb/database/untyped_feed.hpp>
+#include <phantomdb/instance/feed_rules.hpp>
 
 #include <optional>
 #include <utility>

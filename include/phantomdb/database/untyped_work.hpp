@@ -3,8 +3,8 @@
 
 #include <phantomdb/base/array_view.hpp>
 #include <phantomdb/base/function_ref.hpp>
-#include <phantomdb/exec/call_context.hpp>
 #include <phantomdb/exec/typed/stored_reader.hpp>
+#include <phantomdb/functions/call_context.hpp>
 #include <phantomdb/query/text_uses.hpp>
 #include <phantomdb/value/datum.hpp>
 
@@ -107,7 +107,7 @@ public:
     /// Who runs its SQL and has to end it; null as long as there was none.
     std::shared_ptr<transaction_companion>& companion();
 
-    /// For sagas, which keep their records in the same transaction (database/sagas/).
+    /// For sagas, which keep their records in the same transaction (instance/sagas/).
     engine& parts() const;
 
 private:

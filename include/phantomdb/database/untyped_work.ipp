@@ -4,19 +4,19 @@
 #include <phantomdb/base/arena.hpp>
 #include <phantomdb/base/array_view.hpp>
 #include <phantomdb/database/bound_schema.hpp>
-#include <phantomdb/database/directory_engine.hpp>
-#include <phantomdb/database/rule_services.hpp>
-#include <phantomdb/database/sagas/board.hpp>
 #include <phantomdb/database/schema_binding.hpp>
 #include <phantomdb/database/transaction_companion.hpp>
 #include <phantomdb/database/untyped_work.hpp>
 #include <phantomdb/database/work_stopper.hpp>
-#include <phantomdb/exec/statement_view.hpp>
-#include <phantomdb/exec/table/plain_default.hpp>
-#include <phantomdb/exec/table/table_locks.hpp>
-#include <phantomdb/exec/table/writer.hpp>
+#include <phantomdb/instance/directory_engine.hpp>
+#include <phantomdb/instance/rule_services.hpp>
+#include <phantomdb/instance/sagas/board.hpp>
 #include <phantomdb/schema/catalog_enums.hpp>
 #include <phantomdb/schema/materialized.hpp>
+#include <phantomdb/table/constraints/plain_default.hpp>
+#include <phantomdb/table/statement_view.hpp>
+#include <phantomdb/table/table_locks.hpp>
+#include <phantomdb/table/writer.hpp>
 #include <phantomdb/value/modifier.hpp>
 #include <phantomdb/value/validity.hpp>
 

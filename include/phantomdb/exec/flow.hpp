@@ -17,7 +17,7 @@
 /// each word.
 #pragma once
 
-#include <phantomdb/exec/table/flow_signal.hpp>
+#include <phantomdb/table/flow_signal.hpp>
 
 #include <concepts>
 #include <cstdint>

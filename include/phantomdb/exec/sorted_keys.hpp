@@ -1,7 +1,7 @@
 /// @file Defines `sorted_keys`, which brings the keys of rows into order, or finds the first few.
 #pragma once
 
-#include <phantomdb/exec/call_context.hpp>
+#include <phantomdb/functions/call_context.hpp>
 
 #include <cstddef>
 #include <cstdint>

@@ -1,12 +1,12 @@
 /// @file Defines the keys of change feeds, and how a commit writes its time into them. docs/internals/change-feeds.md has the reasons.
 ///
 ///     11 · 0 · 't'                          →  time of the newest commit that wrote any of these keys
-///     11 · 0 · 'r'                          →  exec/table/restore_history.hpp
+///     11 · 0 · 'r'                          →  table/feed/restore_history.hpp
 ///     11 · 0 · 's' · subscription · …       →  sql/replication/subscription_records.hpp
-///     11 · table · 'c' · time · number      →  a change of a row: exec/table/change_feed.hpp
+///     11 · table · 'c' · time · number      →  a change of a row: table/feed/change_feed.hpp
 ///     11 · table · 'e' · time · number      →  the same for an erasure that is only passed on to subscribers
 ///     11 · table · 'v' · primary key        →  time · …: the version of a row, also of an erased one
-///     11 · table · 'a' · primary key        →  who has added what to its reservable columns: exec/table/tallies.hpp
+///     11 · table · 'a' · primary key        →  who has added what to its reservable columns: table/feed/tallies.hpp
 ///
 /// Numbers are big-endian. A time is microseconds since 1970 in 8 bytes. A transaction writes `unstamped` in its place.
 #pragma once

@@ -1,7 +1,7 @@
 /// @file Defines `late_writes`: values that a transaction adds to, and that are computed only when it commits.
 ///
 /// The transaction holds a `share` lock on such a key, as others may who add to it, too. Among its writes it has the value as it sees it:
-/// that of its snapshot, with its own additions. What values mean is known above this layer: exec/table/reservations.hpp.
+/// that of its snapshot, with its own additions. What values mean is known above this layer: table/reservations/reservations.hpp.
 #pragma once
 
 #include <phantomdb/storage/write_batch.hpp>

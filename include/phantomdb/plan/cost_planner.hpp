@@ -175,7 +175,7 @@ private:
                 if (e != none) bound_by |= graph.leaves_of(e);
             }
             if (path.choice.any_of != none) bound_by |= graph.leaves_of(path.choice.any_of) & ~only(number);
-            // Plain lookups share their calls (exec/spread/read_ahead.hpp), but each still has to be sent and kept.
+            // Plain lookups share their calls (exec/vector/read_ahead.hpp), but each still has to be sent and kept.
             double const call =
                 path.choice.any_of == none && !enters_arrays(path.choice.kind) ? distance / 16 : distance;
             if (bound_by != 0)

@@ -1,5 +1,5 @@
 /// @file Defines `add_rechecks`, which records in each UPDATE, DELETE and FOR UPDATE what it has to test again when another
-/// transaction has changed one of its rows (exec/operators/row_recheck.hpp).
+/// transaction has changed one of its rows (exec/vector/operators/row_recheck.hpp).
 ///
 /// It runs before the rewrites, because those move predicates into index bounds and join keys.
 #pragma once

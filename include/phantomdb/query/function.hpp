@@ -104,7 +104,7 @@ inline constexpr array_view<function_signature> function_table = query::detail::
 inline constexpr array_view<function_signature> aggregate_table = query::detail::rows::aggregates;
 
 /// Functions and aggregates of the packed types (value/packed.hpp) are in no list, so that typed queries do not compile them.
-/// exec/packed/functions.ipp numbers them at run time, from these ids on, and defines the look-ups.
+/// functions/packed/functions.ipp numbers them at run time, from these ids on, and defines the look-ups.
 inline constexpr function_id first_packed_function{4500};
 inline constexpr aggregate_id first_packed_aggregate{6200};
 array_view<function_id> packed_functions_named(std::string_view name);

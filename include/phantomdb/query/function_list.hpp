@@ -1,7 +1,7 @@
 /// @file Defines the lists of scalar functions and operators, one X-macro a family.
 ///
 /// A row is `X(enumerator, "SQL name", (argument types), result type, flags)`; `query/function.hpp` says what the flags
-/// mean. The enumerator is also the name of the C++ function in `exec/functions/<family>.hpp` that does the work.
+/// mean. The enumerator is also the name of the C++ function in `functions/<family>.hpp` that does the work.
 /// Rows that differ in types only are made by the small macros above the lists.
 #pragma once
 

@@ -3,7 +3,7 @@
 
 // clang-format off
 
-/// Names with brackets stand for syntax, and only the binder calls them: exec/functions/records.hpp has their arguments.
+/// Names with brackets stand for syntax, and only the binder calls them: functions/records.hpp has their arguments.
 #define PHANTOMDB_RECORD_FUNCTIONS(X)                                         \
     PHANTOMDB_COMPARISON_OF(X, record, record, record)                        \
     X(record_of_fields, "[row]", (any), record, op | nonstrict | variadic)    \

@@ -1,7 +1,7 @@
 /// @file Defines `expression_code`: what a table computes for its rows, in a form that needs no parser.
 ///
 /// The catalog keeps each default, generated column and CHECK condition as text, which people read, and as this, which programs without SQL
-/// run (exec/table/row_program.hpp). It is bound: columns are ordinals, types are settled, and functions are known by their SQL name and
+/// run (table/row_program.hpp). It is bound: columns are ordinals, types are settled, and functions are known by their SQL name and
 /// argument types, so that the numbers of `function_id` may change. It is stored: the numbers of `step` never change.
 #pragma once
 

@@ -7,7 +7,7 @@
 
 namespace phantomdb::schema {
 
-/// What is written beside the rows of a table: exec/table/change_feed.hpp.
+/// What is written beside the rows of a table: table/feed/change_feed.hpp.
 struct feed_descriptor {
     std::int64_t keep_seconds = 0;  ///< how long changes are kept; 0: they are not written
     bool keeps_versions = false;    ///< when and where each row was written last; for replication

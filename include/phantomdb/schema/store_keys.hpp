@@ -22,7 +22,7 @@ inline constexpr object_id unfinished_indexes_id = 6;
 // 8: mvcc/held_records.hpp
 /// The goals of a cluster (sql/system/cluster_goals.hpp).
 inline constexpr object_id cluster_goals_id = 9;
-/// Sagas, their definitions and their queue (database/sagas/records.hpp).
+/// Sagas, their definitions and their queue (instance/sagas/records.hpp).
 inline constexpr object_id sagas_id = 10;
 // 11: mvcc/feed_records.hpp
 /// Which nodes keep which keys (cluster/shards/shard_map.hpp).

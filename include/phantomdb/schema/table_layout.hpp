@@ -8,7 +8,7 @@
 /// "Rest of the row key" is the row key without the table's id. A unique index leaves it out of the entry's key unless a
 /// column is null, so that equal keys collide. Hash indexes are never unique; they have no entry where a column is null, and
 /// equality on all of their columns is one span whose keys share their first 12 bytes.
-/// A deferrable index has the entries of one that is not unique. Computed keys are read from a longer row: exec/table/index_rows.hpp.
+/// A deferrable index has the entries of one that is not unique. Computed keys are read from a longer row: table/index/index_rows.hpp.
 /// In a path index the first entry of a row, with its least values, is an ordinary one; the other elements of arrays have further entries.
 #pragma once
 

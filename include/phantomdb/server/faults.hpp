@@ -6,7 +6,7 @@
 ///    not depend on other clients or on timing, and a long transaction gets through as often as a short one. Without BEGIN, all up to
 ///    a Sync is one transaction.
 /// 3. Statements and faults are written to the file `phantomdb.faults`, which also marks the directory as one for tests.
-///    Whoever opens the directory removes it (database/data_directory.ipp).
+///    Whoever opens the directory removes it (instance/data_directory.ipp).
 #pragma once
 
 #include <phantomdb/server/reply.hpp>

@@ -1,8 +1,8 @@
 #pragma once
 
 #include <phantomdb/cluster/replica.hpp>
-#include <phantomdb/database/configuration.hpp>
 #include <phantomdb/env/stacked_thread.hpp>
+#include <phantomdb/instance/configuration.hpp>
 #include <phantomdb/server/acceptors.hpp>
 #include <phantomdb/server/admission.hpp>
 #include <phantomdb/server/hand_over.hpp>

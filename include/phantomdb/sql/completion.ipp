@@ -1,6 +1,6 @@
 #pragma once
 
-#include <phantomdb/exec/functions/bytes.hpp>
+#include <phantomdb/functions/bytes.hpp>
 #include <phantomdb/sql/completion.hpp>
 #include <phantomdb/sql/completion/phrases.hpp>
 #include <phantomdb/sql/completion/statement_outline.hpp>

@@ -1,4 +1,4 @@
-/// @file Where programs have found database/configuration.hpp before.
+/// @file Where programs have found instance/configuration.hpp before.
 #pragma once
 
-#include <phantomdb/database/configuration.hpp>
+#include <phantomdb/instance/configuration.hpp>

@@ -1,5 +1,5 @@
-#include <phantomdb/database/directory_engine.hpp>
 #include <phantomdb/database/transaction_companion.hpp>
+#include <phantomdb/instance/directory_engine.hpp>
 #include <phantomdb/sql/connection.hpp>
 #include <phantomdb/sql/instance_state.hpp>
 #include <phantomdb/value/cast.hpp>

@@ -1,8 +1,8 @@
+#include <phantomdb/catalog/role_rights.hpp>
 #include <phantomdb/cluster/replica.hpp>
-#include <phantomdb/database/archive/archive.hpp>
-#include <phantomdb/database/catalog/role_rights.hpp>
 #include <phantomdb/env/machine_memory.hpp>
 #include <phantomdb/env/memory_gauge.hpp>
+#include <phantomdb/instance/archive/archive.hpp>
 #include <phantomdb/mvcc/store_services.hpp>
 #include <phantomdb/sql/define/expression_code.hpp>
 #include <phantomdb/sql/define/index_build.hpp>
@@ -232,7 +232,7 @@ bool instance::shared_state::reload() {
 
 namespace {
 
-/// What a lock for definitions (exec/table/definition_locks.hpp) is about.
+/// What a lock for definitions (table/definition_locks.hpp) is about.
 std::string described_definition(schema::catalog const& catalog, std::string_view key) {
     if (key.size() > 2 * schema::id_bytes)  // a name, behind its name space and parent
         return "\"" + std::string(key.substr(2 * schema::id_bytes + 1)) + "\"";

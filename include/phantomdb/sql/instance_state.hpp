@@ -1,12 +1,8 @@
 /// @file Defines `instance::shared_state`: what the sessions of a data directory share. Private to the library.
 #pragma once
 
-#include <phantomdb/database/configuration.hpp>
-#include <phantomdb/database/directory_engine.hpp>
-#include <phantomdb/exec/table/reservation_ledger.hpp>
-#include <phantomdb/exec/table/row_numbers.hpp>
-#include <phantomdb/exec/table/sequences.hpp>
-#include <phantomdb/exec/table/stored_catalog.hpp>
+#include <phantomdb/instance/configuration.hpp>
+#include <phantomdb/instance/directory_engine.hpp>
 #include <phantomdb/mvcc/local_shard.hpp>
 #include <phantomdb/sql/instance.hpp>
 #include <phantomdb/sql/session/notifications.hpp>
@@ -14,6 +10,10 @@
 #include <phantomdb/sql/statement_timer.hpp>
 #include <phantomdb/sql/statistics/table_statistics.hpp>
 #include <phantomdb/sql/usage_statistics.hpp>
+#include <phantomdb/table/reservations/reservation_ledger.hpp>
+#include <phantomdb/table/row_numbers.hpp>
+#include <phantomdb/table/sequences.hpp>
+#include <phantomdb/table/stored_catalog.hpp>
 
 #include <atomic>
 #include <cstdint>

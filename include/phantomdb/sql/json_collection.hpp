@@ -4,7 +4,7 @@
 ///     for (auto const& [id, who] : everyone.find(R"({"tags": "math"})")) …
 #pragma once
 
-#include <phantomdb/database/catalog/quoting.hpp>
+#include <phantomdb/catalog/quoting.hpp>
 #include <phantomdb/database/collection.hpp>
 #include <phantomdb/sql/connection.hpp>
 

@@ -1,12 +1,12 @@
 /// @file Defines `leader_duties`: what the leader does for transactions of other nodes, above its shard. Private to the library.
 ///
-/// It counts for them (exec/table/leader_questions.hpp), and around their commits it does what a session does around its own: the
+/// It counts for them (table/leader_questions.hpp), and around their commits it does what a session does around its own: the
 /// catalog is published, restarted sequences go on at their new value, and the workers of sagas are woken.
 #pragma once
 
 #include <phantomdb/cluster/participant.hpp>
-#include <phantomdb/exec/table/leader_questions.hpp>
 #include <phantomdb/sql/instance_state.hpp>
+#include <phantomdb/table/leader_questions.hpp>
 
 #include <cstdint>
 #include <functional>

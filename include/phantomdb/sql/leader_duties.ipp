@@ -3,9 +3,9 @@
 
 #include <phantomdb/cluster/coordinator.hpp>
 #include <phantomdb/cluster/replica.hpp>
-#include <phantomdb/database/prepared_transactions.hpp>
-#include <phantomdb/database/sagas/board.hpp>
-#include <phantomdb/database/system/outcome_records.hpp>
+#include <phantomdb/instance/prepared_transactions.hpp>
+#include <phantomdb/instance/sagas/board.hpp>
+#include <phantomdb/instance/system/outcome_records.hpp>
 #include <phantomdb/sql/leader_duties.hpp>
 
 #include <map>

@@ -3,10 +3,10 @@
 /// A backup is an image (storage/image.hpp) of one snapshot. A restored directory begins its log where the image ends.
 #pragma once
 
-#include <phantomdb/database/backup.hpp>
-#include <phantomdb/exec/table/stored_catalog.hpp>
+#include <phantomdb/instance/backup.hpp>
 #include <phantomdb/mvcc/local_shard.hpp>
 #include <phantomdb/sql/recovery_target.hpp>
+#include <phantomdb/table/stored_catalog.hpp>
 
 #include <cstdint>
 #include <filesystem>
@@ -37,7 +37,7 @@ struct check_report {
 };
 
 /// Reads every file of an open database, then compares tables with indexes, references, constraints and engine records
-/// (exec/table/consistency.hpp) as of one snapshot. Commits go on meanwhile. How many problems there were. Throws what keeps it from looking: io_error.
+/// (table/consistency.hpp) as of one snapshot. Commits go on meanwhile. How many problems there were. Throws what keeps it from looking: io_error.
 std::uint64_t check_database(mvcc::local_shard const& shard, exec::stored_catalog const& catalog,
                              check_report const& report);
 

@@ -1,15 +1,15 @@
 #include <phantomdb/cluster/node_file.hpp>
 #include <phantomdb/cluster/resting_log.hpp>
 #include <phantomdb/cluster/shards/local_shards.hpp>
-#include <phantomdb/database/archive/archive.hpp>
-#include <phantomdb/database/archive/replay.hpp>
-#include <phantomdb/database/backup_steps.hpp>
-#include <phantomdb/exec/table/consistency.hpp>
-#include <phantomdb/exec/table/restore_history.hpp>
-#include <phantomdb/exec/table/sql_transaction.hpp>
+#include <phantomdb/instance/archive/archive.hpp>
+#include <phantomdb/instance/archive/replay.hpp>
+#include <phantomdb/instance/backup_steps.hpp>
 #include <phantomdb/sql/bind/rule_check.hpp>
 #include <phantomdb/sql/maintenance.hpp>
 #include <phantomdb/storage/image.hpp>
+#include <phantomdb/table/consistency.hpp>
+#include <phantomdb/table/feed/restore_history.hpp>
+#include <phantomdb/table/sql_transaction.hpp>
 
 #include <algorithm>
 #include <optional>

@@ -7,8 +7,8 @@
 
 #include <phantomdb/cluster/call_host.hpp>
 #include <phantomdb/cluster/replica.hpp>
-#include <phantomdb/database/directory_engine.hpp>
-#include <phantomdb/database/sagas/board.hpp>
+#include <phantomdb/instance/directory_engine.hpp>
+#include <phantomdb/instance/sagas/board.hpp>
 #include <phantomdb/sql/leader_duties.hpp>
 #include <phantomdb/sql/shards/balancer.hpp>
 #include <phantomdb/sql/spread/holder.hpp>

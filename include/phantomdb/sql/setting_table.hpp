@@ -1,4 +1,4 @@
-/// @file Where programs have found database/setting_table.hpp before.
+/// @file Where programs have found instance/setting_table.hpp before.
 #pragma once
 
-#include <phantomdb/database/setting_table.hpp>
+#include <phantomdb/instance/setting_table.hpp>

@@ -1,4 +1,4 @@
-/// @file Where programs have found database/settings.hpp before.
+/// @file Where programs have found instance/settings.hpp before.
 #pragma once
 
-#include <phantomdb/database/settings.hpp>
+#include <phantomdb/instance/settings.hpp>

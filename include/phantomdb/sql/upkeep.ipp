@@ -1,4 +1,4 @@
-#include <phantomdb/database/archive/archive.hpp>
+#include <phantomdb/instance/archive/archive.hpp>
 #include <phantomdb/sql/instance_state.hpp>
 #include <phantomdb/sql/maintenance.hpp>
 #include <phantomdb/sql/upkeep.hpp>

@@ -1,7 +1,7 @@
 /// @file Defines `usage_statistics`: what all sessions have counted since the instance was opened. Behind pg_stat_*.
 #pragma once
 
-#include <phantomdb/exec/table/relation_usage.hpp>
+#include <phantomdb/table/relation_usage.hpp>
 
 #include <algorithm>
 #include <cstdint>

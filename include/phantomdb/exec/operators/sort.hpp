@@ -1,9 +1,9 @@
 /// @file Defines `sort`: orders rows by byte strings that memcmp compares, or keeps only the first few.
 #pragma once
 
-#include <phantomdb/exec/call_context.hpp>
 #include <phantomdb/exec/flow.hpp>
 #include <phantomdb/exec/sorted_keys.hpp>
+#include <phantomdb/functions/call_context.hpp>
 
 #include <cstdint>
 #include <string>

@@ -2,13 +2,13 @@
 #pragma once
 
 #include <phantomdb/exec/flow.hpp>
-#include <phantomdb/exec/table/request_meter.hpp>
+#include <phantomdb/table/request_meter.hpp>
 
 #include <cstdint>
 
 namespace phantomdb::exec {
 
-/// Counts a scan for the statement, where it counts (exec/table/relation_usage.hpp).
+/// Counts a scan for the statement, where it counts (table/relation_usage.hpp).
 template <class Context>
 class scan_counter {
 public:

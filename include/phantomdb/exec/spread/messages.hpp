@@ -7,8 +7,8 @@
 #pragma once
 
 #include <phantomdb/codec/hash64.hpp>
-#include <phantomdb/exec/collation_library.hpp>
 #include <phantomdb/exec/spread/piece_scan.hpp>
+#include <phantomdb/functions/collation_library.hpp>
 #include <phantomdb/plan/fragments.hpp>
 #include <phantomdb/schema/catalog_archive.hpp>
 #include <phantomdb/value/format_settings.hpp>

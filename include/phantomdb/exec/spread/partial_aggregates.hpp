@@ -1,9 +1,9 @@
 /// @file Defines `halves_of`: an aggregate as two, one for the rows of each piece and one for what the pieces give.
 #pragma once
 
-#include <phantomdb/exec/functions/numeric_aggregates.hpp>
 #include <phantomdb/exec/spread/cells.hpp>
 #include <phantomdb/exec/vector/chunk_aggregates.hpp>
+#include <phantomdb/functions/numeric_aggregates.hpp>
 #include <phantomdb/plan/fragments.hpp>
 
 #include <map>

@@ -2,9 +2,9 @@
 #pragma once
 
 #include <phantomdb/base/object_list.hpp>
-#include <phantomdb/exec/functions/aggregate.hpp>
 #include <phantomdb/exec/group_table.hpp>
 #include <phantomdb/exec/typed/rows.hpp>
+#include <phantomdb/functions/aggregate.hpp>
 
 #include <array>
 #include <tuple>

@@ -2,9 +2,9 @@
 #pragma once
 
 #include <phantomdb/base/array_view.hpp>
-#include <phantomdb/exec/functions/compiled.hpp>
 #include <phantomdb/exec/typed/row_flow.hpp>
 #include <phantomdb/exec/typed/value.hpp>
+#include <phantomdb/functions/compiled.hpp>
 #include <phantomdb/plan/plan.hpp>
 #include <phantomdb/query/ir.hpp>
 #include <phantomdb/schema/sentence.hpp>
@@ -131,7 +131,7 @@ inline constexpr auto problem_of_call = make_sentence([] {
     if constexpr (is_compiled(F) || requires { scalar<F>::call; }) return wording();
     else {
         return wording("phantomdb: typed queries know `", signature_of(F).name,
-                       "` of these arguments only where its header is included, see exec/functions/compiled.hpp");
+                       "` of these arguments only where its header is included, see functions/compiled.hpp");
     }
 });
 

@@ -6,9 +6,9 @@
 
 #include <phantomdb/base/function_ref.hpp>
 #include <phantomdb/exec/flow.hpp>
-#include <phantomdb/exec/scan_bounds.hpp>
 #include <phantomdb/plan/plan.hpp>
 #include <phantomdb/storage/entry_run.hpp>
+#include <phantomdb/table/scan_bounds.hpp>
 #include <phantomdb/value/datum.hpp>
 
 #include <cstddef>
@@ -21,8 +21,8 @@ struct table_layout;  // schema/table_layout.hpp
 
 namespace phantomdb::exec {
 
-class table_reader;    // exec/table_access.hpp
-class statement_view;  // exec/statement_view.hpp
+class table_reader;    // table/table_access.hpp
+class statement_view;  // table/statement_view.hpp
 
 /// Column `ordinal` of a stored row, by the table's stored layout: also where the row is older than the column.
 nullable_datum read_column(schema::table_layout const& layout, std::string_view row, std::size_t ordinal);

@@ -1,9 +1,9 @@
 /// @file Defines what exec/typed/stored_reader.hpp declares.
 #pragma once
 
-#include <phantomdb/exec/statement_view.hpp>
-#include <phantomdb/exec/table_access.hpp>
 #include <phantomdb/exec/typed/stored_reader.hpp>
+#include <phantomdb/table/statement_view.hpp>
+#include <phantomdb/table/table_access.hpp>
 
 #include <algorithm>
 #include <span>

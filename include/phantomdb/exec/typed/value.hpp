@@ -1,7 +1,7 @@
 /// @file Defines `nullable` and the C++ types that SQL values have inside a typed plan.
 #pragma once
 
-#include <phantomdb/exec/functions/kernel.hpp>
+#include <phantomdb/functions/kernel.hpp>
 #include <phantomdb/value/datum.hpp>
 #include <phantomdb/value/type.hpp>
 

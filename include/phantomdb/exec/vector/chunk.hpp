@@ -4,7 +4,7 @@
 #include <phantomdb/base/arena.hpp>
 #include <phantomdb/base/config.hpp>
 #include <phantomdb/base/prefetch.hpp>
-#include <phantomdb/exec/functions/kernel.hpp>
+#include <phantomdb/functions/kernel.hpp>
 #include <phantomdb/value/borrowed.hpp>
 
 #include <cstdint>

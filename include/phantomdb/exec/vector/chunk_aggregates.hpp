@@ -1,9 +1,9 @@
 /// @file Defines `chunk_aggregates`: the states of all aggregates of a `hash_aggregate`, for chunks.
 #pragma once
 
-#include <phantomdb/exec/functions/aggregate.hpp>
 #include <phantomdb/exec/interruptible_sort.hpp>
 #include <phantomdb/exec/vector/chunk_flow.hpp>
+#include <phantomdb/functions/aggregate.hpp>
 
 #include <cstddef>
 #include <memory>

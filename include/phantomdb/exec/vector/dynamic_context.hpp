@@ -1,14 +1,14 @@
 /// @file Defines `dynamic_context`: what operators and expressions of a run-time plan share while a statement runs.
 #pragma once
 
-#include <phantomdb/exec/call_context.hpp>
-#include <phantomdb/exec/table/relation_usage.hpp>
-#include <phantomdb/exec/table/sql_transaction.hpp>
-#include <phantomdb/exec/table_access.hpp>
 #include <phantomdb/exec/vector/chunk.hpp>
 #include <phantomdb/exec/vector/operator_clock.hpp>
 #include <phantomdb/exec/vector/operator_observer.hpp>
+#include <phantomdb/functions/call_context.hpp>
 #include <phantomdb/query/ir.hpp>
+#include <phantomdb/table/relation_usage.hpp>
+#include <phantomdb/table/sql_transaction.hpp>
+#include <phantomdb/table/table_access.hpp>
 
 #include <cstdint>
 #include <map>

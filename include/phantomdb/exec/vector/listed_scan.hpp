@@ -2,10 +2,10 @@
 #pragma once
 
 #include <phantomdb/base/arena.hpp>
+#include <phantomdb/exec/compiler/plan_compiler.hpp>
 #include <phantomdb/exec/operators/table_scan.hpp>
-#include <phantomdb/exec/spread/read_ahead.hpp>
-#include <phantomdb/exec/table_access.hpp>
-#include <phantomdb/exec/vector/plan_compiler.hpp>
+#include <phantomdb/exec/vector/read_ahead.hpp>
+#include <phantomdb/table/table_access.hpp>
 #include <phantomdb/value/array.hpp>
 #include <phantomdb/value/compare.hpp>
 

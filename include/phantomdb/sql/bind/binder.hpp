@@ -6,8 +6,8 @@
 #pragma once
 
 #include <phantomdb/base/error.hpp>
-#include <phantomdb/database/catalog/name_space.hpp>
-#include <phantomdb/database/catalog/object_rights.hpp>
+#include <phantomdb/catalog/name_space.hpp>
+#include <phantomdb/catalog/object_rights.hpp>
 #include <phantomdb/query/ir.hpp>
 #include <phantomdb/schema/catalog.hpp>
 #include <phantomdb/sql/bind/variables.hpp>

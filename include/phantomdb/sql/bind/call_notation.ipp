@@ -1,7 +1,7 @@
 /// @file Implements named and VARIADIC arguments of built-in functions.
 #pragma once
 
-#include <phantomdb/exec/functions/records.hpp>
+#include <phantomdb/functions/records.hpp>
 #include <phantomdb/sql/bind/binding.hpp>
 #include <phantomdb/sql/routine/overloads.hpp>
 

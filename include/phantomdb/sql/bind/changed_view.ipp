@@ -3,7 +3,7 @@
 /// The statement is bound as a change of the table. Wherever it names the changed row, it sees the views' select lists over that row.
 #pragma once
 
-#include <phantomdb/database/catalog/object_rights.hpp>
+#include <phantomdb/catalog/object_rights.hpp>
 #include <phantomdb/sql/bind/binding.hpp>
 
 #include <algorithm>

@@ -1,7 +1,7 @@
 /// @file Implements UPDATE and DELETE of pg_description, as the query that sql/define/descriptions.hpp takes.
 #pragma once
 
-#include <phantomdb/database/catalog/comment_places.hpp>
+#include <phantomdb/catalog/comment_places.hpp>
 #include <phantomdb/sql/bind/binding.hpp>
 
 #include <string>

@@ -1,7 +1,7 @@
 /// @file Implements FROM: tables, views, WITH items, subqueries, functions, and joins of them.
 #pragma once
 
-#include <phantomdb/database/catalog/quoting.hpp>
+#include <phantomdb/catalog/quoting.hpp>
 #include <phantomdb/sql/bind/binding.hpp>
 #include <phantomdb/sql/parse/types.hpp>
 

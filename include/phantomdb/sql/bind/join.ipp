@@ -1,7 +1,7 @@
 /// @file Implements joins: what each side shows, USING and NATURAL, which columns become null.
 #pragma once
 
-#include <phantomdb/database/catalog/quoting.hpp>
+#include <phantomdb/catalog/quoting.hpp>
 #include <phantomdb/sql/bind/binding.hpp>
 #include <phantomdb/sql/bind/lineage.hpp>
 #include <phantomdb/sql/parse/ast_walk.hpp>

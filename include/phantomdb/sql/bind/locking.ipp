@@ -5,7 +5,7 @@
 /// rows inside, after the conditions that `push_conditions` brings there from the query around it.
 #pragma once
 
-#include <phantomdb/database/catalog/routine_text.hpp>
+#include <phantomdb/catalog/routine_text.hpp>
 #include <phantomdb/schema/inheritance.hpp>
 #include <phantomdb/schema/materialized.hpp>
 #include <phantomdb/sql/bind/binding.hpp>

@@ -1,7 +1,7 @@
 /// @file Implements column references: which column of which item of FROM a name means.
 #pragma once
 
-#include <phantomdb/database/catalog/quoting.hpp>
+#include <phantomdb/catalog/quoting.hpp>
 #include <phantomdb/sql/bind/binding.hpp>
 
 #include <algorithm>

@@ -3,8 +3,8 @@
 /// The IR's lists, quantifiers and IS DISTINCT FROM take built-in comparisons only. With another operator they are written out.
 #pragma once
 
-#include <phantomdb/database/catalog/operator_text.hpp>
-#include <phantomdb/database/catalog/quoting.hpp>
+#include <phantomdb/catalog/operator_text.hpp>
+#include <phantomdb/catalog/quoting.hpp>
 #include <phantomdb/plan/expression_facts.hpp>
 #include <phantomdb/query/packed_resolution.hpp>
 #include <phantomdb/sql/bind/binding.hpp>

@@ -1,7 +1,7 @@
 /// @file Implements calls that involve a range of CREATE TYPE, whose subtype only the catalog knows.
 #pragma once
 
-#include <phantomdb/database/catalog/object_rights.hpp>
+#include <phantomdb/catalog/object_rights.hpp>
 #include <phantomdb/query/packed_resolution.hpp>
 #include <phantomdb/sql/bind/binding.hpp>
 #include <phantomdb/sql/define/range_type.hpp>

@@ -1,8 +1,8 @@
 /// @file Implements calls of the functions and procedures of the catalog.
 #pragma once
 
-#include <phantomdb/database/catalog/quoting.hpp>
-#include <phantomdb/database/catalog/routine_text.hpp>
+#include <phantomdb/catalog/quoting.hpp>
+#include <phantomdb/catalog/routine_text.hpp>
 #include <phantomdb/query/packed_resolution.hpp>
 #include <phantomdb/sql/bind/binding.hpp>
 #include <phantomdb/sql/bind/lineage.hpp>

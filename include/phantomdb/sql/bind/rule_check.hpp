@@ -4,9 +4,9 @@
 /// such a rule let in may break it now and be sound, so only rules that depend on nothing else are looked at.
 #pragma once
 
-#include <phantomdb/exec/table/row_numbers.hpp>
-#include <phantomdb/exec/table/sql_transaction.hpp>
 #include <phantomdb/schema/catalog.hpp>
+#include <phantomdb/table/row_numbers.hpp>
+#include <phantomdb/table/sql_transaction.hpp>
 
 #include <cstdint>
 #include <functional>

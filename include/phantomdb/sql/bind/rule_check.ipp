@@ -1,5 +1,3 @@
-#include <phantomdb/exec/table/row_errors.hpp>
-#include <phantomdb/exec/table/writer.hpp>
 #include <phantomdb/exec/vector/executable.hpp>
 #include <phantomdb/plan/planner.hpp>
 #include <phantomdb/sql/bind/binder.hpp>
@@ -9,6 +7,8 @@
 #include <phantomdb/sql/parse/parser.hpp>
 #include <phantomdb/sql/parse/source_text.hpp>
 #include <phantomdb/sql/parse/types.hpp>
+#include <phantomdb/table/constraints/row_errors.hpp>
+#include <phantomdb/table/writer.hpp>
 
 #include <algorithm>
 #include <vector>

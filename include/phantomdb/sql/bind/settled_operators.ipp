@@ -4,7 +4,7 @@
 /// an expression begins, but not where it ends: the end is where a piece of the text parses to the same tree.
 #pragma once
 
-#include <phantomdb/database/catalog/token_reader.hpp>
+#include <phantomdb/catalog/token_reader.hpp>
 #include <phantomdb/sql/bind/settled_text.hpp>
 #include <phantomdb/sql/parse/ast_walk.hpp>
 #include <phantomdb/sql/parse/parser.hpp>

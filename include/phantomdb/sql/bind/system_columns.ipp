@@ -1,7 +1,7 @@
 /// @file Implements the system columns of tables: `tableoid` is a constant for each table, `ctid` is made of the row's key, `xmin` of its values.
 #pragma once
 
-#include <phantomdb/database/catalog/system_view.hpp>
+#include <phantomdb/catalog/system_view.hpp>
 #include <phantomdb/schema/inheritance.hpp>
 #include <phantomdb/sql/bind/binding.hpp>
 #include <phantomdb/sql/bind/lineage.hpp>

@@ -1,8 +1,8 @@
-/// @file Implements what the system writes in SQL: its views (database/catalog/system_view.hpp), sequences as tables, and the functions of
+/// @file Implements what the system writes in SQL: its views (catalog/system_view.hpp), sequences as tables, and the functions of
 /// inline_functions.hpp.
 #pragma once
 
-#include <phantomdb/database/catalog/system_view.hpp>
+#include <phantomdb/catalog/system_view.hpp>
 #include <phantomdb/sql/bind/binding.hpp>
 #include <phantomdb/sql/bind/inline_functions.hpp>
 

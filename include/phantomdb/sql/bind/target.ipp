@@ -1,7 +1,7 @@
 /// @file Implements select lists, and what ORDER BY, GROUP BY and DISTINCT ON mean by them.
 #pragma once
 
-#include <phantomdb/database/catalog/quoting.hpp>
+#include <phantomdb/catalog/quoting.hpp>
 #include <phantomdb/sql/bind/binding.hpp>
 #include <phantomdb/sql/parse/types.hpp>
 

@@ -9,12 +9,12 @@
 ///     GROUP BY a            GROUP BY key(a), with min(a) in the place of a
 ///     DISTINCT, UNION       DISTINCT ON (key(a))
 ///
-/// Records, `citext` and `hstore` get their keys from exec/functions/collation_key.hpp. A call of a routine passes its
+/// Records, `citext` and `hstore` get their keys from functions/collation_key.hpp. A call of a routine passes its
 /// collation on in the call site.
 #pragma once
 
-#include <phantomdb/exec/collation_library.hpp>
-#include <phantomdb/exec/functions/collation_key.hpp>
+#include <phantomdb/functions/collation_key.hpp>
+#include <phantomdb/functions/collation_library.hpp>
 #include <phantomdb/sql/collation/derivation.hpp>
 #include <phantomdb/sql/routine/call_site.hpp>
 
@@ -140,7 +140,7 @@ private:
         if (type_of(e) == type) return e;
         return q_.add(query::expression{.kind = kind::cast, .type = {type}, .arguments = q_.add_list({e})});
     }
-    /// Calls a function of exec/packed/collations.ipp.
+    /// Calls a function of functions/packed/collations.ipp.
     node call(std::string_view name, sql_type type, std::vector<node> const& arguments) {
         auto const overloads = packed_functions_named(name);
         auto const exact =

@@ -1,8 +1,8 @@
-/// @file Implements exec/collation_library.hpp and the built-in collations. Only this folder uses ICU.
+/// @file Implements functions/collation_library.hpp and the built-in collations. Only this folder uses ICU.
 #pragma once
 
-#include <phantomdb/database/catalog/catalog_text.hpp>
-#include <phantomdb/exec/collation_library.hpp>
+#include <phantomdb/catalog/catalog_text.hpp>
+#include <phantomdb/functions/collation_library.hpp>
 #include <phantomdb/sql/bind/collations.hpp>
 
 #include <unicode/ucasemap.h>

@@ -1,8 +1,8 @@
-/// @file Implements `linked_unaccent` of exec/collation_library.hpp, one character at a time as in PostgreSQL.
+/// @file Implements `linked_unaccent` of functions/collation_library.hpp, one character at a time as in PostgreSQL.
 #pragma once
 
 #include <phantomdb/base/cancellation.hpp>
-#include <phantomdb/exec/collation_library.hpp>
+#include <phantomdb/functions/collation_library.hpp>
 #include <phantomdb/value/utf8.hpp>
 
 #include <unicode/translit.h>

@@ -1,5 +1,4 @@
-#include <phantomdb/database/settings.hpp>
-#include <phantomdb/exec/table/lock_batches.hpp>
+#include <phantomdb/instance/settings.hpp>
 #include <phantomdb/schema/materialized.hpp>
 #include <phantomdb/sql/copy/advice.hpp>
 #include <phantomdb/sql/copy/binary.hpp>
@@ -13,6 +12,7 @@
 #include <phantomdb/sql/session/compiled_query.hpp>
 #include <phantomdb/sql/session/core.hpp>
 #include <phantomdb/sql/session/temporary_writes.hpp>
+#include <phantomdb/table/lock_batches.hpp>
 #include <phantomdb/value/binary_io.hpp>
 #include <phantomdb/value/text_decoder.hpp>
 #include <phantomdb/value/text_io.hpp>

@@ -1,7 +1,7 @@
 /// @file Defines what sql/debug/debugged_plan.hpp declares.
 #pragma once
 
-#include <phantomdb/database/catalog/quoting.hpp>
+#include <phantomdb/catalog/quoting.hpp>
 #include <phantomdb/exec/vector/output_layout.hpp>
 #include <phantomdb/sql/debug/debugged_plan.hpp>
 #include <phantomdb/sql/session/explain.hpp>

@@ -1,8 +1,8 @@
 /// @file Implements CREATE TYPE … AS (…) and the changes of attributes.
 #pragma once
 
-#include <phantomdb/database/catalog/object_rights.hpp>
-#include <phantomdb/database/catalog/role_rights.hpp>
+#include <phantomdb/catalog/object_rights.hpp>
+#include <phantomdb/catalog/role_rights.hpp>
 #include <phantomdb/sql/bind/collations.hpp>
 #include <phantomdb/sql/define/composite.hpp>
 #include <phantomdb/sql/define/ddl.hpp>

@@ -1,7 +1,7 @@
 /// @file Implements the search for what uses a composite type or row type, and the changes that these uses forbid.
 #pragma once
 
-#include <phantomdb/database/catalog/quoting.hpp>
+#include <phantomdb/catalog/quoting.hpp>
 #include <phantomdb/sql/define/composite.hpp>
 #include <phantomdb/sql/define/ddl.hpp>
 #include <phantomdb/sql/define/domain.hpp>

@@ -2,7 +2,7 @@
 #pragma once
 
 #include <phantomdb/base/cancellation.hpp>
-#include <phantomdb/database/catalog/role_rights.hpp>
+#include <phantomdb/catalog/role_rights.hpp>
 #include <phantomdb/sql/bind/collations.hpp>
 #include <phantomdb/sql/define/database.hpp>
 #include <phantomdb/sql/define/ddl.hpp>

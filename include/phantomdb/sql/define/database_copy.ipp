@@ -6,7 +6,7 @@
 ///    They are copied as bytes unless their values hold ids.
 #pragma once
 
-#include <phantomdb/database/catalog/object_rights.hpp>
+#include <phantomdb/catalog/object_rights.hpp>
 #include <phantomdb/schema/temporary_schema.hpp>
 #include <phantomdb/sql/define/database.hpp>
 #include <phantomdb/sql/define/index_build.hpp>

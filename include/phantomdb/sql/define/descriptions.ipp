@@ -1,7 +1,7 @@
 /// @file Defines what sql/define/descriptions.hpp declares.
 #pragma once
 
-#include <phantomdb/database/catalog/comment_places.hpp>
+#include <phantomdb/catalog/comment_places.hpp>
 #include <phantomdb/sql/define/ddl.hpp>
 #include <phantomdb/sql/define/descriptions.hpp>
 

@@ -1,6 +1,6 @@
-#include <phantomdb/database/catalog/catalog_text.hpp>
-#include <phantomdb/database/catalog/operator_text.hpp>
-#include <phantomdb/database/catalog/quoting.hpp>
+#include <phantomdb/catalog/catalog_text.hpp>
+#include <phantomdb/catalog/operator_text.hpp>
+#include <phantomdb/catalog/quoting.hpp>
 #include <phantomdb/schema/access_methods.hpp>
 #include <phantomdb/schema/materialized.hpp>
 #include <phantomdb/schema/object_head.hpp>

@@ -1,8 +1,8 @@
 /// @file Implements types made by CREATE TYPE … AS ENUM.
 #pragma once
 
-#include <phantomdb/database/catalog/quoting.hpp>
-#include <phantomdb/database/catalog/role_rights.hpp>
+#include <phantomdb/catalog/quoting.hpp>
+#include <phantomdb/catalog/role_rights.hpp>
 #include <phantomdb/sql/bind/settled_text.hpp>
 #include <phantomdb/sql/define/ddl.hpp>
 #include <phantomdb/sql/define/domain.hpp>

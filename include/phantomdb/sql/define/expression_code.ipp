@@ -1,10 +1,10 @@
-#include <phantomdb/database/catalog/quoting.hpp>
-#include <phantomdb/exec/table/plain_default.hpp>
+#include <phantomdb/catalog/quoting.hpp>
 #include <phantomdb/sql/bind/binder.hpp>
 #include <phantomdb/sql/define/ddl.hpp>
 #include <phantomdb/sql/define/expression_code.hpp>
 #include <phantomdb/sql/parse/parser.hpp>
 #include <phantomdb/sql/session/core.hpp>
+#include <phantomdb/table/constraints/plain_default.hpp>
 
 #include <algorithm>
 
@@ -112,7 +112,7 @@ private:
     bool can_say_all_ = true;
 };
 
-/// Constants and numbers of sequences are read from the text (exec/table/plain_default.hpp).
+/// Constants and numbers of sequences are read from the text (table/constraints/plain_default.hpp).
 bool is_plain(schema::column_descriptor const& column) {
     std::string const& text = column.default_expression;
     return text.empty() || text == "NULL" || column.sequence != 0 ||

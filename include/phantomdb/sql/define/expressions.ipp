@@ -1,4 +1,4 @@
-#include <phantomdb/database/catalog/catalog_text.hpp>
+#include <phantomdb/catalog/catalog_text.hpp>
 #include <phantomdb/sql/bind/collations.hpp>
 #include <phantomdb/sql/bind/settled_text.hpp>
 #include <phantomdb/sql/define/ddl.hpp>

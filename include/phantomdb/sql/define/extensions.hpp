@@ -1,7 +1,7 @@
-/// @file Defines the statements about extensions (database/catalog/extension_list.hpp). Private to the library.
+/// @file Defines the statements about extensions (catalog/extension_list.hpp). Private to the library.
 #pragma once
 
-#include <phantomdb/database/catalog/extension_list.hpp>
+#include <phantomdb/catalog/extension_list.hpp>
 #include <phantomdb/sql/parse/ast.hpp>
 
 #include <optional>

@@ -10,8 +10,8 @@
 
 #include <phantomdb/cluster/shards/shard_map.hpp>
 #include <phantomdb/codec/engine.hpp>
-#include <phantomdb/exec/table/unfinished_indexes.hpp>
 #include <phantomdb/sql/session/core.hpp>
+#include <phantomdb/table/index/unfinished_indexes.hpp>
 
 #include <algorithm>
 #include <cstdint>

@@ -1,4 +1,4 @@
-#include <phantomdb/database/catalog/quoting.hpp>
+#include <phantomdb/catalog/quoting.hpp>
 #include <phantomdb/schema/materialized.hpp>
 #include <phantomdb/sql/define/materialized_view.hpp>
 #include <phantomdb/sql/define/rows.hpp>

@@ -1,8 +1,8 @@
 /// @file Defines what sql/define/object_parts.hpp declares.
 #pragma once
 
-#include <phantomdb/database/catalog/quoting.hpp>
-#include <phantomdb/database/catalog/token_reader.hpp>
+#include <phantomdb/catalog/quoting.hpp>
+#include <phantomdb/catalog/token_reader.hpp>
 #include <phantomdb/schema/access_methods.hpp>
 #include <phantomdb/schema/implied_types.hpp>
 #include <phantomdb/schema/object_uses.hpp>

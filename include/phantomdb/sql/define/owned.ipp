@@ -1,6 +1,6 @@
-#include <phantomdb/database/catalog/object_rights.hpp>
-#include <phantomdb/database/catalog/operator_text.hpp>
-#include <phantomdb/database/catalog/role_rights.hpp>
+#include <phantomdb/catalog/object_rights.hpp>
+#include <phantomdb/catalog/operator_text.hpp>
+#include <phantomdb/catalog/role_rights.hpp>
 #include <phantomdb/sql/define/ddl.hpp>
 #include <phantomdb/sql/define/drop.hpp>
 #include <phantomdb/sql/sagas/service.hpp>

@@ -1,5 +1,5 @@
-#include <phantomdb/database/catalog/object_rights.hpp>
-#include <phantomdb/database/catalog/role_rights.hpp>
+#include <phantomdb/catalog/object_rights.hpp>
+#include <phantomdb/catalog/role_rights.hpp>
 #include <phantomdb/sql/define/ddl.hpp>
 #include <phantomdb/sql/define/domain.hpp>
 #include <phantomdb/sql/define/enumeration.hpp>

@@ -1,7 +1,7 @@
 /// @file Declares CREATE TYPE … AS RANGE, and how calls find the constructors of such types.
 #pragma once
 
-#include <phantomdb/database/catalog/name_space.hpp>
+#include <phantomdb/catalog/name_space.hpp>
 #include <phantomdb/sql/parse/ast.hpp>
 
 #include <memory>

@@ -1,7 +1,7 @@
 /// @file Defines what sql/define/range_type.hpp declares.
 #pragma once
 
-#include <phantomdb/database/catalog/object_rights.hpp>
+#include <phantomdb/catalog/object_rights.hpp>
 #include <phantomdb/query/function_resolution.hpp>
 #include <phantomdb/sql/bind/collations.hpp>
 #include <phantomdb/sql/define/ddl.hpp>

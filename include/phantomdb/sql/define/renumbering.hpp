@@ -4,8 +4,8 @@
 /// values: records name their type, and a regclass is an id. A member of a descriptor that holds an id or SQL text needs a line here.
 #pragma once
 
-#include <phantomdb/database/catalog/name_space.hpp>
-#include <phantomdb/database/catalog/token_reader.hpp>
+#include <phantomdb/catalog/name_space.hpp>
+#include <phantomdb/catalog/token_reader.hpp>
 #include <phantomdb/schema/implied_types.hpp>
 #include <phantomdb/sql/define/nested_values.hpp>
 

@@ -1,7 +1,6 @@
 /// @file Defines what sql/define/reservable.hpp declares.
 #pragma once
 
-#include <phantomdb/exec/table/row_program.hpp>
 #include <phantomdb/schema/reservable.hpp>
 #include <phantomdb/sql/define/ddl.hpp>
 #include <phantomdb/sql/define/reservable.hpp>
@@ -9,6 +8,7 @@
 #include <phantomdb/sql/parse/parser.hpp>
 #include <phantomdb/sql/parse/statement_option.hpp>
 #include <phantomdb/sql/session/core.hpp>
+#include <phantomdb/table/row_program.hpp>
 
 #include <algorithm>
 

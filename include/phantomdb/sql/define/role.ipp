@@ -1,4 +1,4 @@
-#include <phantomdb/database/catalog/role_rights.hpp>
+#include <phantomdb/catalog/role_rights.hpp>
 #include <phantomdb/sql/define/ddl.hpp>
 #include <phantomdb/sql/scram_verifier.hpp>
 #include <phantomdb/value/temporal_text.hpp>

@@ -1,10 +1,10 @@
-#include <phantomdb/exec/table/lock_batches.hpp>
 #include <phantomdb/sql/define/index_build.hpp>
 #include <phantomdb/sql/define/rows.hpp>
 #include <phantomdb/sql/index/definition.hpp>
 #include <phantomdb/sql/parse/source_text.hpp>
 #include <phantomdb/sql/routine/triggers.hpp>
 #include <phantomdb/sql/session/maintenance_work.hpp>
+#include <phantomdb/table/lock_batches.hpp>
 
 #include <algorithm>
 

@@ -1,7 +1,7 @@
 /// @file Implements `phantom.find` and its kin in FROM: the SQL of their request is bound in their place, as a view's is.
 #pragma once
 
-#include <phantomdb/database/catalog/quoting.hpp>
+#include <phantomdb/catalog/quoting.hpp>
 #include <phantomdb/plan/expression_facts.hpp>
 #include <phantomdb/schema/name_parts.hpp>
 #include <phantomdb/sql/bind/binding.hpp>

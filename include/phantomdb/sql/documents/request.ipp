@@ -1,10 +1,10 @@
 /// @file Defines the statements that stand for `phantom.find`, `insert`, `update` and `delete`.
 #pragma once
 
-#include <phantomdb/database/catalog/quoting.hpp>
-#include <phantomdb/exec/documents/change.hpp>
-#include <phantomdb/exec/documents/filter.hpp>
-#include <phantomdb/exec/documents/projection.hpp>
+#include <phantomdb/catalog/quoting.hpp>
+#include <phantomdb/functions/documents/change.hpp>
+#include <phantomdb/functions/documents/filter.hpp>
+#include <phantomdb/functions/documents/projection.hpp>
 #include <phantomdb/schema/key_path.hpp>
 #include <phantomdb/sql/documents/selection.hpp>
 #include <phantomdb/value/json.hpp>

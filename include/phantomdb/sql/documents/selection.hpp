@@ -1,7 +1,7 @@
 /// @file Defines `document_selection`, a SELECT over documents that is written clause by clause. Private to this folder.
 #pragma once
 
-#include <phantomdb/exec/documents/path.hpp>
+#include <phantomdb/functions/documents/path.hpp>
 #include <phantomdb/sql/documents/request.hpp>
 
 #include <string>

@@ -3,9 +3,9 @@
 /// Each comparison that a filter implies becomes a conjunct that an index may serve. If these do not say all, `phantom.matches` follows them.
 #pragma once
 
-#include <phantomdb/database/catalog/quoting.hpp>
-#include <phantomdb/exec/documents/filter.hpp>
-#include <phantomdb/exec/documents/id.hpp>
+#include <phantomdb/catalog/quoting.hpp>
+#include <phantomdb/functions/documents/filter.hpp>
+#include <phantomdb/functions/documents/id.hpp>
 #include <phantomdb/sql/documents/selection.hpp>
 #include <phantomdb/value/json.hpp>
 

@@ -2,8 +2,8 @@
 /// allows, so leading `$match`, `$sort` and `$limit` use indexes.
 #pragma once
 
-#include <phantomdb/database/catalog/quoting.hpp>
-#include <phantomdb/exec/documents/projection.hpp>
+#include <phantomdb/catalog/quoting.hpp>
+#include <phantomdb/functions/documents/projection.hpp>
 #include <phantomdb/sql/documents/selection.hpp>
 
 namespace phantomdb::sql {

@@ -1,7 +1,7 @@
 #pragma once
 
 #include <phantomdb/base/error.hpp>
-#include <phantomdb/exec/functions/bytes.hpp>
+#include <phantomdb/functions/bytes.hpp>
 #include <phantomdb/sql/import/column_group.hpp>
 #include <phantomdb/sql/import/file_import.hpp>
 #include <phantomdb/sql/parse/parser.hpp>

@@ -1,10 +1,9 @@
 /// @file Defines what sql/index/definition.hpp declares.
 #pragma once
 
-#include <phantomdb/database/catalog/extension_list.hpp>
-#include <phantomdb/exec/collation_library.hpp>
-#include <phantomdb/exec/documents/path.hpp>
-#include <phantomdb/exec/table/row_program.hpp>
+#include <phantomdb/catalog/extension_list.hpp>
+#include <phantomdb/functions/collation_library.hpp>
+#include <phantomdb/functions/documents/path.hpp>
 #include <phantomdb/schema/access_methods.hpp>
 #include <phantomdb/schema/key_path.hpp>
 #include <phantomdb/sql/bind/collations.hpp>
@@ -14,6 +13,7 @@
 #include <phantomdb/sql/define/expression_code.hpp>
 #include <phantomdb/sql/index/definition.hpp>
 #include <phantomdb/sql/parse/source_text.hpp>
+#include <phantomdb/table/row_program.hpp>
 
 #include <algorithm>
 #include <set>

@@ -6,9 +6,9 @@
 ///   3. both compare x with constants, and the second holds for the values, or for the end of the range, that the first allows.
 #pragma once
 
-#include <phantomdb/exec/table/index_rows.hpp>
 #include <phantomdb/query/ir.hpp>
 #include <phantomdb/sql/index/implication.hpp>
+#include <phantomdb/table/index/index_rows.hpp>
 
 #include <algorithm>
 #include <utility>

@@ -1,11 +1,11 @@
 /// @file Defines what sql/index/planning.hpp declares.
 #pragma once
 
-#include <phantomdb/exec/table/index_rows.hpp>
 #include <phantomdb/plan/expression_facts.hpp>
 #include <phantomdb/sql/define/expression_code.hpp>
 #include <phantomdb/sql/index/implication.hpp>
 #include <phantomdb/sql/index/planning.hpp>
+#include <phantomdb/table/index/index_rows.hpp>
 #include <phantomdb/value/compare.hpp>
 
 #include <algorithm>

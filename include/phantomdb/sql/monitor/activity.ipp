@@ -1,7 +1,7 @@
 /// @file Defines what sql/monitor/activity.hpp declares.
 #pragma once
 
-#include <phantomdb/database/catalog/role_rights.hpp>
+#include <phantomdb/catalog/role_rights.hpp>
 #include <phantomdb/schema/store_keys.hpp>
 #include <phantomdb/sql/monitor/records.hpp>
 #include <phantomdb/sql/session/core.hpp>

@@ -6,8 +6,8 @@
 /// Logins have files of their own, so that no stranger can push changes out of the log.
 #pragma once
 
-#include <phantomdb/database/configuration.hpp>
 #include <phantomdb/env/posix.hpp>
+#include <phantomdb/instance/configuration.hpp>
 #include <phantomdb/sql/monitor/session_audit.hpp>
 
 #include <atomic>

@@ -2,10 +2,10 @@
 #pragma once
 
 #include <phantomdb/base/float_from_chars.hpp>
-#include <phantomdb/exec/table/relation_size.hpp>
 #include <phantomdb/schema/temporary_schema.hpp>
 #include <phantomdb/sql/monitor/view_rows.hpp>
 #include <phantomdb/sql/statistics/row_sample.hpp>
+#include <phantomdb/table/relation_size.hpp>
 
 #include <fmt/format.h>
 #include <boost/json/object.hpp>

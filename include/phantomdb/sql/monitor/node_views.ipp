@@ -1,8 +1,8 @@
 /// @file Defines the rows of the views about a node's past and health, and the list of all views of monitoring.
 #pragma once
 
-#include <phantomdb/database/archive/archive.hpp>
-#include <phantomdb/database/catalog/monitoring_views.hpp>
+#include <phantomdb/catalog/monitoring_views.hpp>
+#include <phantomdb/instance/archive/archive.hpp>
 #include <phantomdb/sql/monitor/json_lines.hpp>
 #include <phantomdb/sql/monitor/view_rows.hpp>
 

@@ -2,8 +2,8 @@
 #pragma once
 
 #include <phantomdb/cluster/shards/shard_verdicts.hpp>
-#include <phantomdb/database/sagas/records.hpp>
 #include <phantomdb/env/memory_gauge.hpp>
+#include <phantomdb/instance/sagas/records.hpp>
 #include <phantomdb/sql/instance_state.hpp>
 #include <phantomdb/sql/monitor/json_lines.hpp>
 #include <phantomdb/sql/monitor/records.hpp>

@@ -1,7 +1,7 @@
 /// @file Defines what sql/monitor/session_audit.hpp declares.
 #pragma once
 
-#include <phantomdb/database/catalog/token_reader.hpp>
+#include <phantomdb/catalog/token_reader.hpp>
 #include <phantomdb/sql/monitor/records.hpp>
 #include <phantomdb/sql/session/core.hpp>
 

@@ -2,7 +2,7 @@
 #pragma once
 
 #include <phantomdb/base/error.hpp>
-#include <phantomdb/database/catalog/token_reader.hpp>
+#include <phantomdb/catalog/token_reader.hpp>
 #include <phantomdb/sql/monitor/statement_text.hpp>
 #include <phantomdb/sql/parse/literal_scan.hpp>
 #include <phantomdb/value/utf8.hpp>

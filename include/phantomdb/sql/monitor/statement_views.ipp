@@ -1,7 +1,7 @@
 /// @file Defines the rows of pg_stat_statements, phantom.statements, phantom.slow_statements and phantom.index_advice.
 #pragma once
 
-#include <phantomdb/database/catalog/quoting.hpp>
+#include <phantomdb/catalog/quoting.hpp>
 #include <phantomdb/sql/monitor/view_rows.hpp>
 #include <phantomdb/value/array.hpp>
 

@@ -3,7 +3,7 @@
 /// The parser, the statement cache and stored definitions know standard strings alone, so text is translated where it enters.
 #pragma once
 
-#include <phantomdb/database/catalog/token_reader.hpp>
+#include <phantomdb/catalog/token_reader.hpp>
 
 #include <algorithm>
 #include <string>

@@ -6,7 +6,7 @@
 /// tree of the statement as `admin_opt`, `inherit_opt` and `set_opt`.
 #pragma once
 
-#include <phantomdb/database/catalog/token_reader.hpp>
+#include <phantomdb/catalog/token_reader.hpp>
 
 #include <cstddef>
 #include <optional>

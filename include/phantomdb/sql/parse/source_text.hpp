@@ -4,8 +4,8 @@
 /// found by reading tokens: strings, quoted names, comments and parentheses are respected.
 #pragma once
 
-#include <phantomdb/database/catalog/quoting.hpp>
-#include <phantomdb/database/catalog/token_reader.hpp>
+#include <phantomdb/catalog/quoting.hpp>
+#include <phantomdb/catalog/token_reader.hpp>
 
 #include <string>
 #include <string_view>

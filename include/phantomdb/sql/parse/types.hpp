@@ -1,7 +1,7 @@
 /// @file Defines how SQL writes types: `TypeName` nodes to `sql_type`.
 #pragma once
 
-#include <phantomdb/database/catalog/name_space.hpp>
+#include <phantomdb/catalog/name_space.hpp>
 #include <phantomdb/sql/parse/ast.hpp>
 #include <phantomdb/value/type.hpp>
 

@@ -2,7 +2,7 @@
 #pragma once
 
 #include <phantomdb/base/error.hpp>
-#include <phantomdb/database/catalog/extension_types.hpp>
+#include <phantomdb/catalog/extension_types.hpp>
 #include <phantomdb/sql/bind/binder.hpp>
 #include <phantomdb/sql/define/enumeration.hpp>
 #include <phantomdb/sql/parse/parser.hpp>

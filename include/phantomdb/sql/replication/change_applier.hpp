@@ -12,10 +12,10 @@
 ///    where each amount was reserved, and are not looked at: to refuse a sale that has been made would only hide it.
 #pragma once
 
-#include <phantomdb/exec/table/restore_history.hpp>
 #include <phantomdb/sql/replication/joined_amounts.hpp>
 #include <phantomdb/sql/replication/subscription_records.hpp>
 #include <phantomdb/sql/session/core.hpp>
+#include <phantomdb/table/feed/restore_history.hpp>
 
 #include <memory>
 #include <optional>

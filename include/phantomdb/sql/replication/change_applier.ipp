@@ -1,9 +1,9 @@
 /// @file Defines what sql/replication/change_applier.hpp declares.
 #pragma once
 
+#include <phantomdb/catalog/quoting.hpp>
 #include <phantomdb/codec/hash64.hpp>
-#include <phantomdb/database/catalog/quoting.hpp>
-#include <phantomdb/database/feed_rules.hpp>
+#include <phantomdb/instance/feed_rules.hpp>
 #include <phantomdb/sql/replication/change_applier.hpp>
 #include <phantomdb/sql/replication/define.hpp>
 #include <phantomdb/sql/routine/triggers.hpp>

@@ -1,9 +1,9 @@
 /// @file Defines what sql/replication/define.hpp declares.
 #pragma once
 
-#include <phantomdb/database/catalog/quoting.hpp>
-#include <phantomdb/database/catalog/role_rights.hpp>
-#include <phantomdb/database/feed_rules.hpp>
+#include <phantomdb/catalog/quoting.hpp>
+#include <phantomdb/catalog/role_rights.hpp>
+#include <phantomdb/instance/feed_rules.hpp>
 #include <phantomdb/schema/inheritance.hpp>
 #include <phantomdb/sql/define/ddl.hpp>
 #include <phantomdb/sql/parse/statement_option.hpp>

@@ -1,8 +1,8 @@
 /// @file Defines phantom.changes and the functions beside it.
 #pragma once
 
-#include <phantomdb/database/feed_rules.hpp>
-#include <phantomdb/exec/functions/json_build.hpp>
+#include <phantomdb/functions/json_build.hpp>
+#include <phantomdb/instance/feed_rules.hpp>
 #include <phantomdb/schema/name_parts.hpp>
 #include <phantomdb/sql/replication/functions.hpp>
 

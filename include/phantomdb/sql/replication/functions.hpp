@@ -1,8 +1,8 @@
 /// @file Defines the SQL functions about feeds and replication; docs/guides/change-feeds.md and docs/operations/replication.md say what they do. Private to the library.
 #pragma once
 
-#include <phantomdb/exec/table/change_feed.hpp>
 #include <phantomdb/sql/session/core.hpp>
+#include <phantomdb/table/feed/change_feed.hpp>
 
 #include <cstdint>
 #include <span>

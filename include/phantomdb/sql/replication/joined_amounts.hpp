@@ -1,9 +1,9 @@
 /// @file Defines `joined_amounts`: what the reservable columns of a row hold once a publisher's change is added. Private to the library.
 #pragma once
 
-#include <phantomdb/exec/table/tallies.hpp>
 #include <phantomdb/schema/reservable.hpp>
 #include <phantomdb/sql/replication/messages.hpp>
+#include <phantomdb/table/feed/tallies.hpp>
 
 #include <algorithm>
 #include <optional>
@@ -13,7 +13,7 @@
 
 namespace phantomdb::sql::replication {
 
-/// The amounts do not depend on which version of the row is the newer, unless the tallies are of different lives (exec/table/tallies.hpp).
+/// The amounts do not depend on which version of the row is the newer, unless the tallies are of different lives (table/feed/tallies.hpp).
 class joined_amounts {
 public:
     struct side {

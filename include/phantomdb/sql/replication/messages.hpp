@@ -5,8 +5,8 @@
 #pragma once
 
 #include <phantomdb/codec/archive.hpp>
-#include <phantomdb/exec/table/feed_reader.hpp>
-#include <phantomdb/exec/table/tallies.hpp>
+#include <phantomdb/table/feed/feed_reader.hpp>
+#include <phantomdb/table/feed/tallies.hpp>
 #include <phantomdb/value/format_settings.hpp>
 #include <phantomdb/value/text_io.hpp>
 

@@ -7,12 +7,12 @@
 /// 4. A subscriber that has followed this database before a restore goes on from the last commit that was restored.
 #pragma once
 
-#include <phantomdb/database/feed_rules.hpp>
-#include <phantomdb/exec/table/restore_history.hpp>
+#include <phantomdb/instance/feed_rules.hpp>
 #include <phantomdb/schema/reservable.hpp>
 #include <phantomdb/sql/replication/functions.hpp>
 #include <phantomdb/sql/replication/messages.hpp>
 #include <phantomdb/storage/hybrid/routes.hpp>
+#include <phantomdb/table/feed/restore_history.hpp>
 
 #include <algorithm>
 #include <array>

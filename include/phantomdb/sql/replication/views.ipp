@@ -1,7 +1,7 @@
 /// @file Fills the system tables about feeds, publications and subscriptions.
 #pragma once
 
-#include <phantomdb/database/feed_rules.hpp>
+#include <phantomdb/instance/feed_rules.hpp>
 #include <phantomdb/sql/monitor/statement_text.hpp>
 #include <phantomdb/sql/replication/functions.hpp>
 #include <phantomdb/sql/replication/subscription_records.hpp>

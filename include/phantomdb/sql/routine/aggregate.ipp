@@ -4,9 +4,9 @@
 /// of the inputs. The function is a loop in PL/pgSQL, written here.
 #pragma once
 
-#include <phantomdb/database/catalog/quoting.hpp>
-#include <phantomdb/database/catalog/routine_text.hpp>
-#include <phantomdb/database/catalog/token_reader.hpp>
+#include <phantomdb/catalog/quoting.hpp>
+#include <phantomdb/catalog/routine_text.hpp>
+#include <phantomdb/catalog/token_reader.hpp>
 #include <phantomdb/sql/routine/define.hpp>
 #include <phantomdb/sql/routine/frame.hpp>
 #include <phantomdb/value/text_io.hpp>

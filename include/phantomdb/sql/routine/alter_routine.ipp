@@ -1,8 +1,8 @@
 /// @file Implements ALTER, DROP and COMMENT of functions and procedures, and how statements name them.
 #pragma once
 
-#include <phantomdb/database/catalog/quoting.hpp>
-#include <phantomdb/database/catalog/routine_text.hpp>
+#include <phantomdb/catalog/quoting.hpp>
+#include <phantomdb/catalog/routine_text.hpp>
 #include <phantomdb/schema/object_uses.hpp>
 #include <phantomdb/sql/routine/define.hpp>
 #include <phantomdb/sql/routine/program.hpp>

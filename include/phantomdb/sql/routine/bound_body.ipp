@@ -1,9 +1,9 @@
 /// @file Binds the SQL-standard body of a routine outside of a call, and rewrites it to keep its meaning.
 #pragma once
 
-#include <phantomdb/database/catalog/quoting.hpp>
-#include <phantomdb/database/catalog/token_reader.hpp>
-#include <phantomdb/database/settings.hpp>
+#include <phantomdb/catalog/quoting.hpp>
+#include <phantomdb/catalog/token_reader.hpp>
+#include <phantomdb/instance/settings.hpp>
 #include <phantomdb/schema/implied_types.hpp>
 #include <phantomdb/schema/name_parts.hpp>
 #include <phantomdb/schema/object_head.hpp>

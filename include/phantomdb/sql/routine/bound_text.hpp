@@ -1,11 +1,11 @@
 /// @file Defines `bound_text`: a `sql_text` with its plan, and the variables that are its parameters.
 #pragma once
 
-#include <phantomdb/exec/table/row_program.hpp>
 #include <phantomdb/sql/routine/extra_checks.hpp>
 #include <phantomdb/sql/routine/program.hpp>
 #include <phantomdb/sql/routine/variable_collation.hpp>
 #include <phantomdb/sql/routine/variable_domain.hpp>
+#include <phantomdb/table/row_program.hpp>
 
 #include <algorithm>
 #include <cstdint>

@@ -1,10 +1,10 @@
 /// @file Implements CREATE FUNCTION and CREATE PROCEDURE.
 #pragma once
 
-#include <phantomdb/database/catalog/quoting.hpp>
-#include <phantomdb/database/catalog/routine_text.hpp>
-#include <phantomdb/database/catalog/value_functions.hpp>
-#include <phantomdb/database/setting_groups.hpp>
+#include <phantomdb/catalog/quoting.hpp>
+#include <phantomdb/catalog/routine_text.hpp>
+#include <phantomdb/catalog/value_functions.hpp>
+#include <phantomdb/instance/setting_groups.hpp>
 #include <phantomdb/query/function_resolution.hpp>
 #include <phantomdb/schema/object_uses.hpp>
 #include <phantomdb/sql/parse/escaped_strings.hpp>

@@ -1,10 +1,10 @@
 /// @file Implements CREATE, ALTER, DROP and COMMENT of operators.
 #pragma once
 
-#include <phantomdb/database/catalog/estimator_functions.hpp>
-#include <phantomdb/database/catalog/function_ids.hpp>
-#include <phantomdb/database/catalog/operator_text.hpp>
-#include <phantomdb/database/catalog/routine_text.hpp>
+#include <phantomdb/catalog/estimator_functions.hpp>
+#include <phantomdb/catalog/function_ids.hpp>
+#include <phantomdb/catalog/operator_text.hpp>
+#include <phantomdb/catalog/routine_text.hpp>
 #include <phantomdb/query/packed_resolution.hpp>
 #include <phantomdb/schema/object_uses.hpp>
 #include <phantomdb/sql/parse/statement_option.hpp>

@@ -1,7 +1,7 @@
 /// @file Implements CREATE, ALTER, DROP and COMMENT of triggers, and ENABLE and DISABLE TRIGGER.
 #pragma once
 
-#include <phantomdb/database/catalog/routine_text.hpp>
+#include <phantomdb/catalog/routine_text.hpp>
 #include <phantomdb/sql/bind/settled_text.hpp>
 #include <phantomdb/sql/parse/ast_walk.hpp>
 #include <phantomdb/sql/parse/source_text.hpp>

@@ -1,10 +1,10 @@
 /// @file Implements what depends on routines and operators. Stored SQL names them with their schemas; which overload it means is found by binding it.
 #pragma once
 
-#include <phantomdb/database/catalog/operator_text.hpp>
-#include <phantomdb/database/catalog/quoting.hpp>
-#include <phantomdb/database/catalog/routine_text.hpp>
-#include <phantomdb/database/catalog/token_reader.hpp>
+#include <phantomdb/catalog/operator_text.hpp>
+#include <phantomdb/catalog/quoting.hpp>
+#include <phantomdb/catalog/routine_text.hpp>
+#include <phantomdb/catalog/token_reader.hpp>
 #include <phantomdb/schema/object_uses.hpp>
 #include <phantomdb/sql/bind/settled_text.hpp>
 #include <phantomdb/sql/define/domain.hpp>

@@ -1,7 +1,7 @@
 /// @file Implements the cursors of PL/pgSQL. They are portals of the session. See `frame::open_query` for when their rows are computed.
 #pragma once
 
-#include <phantomdb/database/catalog/quoting.hpp>
+#include <phantomdb/catalog/quoting.hpp>
 #include <phantomdb/sql/routine/frame.hpp>
 #include <phantomdb/sql/routine/short_loops.hpp>
 #include <phantomdb/sql/session/compiled_query.hpp>

@@ -1,9 +1,9 @@
 /// @file Implements how a `frame` raises errors, handles them and tells of them.
 #pragma once
 
-#include <phantomdb/database/settings.hpp>
-#include <phantomdb/exec/table/definition_locks.hpp>
+#include <phantomdb/instance/settings.hpp>
 #include <phantomdb/sql/routine/frame.hpp>
+#include <phantomdb/table/definition_locks.hpp>
 
 #include <algorithm>
 #include <optional>

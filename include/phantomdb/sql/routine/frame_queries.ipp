@@ -1,7 +1,7 @@
 /// @file Implements how a `frame` computes expressions and runs statements of SQL.
 #pragma once
 
-#include <phantomdb/database/catalog/routine_text.hpp>
+#include <phantomdb/catalog/routine_text.hpp>
 #include <phantomdb/exec/vector/chunk_flow.hpp>
 #include <phantomdb/sql/bind/lineage.hpp>
 #include <phantomdb/sql/define/expression_code.hpp>

@@ -2,7 +2,7 @@
 #pragma once
 
 #include <phantomdb/base/stack_left.hpp>
-#include <phantomdb/database/catalog/routine_text.hpp>
+#include <phantomdb/catalog/routine_text.hpp>
 #include <phantomdb/sql/routine/plpgsql_parser.hpp>
 
 #include <optional>

@@ -4,7 +4,7 @@
 /// statements in plpgsql_statements.ipp.
 #pragma once
 
-#include <phantomdb/database/catalog/token_reader.hpp>
+#include <phantomdb/catalog/token_reader.hpp>
 #include <phantomdb/schema/name_parts.hpp>
 #include <phantomdb/sql/routine/program.hpp>
 

@@ -1,9 +1,9 @@
 /// @file Defines how a routine becomes a `program`, but for the statements of PL/pgSQL.
 #pragma once
 
-#include <phantomdb/database/catalog/quoting.hpp>
-#include <phantomdb/database/catalog/routine_text.hpp>
-#include <phantomdb/database/catalog/token_reader.hpp>
+#include <phantomdb/catalog/quoting.hpp>
+#include <phantomdb/catalog/routine_text.hpp>
+#include <phantomdb/catalog/token_reader.hpp>
 #include <phantomdb/sql/bind/collations.hpp>
 #include <phantomdb/sql/define/domain.hpp>
 #include <phantomdb/sql/parse/types.hpp>

@@ -1,9 +1,9 @@
 /// @file Defines `session_state`: what a session keeps for routines and triggers, and the statements that run them.
 #pragma once
 
-#include <phantomdb/exec/table/sql_transaction.hpp>
 #include <phantomdb/schema/catalog.hpp>
 #include <phantomdb/schema/table_layout.hpp>
+#include <phantomdb/table/sql_transaction.hpp>
 
 #include <cstdint>
 #include <map>

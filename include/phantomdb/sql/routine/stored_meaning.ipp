@@ -1,10 +1,10 @@
 /// @file Finds the stored SQL that a DDL statement may have affected, and stores its rewritten form.
 #pragma once
 
-#include <phantomdb/database/catalog/quoting.hpp>
-#include <phantomdb/database/catalog/routine_text.hpp>
-#include <phantomdb/database/catalog/token_reader.hpp>
-#include <phantomdb/database/settings.hpp>
+#include <phantomdb/catalog/quoting.hpp>
+#include <phantomdb/catalog/routine_text.hpp>
+#include <phantomdb/catalog/token_reader.hpp>
+#include <phantomdb/instance/settings.hpp>
 #include <phantomdb/schema/implied_types.hpp>
 #include <phantomdb/schema/object_head.hpp>
 #include <phantomdb/sql/parse/ast_walk.hpp>

@@ -1,8 +1,8 @@
 /// @file Defines the rows of pg_proc, pg_aggregate, pg_trigger, pg_constraint and pg_depend that show routines and triggers.
 #pragma once
 
-#include <phantomdb/database/catalog/catalog_text.hpp>
-#include <phantomdb/database/catalog/function_ids.hpp>
+#include <phantomdb/catalog/catalog_text.hpp>
+#include <phantomdb/catalog/function_ids.hpp>
 #include <phantomdb/sql/routine/define.hpp>
 #include <phantomdb/sql/system/dependencies.hpp>
 #include <phantomdb/sql/system/rows.hpp>

@@ -8,9 +8,9 @@
 #pragma once
 
 #include <phantomdb/base/function_ref.hpp>
-#include <phantomdb/database/catalog/object_rights.hpp>
-#include <phantomdb/exec/table/trigger_events.hpp>
+#include <phantomdb/catalog/object_rights.hpp>
 #include <phantomdb/sql/session/core.hpp>
+#include <phantomdb/table/trigger_events.hpp>
 
 #include <cstdint>
 #include <memory>

@@ -1,8 +1,8 @@
 /// @file Defines the functions of SQL about sagas.
 #pragma once
 
-#include <phantomdb/database/catalog/object_rights.hpp>
-#include <phantomdb/database/sagas/control.hpp>
+#include <phantomdb/catalog/object_rights.hpp>
+#include <phantomdb/instance/sagas/control.hpp>
 #include <phantomdb/sql/sagas/json_forms.hpp>
 #include <phantomdb/sql/sagas/rights.hpp>
 #include <phantomdb/sql/sagas/service.hpp>

@@ -4,7 +4,7 @@
 ///     {"first_pause": "1s", "longest_pause": "5min", "attempts": 10, "within": "1h", "keep": "7 days", "undo_on": ["23"]}
 #pragma once
 
-#include <phantomdb/database/sagas/records.hpp>
+#include <phantomdb/instance/sagas/records.hpp>
 #include <phantomdb/value/datum.hpp>
 #include <phantomdb/value/document_builder.hpp>
 

@@ -1,9 +1,9 @@
 /// @file Defines who may do what with a saga. Private to the library.
 #pragma once
 
-#include <phantomdb/database/catalog/object_rights.hpp>
-#include <phantomdb/database/catalog/role_rights.hpp>
-#include <phantomdb/database/sagas/records.hpp>
+#include <phantomdb/catalog/object_rights.hpp>
+#include <phantomdb/catalog/role_rights.hpp>
+#include <phantomdb/instance/sagas/records.hpp>
 #include <phantomdb/sql/session/core.hpp>
 
 #include <algorithm>

@@ -1,8 +1,8 @@
 /// @file Defines `saga_service`, which runs the sagas that are defined in SQL, and what the rest of SQL asks of sagas. Private to the
-/// library. What they share with typed sagas is in database/sagas/.
+/// library. What they share with typed sagas is in instance/sagas/.
 #pragma once
 
-#include <phantomdb/database/sagas/worker_pool.hpp>
+#include <phantomdb/instance/sagas/worker_pool.hpp>
 #include <phantomdb/query/function.hpp>
 #include <phantomdb/sql/session/core.hpp>
 

@@ -2,7 +2,7 @@
 #pragma once
 
 #include <phantomdb/base/cancellation.hpp>
-#include <phantomdb/exec/functions/json_build.hpp>
+#include <phantomdb/functions/json_build.hpp>
 #include <phantomdb/sql/routine/triggers.hpp>
 #include <phantomdb/sql/sagas/service.hpp>
 #include <phantomdb/value/document.hpp>

@@ -2,7 +2,7 @@
 #pragma once
 
 #include <phantomdb/cluster/replica.hpp>
-#include <phantomdb/database/sagas/board.hpp>
+#include <phantomdb/instance/sagas/board.hpp>
 #include <phantomdb/sql/sagas/json_forms.hpp>
 #include <phantomdb/sql/sagas/rights.hpp>
 #include <phantomdb/sql/system/rows.hpp>

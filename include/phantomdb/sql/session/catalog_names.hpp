@@ -1,7 +1,7 @@
 /// @file Defines `catalog_names`: what regclass, regtype and their kin read and print in a session. Private to the library.
 #pragma once
 
-#include <phantomdb/database/catalog/object_lookup.hpp>
+#include <phantomdb/catalog/object_lookup.hpp>
 #include <phantomdb/schema/catalog.hpp>
 #include <phantomdb/schema/name_parts.hpp>
 #include <phantomdb/sql/bind/binder.hpp>

@@ -6,8 +6,8 @@
 
 #include <phantomdb/base/function_ref.hpp>
 #include <phantomdb/cluster/shards/placed_rows.hpp>
-#include <phantomdb/exec/table_access.hpp>
 #include <phantomdb/sql/session/compiled_query.hpp>
+#include <phantomdb/table/table_access.hpp>
 
 #include <cstddef>
 #include <optional>

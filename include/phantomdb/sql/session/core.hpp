@@ -5,13 +5,10 @@
 /// definitions (sql/define/), COPY (sql/copy/), system functions (sql/system/functions.ipp).
 #pragma once
 
-#include <phantomdb/database/settings.hpp>
-#include <phantomdb/exec/call_context.hpp>
-#include <phantomdb/exec/system_services.hpp>
-#include <phantomdb/exec/table/definition_locks.hpp>
-#include <phantomdb/exec/table/lent_transaction.hpp>
-#include <phantomdb/exec/table/writer.hpp>
 #include <phantomdb/exec/vector/dynamic_context.hpp>
+#include <phantomdb/functions/call_context.hpp>
+#include <phantomdb/functions/system_services.hpp>
+#include <phantomdb/instance/settings.hpp>
 #include <phantomdb/mvcc/interrupt.hpp>
 #include <phantomdb/schema/catalog.hpp>
 #include <phantomdb/sql/bind/binder.hpp>
@@ -26,6 +23,9 @@
 #include <phantomdb/sql/session/notifications.hpp>
 #include <phantomdb/sql/session/statement_cache.hpp>
 #include <phantomdb/sql/session/temporary_objects.hpp>
+#include <phantomdb/table/definition_locks.hpp>
+#include <phantomdb/table/lent_transaction.hpp>
+#include <phantomdb/table/writer.hpp>
 
 #include <atomic>
 #include <chrono>

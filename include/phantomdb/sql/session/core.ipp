@@ -1,5 +1,5 @@
+#include <phantomdb/catalog/role_rights.hpp>
 #include <phantomdb/cluster/replica.hpp>
-#include <phantomdb/database/catalog/role_rights.hpp>
 #include <phantomdb/schema/temporary_schema.hpp>
 #include <phantomdb/sql/define/expression_code.hpp>
 #include <phantomdb/sql/define/reservable.hpp>
@@ -9,8 +9,8 @@
 #include <phantomdb/sql/shards/table_places.hpp>
 
 #include <phantomdb/env/posix.hpp>
-#include <phantomdb/exec/table/table_locks.hpp>
 #include <phantomdb/storage/hybrid/routes.hpp>
+#include <phantomdb/table/table_locks.hpp>
 
 #include <algorithm>
 #include <random>

@@ -4,9 +4,9 @@
 /// 2. The transaction's own moves come last, because it has held the row's lock since the first of them.
 #pragma once
 
-#include <phantomdb/exec/table/sql_transaction.hpp>
 #include <phantomdb/mvcc/read_view.hpp>
 #include <phantomdb/storage/ordered_store.hpp>
+#include <phantomdb/table/sql_transaction.hpp>
 
 #include <optional>
 #include <string>

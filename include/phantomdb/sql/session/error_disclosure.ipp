@@ -7,7 +7,7 @@
 ///    of the statement.
 #pragma once
 
-#include <phantomdb/database/catalog/object_rights.hpp>
+#include <phantomdb/catalog/object_rights.hpp>
 #include <phantomdb/sql/routine/triggers.hpp>
 #include <phantomdb/sql/session/catalog_names.hpp>
 #include <phantomdb/sql/session/core.hpp>

@@ -1,5 +1,5 @@
-#include <phantomdb/database/system/notification_limits.hpp>
 #include <phantomdb/env/memory_gauge.hpp>
+#include <phantomdb/instance/system/notification_limits.hpp>
 #include <phantomdb/mvcc/notice_keys.hpp>
 #include <phantomdb/sql/session/core.hpp>
 #include <phantomdb/sql/session/notifications.hpp>

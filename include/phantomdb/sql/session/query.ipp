@@ -1,6 +1,6 @@
+#include <phantomdb/catalog/index_text.hpp>
 #include <phantomdb/cluster/replica.hpp>
 #include <phantomdb/cluster/shards/placed_rows.hpp>
-#include <phantomdb/database/catalog/index_text.hpp>
 #include <phantomdb/exec/vector/executable.hpp>
 #include <phantomdb/sql/define/descriptions.hpp>
 #include <phantomdb/sql/documents/shapes.hpp>

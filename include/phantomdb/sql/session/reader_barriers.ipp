@@ -1,6 +1,6 @@
-#include <phantomdb/exec/table/table_locks.hpp>
 #include <phantomdb/sql/session/core.hpp>
 #include <phantomdb/sql/session/reader_barriers.hpp>
+#include <phantomdb/table/table_locks.hpp>
 
 #include <string>
 #include <vector>

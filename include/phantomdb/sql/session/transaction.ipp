@@ -1,14 +1,14 @@
+#include <phantomdb/catalog/role_rights.hpp>
 #include <phantomdb/cluster/replica.hpp>
-#include <phantomdb/database/catalog/role_rights.hpp>
-#include <phantomdb/database/sagas/board.hpp>
-#include <phantomdb/database/setting_groups.hpp>
-#include <phantomdb/exec/table/definition_locks.hpp>
+#include <phantomdb/instance/sagas/board.hpp>
+#include <phantomdb/instance/setting_groups.hpp>
 #include <phantomdb/sql/define/index_build.hpp>
 #include <phantomdb/sql/routine/triggers.hpp>
 #include <phantomdb/sql/session/core.hpp>
 #include <phantomdb/sql/session/portal_rows.hpp>
 #include <phantomdb/sql/session/transaction_outcome.hpp>
 #include <phantomdb/sql/system/tables.hpp>
+#include <phantomdb/table/definition_locks.hpp>
 
 #include <algorithm>
 

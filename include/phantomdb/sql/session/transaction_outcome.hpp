@@ -4,10 +4,10 @@
 ///     commit;                                     -- the connection breaks
 ///     select phantom.transaction_status('…');     -- on another one: committed, in progress, aborted, or null: too long ago
 ///
-/// database/system/outcome_records.hpp says how.
+/// instance/system/outcome_records.hpp says how.
 #pragma once
 
-#include <phantomdb/database/system/outcome_records.hpp>
+#include <phantomdb/instance/system/outcome_records.hpp>
 #include <phantomdb/schema/store_keys.hpp>
 #include <phantomdb/sql/session/core.hpp>
 

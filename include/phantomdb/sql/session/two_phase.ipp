@@ -1,7 +1,7 @@
 /// @file Defines PREPARE TRANSACTION, COMMIT PREPARED and ROLLBACK PREPARED. docs/internals/transactions.md has the reasons.
 #pragma once
 
-#include <phantomdb/database/prepared_transactions.hpp>
+#include <phantomdb/instance/prepared_transactions.hpp>
 #include <phantomdb/sql/session/core.hpp>
 
 #include <algorithm>

@@ -1,5 +1,5 @@
-#include <phantomdb/database/catalog/role_rights.hpp>
-#include <phantomdb/database/setting_groups.hpp>
+#include <phantomdb/catalog/role_rights.hpp>
+#include <phantomdb/instance/setting_groups.hpp>
 #include <phantomdb/schema/inheritance.hpp>
 #include <phantomdb/sql/define/ddl.hpp>
 #include <phantomdb/sql/define/domain.hpp>

@@ -1,4 +1,4 @@
-#include <phantomdb/database/settings.hpp>
+#include <phantomdb/instance/settings.hpp>
 #include <phantomdb/mvcc/store_services.hpp>
 #include <phantomdb/sql/define/ddl.hpp>
 #include <phantomdb/sql/parse/source_text.hpp>

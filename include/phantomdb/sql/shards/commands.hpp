@@ -3,7 +3,7 @@
 /// For a session on a node. Changes are part of its transaction, which has the map locked from then on. 55000 while there are no shards.
 #pragma once
 
-#include <phantomdb/exec/call_context.hpp>
+#include <phantomdb/functions/call_context.hpp>
 #include <phantomdb/raft/ids.hpp>
 #include <phantomdb/schema/descriptor.hpp>
 

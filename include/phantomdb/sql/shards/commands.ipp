@@ -1,9 +1,9 @@
 /// @file Defines what sql/shards/commands.hpp declares.
 #pragma once
 
+#include <phantomdb/catalog/object_rights.hpp>
 #include <phantomdb/cluster/shards/map_editor.hpp>
 #include <phantomdb/cluster/shards/shard_verdicts.hpp>
-#include <phantomdb/database/catalog/object_rights.hpp>
 #include <phantomdb/sql/replicated_instance.hpp>
 #include <phantomdb/sql/session/core.hpp>
 #include <phantomdb/sql/shards/commands.hpp>

@@ -1,10 +1,10 @@
 /// @file Defines `shard_survey`: the shards as a session's system tables show them. Private to the library.
 #pragma once
 
+#include <phantomdb/catalog/object_rights.hpp>
+#include <phantomdb/catalog/quoting.hpp>
 #include <phantomdb/cluster/shards/shard_sizes.hpp>
 #include <phantomdb/cluster/shards/shard_verdicts.hpp>
-#include <phantomdb/database/catalog/object_rights.hpp>
-#include <phantomdb/database/catalog/quoting.hpp>
 #include <phantomdb/sql/replicated_instance.hpp>
 #include <phantomdb/sql/shards/stored_objects.hpp>
 #include <phantomdb/sql/system/rows.hpp>

@@ -1,8 +1,8 @@
 /// @file Defines what sql/shards/table_places.hpp declares.
 #pragma once
 
+#include <phantomdb/catalog/quoting.hpp>
 #include <phantomdb/cluster/shards/map_editor.hpp>
-#include <phantomdb/database/catalog/quoting.hpp>
 #include <phantomdb/sql/parse/statement_option.hpp>
 #include <phantomdb/sql/replicated_instance.hpp>
 #include <phantomdb/sql/session/core.hpp>

@@ -1,9 +1,9 @@
 /// @file Defines `answer_fragment`: a holder's side of a query that runs where its rows are. Private to the library.
 #pragma once
 
-#include <phantomdb/exec/table/sql_transaction.hpp>
 #include <phantomdb/mvcc/interrupt.hpp>
 #include <phantomdb/mvcc/local_shard.hpp>
+#include <phantomdb/table/sql_transaction.hpp>
 
 #include <string>
 #include <string_view>

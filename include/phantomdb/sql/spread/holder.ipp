@@ -3,8 +3,8 @@
 
 #include <phantomdb/env/memory_gauge.hpp>
 #include <phantomdb/exec/spread/fragment_operators.hpp>
-#include <phantomdb/exec/table/writer.hpp>
 #include <phantomdb/sql/spread/holder.hpp>
+#include <phantomdb/table/writer.hpp>
 #include <phantomdb/value/named_time_zone.hpp>
 
 namespace phantomdb::sql {

@@ -1,5 +1,5 @@
-#include <phantomdb/exec/table_access.hpp>
 #include <phantomdb/sql/statistics/column_condition.hpp>
+#include <phantomdb/table/table_access.hpp>
 #include <phantomdb/value/array.hpp>
 
 #include <algorithm>

@@ -8,8 +8,8 @@
 /// The same rows give the same sample.
 #pragma once
 
-#include <phantomdb/exec/table/sql_transaction.hpp>
 #include <phantomdb/schema/descriptor.hpp>
+#include <phantomdb/table/sql_transaction.hpp>
 
 #include <chrono>
 #include <cstdint>

@@ -1,6 +1,6 @@
 #include <phantomdb/base/cancellation.hpp>
 #include <phantomdb/base/float_from_chars.hpp>
-#include <phantomdb/database/catalog/object_rights.hpp>
+#include <phantomdb/catalog/object_rights.hpp>
 #include <phantomdb/sql/session/core.hpp>
 #include <phantomdb/sql/statistics/table_statistics.hpp>
 

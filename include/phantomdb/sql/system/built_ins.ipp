@@ -1,7 +1,7 @@
 /// @file Fills the system tables about what is built in: extensions, operators, casts; and two that views in SQL rest on.
 #pragma once
 
-#include <phantomdb/database/catalog/extension_list.hpp>
+#include <phantomdb/catalog/extension_list.hpp>
 #include <phantomdb/sql/monitor/activity.hpp>
 #include <phantomdb/sql/system/information_sources.hpp>
 #include <phantomdb/sql/system/operators.hpp>

@@ -1,8 +1,8 @@
 /// @file Defines the rows of pg_type for composite types, row types and arrays of domains.
 #pragma once
 
-#include <phantomdb/database/catalog/array_type_names.hpp>
-#include <phantomdb/database/catalog/value_functions.hpp>
+#include <phantomdb/catalog/array_type_names.hpp>
+#include <phantomdb/catalog/value_functions.hpp>
 #include <phantomdb/schema/implied_types.hpp>
 #include <phantomdb/sql/system/rows.hpp>
 

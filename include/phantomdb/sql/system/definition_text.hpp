@@ -3,7 +3,7 @@
 /// The catalog keeps text as it was written. ORMs compare what they are shown with what PostgreSQL shows, and PostgreSQL has to load it.
 #pragma once
 
-#include <phantomdb/database/catalog/name_space.hpp>
+#include <phantomdb/catalog/name_space.hpp>
 #include <phantomdb/query/function.hpp>
 
 #include <span>

@@ -1,9 +1,9 @@
 /// @file Defines `shown_definition` of sql/system/definition_text.hpp.
 #pragma once
 
-#include <phantomdb/database/catalog/catalog_text.hpp>
-#include <phantomdb/database/catalog/extension_list.hpp>
-#include <phantomdb/database/catalog/index_text.hpp>
+#include <phantomdb/catalog/catalog_text.hpp>
+#include <phantomdb/catalog/extension_list.hpp>
+#include <phantomdb/catalog/index_text.hpp>
 #include <phantomdb/sql/bind/settled_text.hpp>
 #include <phantomdb/sql/parse/ast_walk.hpp>
 #include <phantomdb/sql/session/core.hpp>

@@ -3,9 +3,9 @@
 /// Parses every stored expression and binds every view of the database (expression_uses.hpp).
 #pragma once
 
-#include <phantomdb/database/catalog/catalog_text.hpp>
-#include <phantomdb/database/catalog/extension_list.hpp>
-#include <phantomdb/database/catalog/extension_types.hpp>
+#include <phantomdb/catalog/catalog_text.hpp>
+#include <phantomdb/catalog/extension_list.hpp>
+#include <phantomdb/catalog/extension_types.hpp>
 #include <phantomdb/schema/object_head.hpp>
 #include <phantomdb/schema/target_index.hpp>
 #include <phantomdb/sql/index/definition.hpp>

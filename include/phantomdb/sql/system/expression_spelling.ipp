@@ -6,10 +6,10 @@
 #pragma once
 
 #include <phantomdb/base/cancellation.hpp>
-#include <phantomdb/database/catalog/extension_list.hpp>
-#include <phantomdb/database/catalog/index_text.hpp>
-#include <phantomdb/database/catalog/operator_text.hpp>
-#include <phantomdb/database/catalog/quoting.hpp>
+#include <phantomdb/catalog/extension_list.hpp>
+#include <phantomdb/catalog/index_text.hpp>
+#include <phantomdb/catalog/operator_text.hpp>
+#include <phantomdb/catalog/quoting.hpp>
 #include <phantomdb/query/packed_resolution.hpp>
 #include <phantomdb/sql/bind/collations.hpp>
 #include <phantomdb/sql/parse/types.hpp>

@@ -1,7 +1,7 @@
 /// @file Defines what the stored text of a default, condition or view names: for pg_depend. Private to the library.
 #pragma once
 
-#include <phantomdb/database/catalog/name_space.hpp>
+#include <phantomdb/catalog/name_space.hpp>
 
 #include <cstdint>
 #include <set>

@@ -1,7 +1,7 @@
 /// @file Defines what sql/system/expression_uses.hpp declares.
 #pragma once
 
-#include <phantomdb/database/catalog/extension_list.hpp>
+#include <phantomdb/catalog/extension_list.hpp>
 #include <phantomdb/sql/define/ddl.hpp>
 #include <phantomdb/sql/parse/ast_walk.hpp>
 #include <phantomdb/sql/system/expression_uses.hpp>

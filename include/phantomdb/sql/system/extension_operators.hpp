@@ -3,8 +3,8 @@
 /// A dump is loaded with an empty search path. PostgreSQL would not find `->` of hstore there, and would take `=` of text for that of citext.
 #pragma once
 
-#include <phantomdb/database/catalog/extension_types.hpp>
-#include <phantomdb/database/catalog/token_reader.hpp>
+#include <phantomdb/catalog/extension_types.hpp>
+#include <phantomdb/catalog/token_reader.hpp>
 #include <phantomdb/sql/bind/settled_text.hpp>
 #include <phantomdb/sql/parse/ast_walk.hpp>
 #include <phantomdb/sql/parse/parser.hpp>

@@ -1,7 +1,7 @@
-/// @file Defines the functions about a session's own state and about other sessions. database/system/ has the rest.
+/// @file Defines the functions about a session's own state and about other sessions. instance/system/ has the rest.
+#include <phantomdb/catalog/role_rights.hpp>
 #include <phantomdb/cluster/replica.hpp>
-#include <phantomdb/database/catalog/role_rights.hpp>
-#include <phantomdb/database/system/call.hpp>
+#include <phantomdb/instance/system/call.hpp>
 #include <phantomdb/sql/debug/commands.hpp>
 #include <phantomdb/sql/maintenance.hpp>
 #include <phantomdb/sql/monitor/activity.hpp>

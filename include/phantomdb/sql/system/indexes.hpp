@@ -1,7 +1,7 @@
 /// @file Defines what system tables show of indexes: pg_index, pg_opclass, and their part of pg_class and pg_attribute.
 #pragma once
 
-#include <phantomdb/database/catalog/index_text.hpp>
+#include <phantomdb/catalog/index_text.hpp>
 #include <phantomdb/schema/access_methods.hpp>
 #include <phantomdb/sql/bind/collations.hpp>
 #include <phantomdb/sql/index/definition.hpp>

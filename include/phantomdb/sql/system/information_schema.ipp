@@ -1,5 +1,5 @@
-/// @file Fills the tables of information_schema about privileges. database/catalog/information_views.hpp has the others.
-#include <phantomdb/database/catalog/role_rights.hpp>
+/// @file Fills the tables of information_schema about privileges. catalog/information_views.hpp has the others.
+#include <phantomdb/catalog/role_rights.hpp>
 #include <phantomdb/sql/system/rows.hpp>
 
 namespace phantomdb::sql {

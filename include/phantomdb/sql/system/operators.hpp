@@ -1,7 +1,7 @@
 /// @file Defines the rows of pg_operator and pg_depend that show the operators of the catalog. Private to the library.
 #pragma once
 
-#include <phantomdb/database/catalog/operator_text.hpp>
+#include <phantomdb/catalog/operator_text.hpp>
 #include <phantomdb/sql/system/rows.hpp>
 
 #include <set>

@@ -1,7 +1,7 @@
 /// @file Defines what system tables show of the packed types and their functions.
 #pragma once
 
-#include <phantomdb/database/catalog/function_ids.hpp>
+#include <phantomdb/catalog/function_ids.hpp>
 #include <phantomdb/sql/system/range_types.hpp>
 #include <phantomdb/sql/system/rows.hpp>
 

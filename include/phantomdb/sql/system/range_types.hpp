@@ -1,7 +1,7 @@
 /// @file Defines what system tables show of the types that CREATE TYPE … AS RANGE makes.
 #pragma once
 
-#include <phantomdb/database/catalog/catalog_text.hpp>
+#include <phantomdb/catalog/catalog_text.hpp>
 #include <phantomdb/sql/system/rows.hpp>
 
 namespace phantomdb::sql {

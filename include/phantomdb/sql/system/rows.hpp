@@ -1,9 +1,9 @@
 /// @file Defines `system_rows` and `system_table`: how system tables are described and filled. Private to the library.
 #pragma once
 
-#include <phantomdb/database/catalog/catalog_text.hpp>
-#include <phantomdb/database/catalog/function_ids.hpp>
-#include <phantomdb/database/catalog/system_table_list.hpp>
+#include <phantomdb/catalog/catalog_text.hpp>
+#include <phantomdb/catalog/function_ids.hpp>
+#include <phantomdb/catalog/system_table_list.hpp>
 #include <phantomdb/exec/vector/chunk.hpp>
 #include <phantomdb/query/function.hpp>
 #include <phantomdb/schema/catalog.hpp>
@@ -34,7 +34,7 @@ public:
         row_.clear();
         (row_.push_back(cell(values)), ...);
         PHANTOMDB_ASSERT(row_.size() <= into_.types().size());
-        row_.resize(into_.types().size());  // for the columns of database/catalog/catalog_views.hpp
+        row_.resize(into_.types().size());  // for the columns of catalog/catalog_views.hpp
         into_.push(row_);
     }
 
@@ -116,7 +116,7 @@ private:
     std::vector<nullable_datum> row_;
 };
 
-/// What fills a table of database/catalog/system_table_list.hpp.
+/// What fills a table of catalog/system_table_list.hpp.
 struct system_table {
     schema::object_id id = 0;
     void (*fill)(system_rows&) = nullptr;  ///< null: always empty

@@ -4,9 +4,9 @@
 /// bound at once: it has to name schemas, and to come after what it uses.
 #pragma once
 
-#include <phantomdb/database/catalog/operator_text.hpp>
-#include <phantomdb/database/catalog/routine_text.hpp>
-#include <phantomdb/database/settings.hpp>
+#include <phantomdb/catalog/operator_text.hpp>
+#include <phantomdb/catalog/routine_text.hpp>
+#include <phantomdb/instance/settings.hpp>
 #include <phantomdb/query/function_resolution.hpp>
 #include <phantomdb/schema/name_parts.hpp>
 #include <phantomdb/schema/object_head.hpp>

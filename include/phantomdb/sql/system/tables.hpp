@@ -1,7 +1,7 @@
 /// @file Defines the system tables: pg_catalog and information_schema. Private to the library.
 #pragma once
 
-#include <phantomdb/database/catalog/system_tables.hpp>
+#include <phantomdb/catalog/system_tables.hpp>
 #include <phantomdb/exec/vector/executable.hpp>
 #include <phantomdb/schema/catalog.hpp>
 

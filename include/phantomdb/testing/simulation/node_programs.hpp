@@ -6,7 +6,7 @@
 ///    change nothing more.
 #pragma once
 
-#include <phantomdb/database/simulated_threads.hpp>
+#include <phantomdb/instance/simulated_threads.hpp>
 #include <phantomdb/testing/simulation/actor.hpp>
 #include <phantomdb/testing/simulation/group.hpp>
 #include <phantomdb/testing/simulation/referee.hpp>

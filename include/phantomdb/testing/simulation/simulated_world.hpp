@@ -1,6 +1,6 @@
 /// @file Defines `simulated_world`: one run of a program's clients on a `simulated_group`. Private to the library.
 ///
-/// 1. A client is a fiber. The typed API hands over before each transaction, statement and commit (database/simulation_hooks.hpp);
+/// 1. A client is a fiber. The typed API hands over before each transaction, statement and commit (instance/simulation_hooks.hpp);
 ///    there the client rests for a random time, and a fault may be planned. So faults fall where the program works, however short it is.
 /// 2. The scenario itself is no fiber. When it waits, it turns the nodes' time itself.
 /// 3. So does a client that waits for a commit that is not its own, such as a sequence's: it holds a mutex then.

@@ -5,8 +5,8 @@
 /// when a schema is opened, the other nodes forget their directories, and read it anew.
 #pragma once
 
-#include <phantomdb/database/directory_engine.hpp>
-#include <phantomdb/database/sagas/board.hpp>
+#include <phantomdb/instance/directory_engine.hpp>
+#include <phantomdb/instance/sagas/board.hpp>
 #include <phantomdb/testing/simulation/node.hpp>
 
 #include <cstdint>

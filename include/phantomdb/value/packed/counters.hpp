@@ -30,7 +30,7 @@ inline std::string read_tid(type_id, std::string_view text, format_settings cons
         throw invalid_input("tid", text);
     return bytes_of(static_cast<uint128>((negative ? -block : block) << 16 | offset), 6);
 }
-/// The ctid of a row whose key is no small number is longer than a tid's forms allow (exec/functions/row_place.hpp).
+/// The ctid of a row whose key is no small number is longer than a tid's forms allow (functions/row_place.hpp).
 inline void require_short_tid(std::string_view stored) {
     if (stored.size() == 6) return;
     throw error(errc::feature_not_supported, "the ctid of this row can be compared, but not shown")

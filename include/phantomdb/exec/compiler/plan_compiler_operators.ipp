@@ -1,0 +1,336 @@
+/// @file Defines the operator half of `plan_compiler`: everything that reads, but joins.
+#pragma once
+
+#include <phantomdb/base/stack_left.hpp>
+#include <phantomdb/exec/compiler/plan_compiler.hpp>
+#include <phantomdb/exec/operators/aggregate.hpp>
+#include <phantomdb/exec/operators/distinct.hpp>
+#include <phantomdb/exec/operators/filter.hpp>
+#include <phantomdb/exec/operators/limit.hpp>
+#include <phantomdb/exec/operators/project.hpp>
+#include <phantomdb/exec/operators/sort.hpp>
+#include <phantomdb/exec/operators/table_scan.hpp>
+#include <phantomdb/exec/vector/listed_scan.hpp>
+#include <phantomdb/exec/vector/operators/common.hpp>
+#include <phantomdb/exec/vector/operators/set_operation.hpp>
+#include <phantomdb/exec/vector/operators/sources.hpp>
+#include <phantomdb/exec/vector/scan_filter.hpp>
+#include <phantomdb/plan/expression_facts.hpp>
+#include <phantomdb/plan/index_conditions.hpp>
+#include <phantomdb/plan/side_effects.hpp>
+
+namespace phantomdb::exec {
+
+plan_compiler::plan_compiler(query::query_view query, plan::plan_view plan, std::vector<table_binding> const& tables)
+    : q_(query), plan_(plan), tables_(tables), needed_(query.sources.size()) {
+    find_needed_columns();
+    trims_columns_ = std::ranges::count(q_.relations, query::relation_kind::join, &query::relation::kind) != 0;
+}
+
+void plan_compiler::find_needed_columns() {
+    for (auto const& e : q_.expressions) {
+        if (e.kind == query::expression_kind::column) needed_[static_cast<std::size_t>(e.source)].insert(e.column);
+    }
+    // A row to be changed or locked is needed whole, with its key.
+    for (auto const& r : q_.relations) {
+        if (r.target == none) continue;
+        auto& all = needed_[static_cast<std::size_t>(r.target)];
+        for (node c = 0; c <= q_.sources[static_cast<std::size_t>(r.target)].columns.count; ++c) all.insert(c);
+    }
+}
+
+output_layout plan_compiler::columns_of_source(node source) const {
+    output_layout layout;
+    auto columns = q_.columns_of(source);
+    for (std::size_t i = 0; i < columns.size(); ++i) layout.add(source, static_cast<node>(i), columns[i].type);
+    return layout;
+}
+
+/// The columns of a table that the statement uses.
+output_layout plan_compiler::table_columns(node source) const {
+    output_layout layout;
+    auto columns = q_.columns_of(source);
+    for (node c : needed_[static_cast<std::size_t>(source)]) {
+        bool key = c == static_cast<node>(columns.size());
+        layout.add(source, c, key ? sql_type{type_id::bytea, -1} : columns[static_cast<std::size_t>(c)].type);
+    }
+    return layout;
+}
+
+stored_chunks plan_compiler::chunks_of(output_layout const& layout, node) const {
+    std::vector<std::size_t> ordinals;
+    for (auto const& c : layout.columns) ordinals.push_back(static_cast<std::size_t>(c.second));
+    return stored_chunks(std::move(ordinals), layout.types);
+}
+
+table_reader plan_compiler::reader_of(plan::plan_node const& p) const {
+    auto const& r = q_.relations[static_cast<std::size_t>(p.relation)];
+    return table_reader(*tables_[static_cast<std::size_t>(r.table)].layout, p.access, p.index, p.reverse,
+                        p.skips_nulls);
+}
+
+dynamic_bounds plan_compiler::bounds_of(plan::plan_node const& p, output_layout const& in) {
+    dynamic_bounds made;
+    made.equal = row_of(plan_.list(p.equal), in);
+    if (p.lower.expression != none) made.lower = expression(p.lower.expression, in);
+    if (p.upper.expression != none) made.upper = expression(p.upper.expression, in);
+    made.lower_inclusive = p.lower.inclusive;
+    made.upper_inclusive = p.upper.inclusive;
+    return made;
+}
+
+/// Conditions without side effects keep their chunks, and come first.
+compiled plan_compiler::filtered(compiled child, slice conjuncts, node number) {
+    if (conjuncts.count == 0) return child;
+    child.run.feed_filter(number);
+    if (!needs_pacing(plan_.list(conjuncts))) return filtered_by(std::move(child), plan_.list(conjuncts), number);
+    std::vector<node> ordered(plan_.list(conjuncts).begin(), plan_.list(conjuncts).end());
+    std::size_t const plain = move_side_effects_last(ordered);
+    if (plain != 0) child = filtered_by(std::move(child), std::span(ordered).first(plain), none);
+    pace(child);
+    return filtered_by(std::move(child), std::span(ordered).subspan(plain), number);
+}
+
+compiled plan_compiler::filtered_by(compiled child, std::span<node const> conjuncts, node number) {
+    using made = filter<any_operator, conjunction>;
+    conjunction predicate = condition(conjuncts, child.layout);
+    if (child.scan != nullptr && !predicate.is_volatile) {
+        std::vector<std::vector<std::size_t>> read_by;
+        for (node c : constants_first(conjuncts)) read_by.push_back(positions_read({&c, 1}, child.layout));
+        return {detail::erased<scan_filter>(number, std::move(child.run), std::move(predicate), std::move(read_by),
+                                            late_columns(child.scan)),
+                child.layout, child.scan};
+    }
+    return {detail::erased<made>(number, std::move(child.run), std::move(predicate)), child.layout};
+}
+
+compiled plan_compiler::scan(node number) {
+    plan::plan_node const& p = plan_.nodes[static_cast<std::size_t>(number)];
+    auto const& r = q_.relations[static_cast<std::size_t>(p.relation)];
+    output_layout layout = table_columns(r.source);
+    auto const& binding = tables_[static_cast<std::size_t>(r.table)];
+    compiled made{{}, layout};
+    if (binding.produce) {
+        std::vector<std::size_t> ordinals;
+        for (auto const& c : layout.columns) ordinals.push_back(static_cast<std::size_t>(c.second));
+        std::vector<sql_type> all;
+        for (auto const& c : binding.layout->table->columns) all.push_back(c.type);
+        made.run = detail::erased<produced_rows>(number, &binding, std::move(ordinals), layout.types, std::move(all));
+    } else {
+        using operation = table_scan<table_reader, dynamic_bounds, stored_chunks>;
+        dynamic_bounds bounds = bounds_of(p, {});
+        bool const bounded = p.any_of != none || bounds.equal.size() != 0 || bounds.lower || bounds.upper;
+        for (node c : plan_.list(p.filter)) {
+            bool const is_guard =
+                plan::uses(q_, c).within({}) && !plan::is_volatile(q_, c) && !plan::has_subquery(q_, c);
+            if (bounded && is_guard) bounds.guards.push_back(row_of(std::span<node const>(&c, 1), {}));
+        }
+        if (inside_ != nullptr && is_cut(number)) {
+            made = scan_of_piece(number, std::move(bounds));
+        } else if (p.any_of == none) {
+            std::unique_ptr<operation> one(new operation{reader_of(p), std::move(bounds), chunks_of(layout, r.source)});
+            made.scan = &one->rows;
+            made.run = any_operator(std::move(one), number);
+        } else {
+            auto const [list, column] = plan::listed_values(q_, p.any_of, r.source);
+            operation one{reader_of(p), std::move(bounds), chunks_of(layout, r.source)};
+            made.run = detail::erased<listed_scan>(number, std::move(one),
+                                                   value_list(row_of(list.values, {}), list.in_array, column));
+        }
+    }
+    return filtered(std::move(made), p.filter, number);
+}
+
+compiled plan_compiler::input_of(node number) {
+    plan::fragment const* const fragment = fragment_at(number);
+    return fragment != nullptr ? gathered(*fragment) : compile(plan_.nodes[static_cast<std::size_t>(number)].left);
+}
+
+compiled plan_compiler::aggregated(node number) {
+    if (plan::fragment const* const fragment = fragment_at(number)) return merged(number, gathered(*fragment));
+    plan::plan_node const& p = plan_.nodes[static_cast<std::size_t>(number)];
+    auto const& r = q_.relations[static_cast<std::size_t>(p.relation)];
+    compiled child = compile(p.left);
+    if (needs_pacing(r)) pace(child);
+    auto key_numbers = q_.list(r.expressions);
+    chunk_aggregates states;
+    states.key_types = types_of(key_numbers);
+    for (node a : q_.list(r.aggregates)) states.calls.push_back(aggregate_call(a, child.layout));
+    output_layout layout = columns_of_source(r.source);
+    auto key_reader = keys(key_numbers, child.layout);
+    using operation = hash_aggregate<any_operator, chunk_flow::key_reader, chunk_aggregates, chunk_flow::emitters>;
+    return {detail::erased<operation>(number, std::move(child.run), std::move(key_reader), std::move(states),
+                                      chunk_flow::emitters{layout.types}),
+            layout};
+}
+
+compiled plan_compiler::sorted(compiled child, std::span<query::sort_key const> sort_keys, chunk_flow::row_bound bound,
+                               node number) {
+    using operation = sort<any_operator, chunk_flow::order_reader, chunk_flow::row_stores, chunk_flow::row_bound,
+                           chunk_flow::emitters>;
+    auto keys_in_order = order(sort_keys, child.layout);
+    return {detail::erased<operation>(number, std::move(child.run), std::move(keys_in_order),
+                                      chunk_flow::row_stores{child.layout.types}, std::move(bound),
+                                      chunk_flow::emitters{child.layout.types}),
+            child.layout};
+}
+
+compiled plan_compiler::simple(node number) {
+    using plan::operator_kind;
+    plan::plan_node const& p = plan_.nodes[static_cast<std::size_t>(number)];
+    static constexpr query::relation no_relation;
+    query::relation const& r = p.relation == none ? no_relation : q_.relations[static_cast<std::size_t>(p.relation)];
+    auto optional = [&](node e) { return e == none ? any_expression() : expression(e, {}); };
+    switch (p.kind) {
+        case operator_kind::project: {
+            bool const is_paced = needs_pacing(r);
+            surroundings below = above_;
+            below.observed |= is_paced;
+            compiled child = compile(p.left, below);
+            if (is_paced) pace(child);
+            chunk_flow::projection columns(expressions(q_.list(r.expressions), child.layout));
+            for (node e : q_.list(r.expressions)) columns.is_volatile |= is_volatile(e);
+            using operation = project<any_operator, chunk_flow::projection>;
+            return {detail::erased<operation>(number, std::move(child.run), std::move(columns)),
+                    columns_of_source(r.source)};
+        }
+        case operator_kind::sort: {
+            compiled child = input_of(number);
+            if (needs_pacing(r)) pace(child);
+            // The LIMIT above computes its counts as well, so the sort can use only those that give the same value twice.
+            auto const varies = [&](node e) { return e != none && plan::calls_volatile_function(q_, e); };
+            if (varies(p.bound) || varies(p.bound_offset)) return sorted(std::move(child), q_.keys(r.sort), {}, number);
+            return sorted(std::move(child), q_.keys(r.sort),
+                          {{optional(p.bound), false}, {optional(p.bound_offset), true}}, number);
+        }
+        case operator_kind::limit: {
+            compiled child = compile(p.left, {.limited = true, .repeated = above_.repeated, .reruns = above_.reruns});
+            chunk_flow::row_count skip{optional(r.offset), true}, take{optional(r.limit), false};
+            if (r.with_ties) {
+                // Ties are told by the keys of the sort below.
+                node below = r.left;
+                while (q_.relations[static_cast<std::size_t>(below)].kind != query::relation_kind::sort) {
+                    below = q_.relations[static_cast<std::size_t>(below)].left;
+                    require_compilable(below != none, "ties without an order");
+                }
+                auto keys_in_order = order(q_.keys(q_.relations[static_cast<std::size_t>(below)].sort), child.layout);
+                return {detail::erased<limit_with_ties>(number, std::move(child.run), std::move(skip), std::move(take),
+                                                        std::move(keys_in_order)),
+                        child.layout};
+            }
+            using operation = limit<any_operator, chunk_flow::row_count, chunk_flow::row_count>;
+            return {detail::erased<operation>(number, std::move(child.run), std::move(skip), std::move(take)),
+                    child.layout};
+        }
+        case operator_kind::distinct: {
+            compiled child = input_of(number);
+            chunk_flow::key_reader reader;
+            if (p.left_keys.count != 0) {
+                reader = keys(plan_.list(p.left_keys), child.layout);
+            } else if (r.expressions.count != 0) {
+                reader = keys(q_.list(r.expressions), child.layout);
+            } else {
+                std::vector<any_expression> all;
+                for (std::size_t i = 0; i < child.layout.types.size(); ++i) {
+                    all.push_back(std::make_unique<column_expression>(i, child.layout.types[i]));
+                }
+                reader = chunk_flow::key_reader(expression_row(std::move(all)), child.layout.types);
+            }
+            using operation = distinct<any_operator, chunk_flow::key_reader>;
+            return {detail::erased<operation>(number, std::move(child.run), std::move(reader)), child.layout};
+        }
+        case operator_kind::values: {
+            auto items = q_.list(r.expressions);
+            std::vector<std::vector<any_expression>> rows;
+            for (std::size_t i = 0; r.width != 0 && i < items.size(); i += static_cast<std::size_t>(r.width)) {
+                rows.push_back(expressions(items.subspan(i, static_cast<std::size_t>(r.width)), {}));
+            }
+            output_layout layout = columns_of_source(r.source);
+            return {detail::erased<value_rows>(number, std::move(rows), layout.types, needs_pacing(items)), layout};
+        }
+        case operator_kind::function_scan: {
+            output_layout layout = columns_of_source(r.source);
+            std::vector<function_rows> functions;
+            for (node e : q_.list(r.expressions)) {
+                query::expression const& call = q_.expressions[static_cast<std::size_t>(e)];
+                functions.push_back({call.function, row_of(q_.list(call.arguments), {}),
+                                     types_of(q_.list(call.arguments)), layout.types});
+            }
+            if (functions.size() == 1) return {detail::erased<function_rows>(number, std::move(functions[0])), layout};
+            for (std::size_t i = 0; i < functions.size(); ++i) functions[i].types = {layout.types[i]};
+            return {detail::erased<lockstep_rows>(number, std::move(functions), layout.types), layout};
+        }
+        case operator_kind::set_operation: {
+            compiled left = compile(p.left), right = compile(p.right);
+            output_layout layout = columns_of_source(r.source);
+            return {detail::erased<set_operation>(number, std::move(left.run), std::move(right.run), r.set, r.all,
+                                                  layout.types),
+                    layout};
+        }
+        case operator_kind::common: return common_use(number);
+        case operator_kind::recursive: {
+            bool const streams = pacing_.is_needed_below(p.relation, above_.limited);
+            compiled left = compile(p.left),
+                     right = compile(p.right, {.limited = streams && above_.limited, .repeated = true, .reruns = true});
+            output_layout layout = columns_of_source(r.source);
+            return {detail::erased<recursive_union>(number, std::move(left.run), std::move(right.run), r.detail, r.all,
+                                                    layout.types, tables_reading(r.right, {}, r.detail), streams),
+                    layout};
+        }
+        case operator_kind::working: {
+            output_layout layout = columns_of_source(r.source);
+            return {detail::erased<working_rows>(number, r.detail, layout.types), layout};
+        }
+        default: return {detail::erased<one_row>(number), {}};
+    }
+}
+
+compiled plan_compiler::compile(node number, surroundings above) {
+    surroundings const outside = std::exchange(above_, above);
+    compiled made = compile(number);
+    above_ = outside;
+    return made;
+}
+
+compiled plan_compiler::compile(node number) {
+    compiled made = of_its_kind(number);
+    if (noted_ != nullptr) (*noted_)[static_cast<std::size_t>(number)] = made.layout;
+    return made;
+}
+
+operator_layouts layouts_of_operators(query::query_view query, plan::plan_view plan,
+                                      std::vector<table_binding> const& tables) {
+    operator_layouts layouts(plan.nodes.size());
+    plan_compiler compiler(query, plan, tables);
+    compiler.note_layouts(layouts);
+    compiler.compile(plan.root);
+    return layouts;
+}
+
+compiled plan_compiler::of_its_kind(node number) {
+    // A chain of CTEs is flat to the parser and the binder, and deep here.
+    if (stack_left() < std::size_t{64} << 10) throw error(errc::statement_too_complex, "stack depth limit exceeded");
+    using plan::operator_kind;
+    require_compilable(number != none, "a part is missing");
+    plan::plan_node const& p = plan_.nodes[static_cast<std::size_t>(number)];
+    if (auto const* const fragment = fragment_at(number); fragment && fragment->form == plan::fragment::kind::rows)
+        return gathered(*fragment);
+    reading const own(*this, p);
+    switch (p.kind) {
+        case operator_kind::table_scan: return scan(number);
+        case operator_kind::filter: return filtered(compile(p.left), p.filter, number);
+        case operator_kind::hash_join:
+        case operator_kind::loop_join:
+        case operator_kind::lookup_join:
+        case operator_kind::apply_join: return joined(number);
+        case operator_kind::aggregate: return aggregated(number);
+        case operator_kind::window: return windowed(number);
+        case operator_kind::lock_rows:
+        case operator_kind::insert:
+        case operator_kind::update:
+        case operator_kind::erase: return changing(number);
+        default: return simple(number);
+    }
+}
+
+}  // namespace phantomdb::exec

@@ -1,0 +1,245 @@
+/// @file Defines what functions/documents/filter.hpp declares. Filters are read from their jsonb bytes; nothing is compiled or allocated.
+#pragma once
+
+#include <phantomdb/functions/documents/filter.hpp>
+#include <phantomdb/functions/regex_cache.hpp>
+#include <phantomdb/value/document.hpp>
+
+namespace phantomdb::documents {
+
+namespace {
+
+bool is_connective(std::string_view word) { return word == "$and" || word == "$or" || word == "$nor"; }
+
+template <class Test>
+bool any_element_of(document_view value, Test const& test) {
+    if (!value.is_array()) return false;
+    check_cancelled();
+    for (std::size_t i = 0, count = value.size(); i < count; ++i) {
+        if (test(value.element(i))) return true;
+    }
+    return false;
+}
+
+/// What operators are tried on: the values at a path, or with an empty path one element of an array, taken whole.
+class filter_subject {
+public:
+    filter_subject(document_view document, std::string_view path) : document_(document), path_(path) {}
+
+    bool meets(document_view condition) const {
+        if (!has_operators(condition)) return compares("$eq", condition);
+        for (std::size_t i = 0; i < condition.size(); ++i) {
+            if (!meets(condition.key(i), condition.member(i), condition)) return false;
+        }
+        return true;
+    }
+
+    bool compares(std::string_view word, document_view operand) const {
+        if (word == "$in") {
+            return any_value([&](document_view value) {
+                return any_element_of(operand, [&](document_view one) { return compare(value, one) == 0; });
+            });
+        }
+        bool const takes_less = word[1] == 'l', takes_greater = word[1] == 'g', takes_equal = !word.ends_with('t');
+        return any_value([&](document_view value) {
+            if (value.bytes() == operand.bytes()) return takes_equal;
+            if (detail::rank_of(value) != detail::rank_of(operand)) return false;
+            auto const order = compare(value, operand);
+            return order < 0 ? takes_less : order > 0 ? takes_greater : takes_equal;
+        });
+    }
+
+private:
+    bool meets(std::string_view word, document_view operand, document_view condition) const {
+        if (is_comparison(word)) return compares(word, operand);
+        if (word == "$ne") return !compares("$eq", operand);
+        if (word == "$nin") return !compares("$in", operand);
+        if (word == "$not") return !meets(operand);
+        if (word == "$options") return true;
+        if (word == "$exists") return any_end([](document_view) { return true; }) == operand.as_boolean();
+        if (word == "$all")
+            return operand.size() > 0 && !any_element_of(operand, [&](document_view one) { return !meets(one); });
+        if (word == "$size") {
+            auto const size = static_cast<std::size_t>(*whole_number(operand));
+            return any_end([&](document_view end) { return end.is_array() && end.size() == size; });
+        }
+        if (word == "$elemMatch") {
+            return any_end([&](document_view end) {
+                return any_element_of(end, [&](document_view element) { return element_meets(element, operand); });
+            });
+        }
+        maybe_value const letters = condition.find("$options");
+        return any_value([&](document_view value) {
+            return value.is_string() &&
+                   has_pattern(value.as_string(), operand.as_string(), letters ? letters->as_string() : "");
+        });
+    }
+
+    template <class Test>
+    bool any_end(Test const& test) const {
+        return any_at(document_, path_, [&](maybe_value end) { return end && test(*end); });
+    }
+    /// A dead end counts as null.
+    template <class Test>
+    bool any_value(Test const& test) const {
+        return any_at(document_, path_, [&](maybe_value end) {
+            return test(end.value_or(document_view())) || (end && !path_.empty() && any_element_of(*end, test));
+        });
+    }
+
+    document_view document_;
+    std::string_view path_;
+};
+
+class filter_checker {
+public:
+    explicit filter_checker(std::size_t depth = 0) : depth_(depth) {
+        if (depth > most_steps) throw error(errc::statement_too_complex, "filter is nested too deeply");
+    }
+
+    void filter(document_view given) const {
+        if (!given.is_object()) refuse("a filter must be an object, not " + excerpt(given));
+        for (std::size_t i = 0; i < given.size(); ++i) {
+            std::string_view const key = given.key(i);
+            document_view const operand = given.member(i);
+            if (is_connective(key)) {
+                require(operand.is_array() && operand.size() > 0, key, "an array of one or more filters");
+                for (std::size_t k = 0; k < operand.size(); ++k) deeper().filter(operand.element(k));
+            } else if (key.starts_with('$')) {
+                refuse("unknown operator " + std::string(key),
+                       "The members of a filter are paths, $and, $or and $nor.");
+            } else {
+                check_path(key);
+                condition(operand);
+            }
+        }
+    }
+
+    void element_condition(document_view given) const {
+        if (given.is_object()) has_operators(given) ? condition(given) : filter(given);
+    }
+
+private:
+    filter_checker deeper() const { return filter_checker(depth_ + 1); }
+
+    static void require(bool is_right, std::string_view word, char const* what) {
+        if (!is_right) refuse(std::string(word) + " needs " + what);
+    }
+
+    void condition(document_view given) const {
+        if (!has_operators(given) && !given.find("$and") && !given.find("$or") && !given.find("$nor")) return;
+        for (std::size_t i = 0; i < given.size(); ++i) operation(given.key(i), given.member(i), given);
+    }
+
+    void operation(std::string_view word, document_view operand, document_view whole) const {
+        if (word == "$in" || word == "$nin") {
+            require(operand.is_array() && !any_element_of(operand, has_operators), word, "an array of values");
+        } else if (word == "$all") {
+            require(operand.is_array(), word, "an array");
+            for (std::size_t i = 0; i < operand.size(); ++i) deeper().condition(operand.element(i));
+        } else if (word == "$exists") {
+            require(operand.is_boolean(), word, "true or false");
+        } else if (word == "$size") {
+            require(whole_number(operand).value_or(-1) >= 0, word, "a whole number that is not negative");
+        } else if (word == "$not") {
+            require(has_operators(operand), word, "an object of operators");
+            deeper().condition(operand);
+        } else if (word == "$elemMatch") {
+            require(operand.is_object(), word, "an object");
+            deeper().element_condition(operand);
+        } else if (word == "$options") {
+            require(whole.find("$regex").has_value(), word, "a $regex beside it");
+        } else if (word == "$regex") {
+            maybe_value const letters = whole.find("$options");
+            require(operand.is_string(), word, "a string");
+            require(!letters || (letters->is_string() && letters->as_string().find_first_not_of("imsx") == word.npos),
+                    "$options", "a string of the letters i, m, s and x");
+            has_pattern("", operand.as_string(), letters ? letters->as_string() : "");
+        } else if (word != "$ne" && !is_comparison(word)) {
+            refuse("unknown operator " + std::string(word),
+                   "A path takes $eq, $ne, $gt, $gte, $lt, $lte, $in, $nin, $exists, $regex, $size, $all, $elemMatch "
+                   "and $not.");
+        }
+    }
+
+    std::size_t depth_;
+};
+
+void add_filter_equalities(std::string& document, document_view filter) {
+    for (std::size_t i = 0; i < filter.size(); ++i) {
+        document_view const operand = filter.member(i);
+        check_cancelled();
+        if (filter.key(i) == "$and") {
+            for (std::size_t k = 0; k < operand.size(); ++k) add_filter_equalities(document, operand.element(k));
+        } else if (!is_connective(filter.key(i))) {
+            if (maybe_value const value = has_operators(operand) ? operand.find("$eq") : operand)
+                document = with_value_at(document_view(document), filter.key(i), value);
+        }
+    }
+}
+
+}  // namespace
+
+void check_filter(document_view filter) { filter_checker().filter(filter); }
+void check_element_condition(document_view condition) { filter_checker().element_condition(condition); }
+
+bool has_operators(document_view condition) {
+    for (std::size_t i = 0; condition.is_object() && i < condition.size(); ++i) {
+        if (condition.key(i).starts_with('$') && !is_connective(condition.key(i))) return true;
+    }
+    return false;
+}
+
+bool is_comparison(std::string_view word) {
+    return word == "$eq" || word == "$in" || word == "$gt" || word == "$gte" || word == "$lt" || word == "$lte";
+}
+
+bool matches(document_view document, document_view filter) {
+    auto const has_one = [&](document_view filters, bool answer) {
+        return any_element_of(filters, [&](document_view one) { return matches(document, one) == answer; });
+    };
+    for (std::size_t i = 0; i < filter.size(); ++i) {
+        std::string_view const key = filter.key(i);
+        document_view const operand = filter.member(i);
+        bool const is_met = key == "$and"   ? !has_one(operand, false)
+                            : key == "$or"  ? has_one(operand, true)
+                            : key == "$nor" ? !has_one(operand, true)
+                                            : filter_subject(document, key).meets(operand);
+        if (!is_met) return false;
+    }
+    return true;
+}
+
+bool holds(document_view document, std::string_view path, std::string_view word, document_view operand) {
+    check_path(path);
+    if (!is_comparison(word))
+        refuse("unknown comparison " + std::string(word), "Use $eq, $in, $gt, $gte, $lt or $lte.");
+    return filter_subject(document, path).compares(word, operand);
+}
+
+bool element_meets(document_view element, document_view condition) {
+    if (condition.is_object() && !has_operators(condition)) return element.is_object() && matches(element, condition);
+    return filter_subject(element, {}).meets(condition);
+}
+
+std::string equalities_of(document_view filter) {
+    std::string document(empty_object);
+    add_filter_equalities(document, filter);
+    if (!is_valid_document(document)) throw error(errc::statement_too_complex, "document is nested too deeply");
+    return document;
+}
+
+bool has_pattern(std::string_view text, std::string_view pattern, std::string_view letters) {
+    auto const has = [&](char letter) { return letters.find(letter) != letters.npos; };
+    exec::regex::options options;
+    options.ignore_case = has('i');
+    options.newline_bounds_line = has('m');
+    options.newline_stops_dot = !has('s');
+    options.expanded = has('x');
+    auto const compiled = exec::compile_regex(pattern, options);
+    auto const look = [] { check_cancelled(); };
+    exec::regex::meter steps(look);
+    return exec::regex::search(*compiled, text, steps).matches();
+}
+
+}  // namespace phantomdb::documents

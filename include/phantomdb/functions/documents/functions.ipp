@@ -1,0 +1,152 @@
+/// @file Registers the SQL functions over documents: those of docs/guides/documents.md, and the parts that sql/documents/ writes statements of.
+#pragma once
+
+#include <phantomdb/base/per_thread.hpp>
+#include <phantomdb/functions/documents/change.hpp>
+#include <phantomdb/functions/documents/filter.hpp>
+#include <phantomdb/functions/documents/id.hpp>
+#include <phantomdb/functions/documents/json_schema.hpp>
+#include <phantomdb/functions/documents/projection.hpp>
+#include <phantomdb/functions/packed/registry.hpp>
+#include <phantomdb/value/array.hpp>
+#include <phantomdb/value/document_builder.hpp>
+#include <phantomdb/value/temporal.hpp>
+#include <phantomdb/value/uuid.hpp>
+
+namespace phantomdb::documents {
+
+namespace {
+
+using packed::call;
+using packed::registry;
+
+document_view json_at(call in, std::size_t i) { return document_view(in.bytes(i)); }
+std::string_view path_at(call in, std::size_t i) { return check_path(in.bytes(i)), in.bytes(i); }
+
+/// An argument that is mostly the same for all rows is checked once.
+template <void (*Check)(document_view)>
+document_view checked_at(call in, std::size_t i) {
+    auto& last = per_thread<std::string, struct last_checked>();
+    if (last != in.bytes(i)) {
+        Check(json_at(in, i));
+        std::string(in.bytes(i)).swap(last);  // gives back the memory of a large one
+    }
+    return json_at(in, i);
+}
+
+nullable_datum null_if_empty(call in, std::string const& bytes) {
+    return bytes.empty() ? nullable_datum{} : datum{in.context.memory.copy(bytes)};
+}
+
+/// SQL can store documents that are no objects; they pass as they are.
+std::string with_id(document_view document, maybe_value id) {
+    return document.is_object() ? with_member(document, "_id", id) : std::string(document.bytes());
+}
+
+/// The second argument is NULL where only its type matters.
+template <type_id Column>
+void add_id_functions(registry& all) {
+    constexpr type_id jsonb = type_id::jsonb;
+    all.add("phantom.with_id", {jsonb, Column}, jsonb, [](call in) {
+        document_builder id;
+        if constexpr (Column == type_id::int8) id.number(in.integer(1));
+        else if constexpr (Column == type_id::uuid) id.string(to_text(in[1].u));
+        else id.string(in.bytes(1));
+        return with_id(json_at(in, 0), document_view(id.take()));
+    });
+    all.add<registry::nonstrict>("phantom.as_id", {jsonb, Column}, Column, [](call in) {
+        if (in.is_null(0) || json_at(in, 0).is_null()) return nullable_datum{};
+        if (nullable_datum const id = id_in_column(json_at(in, 0), Column); !id.null) return id;
+        char const* const form = Column == type_id::int8   ? "a whole number"
+                                 : Column == type_id::uuid ? "a uuid in lower case"
+                                                           : "a string";
+        refuse(std::string("_id must be ") + form + " in this collection, not " + excerpt(json_at(in, 0)));
+    });
+    all.add<registry::nonstrict>("phantom.as_ids", {jsonb, Column}, array_of(Column), [](call in) {
+        document_view const list = in.is_null(0) ? document_view() : json_at(in, 0);
+        array_builder ids(Column);
+        for (std::size_t i = 0; list.is_array() && i < list.size(); ++i) ids.add(id_in_column(list.element(i), Column));
+        return ids.take();
+    });
+}
+
+/// The documents of an insert. The second argument says whether they may bring an `_id`.
+void emit_new_documents(exec::call_context&, exec::call_arguments const& in, exec::row_emitter const& emit) {
+    document_view const given(in[0].value.t);
+    for (std::size_t i = 0; i < (given.is_array() ? given.size() : 1); ++i) {
+        document_view const one = given.is_array() ? given.element(i) : given;
+        if (!one.is_object()) refuse("a document must be an object, not " + excerpt(one));
+        if (in[1].value.i == 0 && !one.find("_id").value_or(document_view()).is_null())
+            refuse("_id cannot be given: it is GENERATED ALWAYS in this collection");
+        if (!packed::emit_one(emit, datum{one.bytes()})) return;
+    }
+}
+
+void emit_unwound(exec::call_context& context, exec::call_arguments const& arguments, exec::row_emitter const& emit) {
+    call const in{context, arguments};
+    maybe_value const list = value_at(json_at(in, 0), path_at(in, 1));
+    if (!list || list->is_null()) return;
+    for (std::size_t i = 0; i < (list->is_array() ? list->size() : 1); ++i) {
+        std::string const one = with_value_at(json_at(in, 0), in.bytes(1), list->is_array() ? list->element(i) : list);
+        if (!packed::emit_one(emit, datum{std::string_view(one)})) return;
+    }
+}
+
+void add_documented_functions(registry& all) {
+    constexpr type_id jsonb = type_id::jsonb, text = type_id::text, boolean = type_id::boolean;
+    all.add<function_signature::volatile_>("uuidv7", {}, type_id::uuid, [](call in) {
+        return time_ordered_uuid(in.context.clock() - unix_epoch_microseconds, in.context.random.next());
+    });
+    all.add("phantom.path", {jsonb, text}, jsonb, [](call in) {
+        maybe_value const least = least_value(json_at(in, 0), path_at(in, 1));
+        return least ? datum{least->bytes()} : nullable_datum{};
+    });
+    all.add("phantom.matches", {jsonb, jsonb}, boolean,
+            [](call in) { return matches(json_at(in, 0), checked_at<check_filter>(in, 1)); });
+    all.add("phantom.changed", {jsonb, jsonb}, jsonb,
+            [](call in) { return changed(json_at(in, 0), checked_at<check_change>(in, 1)); });
+    all.add("phantom.valid", {jsonb, jsonb}, boolean,
+            [](call in) { return violation(checked_at<check_schema>(in, 0), json_at(in, 1)).empty(); });
+    all.add("phantom.violation", {jsonb, jsonb}, text,
+            [](call in) { return null_if_empty(in, violation(checked_at<check_schema>(in, 0), json_at(in, 1))); });
+}
+
+void add_statement_parts(registry& all) {
+    constexpr type_id jsonb = type_id::jsonb, text = type_id::text;
+    add_id_functions<text>(all);
+    add_id_functions<type_id::int8>(all);
+    add_id_functions<type_id::uuid>(all);
+    all.add("phantom.without_id", {jsonb}, jsonb, [](call in) { return with_id(json_at(in, 0), std::nullopt); });
+    all.add<registry::nonstrict>("phantom.required", {jsonb}, jsonb, [](call in) {
+        if (in.is_null(0)) raise(errc::null_value_not_allowed, "a filter, change or document cannot be NULL");
+        return in.bytes(0);
+    });
+    all.add<function_signature::volatile_>("phantom.refuse_upsert", {text}, jsonb, [](call in) -> std::string_view {
+        std::string const index(in.bytes(0));
+        throw error(errc::unique_violation, "duplicate key value violates unique constraint \"" + index + "\"")
+            .with_detail("A document has this key, but does not match the rest of the filter.")
+            .on_constraint(index);
+    });
+    // Stable, so that it is not computed ahead: an upsert that finds its document must not fail for the one that it does not insert.
+    all.add<registry::stable>("phantom.equalities", {jsonb}, jsonb,
+                              [](call in) { return equalities_of(checked_at<check_filter>(in, 0)); });
+    all.add("phantom.projected", {jsonb, jsonb}, jsonb,
+            [](call in) { return projected(json_at(in, 0), checked_at<check_projection>(in, 1)); });
+    all.add("phantom.computed", {jsonb, jsonb}, jsonb,
+            [](call in) { return null_if_empty(in, computed(json_at(in, 0), checked_at<check_formula>(in, 1))); });
+    all.add("phantom.if_number", {jsonb}, jsonb,
+            [](call in) { return json_at(in, 0).is_number() ? in[0] : nullable_datum{}; });
+    all.add_set("phantom.new_documents", {jsonb, type_id::boolean}, jsonb, emit_new_documents);
+    all.add_set("phantom.unwound", {jsonb, text}, jsonb, emit_unwound);
+    all.add_aggregate<packed::folding<packed::keep_extreme<jsonb, false>>>("phantom.min", jsonb, jsonb);
+    all.add_aggregate<packed::folding<packed::keep_extreme<jsonb, true>>>("phantom.max", jsonb, jsonb);
+}
+
+}  // namespace
+
+}  // namespace phantomdb::documents
+
+void phantomdb::packed::add_documents(registry& all) {
+    documents::add_documented_functions(all);
+    documents::add_statement_parts(all);
+}

@@ -1,0 +1,68 @@
+/// @file Defines what instance/backup.hpp declares.
+#pragma once
+
+#include <phantomdb/env/paths.hpp>
+#include <phantomdb/instance/archive/archive.hpp>
+#include <phantomdb/instance/archive/marks.hpp>
+#include <phantomdb/instance/backup.hpp>
+#include <phantomdb/instance/backup_steps.hpp>
+#include <phantomdb/value/json.hpp>
+
+namespace phantomdb::sql {
+
+namespace {
+
+/// For the view `phantom.backups`.
+void list_backup(mvcc::local_shard& shard, std::string const& file, std::string const& kind,
+                 storage::image_facts const& facts) {
+    std::string line = "{\"file\":";
+    append_json_string(line, env::absolute_path(file));
+    line += ",\"kind\":\"" + kind + "\",\"bytes\":" + std::to_string(facts.bytes) +
+            ",\"position\":" + std::to_string(facts.lsn) +
+            ",\"finished\":" + std::to_string(log_archive::now().time_since_epoch().count()) + "}\n";
+    try {
+        auto list = shard.environment().open(env::join(shard.directory(), "backups.jsonl"), env::open_mode::write);
+        list.write_at(list.size(), line);
+    } catch (error const&) {  // a directory on a full disk must still be able to have a backup
+    }
+}
+
+void mark_backup_in_log(mvcc::local_shard& shard, storage::image_facts const& facts) {
+    mvcc::commit_request request;
+    request.batch = log_archive::backup_mark(facts);
+    try {
+        shard.commit(std::move(request));
+    } catch (error& failure) {
+        failure.message = "the backup is complete, but the archive cannot continue it: " + failure.message;
+        throw;
+    }
+}
+
+}  // namespace
+
+backup_facts write_backup(mvcc::local_shard& shard, std::string const& file, step_progress const& progress,
+                          std::string const& since) {
+    auto& environment = shard.environment();
+    refuse_existing(environment, file);
+    storage::image_facts written;
+    {
+        auto const view = shard.view();
+        auto const writing = progress_of_step(progress, "writing");
+        written = since.empty() ? storage::write_image(environment, file, view.base(), writing)
+                                : storage::write_increment(environment, file, since, view.base(), writing);
+    }
+    try {
+        auto const again = verify_backup(environment, file, progress_of_step(progress, "reading again"));
+        if (!same_content(written, again)) {
+            throw error(errc::data_corrupted, "file \"" + file + "\" is not what was written to it");
+        }
+    } catch (...) {
+        environment.remove(file);
+        throw;
+    }
+    list_backup(shard, file, since.empty() ? "full" : "incremental", written);
+    if (!log_archive::folder_of(shard.directory()).empty()) mark_backup_in_log(shard, written);
+    return {written.lsn, written.entries, written.bytes};
+}
+
+}  // namespace phantomdb::sql

@@ -1,0 +1,115 @@
+/// @file Defines what instance/system/outcome_records.hpp declares.
+#pragma once
+
+#include <phantomdb/instance/system/outcome_records.hpp>
+#include <phantomdb/schema/store_keys.hpp>
+
+#include <charconv>
+#include <random>
+#include <vector>
+
+namespace phantomdb::sql {
+
+namespace {
+
+constexpr std::uint64_t of_watchers = std::uint64_t{1} << 62;  // owners of locks that are no transactions
+constexpr std::size_t id_digits = 32;                          // time and chance, 16 hexadecimal digits each
+
+std::string outcome_key(std::string_view id) {
+    std::string key;
+    schema::append_id(key, schema::transaction_outcomes_id);
+    return key.append(id);
+}
+std::string digits_of(std::uint64_t number) {
+    std::string text(id_digits / 2, '0');
+    for (std::size_t i = text.size(); i > 0; number >>= 4) text[--i] = "0123456789abcdef"[number & 15];
+    return text;
+}
+
+std::uint64_t chance() {
+    std::random_device source;
+    return std::uint64_t{source()} << 32 | source();
+}
+
+std::uint64_t number_of(std::string_view digits) {
+    std::uint64_t number = 0;
+    std::from_chars(digits.data(), digits.data() + digits.size(), number, 16);
+    return number;
+}
+
+/// Records of transactions that began before this may be gone. It stands under the key of no id.
+template <class View>
+std::uint64_t known_since(View const& view) {
+    auto const found = view.get(outcome_key({}));
+    return found ? number_of(*found) : 0;
+}
+
+/// Says that records may go first, and erases them when that is committed: whatever clocks say, no absence is taken for a rollback.
+void erase_old(mvcc::local_shard& shard, exec::sql_transaction& transaction, std::int64_t now) {
+    if (now < outcome_lifetime) return;
+    constexpr std::size_t at_once = 8;
+    constexpr std::uint64_t step = outcome_lifetime / 24;
+    std::uint64_t const known = known_since(shard.view());
+    auto const wanted = static_cast<std::uint64_t>(now - outcome_lifetime);
+    std::string const horizon = outcome_key({});
+    if (wanted > known + step && transaction.lock(horizon, mvcc::lock_mode::update, mvcc::lock_wait::skip))
+        transaction.put(horizon, digits_of(wanted));
+    std::string const to = outcome_key(digits_of(known));
+    storage::slice old[at_once];
+    std::vector<std::string> keys;
+    {
+        auto scan = transaction.latest_view().scan(outcome_key("0"), to);
+        std::size_t const n = scan.next_chunk(old);
+        for (std::size_t i = 0; i < n; ++i) keys.emplace_back(old[i].key);
+    }
+    for (std::string const& key : keys) transaction.erase(key);
+}
+
+/// A commit that failed in the log's sync or in the store may be replayed by the next start. No commit succeeds after such a one.
+bool has_commit_in_doubt(mvcc::local_shard& shard, std::string const& absent_key) {
+    mvcc::commit_request probe;
+    probe.batch.erase(absent_key);
+    try {
+        shard.commit(std::move(probe));
+        return false;
+    } catch (error const&) {
+        return true;
+    }
+}
+
+}  // namespace
+
+std::string new_outcome_id(mvcc::local_shard& shard, exec::sql_transaction& transaction, std::int64_t now) {
+    std::string id = digits_of(static_cast<std::uint64_t>(now)) + digits_of(chance());
+    transaction.lock(outcome_key(id));
+    erase_old(shard, transaction, now);
+    return id;
+}
+
+void write_outcome(exec::sql_transaction& transaction, std::string_view id) { transaction.put(outcome_key(id), {}); }
+
+void require_outcome_id(std::string_view id) {
+    if (id.size() != id_digits || id.find_first_not_of("0123456789abcdef") != id.npos) {
+        throw error(errc::invalid_text_representation, "\"" + std::string(id) + "\" is not the id of a transaction")
+            .with_hint("It is what phantom.transaction_id() gave.");
+    }
+}
+
+std::optional<std::string> read_outcome(mvcc::local_shard& shard, std::string_view id, std::uint64_t watcher) {
+    std::string const key = outcome_key(id);
+    auto const committed = [&] { return shard.view().get(key).has_value(); };
+    if (committed()) return "committed";
+    mvcc::lock_owner looking(of_watchers | watcher);
+    bool const ended = shard.locks().acquire(looking, key, mvcc::lock_mode::update, mvcc::lock_wait::skip,
+                                             std::chrono::milliseconds(0), nullptr);
+    bool const has_committed = committed();  // perhaps since
+    shard.locks().release_all(looking);
+    if (has_committed) return "committed";
+    if (!ended) return "in progress";
+    if (number_of(id.substr(0, id_digits / 2)) < known_since(shard.view())) return std::nullopt;
+    bool const has_own_log = shard.moves_online();  // a node that fails so stops leading
+    if (has_own_log && has_commit_in_doubt(shard, key)) return std::nullopt;
+    return "aborted";
+}
+
+}  // namespace phantomdb::sql

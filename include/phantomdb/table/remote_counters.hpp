@@ -1,0 +1,158 @@
+/// @file Defines `remote_counters`: numbers of sequences and of rows for a transaction whose node does not lead.
+///
+/// The leader counts for all nodes, so numbers rise in the order in which they are asked for, as on one machine. A transaction that
+/// takes many gets them in growing blocks, and returns what is left of a sequence's block when it ends.
+#pragma once
+
+#include <phantomdb/table/leader_questions.hpp>
+#include <phantomdb/table/row_numbers.hpp>
+#include <phantomdb/table/sequences.hpp>
+#include <phantomdb/table/table_locks.hpp>
+
+#include <algorithm>
+#include <cstdint>
+#include <map>
+#include <memory>
+#include <vector>
+
+namespace phantomdb::exec {
+
+/// Lives with the transaction's link. Everything throws as the link does.
+class remote_counters final : public mvcc::link_attachment {
+public:
+    /// Null where the transaction is not remote.
+    static remote_counters* of(sql_transaction& transaction) {
+        mvcc::leader_link* const link = transaction.choose_leader();
+        if (link == nullptr) return nullptr;
+        if (!link->attachment) link->attachment = std::make_unique<remote_counters>(*link);
+        return static_cast<remote_counters*>(link->attachment.get());
+    }
+    explicit remote_counters(mvcc::leader_link& link) : link_(link) {}
+
+    std::uint64_t next_row_number(sql_transaction const& transaction, schema::object_id table) {
+        row_block& block = rows_[table];
+        if (block.next == block.end) {
+            // The transaction may have written rows with numbers of their own, as the copy of a table does.
+            std::uint64_t const least = block.size == 0 ? row_numbers::after_last(transaction, table) : 0;
+            block.size = std::min(2 * block.size + 2, largest_row_block);
+            block.next = codec::unpack<std::uint64_t>(ask_leader(link_, take_row_numbers{table, block.size, least}));
+            block.end = block.next + block.size;
+        }
+        return block.next++;
+    }
+
+    /// A sequence that the transaction makes or restarts is counted here, and nobody else sees that before the commit.
+    void begin_own(schema::object_id sequence, std::int64_t value) {
+        give_back(sequence);
+        own_[sequence].push_back({value, false});
+    }
+    /// Undoes the last `begin_own` of the sequence.
+    void forget_own(schema::object_id sequence) {
+        auto& states = own_.at(sequence);
+        states.pop_back();
+        if (states.empty()) own_.erase(sequence);
+    }
+    sequence_state const& own(schema::object_id sequence) const { return own_.at(sequence).back(); }
+
+    std::int64_t next(schema::sequence_descriptor const& sequence) {
+        if (auto const own = own_.find(sequence.id); own != own_.end())
+            return (own->second.back() = sequence_states::after(sequence, own->second.back())).last_value;
+        sequence_use& use = sequences_[sequence.id];
+        if (!use.is_for(sequence)) give_back(sequence.id);
+        if (use.block.count == 0) {
+            std::int64_t const most = use.taken < taken_singly ? 1 : std::min(use.taken, largest_number_block);
+            use.block = codec::unpack<number_block>(ask_leader(link_, take_numbers{{sequence}, most}));
+        }
+        ++use.taken;
+        std::int64_t const number = use.block.first;
+        if (--use.block.count > 0) use.block.first += use.block.step;
+        return number;
+    }
+    void set(schema::sequence_descriptor const& sequence, std::int64_t value, bool is_called) {
+        sequence_states::require_within(sequence, value);
+        if (auto const own = own_.find(sequence.id); own != own_.end())
+            return void(own->second.back() = {value, is_called});
+        give_back(sequence.id);
+        link_.open();  // or the next leader might be asked again, and set the sequence back
+        ask_leader(link_, set_sequence{{sequence}, value, is_called});
+    }
+    sequence_state now(schema::sequence_descriptor const& sequence) {
+        if (auto const own = own_.find(sequence.id); own != own_.end()) return own->second.back();
+        give_back(sequence.id);
+        return codec::unpack<sequence_state>(ask_leader(link_, read_sequence{{sequence}}));
+    }
+
+    /// Before the transaction ends. Where it fails, the sequence has a gap.
+    void give_back_all() noexcept {
+        try {
+            for (auto const& entry : sequences_) give_back(entry.first);
+        } catch (...) {
+        }
+    }
+
+private:
+    static constexpr std::int64_t taken_singly = 16, largest_number_block = 4096;
+    static constexpr std::uint64_t largest_row_block = 65536;
+
+    struct row_block {
+        std::uint64_t next = 0, end = 0, size = 0;
+    };
+    struct sequence_use {
+        number_block block;  // what is left of it
+        std::int64_t taken = 0;
+
+        /// False after ALTER SEQUENCE has made the block wrong.
+        bool is_for(schema::sequence_descriptor const& sequence) const {
+            return block.step == sequence.increment && block.first >= sequence.minimum &&
+                   block.first <= sequence.maximum;
+        }
+    };
+
+    void give_back(schema::object_id sequence) {
+        auto const use = sequences_.find(sequence);
+        if (use == sequences_.end() || use->second.block.count == 0) return;
+        ask_leader(link_, return_numbers{sequence, std::exchange(use->second.block, {})});
+    }
+
+    mvcc::leader_link& link_;
+    std::map<schema::object_id, row_block> rows_;
+    std::map<schema::object_id, sequence_use> sequences_;
+    std::map<schema::object_id, std::vector<sequence_state>> own_;  // One state for each `begin_own`.
+};
+
+/// The sequences as one transaction uses them: this node's counters, or the leader's. Functions as of `sequence_states`.
+class sequence_access {
+public:
+    sequence_access(sequence_states& local, sql_transaction& transaction)
+        : local_(local), transaction_(transaction), remote_(remote_counters::of(transaction)) {
+        transaction.require_own_epoch();
+    }
+
+    void create(schema::sequence_descriptor const& sequence) const {
+        remote_ ? remote_->begin_own(sequence.id, sequence.start) : local_.create(sequence);
+    }
+    void restart(schema::sequence_descriptor const& sequence, std::int64_t value) const {
+        transaction_.lock(table_lock_key(sequence.id));
+        remote_ ? remote_->begin_own(sequence.id, value) : local_.restart(sequence, value, transaction_);
+    }
+    void make_durable(schema::object_id id) const {
+        remote_ ? sequence_states::begin_with(transaction_, id, remote_->own(id))
+                : local_.make_durable(transaction_, id);
+    }
+    std::int64_t next(schema::sequence_descriptor const& sequence) const {
+        return remote_ ? remote_->next(sequence) : local_.next(sequence, &transaction_);
+    }
+    void set(schema::sequence_descriptor const& sequence, std::int64_t value, bool is_called) const {
+        remote_ ? remote_->set(sequence, value, is_called) : local_.set(sequence, value, is_called, &transaction_);
+    }
+    sequence_state now(schema::sequence_descriptor const& sequence) const {
+        return remote_ ? remote_->now(sequence) : local_.now(sequence);
+    }
+
+private:
+    sequence_states& local_;
+    sql_transaction& transaction_;
+    remote_counters* remote_;
+};
+
+}  // namespace phantomdb::exec

@@ -1,0 +1,516 @@
+/// @file Defines `table_writer`: how rows get into tables and out of them, with everything that hangs on them.
+///
+/// A change of a row
+///   1. refuses nulls where there must be none;
+///   2. locks what must not move: the row itself, and the keys that must stay unique;
+///   3. writes the row and the entries of every index whose key changed, and the change to the table's feed if it has one;
+///   4. looks at foreign keys: a reference whose target is there, and stays, passes at once, the rest waits for the end of the statement
+///      (or of the transaction, where deferred), since later changes may still put things right;
+///   5. at the end of the statement carries out ON DELETE and ON UPDATE actions and checks what waits.
+/// CHECK conditions and generated columns are expressions, and belong to who makes the row; for rows that actions change,
+/// the writer asks for them.
+#pragma once
+
+#include <phantomdb/schema/catalog.hpp>
+#include <phantomdb/schema/table_layout.hpp>
+#include <phantomdb/table/constraints/constraint_checks.hpp>
+#include <phantomdb/table/constraints/reference_key.hpp>
+#include <phantomdb/table/constraints/row_errors.hpp>
+#include <phantomdb/table/feed/change_feed.hpp>
+#include <phantomdb/table/index/index_rows.hpp>
+#include <phantomdb/table/relation_usage.hpp>
+#include <phantomdb/table/remote_counters.hpp>
+#include <phantomdb/table/request_meter.hpp>
+#include <phantomdb/table/row_numbers.hpp>
+#include <phantomdb/table/trigger_events.hpp>
+
+#include <boost/unordered/unordered_flat_set.hpp>
+
+#include <functional>
+#include <list>
+#include <map>
+#include <memory>
+#include <optional>
+#include <set>
+#include <span>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+namespace phantomdb::exec {
+
+/// Layouts of the tables of a catalog, made when first asked for and kept as long as the table is the same. Not thread-safe.
+class layout_cache {
+public:
+    std::shared_ptr<schema::table_layout const> of(std::shared_ptr<schema::table_descriptor const> const& table) {
+        auto& found = layouts_[table->id];
+        if (!found || found->table != table) found = std::make_shared<schema::table_layout const>(table);
+        return found;
+    }
+
+    index_rows indexed;
+
+private:
+    std::map<schema::object_id, std::shared_ptr<schema::table_layout const>> layouts_;
+};
+
+/// What a writer works with; borrowed, and outlives it.
+struct writer_surroundings {
+    sql_transaction& transaction;
+    schema::catalog const& catalog;
+    layout_cache& layouts;
+    row_numbers& numbers;
+    constraint_checks& checks;
+    format_settings const& settings;
+    /// Tables nobody else can write now (made by this transaction, or locked whole): their rows need no locks.
+    std::set<schema::object_id> const* exclusive = nullptr;
+    /// The default of a column, for ON DELETE SET DEFAULT; may be empty (then 0A000).
+    std::function<value(schema::table_descriptor const&, std::size_t column)> default_of;
+    usage_counters* usage = nullptr;  ///< where changes are counted; null: nowhere
+    /// Computes generated columns and checks CHECK conditions (23514) of a row that the writer changes by itself; text it makes
+    /// goes to the arena. May be empty: then neither is done.
+    std::function<void(schema::table_layout const&, std::vector<datum>& values, std::vector<std::uint8_t>& nulls,
+                       arena&)>
+        apply_rules{};
+    /// The statement changes tables in several places: a row that one refers to may be removed by another one.
+    bool several_changes = false;
+    bool as_replica = false;  ///< `session_replication_role` is `replica`: foreign keys neither check nor act.
+    trigger_events* triggers = nullptr;  ///< null: tables with triggers are refused
+    /// Locks a table that a foreign key's action is about to write, and throws where its definition has changed. May be empty.
+    std::function<void(schema::table_descriptor const&)> lock_table{};
+    change_source const* source = nullptr;  ///< null: the changes are made here and now
+};
+
+/// Writes rows for one statement. Not thread-safe. Call `finish` at the end of the statement. When anything throws, the
+/// statement's writes must be undone (`transaction.rollback_to`).
+class table_writer {
+public:
+    explicit table_writer(writer_surroundings with) : with_(std::move(with)) {}
+
+    /// Adds a row; gives its key, borrowed until the next call. 23502, 23505.
+    std::string_view insert(schema::table_layout const& layout, schema::row_reference row) {
+        request_meter const meter;
+        refuse_nulls(layout, row);
+        make_row_key(layout, row);
+        bool locks = !is_exclusive(layout);
+        if (!layout.is_numbered()) {
+            if (locks) with_.transaction.lock(row_key_);
+            if (!claim_row_key(locks, {})) refuse_duplicate(layout, 0, row, row_key_);
+            if (layout.table->indexes[0].documents_by_bytes) refuse_equal_document(layout, 0, row, {});
+        }
+        for (std::size_t i = 0; i < layout.indexes.size(); ++i) {
+            if (!layout.indexes[i].primary) add_entry(layout, i, row, locks);
+        }
+        row_bytes_.clear();
+        layout.rows.encode(row_bytes_, row.values, row.nulls);
+        if (layout.table->feed.is_on()) record(layout, {}, row_bytes_);
+        with_.transaction.put(row_key_, row_bytes_);
+        for (auto const& key : layout.table->foreign_keys)
+            check_reference(layout, key, row, row_key_, with_.several_changes);
+        if (with_.usage) ++counted(layout, meter).inserted;
+        if (auto* const events = triggers_of(layout)) events->after_row(layout, nullptr, &row, turn());
+        return row_key_;
+    }
+
+    /// A row that keeps this one from being inserted: its key, by unique index `index` (none: by any). Locks the unique keys
+    /// it looked at, so that the answer stays true. For INSERT … ON CONFLICT.
+    struct conflict {
+        std::string row_key;
+        std::size_t index = 0;
+    };
+    std::optional<conflict> find_conflict(schema::table_layout const& layout, schema::row_reference row,
+                                          std::optional<std::size_t> index = std::nullopt) {
+        refuse_nulls(layout, row);
+        for (std::size_t i = 0; i < layout.indexes.size(); ++i) {
+            auto const& one = layout.indexes[i];
+            if (index && *index != i) continue;
+            if (one.deferrable) {
+                throw error(
+                    errc::object_not_in_prerequisite_state,
+                    "ON CONFLICT does not support deferrable unique constraints/exclusion constraints as arbiters");
+            }
+            schema::row_reference keys = row;
+            if (!one.unique || !admit(layout, i, keys)) continue;
+            if (one.primary) {
+                row_key_ = schema::row_key(layout, row);
+                with_.transaction.lock(row_key_);
+                if (is_there(row_key_)) return conflict{row_key_, i};
+            } else if (!one.paths.empty()) {
+                if (auto rival = find_path_conflict(layout, i, row)) return rival;
+            } else if (!schema::needs_row_key(one, keys)) {
+                schema::make_entry_key(entry_key_, one, keys, {});
+                with_.transaction.lock(entry_key_);
+                if (auto rest = with_.transaction.latest(entry_key_)) {
+                    std::string key;
+                    schema::append_id(key, layout.table->id);
+                    return conflict{key + *rest, i};
+                }
+            }
+        }
+        return std::nullopt;
+    }
+
+    /// Changes the row under `key` from `before` to `after`; gives its key now. Locks it first: may throw statement_restart.
+    /// Where there is an `is_outdated`, it may set that instead, and change nothing.
+    std::string_view update(schema::table_layout const& layout, std::string_view key, schema::row_reference before,
+                            schema::row_reference after, bool* is_outdated = nullptr) {
+        request_meter const meter;
+        refuse_nulls(layout, after);
+        bool locks = !is_exclusive(layout);
+        std::string const old_key(key);
+        row_key_ = layout.is_numbered() ? old_key : schema::row_key(layout, after);
+        bool moves = row_key_ != old_key;
+        bool unique_changes = moves;
+        changed_.assign(layout.indexes.size(), false);
+        for (std::size_t i = 0; i < layout.indexes.size(); ++i) {
+            auto const& index = layout.indexes[i];
+            if (index.primary || !index.paths.empty()) continue;
+            make_entry_key(entry_key_, layout, i, before, old_key);
+            make_entry_key(other_key_, layout, i, after, row_key_);
+            changed_[i] = entry_key_ != other_key_;  // also right where one of the two, or both, have no entry
+            unique_changes |= changed_[i] && schema::is_referable(*layout.table, layout.table->indexes[i]);
+        }
+        if (locks) {
+            auto const mode = unique_changes ? mvcc::lock_mode::update : mvcc::lock_mode::no_key_update;
+            if (is_outdated == nullptr) with_.transaction.lock_row(old_key, mode);
+            else if (!with_.transaction.lock_unchanged_row(old_key, mode))
+                return *is_outdated = true, std::string_view();
+            if (moves) with_.transaction.lock(row_key_);
+        }
+        if (moves && !claim_row_key(locks, old_key)) refuse_duplicate(layout, 0, after, row_key_);
+        if (moves && layout.table->indexes[0].documents_by_bytes) refuse_equal_document(layout, 0, after, old_key);
+        for (std::size_t i = 0; i < layout.indexes.size(); ++i) {
+            if (!layout.indexes[i].paths.empty()) {
+                update_path_entries(layout, i, before, old_key, after, locks);
+                continue;
+            }
+            if (layout.indexes[i].primary || (!changed_[i] && !moves)) continue;
+            if (changed_[i]) remove_entry(layout, i, before, old_key, locks);
+            if (changed_[i]) add_entry(layout, i, after, locks);
+            else move_entry(layout, i, after);
+        }
+        row_bytes_.clear();
+        layout.rows.encode(row_bytes_, after.values, after.nulls);
+        if (layout.table->feed.is_on()) record(layout, old_key, row_bytes_);
+        if (moves) with_.transaction.erase(old_key);
+        with_.transaction.put(row_key_, row_bytes_);
+        note_parent_change(layout, before, &after);  // its actions come first: they may change this very row
+        for (auto const& reference : layout.table->foreign_keys) {
+            if (!differs(layout, reference.columns, before, after)) {
+                // A check that waits for this row will not find it under its old key.
+                bool const may_wait = moves && ((reference.deferrable && !with_.checks.waiting.empty()) ||
+                                                (with_.triggers && with_.triggers->is_nested()));
+                if (may_wait) check_reference(layout, reference, after, row_key_, true);
+                continue;
+            }
+            bool const is_own = reference.referenced_table == layout.table->id;  // and may get another key yet
+            check_reference(layout, reference, after, row_key_, is_own || with_.several_changes);
+        }
+        if (with_.usage) ++counted(layout, meter).updated;
+        if (auto* const events = triggers_of(layout)) events->after_row(layout, &before, &after, turn());
+        return row_key_;
+    }
+
+    /// The row that was inserted or updated last, as it is stored; until the next call.
+    std::string_view written_row() const { return row_bytes_; }
+
+    /// Removes the row under `key`. Locks it first: may throw statement_restart.
+    void erase(schema::table_layout const& layout, std::string_view key, schema::row_reference before) {
+        if (!try_erase(layout, key, before)) throw mvcc::statement_restart();
+    }
+    /// The same, but it returns false and changes nothing in the place of throwing statement_restart.
+    bool try_erase(schema::table_layout const& layout, std::string_view key, schema::row_reference before) {
+        request_meter const meter;
+        bool locks = !is_exclusive(layout);
+        std::string const old_key(key);
+        if (locks && !with_.transaction.lock_unchanged_row(old_key, mvcc::lock_mode::update)) return false;
+        for (std::size_t i = 0; i < layout.indexes.size(); ++i) {
+            if (!layout.indexes[i].primary) remove_entry(layout, i, before, old_key, locks);
+        }
+        if (layout.table->feed.is_on()) record(layout, old_key, {});
+        with_.transaction.erase(old_key);
+        note_parent_change(layout, before, nullptr);
+        if (with_.usage) ++counted(layout, meter).deleted;
+        if (auto* const events = triggers_of(layout)) events->after_row(layout, &before, nullptr, turn());
+        return true;
+    }
+
+    /// Adds the entry of a new index for a row that is there; gives its size. 23505.
+    std::size_t add_index_entry(schema::table_layout const& layout, std::size_t index, std::string_view row_key,
+                                schema::row_reference row) {
+        row_key_ = row_key;
+        auto const& one = layout.indexes[index];
+        if (layout.table->indexes[index].stands_for_primary) refuse_nulls(layout, row);
+        if (!one.paths.empty()) return add_path_entries(layout, index, row, false);
+        if (!admit(layout, index, row)) return 0;
+        schema::make_entry_key(entry_key_, one, row, row_key_);
+        auto const shared = schema::deferrable_key(one, row);
+        if ((one.unique && is_there(entry_key_)) || (shared && entry_with(*shared, 0))) {
+            schema::index_descriptor const& broken = layout.table->indexes[index];
+            throw error(errc::unique_violation, "could not create unique index \"" + broken.name + "\"")
+                .with_detail(duplicated_key_detail(*layout.table, broken, row, with_.settings))
+                .on_table(layout.table->schema_name, layout.table->name)
+                .on_constraint(broken.name);
+        }
+        with_.transaction.put(entry_key_, row_key.substr(schema::id_bytes));
+        return entry_key_.size() + row_key.size();
+    }
+
+    /// The end of the statement: actions, and the checks that do not wait for the commit. 23503.
+    void finish() {
+        for (;;) {
+            if (with_.triggers) with_.triggers->fire(checks_run_);
+            if (now_.empty()) return;
+            ++checks_run_;
+            pending_check check = std::move(now_.front());
+            now_.pop_front();
+            run(check);
+        }
+    }
+
+    /// Runs the checks that waited for the commit. 23503.
+    void run_deferred() {
+        while (!with_.checks.waiting.empty()) {
+            pending_check check = std::move(with_.checks.waiting.front());
+            with_.checks.waiting.pop_front();
+            run(check);
+            finish();
+        }
+    }
+
+    /// Runs the waiting checks of keys that are not deferred any more, after SET CONSTRAINTS … IMMEDIATE. 23503.
+    void run_undeferred() {
+        run_early([&](pending_check const& check) { return !is_deferred(check); });
+    }
+
+    /// Runs the waiting checks that `is_due` selects. Throws `foreign_key_violation` or `unique_violation`.
+    template <class Predicate>
+    void run_early(Predicate const& is_due) {
+        for (pending_check const& check : with_.checks.take(is_due)) {
+            run(check);
+            finish();
+        }
+    }
+
+    /// Checks that a row's foreign key has its target; for a constraint that is added to a table with rows.
+    void require_reference(schema::table_layout const& layout, schema::foreign_key_descriptor const& key,
+                           schema::row_reference row) {
+        if (!has_reference(layout, key, row)) throw_no_target(layout, key, row);
+    }
+    /// The same, but it returns false where that one throws 23503.
+    bool has_reference(schema::table_layout const& layout, schema::foreign_key_descriptor const& key,
+                       schema::row_reference row) {
+        return has_target(layout, key, row, mvcc::lock_wait::block);
+    }
+
+    /// Null where the table has no triggers to fire. 0A000 where it has some and this writer cannot fire them.
+    trigger_events* triggers_of(schema::table_layout const& layout) const {
+        if (layout.table->triggers.empty()) return nullptr;
+        if (!with_.triggers) refuse_triggers(*layout.table);
+        return with_.triggers;
+    }
+    bool has_nested_statements() const { return with_.triggers && with_.triggers->has_nested_statements(); }
+    /// The place of what is queued now among the checks of the statement.
+    std::size_t turn() const { return checks_run_ + now_.size(); }
+
+    sql_transaction& transaction() const { return with_.transaction; }
+    writer_surroundings const& surroundings() const { return with_; }
+    format_settings const& settings() const { return with_.settings; }
+
+private:
+    bool is_exclusive(schema::table_layout const& layout) const {
+        // It is `lock_row` that settles a reservation.
+        return with_.exclusive && with_.exclusive->contains(layout.table->id) &&
+               (layout.table->reservable.empty() || !with_.transaction.has_late_writes());
+    }
+
+    /// Before the row under `old_key` is written; an insert has none.
+    void record(schema::table_layout const& layout, std::string_view old_key, std::string_view after) {
+        if (std::exchange(trimmed_, layout.table->id) != layout.table->id) trim_feed(with_.transaction, *layout.table);
+        std::string const before = old_key.empty() ? "" : with_.transaction.latest(old_key).value_or("");
+        if (before.empty() && after.empty()) return;
+        record_change(with_.transaction, layout, before, after, with_.source ? *with_.source : change_source());
+    }
+
+    /// Where changes of the table are counted, with what looking at its keys came to.
+    relation_usage& counted(schema::table_layout const& layout, request_meter const& meter) {
+        relation_usage& here = counted_.of(*with_.usage, layout.table->id);
+        meter.add_to(here);
+        return here;
+    }
+
+    [[noreturn]] void refuse_duplicate(schema::table_layout const& layout, std::size_t index, schema::row_reference row,
+                                       std::string_view key) const {
+        with_.transaction.refuse_taken_since_read(key);
+        throw_duplicate(*layout.table, index, row, with_.settings);
+    }
+
+    void enqueue(pending_check check, bool until_commit) {
+        if (until_commit) with_.checks.defer(std::move(check));
+        else now_.push_back(std::move(check));
+    }
+
+    bool is_there(std::string_view key) const { return with_.transaction.latest(key).has_value(); }
+
+    /// Returns false if `row_key_` is taken. Without row locks no other statement is changing the table, so none has to be told.
+    bool claim_row_key(bool locks, std::string_view old_key) const {
+        return locks ? with_.transaction.claim_row_key(row_key_, old_key) : !is_there(row_key_);
+    }
+
+    void refuse_nulls(schema::table_layout const& layout, schema::row_reference row) const {
+        auto const& columns = layout.table->columns;
+        for (std::size_t i = 0; i < columns.size(); ++i) {
+            if (row.nulls[i] != 0 && columns[i].not_null && !columns[i].dropped) {
+                throw_null_in(*layout.table, i, row, with_.settings);
+            }
+        }
+    }
+
+    void make_row_key(schema::table_layout const& layout, schema::row_reference row) {
+        if (!layout.is_numbered()) {
+            row_key_.clear();
+            schema::append_id(row_key_, layout.table->id);
+            schema::append_columns(row_key_, layout.row_key, row);
+            return;
+        }
+        if (auto* const remote = remote_counters::of(with_.transaction)) [[unlikely]] {
+            row_key_ = schema::numbered_row_key(layout.table->id,
+                                                remote->next_row_number(with_.transaction, layout.table->id));
+            return;
+        }
+        if (numbered_ != layout.table->id) {
+            counter_ = with_.numbers.of(with_.transaction, layout.table->id);
+            numbered_ = layout.table->id;
+        }
+        row_key_ = schema::numbered_row_key(layout.table->id, counter_->fetch_add(1, std::memory_order_relaxed));
+    }
+
+    bool admit(schema::table_layout const& layout, std::size_t i, schema::row_reference& row) const {
+        return with_.layouts.indexed.admit(layout, layout.indexes[i], row);
+    }
+
+    /// Leaves `key` empty where the row has no entry.
+    void make_entry_key(std::string& key, schema::table_layout const& layout, std::size_t i, schema::row_reference row,
+                        std::string_view row_key) const {
+        if (admit(layout, i, row)) schema::make_entry_key(key, layout.indexes[i], row, row_key);
+        else key.clear();
+    }
+
+    void add_entry(schema::table_layout const& layout, std::size_t i, schema::row_reference row, bool locks) {
+        auto const& index = layout.indexes[i];
+        if (!index.paths.empty()) return static_cast<void>(add_path_entries(layout, i, row, locks));
+        if (layout.table->indexes[i].documents_by_bytes) refuse_equal_document(layout, i, row, {});
+        if (!admit(layout, i, row)) return;
+        schema::make_entry_key(entry_key_, index, row, row_key_);
+        if (index.deferrable) check_deferrable(layout, i, row);
+        if (!schema::needs_row_key(index, row)) {
+            if (locks) with_.transaction.lock(entry_key_);
+            if (is_there(entry_key_)) refuse_duplicate(layout, i, row, entry_key_);
+        }
+        with_.transaction.put(entry_key_, std::string_view(row_key_).substr(schema::id_bytes));
+    }
+
+    void move_entry(schema::table_layout const& layout, std::size_t i, schema::row_reference row) {
+        if (!admit(layout, i, row)) return;
+        schema::make_entry_key(entry_key_, layout.indexes[i], row, row_key_);
+        with_.transaction.put(entry_key_, std::string_view(row_key_).substr(schema::id_bytes));
+    }
+
+    void remove_entry(schema::table_layout const& layout, std::size_t i, schema::row_reference row,
+                      std::string_view row_key, bool locks) {
+        auto const& index = layout.indexes[i];
+        if (!index.paths.empty()) return remove_path_entries(layout, i, row, row_key, locks);
+        if (!admit(layout, i, row)) return;
+        schema::make_entry_key(entry_key_, index, row, row_key);
+        if (locks && !schema::needs_row_key(index, row)) with_.transaction.lock(entry_key_);
+        if (auto const shared = schema::deferrable_key(index, row); shared && locks) with_.transaction.lock(*shared);
+        with_.transaction.erase(entry_key_);
+    }
+
+    /// Whether a column's key bytes differ between two rows of the table.
+    static bool differs(schema::table_layout const& layout, std::vector<std::int16_t> const& columns,
+                        schema::row_reference before, schema::row_reference after) {
+        std::string a, b;
+        for (std::int16_t column : columns) {
+            auto at = static_cast<std::size_t>(column);
+            type_id type = layout.table->columns[at].type.id;
+            codec::append_key(a, type, before.at(at));
+            codec::append_key(b, type, after.at(at));
+        }
+        return a != b;
+    }
+
+    /// Throws `unique_violation` if a row other than that of `own_key` has an equal key. Defined in older_document_keys.ipp.
+    void refuse_equal_document(schema::table_layout const& layout, std::size_t i, schema::row_reference row,
+                               std::string_view own_key);
+
+    // --- path indexes, in path_entries.ipp; `kept` are sorted entries that the row has both before and after
+    /// The rest of the key of the row that has this unique value. Leaves that row's entry in `other_key_`.
+    std::optional<std::string> holder_of_path_value(std::string_view entry, bool locks);
+    std::optional<conflict> find_path_conflict(schema::table_layout const& layout, std::size_t i,
+                                               schema::row_reference row);
+    /// Returns their size in bytes.
+    std::size_t add_path_entries(schema::table_layout const& layout, std::size_t i, schema::row_reference row,
+                                 bool locks, std::span<std::string const> kept = {});
+    void remove_path_entries(schema::table_layout const& layout, std::size_t i, schema::row_reference row,
+                             std::string_view row_key, bool locks, std::span<std::string const> kept = {});
+    void update_path_entries(schema::table_layout const& layout, std::size_t i, schema::row_reference before,
+                             std::string_view old_key, schema::row_reference after, bool locks);
+
+    // --- deferrable unique keys, in deferrable_keys.hpp
+    /// The value of an entry that begins with `key`, after `skipped` of them, in the newest state.
+    std::optional<std::string> entry_with(std::string const& key, std::size_t skipped) const;
+    /// Before an entry is added: queues a check unless its value is certainly free.
+    void check_deferrable(schema::table_layout const& layout, std::size_t i, schema::row_reference row);
+    /// Null for a check of a foreign key, and once the index is dropped.
+    schema::index_descriptor const* index_of(pending_check const& check) const;
+    void run_unique(pending_check const& check, schema::table_layout const& layout);
+
+    // --- foreign keys, in references.hpp
+    /// Locks the target. With `lock_wait::skip`, false also where that would have to wait.
+    bool has_target(schema::table_layout const& layout, schema::foreign_key_descriptor const& key,
+                    schema::row_reference row, mvcc::lock_wait wait);
+    /// `later`: the statement may still remove the target, so a look at it says nothing before the end.
+    void check_reference(schema::table_layout const& layout, schema::foreign_key_descriptor const& key,
+                         schema::row_reference row, std::string_view row_key, bool later);
+    bool is_deferred(pending_check const& check) const;
+    void note_parent_change(schema::table_layout const& layout, schema::row_reference before,
+                            schema::row_reference const* after);
+    void run(pending_check const& check);
+    void run_child(pending_check const& check, schema::table_layout const& child,
+                   schema::foreign_key_descriptor const& key);
+    void run_parent(pending_check const& check, schema::table_layout const& child,
+                    schema::foreign_key_descriptor const& key);
+    /// Rows of `child` that refer to a row of `parent`: (row key, stored row), at most `most`.
+    std::vector<std::pair<std::string, std::string>> referring(schema::table_layout const& child,
+                                                               schema::foreign_key_descriptor const& key,
+                                                               schema::table_layout const& parent,
+                                                               schema::row_reference parent_row,
+                                                               std::size_t most) const;
+    [[noreturn]] void throw_no_target(schema::table_layout const& child, schema::foreign_key_descriptor const& key,
+                                      schema::row_reference row) const;
+    [[noreturn]] void throw_still_referenced(schema::table_layout const& child,
+                                             schema::foreign_key_descriptor const& key,
+                                             schema::table_layout const& parent,
+                                             schema::row_reference parent_row) const;
+    std::shared_ptr<schema::table_layout const> layout_of(schema::object_id table) const {
+        auto described = with_.catalog.table(table);
+        return described ? with_.layouts.of(described) : nullptr;
+    }
+
+    writer_surroundings with_;
+    std::string row_key_, entry_key_, other_key_, row_bytes_;
+    std::vector<bool> changed_;
+    std::shared_ptr<row_numbers::counter> counter_;
+    schema::object_id numbered_ = 0, trimmed_ = 0;
+    usage_slot counted_;
+    std::list<pending_check> now_;
+    std::size_t checks_run_ = 0;
+    boost::unordered_flat_set<std::string> seen_targets_;  // keys found and locked by this statement
+};
+
+}  // namespace phantomdb::exec
+
+#include <phantomdb/table/constraints/deferrable_keys.hpp>
+#include <phantomdb/table/constraints/references.hpp>
