@@ -170,7 +170,7 @@ class Stage:
                     node.process.send_signal(signal.SIGCONT)
 
         for node in nodes:
-            node.process.send_signal(signal.SIGSTOP)
+            node.pause()
         self.schedule(resume)
 
     def hand_over(self) -> None:

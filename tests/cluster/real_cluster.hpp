@@ -82,7 +82,7 @@ public:
         return std::any_of(nodes_.begin(), nodes_.end(), [&](one_node const& n) { return n.number == which; });
     }
     bool runs(int which) { return node(which).server && node(which).server->running(); }
-    void pause(int which) { node(which).server->kill(SIGSTOP); }
+    void pause(int which) { node(which).server->pause(); }
     void go_on(int which) { node(which).server->kill(SIGCONT); }
     /// What the node writes and syncs waits until `answer_again`.
     void stall_disk(int which) { write_file(stall_of(which), ""); }

@@ -52,6 +52,12 @@ class Server:
         self.launch()
         self.wait_until_ready()
 
+    def pause(self):
+        """Returns when all threads have stopped. On a busy machine they keep answering for a while after SIGSTOP is sent."""
+        self.process.send_signal(signal.SIGSTOP)
+        if self.process.returncode is None:
+            os.waitid(os.P_PID, self.process.pid, os.WSTOPPED | os.WEXITED | os.WNOWAIT)
+
     def log(self):
         return (self.folder / "log").read_text()
 

@@ -180,7 +180,7 @@ class AnyNode(Stage):
         kill(self.one)
         self.one.launch()
         self.one.wait_until_ready()
-        self.other.process.send_signal(signal.SIGSTOP)
+        self.other.pause()
         self.sql(self.leader, "select pg_advisory_lock(1); delete from t; insert into t values (2)")
         self.other.process.send_signal(signal.SIGCONT)
         self.assertEqual(frozen("commit"), ["40001"])

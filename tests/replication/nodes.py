@@ -23,7 +23,7 @@ class Nodes(Stage):
         [asked] = self.sql(follower, "select clock_timestamp()")
         for node in nodes:
             if node is not follower:
-                node.process.send_signal(signal.SIGSTOP)
+                node.pause()
         read = f"set phantomdb.cluster_timeout = 100; select a, phantom.read_time() between '{written}' and '{asked}' from t"
         self.assertEqual(self.sql(follower, f"set phantomdb.max_staleness = '1h'; {read}"), ["1|t"])
         self.assertEqual(self.sql(follower, f"set phantomdb.max_staleness = '1h'; begin isolation level repeatable read; {read}"), ["1|t"])

@@ -92,7 +92,7 @@ class Pipelines(Stage):
 
         # Only a statement that needs a silent holder fails for it.
         self.assertEqual(self.run_batch(("share", 1)), [1])
-        self.holder.process.send_signal(signal.SIGSTOP)
+        self.holder.pause()
         self.assertEqual(self.run_batch(("hurry",), ("share", 1), ("add", 930, 1), ("add", 931, 1)), [1, "57014"])
         self.holder.process.send_signal(signal.SIGCONT)
         self.assertEqual(self.run_batch(("add", 930, 1), ("add", 931, 1)), [931, 932])

@@ -109,7 +109,7 @@ class Regions(Stage):
 
         home = self.nodes[self.leader()]
         for far in (1, 2, 3):
-            self.nodes[far].process.send_signal(signal.SIGSTOP)
+            self.nodes[far].pause()
         self.sql(home, "insert into t values (0)")
         for far in (1, 2, 3):
             self.nodes[far].process.send_signal(signal.SIGCONT)

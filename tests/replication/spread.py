@@ -262,7 +262,7 @@ class Spread(Stage):
             self.assertEqual(client(f"begin isolation level repeatable read; {query}"), wanted)
             self.assertEqual(len(client("declare c cursor for select id, repeat(note, 99) from orders; fetch 1100 c")), 1100)
             for node in others:
-                node.process.send_signal(signal.SIGSTOP)
+                node.pause()
             client.send(query)
             time.sleep(0.1)
             kill(victim)

@@ -119,6 +119,15 @@ public:
         if (pid_ > 0) ::kill(pid_, signal);
     }
 
+    /// Returns when all threads have stopped. On a busy machine they keep running for a while after SIGSTOP is sent.
+    void pause() {
+        if (pid_ <= 0) return;
+        ::kill(pid_, SIGSTOP);
+        siginfo_t state{};
+        while (::waitid(P_PID, static_cast<id_t>(pid_), &state, WSTOPPED | WEXITED | WNOWAIT) != 0 && errno == EINTR)
+            continue;
+    }
+
     bool running() { return pid_ > 0 && !reap(WNOHANG); }
 
     /// Waits for its end. Its exit status, or minus the signal that ended it.
