@@ -1,4 +1,4 @@
-"""Writing on nodes that do not lead: docs/operations/server.md. `sql.scripts` compares statements there with PostgreSQL's."""
+"""Writing on nodes that do not lead: docs/operations/clusters.md. `sql.scripts` compares statements there with PostgreSQL's."""
 
 import concurrent.futures
 import itertools

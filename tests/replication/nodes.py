@@ -1,4 +1,4 @@
-"""Reads on followers at a known time, and ways to join a cluster: docs/operations/server.md."""
+"""Reads on followers at a known time, and ways to join a cluster: docs/operations/clusters.md."""
 
 import os
 import signal

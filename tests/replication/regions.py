@@ -138,7 +138,7 @@ class Regions(Stage):
             self.on_leader(f"select phantom.drain_node({number})")
             self.await_rows("select node, role from phantom.cluster where draining", f"{number}|learner")
             self.assertRegex(self.fetch(number, "/ready"), "^503 .*draining")
-            self.assertIn("this node drains", psql(self.nodes[number], "select 1").stderr)
+            self.assertIn("this node is draining", psql(self.nodes[number], "select 1").stderr)
             self.on_leader(f"select phantom.undrain_node({number})")
             self.await_rows(VOTERS, "1 2 3 4")
             self.eventually(self.nodes[number], "select 1", ["1"])
@@ -148,9 +148,9 @@ class Regions(Stage):
             self.on_leader(f"select phantom.drain_node({number})")
             while "57P01" not in self.nodes[number].log().rpartition("session started")[2]:
                 time.sleep(0.03)
-            self.assertRegex(busy.communicate("select 'still here'; commit; select 2;")[0], "^still here\nFATAL:  57P01.*drains")
+            self.assertRegex(busy.communicate("select 'still here'; commit; select 2;")[0], "^still here\nFATAL:  57P01.*is draining")
             for client in (idle, passed_on):
-                self.assertRegex(client.communicate("select pg_sleep(0.3); select 2;")[0], "FATAL:  57P01.*drains")
+                self.assertRegex(client.communicate("select pg_sleep(0.3); select 2;")[0], "FATAL:  57P01.*is draining")
             self.on_leader(f"select phantom.remove_node({number})")
             self.await_rows("select count(*) from phantom.cluster", "3")
 

@@ -23,7 +23,6 @@ OLDER = {
     "benchmarks/cluster/measure.py",
     "tests/docs/check.py",
     "tests/docs/extract.py",
-    "tests/docs/links.py",
     "tests/docs/pages.py",
     "tests/style/layers_bite.py",
     "tools/bench",
