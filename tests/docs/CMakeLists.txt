@@ -1,7 +1,7 @@
 # docs.<page>    The examples of a page, taken from the page: compiled, run, and compared with what the page shows (check.py).
-# docs.links                Files and pages that the documentation names are there.
+# docs.links     The files, pages and headings that the documentation names exist.
 if(TARGET phantomdb_sql)
-    foreach(page README.md docs/guides/typed-queries.md docs/guides/sql-from-cpp.md docs/start/embed.md)
+    foreach(page README.md docs/guides/typed-queries.md docs/guides/sql-from-cpp.md)
         cmake_path(GET page STEM name)
         string(TOLOWER "${name}" name)
         set(source "${CMAKE_CURRENT_BINARY_DIR}/${name}.cpp")
@@ -31,4 +31,13 @@ if(TARGET phantomd)
                                                     docs/start/${name}.md "${PROJECT_BINARY_DIR}")
         set_tests_properties(docs.${name}_tutorial PROPERTIES TIMEOUT 900 SKIP_RETURN_CODE 77)
     endforeach()
+endif()
+# docs.embed_tutorial    The tutorial's project is built against an installation of this build, and prints what the page shows.
+if(TARGET phantomd AND PHANTOMDB_INSTALL)
+    add_test(NAME docs.embed_tutorial COMMAND Python3::Interpreter "${CMAKE_CURRENT_SOURCE_DIR}/embed_tutorial.py" "${PROJECT_BINARY_DIR}")
+    set(environment "CXX=${CMAKE_CXX_COMPILER}" CMAKE_GENERATOR=Ninja)
+    if(PHANTOMDB_SANITIZE)
+        list(APPEND environment "CXXFLAGS=-fsanitize=${PHANTOMDB_SANITIZE}")
+    endif()
+    set_tests_properties(docs.embed_tutorial PROPERTIES TIMEOUT 900 ENVIRONMENT "${environment}")
 endif()
