@@ -49,7 +49,7 @@ tests:
           - exp_labels: {severity: warning, job: phantomdb, instance: db1}
             exp_annotations:
               summary: db1 leads a cluster that does not meet its goals
-              description: phantom.goals says why, and what to do.
+              description: phantom.goals shows why, and what to do.
 
   - interval: 1m
     input_series:
@@ -66,14 +66,14 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, job: phantomdb, instance: db1, node: 2}
             exp_annotations:
-              summary: db1 leads, and node 2 is unreachable or far behind
+              summary: db1 is the leader, and node 2 is unreachable or far behind
               description: Start that node, or look at its disk and network.
       - alertname: PhantomDBNodeBehind
         eval_time: 15m
         exp_alerts:
           - exp_labels: {severity: warning, job: phantomdb, instance: db1, node: 2}
             exp_annotations:
-              summary: db1 leads, and node 2 is unreachable or far behind
+              summary: db1 is the leader, and node 2 is unreachable or far behind
               description: Start that node, or look at its disk and network.
 
   - interval: 1m
@@ -88,7 +88,7 @@ tests:
           - exp_labels: {severity: critical, job: phantomdb, instance: db1}
             exp_annotations:
               summary: db1 refuses writes
-              description: Make room on its disk. Writing then goes on by itself.
+              description: Free disk space. Writes then resume automatically.
 
   - interval: 1m
     input_series:
@@ -116,7 +116,7 @@ tests:
           - exp_labels: {severity: warning, job: phantomdb, instance: db1}
             exp_annotations:
               summary: db1 will have a full disk within 4 hours
-              description: Make room, or find what grows.
+              description: Free disk space, or find what is growing.
 
   - interval: 1m
     input_series:
@@ -148,7 +148,7 @@ tests:
           - exp_labels: {severity: warning, job: phantomdb, instance: db1}
             exp_annotations:
               summary: db1 has a session that has waited over 30 seconds for a lock
-              description: phantom.blocking names who is in the way.
+              description: phantom.blocking shows the blocking session.
 
   - interval: 1m
     input_series:
@@ -225,7 +225,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, job: phantomdb, instance: db1}
             exp_annotations:
-              summary: db1 has a TLS certificate that ends within 14 days
+              summary: db1 has a TLS certificate that expires within 14 days
               description: Renew it and start the server again.
 
   - interval: 1m
@@ -240,7 +240,7 @@ tests:
           - exp_labels: {severity: critical, job: phantomdb, instance: db1}
             exp_annotations:
               summary: db1 cannot write its audit log
-              description: Look at the room and the permissions of the data directory.
+              description: Check the free disk space and the permissions of the data directory.
 
   - interval: 1m
     input_series:
@@ -266,12 +266,12 @@ tests:
           - exp_labels: {severity: warning, job: phantomdb, instance: db1}
             exp_annotations:
               summary: db1 has a saga that is due and has not moved for 5 minutes
-              description: phantom.sagas says what it waits for.
+              description: phantom.sagas shows what it is waiting for.
       - {alertname: PhantomDBSagaUndoFails, eval_time: 4m, exp_alerts: []}
       - alertname: PhantomDBSagaUndoFails
         eval_time: 5m
         exp_alerts:
           - exp_labels: {severity: warning, job: phantomdb, instance: db1, status: undoing}
             exp_annotations:
-              summary: db1 has a saga whose undo keeps failing
-              description: phantom.sagas has the error. Mend its cause, or call phantom.skip_undo.
+              summary: db1 has a saga whose compensation keeps failing
+              description: phantom.sagas shows the error. Fix its cause, or call phantom.skip_undo.

@@ -28,7 +28,7 @@ groups:
         for: 2m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }} leads, and node {{ $labels.node }} is unreachable or far behind"
+          summary: "{{ $labels.instance }} is the leader, and node {{ $labels.node }} is unreachable or far behind"
           description: Start that node, or look at its disk and network.
 
       - alert: PhantomDBGoalNotMet
@@ -37,14 +37,14 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} leads a cluster that does not meet its goals"
-          description: phantom.goals says why, and what to do.
+          description: phantom.goals shows why, and what to do.
 
       - alert: PhantomDBWritesRefused
         expr: phantomdb_writes_refused == 1
         labels: {severity: critical}
         annotations:
           summary: "{{ $labels.instance }} refuses writes"
-          description: Make room on its disk. Writing then goes on by itself.
+          description: Free disk space. Writes then resume automatically.
 
       - alert: PhantomDBBackgroundTaskFails
         expr: phantomdb_background_failures > 0
@@ -60,7 +60,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} will have a full disk within 4 hours"
-          description: Make room, or find what grows.
+          description: Free disk space, or find what is growing.
 
       - alert: PhantomDBManyConnections
         expr: sum without (wait) (phantomdb_sessions) > 0.8 * pg_settings_max_connections
@@ -75,7 +75,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} has a session that has waited over 30 seconds for a lock"
-          description: phantom.blocking names who is in the way.
+          description: phantom.blocking shows the blocking session.
 
       - alert: PhantomDBIdleTransaction
         expr: phantomdb_idle_transaction_seconds > 600
@@ -117,7 +117,7 @@ groups:
         expr: phantomdb_certificate_expiry_timestamp_seconds - time() < 14 * 86400
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }} has a TLS certificate that ends within 14 days"
+          summary: "{{ $labels.instance }} has a TLS certificate that expires within 14 days"
           description: Renew it and start the server again.
 
       - alert: PhantomDBAuditLogFails
@@ -125,18 +125,18 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "{{ $labels.instance }} cannot write its audit log"
-          description: Look at the room and the permissions of the data directory.
+          description: Check the free disk space and the permissions of the data directory.
 
       - alert: PhantomDBSagaHangs
         expr: phantomdb_saga_stall_seconds > 300 and pg_replication_is_replica == 0
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} has a saga that is due and has not moved for 5 minutes"
-          description: phantom.sagas says what it waits for.
+          description: phantom.sagas shows what it is waiting for.
 
       - alert: PhantomDBSagaUndoFails
         expr: phantomdb_saga_failures{status="undoing"} >= 5 and on (job, instance) pg_replication_is_replica == 0
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }} has a saga whose undo keeps failing"
-          description: phantom.sagas has the error. Mend its cause, or call phantom.skip_undo.
+          summary: "{{ $labels.instance }} has a saga whose compensation keeps failing"
+          description: phantom.sagas shows the error. Fix its cause, or call phantom.skip_undo.

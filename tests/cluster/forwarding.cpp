@@ -188,7 +188,7 @@ TEST_CASE("clients of any node work on the one that leads, where they are passed
             if (node != other) cluster.stop(node, SIGKILL);
         }
         CHECK_THROWS_WITH(test::sql_client(cluster.connection(other) + " options='-c phantomdb.on_follower=forward'"),
-                          test::contains("cannot be reached from this one"));
+                          test::contains("cannot be reached from this node"));
         CHECK(test::sql_client(cluster.connection(other) + " options='-c phantomdb.read_consistency=local'")
                   .query("select count(*) from t")
                   .value() == "0");
@@ -229,7 +229,8 @@ TEST_CASE(
     int leader = restart_all(), other = other_than(cluster, leader);
     auto const refused = ask(other, "");
     CHECK(refused.status == 2);
-    CHECK_THAT(refused.errors, test::contains("a connection from another machine is not passed on within this one"));
+    CHECK_THAT(refused.errors,
+               test::contains("a connection from another machine is not forwarded to a loopback address"));
     CHECK_THAT(cluster.log(other), test::contains("sqlstate=28000"));
     CHECK(ask(other, "options='-c phantomdb.on_follower=redirect'").output == "on\n");
     CHECK(cluster.ask(other, "show in_hot_standby")->value() == "off");
@@ -251,7 +252,7 @@ TEST_CASE(
     REQUIRE(leader_of(cluster) != other);
     auto const unsafe = ask(other, "sslmode=require");
     CHECK(unsafe.status == 2);
-    CHECK_THAT(unsafe.errors, test::contains("an encrypted connection is not passed on to a node without TLS"));
+    CHECK_THAT(unsafe.errors, test::contains("an encrypted connection is not forwarded to a node without TLS"));
     CHECK_THAT(cluster.log(other), test::contains("sqlstate=28000"));
     CHECK(ask(other, "sslmode=disable").output == "off\n");
 }

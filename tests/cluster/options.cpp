@@ -66,7 +66,8 @@ TEST_CASE("the first members of a cluster know each other") {
 TEST_CASE("a place is a region and a zone") {
     CHECK(read({{"node-id", "1"}, {"peers", three}, {"place", "eu-1/a"}}).where == place{"eu-1", "a"});
     for (char const* wrong : {"eu", "eu/", "/a", "eu/a/1", "e u/a"})
-        CHECK_THAT(complaint({{"node-id", "1"}, {"peers", three}, {"place", wrong}}), test::contains("is not a place"));
+        CHECK_THAT(complaint({{"node-id", "1"}, {"peers", three}, {"place", wrong}}),
+                   test::contains("is not a valid locality"));
 }
 
 TEST_CASE("a later one joins") {

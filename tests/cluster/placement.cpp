@@ -105,7 +105,7 @@ TEST_CASE("placement: a goal that is not met says why, and what to do") {
     CHECK(said(1) == "Surviving the loss of a zone takes 3 zones; there are 2. Restart node 3 with --place.");
     group.members[2].where = cluster::parse_place("us/a");
     group.goals.home_region = "us";
-    CHECK(said(0) == "Node 1 leads, outside region us. Add a node in another zone of region us.");
+    CHECK(said(0) == "Node 1 is the leader, outside region us. Add a node in another zone of region us.");
     CHECK(said(1) == " ");
     silence(group, 2, true);
     CHECK_THAT(said(1), test::contains("Bring back node 2"));

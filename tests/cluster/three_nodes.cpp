@@ -42,7 +42,7 @@ TEST_CASE("what one node is told, all have") {
     SECTION("followers refuse writes, and say who takes them") {
         auto const refused = *cluster.ask(other, "insert into t values (5000, 'x')");
         CHECK(refused.sqlstate == "25006");
-        CHECK(refused.hint.find("Node " + std::to_string(leader) + " leads: connect to 127.0.0.1:") == 0);
+        CHECK(refused.hint.find("Node " + std::to_string(leader) + " is the leader: connect to 127.0.0.1:") == 0);
         CHECK(cluster.ask(other, "delete from t")->sqlstate == "25006");
         CHECK(cluster.ask(other, "create table u (a int)")->sqlstate == "25006");
         CHECK(cluster.ask(other, "select nextval('s')")->sqlstate == "42P01");
@@ -343,7 +343,7 @@ TEST_CASE("what became of a commit that was not answered can be asked") {
     // On a follower nobody can say; it tells who can.
     auto const elsewhere = *cluster.ask(follower(cluster), "select phantom.transaction_status(repeat('0', 32))");
     CHECK(elsewhere.sqlstate == "25006");
-    CHECK(elsewhere.hint.find(" leads") != std::string::npos);
+    CHECK(elsewhere.hint.find(" is the leader") != std::string::npos);
 }
 
 TEST_CASE("every node shows who is in the cluster") {

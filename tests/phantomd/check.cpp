@@ -248,7 +248,7 @@ TEST_CASE("whatever does not fit is found") {
          },
          "index \"parent_city\"", "is not that of row (id)=("},
         {[](auto& t, auto& ids, auto const&) { t.put(storage::object_prefix(ids.at("loose_a")) + "abc", "12345678"); },
-         "index \"loose_a\"", "leads to a row that is not there"},
+         "index \"loose_a\"", "points to a row that does not exist"},
         {[](auto& t, auto& ids, auto const& view) {
              std::string key, value, other;
              first_of(view, ids.at("parent_name_key"), key, value);
@@ -257,12 +257,12 @@ TEST_CASE("whatever does not fit is found") {
              REQUIRE(scan.next(next));
              t.put(key, next.value);
          },
-         "index \"parent_name_key\"", "leads to another row"},
+         "index \"parent_name_key\"", "points to another row"},
         {[](auto& t, auto& ids, auto const& view) {
              std::string key, value;
              t.erase(first_of(view, ids.at("parent"), key, value).key);
          },
-         "table \"postgres.public.child\"", "that is not there"},
+         "table \"postgres.public.child\"", "that does not exist"},
         {[](auto& t, auto& ids, auto const& view) {
              std::string key, value;
              first_of(view, ids.at("parent"), key, value);
@@ -274,7 +274,7 @@ TEST_CASE("whatever does not fit is found") {
              first_of(view, ids.at("parent"), key, value);
              t.put(storage::object_prefix(ids.at("parent")) + "\xff\xff\xff\xff", value);
          },
-         "table \"postgres.public.parent\"", "lies under the key of another"},
+         "table \"postgres.public.parent\"", "is stored under the key of another"},
         {[](auto& t, auto& ids, auto const& view) {
              std::string key, value;
              t.erase(first_of(view, ids.at("child_word"), key, value).key);
@@ -335,7 +335,7 @@ TEST_CASE("rows that break a constraint are found") {
                 "row (id)=(2) has a null in column \"b\", which is NOT NULL"));
     CHECK(names(problems, "table \"postgres.public.rules\"", "row (2, 6, null, 12, "));
     CHECK(names(problems, "", "breaks check constraint \"small\""));
-    CHECK(names(problems, "", "has another value in generated column \"c\" than its expression gives"));
+    CHECK(names(problems, "", "has another value in generated column \"c\" than its expression returns"));
 
     phantomd_server server(data);
     CHECK(sql_client(server.connection()).query("select * from phantomdb_check()").rows.size() == 3);

@@ -81,7 +81,7 @@ TEST_CASE("faults: a stream has all kinds, and the same ones in either protocol"
     CHECK_THAT(read_file(folder / "data/phantomdb.faults"),
                contains("client 17.1: FAULT: that fails with 40001") && contains(" ms late"));
 
-    CHECK_THROWS_WITH(sql_client(server.connection(stream_of("often"))), contains("Say off, a seed"));
+    CHECK_THROWS_WITH(sql_client(server.connection(stream_of("often"))), contains("Specify off, a seed"));
     CHECK(std::string(PQparameterStatus(sql_client(server.connection()).handle(), "phantomdb.faults")) == "5.1");
 }
 

@@ -43,6 +43,18 @@ TEST_CASE("SIGTERM tells clients, keeps what was committed and ends with status 
     CHECK(again.stop(SIGINT) == 0);
 }
 
+TEST_CASE("only the first start logs how to connect") {
+    temporary_folder folder;
+    {
+        phantomd_server first(folder / "data");
+        CHECK_THAT(first.log(), contains("psql -h 127.0.0.1 -p " + std::to_string(first.port()) + " -U postgres"));
+        CHECK(sql_client(first.connection()).query("create table t (a int)").ok());
+        CHECK(first.stop() == 0);
+    }
+    phantomd_server again(folder / "data");
+    CHECK(again.log().find("how to connect") == std::string::npos);
+}
+
 TEST_CASE("a second server on the same directory is refused with words") {
     temporary_folder folder;
     phantomd_server first(folder / "data");

@@ -168,7 +168,7 @@ TEST_CASE("roles: what a version without privileges made is open until somebody 
     CHECK_THAT(say("hashed", "update goods set price = 3 returning price"), contains("3"));
 
     CHECK_THAT(say("clerk", "grant select on goods to staff"),
-               contains("everybody had all rights on table \"goods\", which is from an older version"));
+               contains("every role had all privileges on table \"goods\", which is from an older version"));
     CHECK_THAT(say("hashed", "select * from goods"), contains("permission denied for table goods"));
     CHECK_THAT(say("staff", "select price from goods where id = 2"), contains("3"));
     CHECK_THAT(say("staff", "delete from goods"), contains("permission denied for table goods"));

@@ -77,7 +77,7 @@ select 'b\';', x'1';
         causes = {"\\chart": "no statement", "table t \\gset": "more than one row", "\\endif": "no matching", "\\set a 'b": "not closed",
                   "\\if :typo \\else \\echo RAN \\endif": "neither true nor false", "select 'a' \\chart": "one of numbers",
                   "table t \\g /dev/full": "cannot write", "table t \\g |exit 1": "failed", "\\watch soon": "seconds",
-                  "\\set loop :loop \\\\ select :loop;": "syntax error", "\\set AUTOCOMMIT off": "say BEGIN",
+                  "\\set loop :loop \\\\ select :loop;": "syntax error", "\\set AUTOCOMMIT off": "use BEGIN",
                   "\\restrict k\n\\! echo RAN\n\\unrestrict k": "only \\unrestrict", "\\if 1": "without \\endif"}
         told = self.run_script("\n".join(causes), status=3)
         for cause in causes.values():

@@ -63,7 +63,7 @@ TEST_CASE("what is wrong with a query is a sentence that names the column") {
     for (std::string_view said : {pdb::problem_of_query<equal_to_null>, pdb::problem_of_query<other_than_null>,
                                   pdb::problem_of_query<less_than_nothing>, pdb::problem_of_query<among_nulls>}) {
         CHECK(said ==
-              "phantomdb: comparing column `boss_id` (bigint) with null is never true, ask with is_null or "
+              "phantomdb: comparing column `boss_id` (bigint) with null is never true, use is_null or "
               "is_not_null");
     }
     CHECK(pdb::problem_of_query<among_others>.empty());
@@ -100,7 +100,7 @@ TEST_CASE("what is wrong with a query is a sentence that names the column") {
           "phantomdb: column 1 of a union, intersection or difference is integer "
           "on one side and text on the other; use cast");
     CHECK(pdb::problem_of_query<no_key> ==
-          "phantomdb: no foreign key connects table `notes` with this query; say the condition of the join");
+          "phantomdb: no foreign key connects table `notes` with this query; specify the condition of the join");
     CHECK(pdb::problem_of_query<impossible_cast> ==
           "phantomdb: column `placed_at` (timestamp without time zone) cannot be cast to boolean");
     CHECK(pdb::problem_of_query<group_unselected> ==

@@ -49,7 +49,7 @@ std::optional<std::string> read_first_password(std::filesystem::path const& file
         if (lines) std::getline(lines, password);
         if (!lines.is_open() || lines.bad()) {
             throw error(errc::io_error, "could not read " + source + ": " + std::generic_category().message(errno))
-                .with_hint("--first-password-file names a file that the server's user may read.");
+                .with_hint("Set --first-password-file to a file that the server's user can read.");
         }
         if (password.ends_with('\r')) password.pop_back();
     }

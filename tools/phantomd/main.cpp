@@ -72,25 +72,32 @@ struct command_line {
     std::atomic<bool> node_failed{false};  ///< it takes no part in its cluster any more
 };
 
+constexpr char const* first_help = R"help(Example: start one server, then connect to it from another terminal:
+  phantomd --data shop.phantom --listen 127.0.0.1:5433
+  psql -h 127.0.0.1 -p 5433 -U postgres
+
+Serves a PhantomDB data directory over PostgreSQL's protocol.)help";
+
 constexpr char const* more_help = R"help(
 Local clients (loopback and Unix socket) are trusted until a role has a password, and local superusers until a superuser
-has one. From then on, and always for clients from other machines, SCRAM-SHA-256 is asked for. The first password comes
+has one. From then on, and always for clients from other machines, SCRAM-SHA-256 is required. The first password comes
 from --first-password-file or the variable PHANTOMDB_FIRST_PASSWORD; or set it before the server starts, or over a local
 connection:
   phantomsql DIR -c "alter role postgres password '...'"
 
-A server that runs makes backups and checks itself, while it serves:
+To back up or check a running server:
   psql -c "select phantomdb_backup('/path/file')"
   psql -c "select * from phantomdb_check()"
 
-Three nodes that keep one database, each with a directory of its own; clients may connect to any of them:
+A cluster of three nodes, each with its own data directory; clients may connect to any of them:
   phantomd -D n1 --node-id 1 --peers 1=h1:7000,2=h2:7000,3=h3:7000 ...
 
-Signals: at SIGTERM or SIGINT /ready says 503, --drain passes, a leader hands over, all sessions end and the server stops;
-another one does not wait. SIGHUP has the configuration files read again.
-With NOTIFY_SOCKET set, systemd is told when clients can connect and when the server stops.
-Exit status: 0 after a clean stop, 1 if the server could not start or stop, as said on standard error.
---backup and --restore: 0 done, 1 not. --check: 0 nothing found, 1 problems on standard output, 2 could not check.)help";
+Signals: on SIGTERM or SIGINT, /ready returns 503, the --drain time passes, a leader transfers its leadership, all
+sessions end and the server stops. A second signal skips the wait. SIGHUP reloads the configuration files.
+With NOTIFY_SOCKET set, systemd is notified when clients can connect and when the server stops.
+Exit status: 0 after a clean stop, 1 if the server could not start or stop (see standard error).
+--backup and --restore: 0 on success, 1 on failure.
+--check: 0 if no problem was found, 1 if problems are listed on standard output, 2 if the check could not run.)help";
 
 /// An option that takes one of a few words.
 template <class T>
@@ -106,23 +113,23 @@ void add_choice(CLI::App& app, std::string const& name, T& into, std::map<std::s
 void describe_http(CLI::App& app, command_line& line) {
     app.add_option_function<std::string>(
            "--http", [&line](std::string const& address) { line.http = address; },
-           "host:port for the console, SQL over HTTP, /health, /ready and /metrics; '' for none. Default: "
-           "127.0.0.1:8432 or one of the next "
-           "ports. Beyond loopback it needs TLS and a password")
+           "host:port for the console, SQL over HTTP, /health, /ready and /metrics; '' turns HTTP off. Default: "
+           "127.0.0.1:8432 or one of the next ports. A non-loopback address requires TLS and a password")
         ->group("HTTP");
     app.add_option("--http-name", line.web.names,
-                   "a name by which browsers call this server, beside localhost; may be repeated")
+                   "a host name that browsers use for this server, besides localhost; may be repeated")
         ->group("HTTP");
     app.add_option("--metrics", line.web.metrics_address,
                    "host:port for /health, /ready and /metrics alone, without TLS or a password")
         ->group("HTTP");
-    app.add_option("--drain", line.drain_s, "seconds to go on serving after SIGTERM while /ready says 503")
+    app.add_option("--drain", line.drain_s, "seconds to keep serving after SIGTERM while /ready returns 503")
         ->check(CLI::Range(0, 3600))
         ->capture_default_str()
         ->group("HTTP");
     app.add_option_function<std::string>(
            "--ping", [&line](std::string const& address) { line.ping = address; },
-           "don't serve: ask /ready at host:port (default: 127.0.0.1:8432); exit status 0 if it is ready, else 1")
+           "request /ready at host:port (default: 127.0.0.1:8432) and exit with status 0 if the server is ready, else "
+           "1")
         ->expected(0, 1)
         ->group("HTTP");
 }
@@ -133,14 +140,14 @@ void describe_faults(CLI::App& app, command_line& line) {
         if (read.ec != std::errc{} || read.ptr != said.data() + said.size())
             throw CLI::ValidationError("--faults", "the seed is a whole number, 0 or more");
     };
-    auto* const faults =
-        app.add_option_function<std::string>("--faults", take_seed,
-                                             "for tests of programs: answer late, drop connections, end transactions "
-                                             "with 40001 and lose answers to COMMIT, by chance from this seed")
-            ->type_name("SEED")
-            ->excludes("--backup", "--restore", "--check", "--archive", "--no-archive")
-            ->group("Testing");
-    app.add_option("--fault-kinds", line.fault_kinds, "only these faults, with commas between them")
+    auto* const faults = app.add_option_function<std::string>(
+                                "--faults", take_seed,
+                                "for testing applications: delay responses, drop connections, fail transactions with "
+                                "40001 and lose responses to COMMIT, at random from this seed")
+                             ->type_name("SEED")
+                             ->excludes("--backup", "--restore", "--check", "--archive", "--no-archive")
+                             ->group("Testing");
+    app.add_option("--fault-kinds", line.fault_kinds, "inject only these faults (comma-separated)")
         ->delimiter(',')
         ->check(CLI::IsMember({"late_answer", "dropped_connection", "conflict", "lost_answer"}))
         ->needs(faults)
@@ -167,40 +174,43 @@ void stop_at_end_of_input() {
 }
 
 void describe(CLI::App& app, command_line& line) {
-    app.description("Serves a PhantomDB data directory over PostgreSQL's protocol.");
+    app.description(first_help);
     app.footer(more_help);
     app.set_version_flag("--version", std::string("phantomd ") + version_text);
-    app.add_option("--data,-D", line.data, "data directory; made if there is none");
+    app.add_option("--data,-D", line.data, "data directory; created if it does not exist");
     auto* backup = app.add_option("--backup", line.backup,
-                                  "don't serve: write the data directory to this file, which must not exist");
-    auto* restore = app.add_option("--restore", line.restore, "don't serve: make the data directory from this backup");
-    auto* check = app.add_option("--check", line.check, "don't serve: check everything in this data directory");
+                                  "back up the data directory to this file, which must not exist, and exit");
+    auto* restore = app.add_option("--restore", line.restore, "create the data directory from this backup, and exit");
+    auto* check = app.add_option("--check", line.check, "check the integrity of this data directory, and exit");
     auto const not_empty = [](std::string const& said) { return said.empty() ? "must not be empty" : ""; };
     app.add_option("--since", line.since, "write only what has changed since this earlier backup")->needs(backup);
-    auto* archived =
-        app.add_option("--archive", line.archive,
-                       "copy all commits to this folder, from now on; with --restore: apply those that it has");
+    auto* archived = app.add_option(
+        "--archive", line.archive,
+        "archive all commits to this directory from now on; with --restore: replay the commits archived there");
     archived->check(not_empty)->excludes(backup)->excludes(check);
     app.add_flag("--no-archive", line.ends_archiving, "stop copying commits to an archive")
         ->excludes(archived, backup, restore, check);
-    app.add_option("--until", line.until, "leave out commits after this time, as in '2026-03-01 14:30+01'")
+    app.add_option("--until", line.until, "do not restore commits after this time, for example '2026-03-01 14:30+01'")
         ->check(not_empty)
         ->needs(restore, archived);
     backup->excludes(restore);
     check->excludes(backup)->excludes(restore);
     app.add_option_function<std::vector<std::string>>(
         "--listen", [&line](std::vector<std::string> const& said) { line.listen = said; },
-        "host:port to listen on, may be repeated; port 0 takes a free one; '' for none. Without it: what "
-        "listen_addresses and port in phantomdb.conf say, or 127.0.0.1:5432");
-    app.add_option("--socket-dir", line.listening.socket_folder, "folder for a Unix socket, .s.PGSQL.<port>");
-    add_choice(app, "--auth", line.who_must_authenticate,
-               {{"auto", server::authentication::automatic},
-                {"trust", server::authentication::trust},
-                {"scram", server::authentication::scram}},
-               "who needs a password: auto (see below; the default), trust (nobody local), scram (all)");
-    app.add_option("--first-password-file", line.first_password_file,
-                   "while no superuser has a password, give the first line of this file to the role postgres");
-    app.add_option("--max-connections", line.max_connections, "sessions at a time (max_connections; default: 100)")
+        "host:port to listen on, may be repeated; port 0 picks a free port; '' for none. Default: listen_addresses and "
+        "port in phantomdb.conf, or 127.0.0.1:5432");
+    app.add_option("--socket-dir", line.listening.socket_folder, "directory for the Unix socket, .s.PGSQL.<port>");
+    add_choice(
+        app, "--auth", line.who_must_authenticate,
+        {{"auto", server::authentication::automatic},
+         {"trust", server::authentication::trust},
+         {"scram", server::authentication::scram}},
+        "which clients need a password: auto (the default; see below), trust (no local client), scram (all clients)");
+    app.add_option(
+        "--first-password-file", line.first_password_file,
+        "if no superuser has a password yet, set the password of the role postgres to the first line of this file");
+    app.add_option("--max-connections", line.max_connections,
+                   "maximum number of concurrent sessions (max_connections; default: 100)")
         ->check(CLI::Range(1, 100000));
     app.add_option("--login-timeout", line.login_timeout_s, "seconds a client may take to log in")
         ->check(CLI::Range(1, 3600))
@@ -212,21 +222,20 @@ void describe(CLI::App& app, command_line& line) {
     app.add_option("--port-file", line.port_file, "file to write the port to once clients can connect");
     add_choice(app, "--log-format", line.format,
                {{"text", server::log_format::text}, {"json", server::log_format::json}},
-               "one line an event on standard error (default: text)");
+               "format of the log, which has one line per event on standard error (default: text)");
     add_choice(app, "--log-level", line.level,
                {{"debug", log_level::debug},
                 {"info", log_level::info},
                 {"warning", log_level::warning},
                 {"error", log_level::error}},
-               "least level logged (default: info)");
+               "minimum level to log (default: info)");
     app.add_option("--log-slow-ms", line.slow_ms,
                    "log statements that take this many milliseconds or more (log_min_duration_statement)");
     app.add_flag_callback(
         "--no-synchronous-commit", [&line] { line.synchronous_commit = false; },
         "acknowledge commits before they are on disk (a crash may lose the last ones)");
-    app.add_option(
-        "--set,-c", line.settings,
-        "NAME=VALUE: a setting, as in phantomdb.conf in the data directory, over which it wins; may be repeated");
+    app.add_option("--set,-c", line.settings,
+                   "NAME=VALUE: a setting, which overrides phantomdb.conf in the data directory; may be repeated");
     describe_http(app, line);
     describe_faults(app, line);
     for (cluster::cluster_option const& option : cluster::cluster_option_table) {
@@ -245,7 +254,7 @@ std::map<std::string, std::string> settings_of(command_line const& line) {
         auto const equal = said.find('=');
         if (equal == std::string::npos) {
             throw error(errc::invalid_parameter_value, "--set \"" + said + "\" has no value")
-                .with_hint("Say --set NAME=VALUE.");
+                .with_hint("Use --set NAME=VALUE.");
         }
         made[said.substr(0, equal)] = said.substr(equal + 1);
     }
@@ -271,7 +280,8 @@ void configure_listening(command_line& line) {
             auto const address =
                 env::parse_address(name == "*" ? "0.0.0.0" : name, static_cast<std::uint16_t>(files.number("port")));
             if (!address)
-                throw error(errc::invalid_parameter_value, "\"" + name + "\" in listen_addresses is no address");
+                throw error(errc::invalid_parameter_value,
+                            "\"" + name + "\" in listen_addresses is not a valid address");
             line.listening.addresses.push_back(env::text_of(*address));
         }
     }
@@ -301,7 +311,7 @@ void warn_of_vain_settings(command_line const& line, server::event_log& log) {
         auto const* const known = sql::find_setting(name);
         if (name == "phantomdb.home_region" || name == "phantomdb.survive") {
             log.write(log_level::warning, "setting without effect",
-                      {{"name", name}, {"file", said.file}, {"next", "state goals with phantom.set_goal"}});
+                      {{"name", name}, {"file", said.file}, {"next", "set goals with phantom.set_goal"}});
         }
         if (!known || !known->is_vain(said.text)) continue;
         log.write(log_level::warning, "setting without effect", {{"name", known->name}, {"file", said.file}});
@@ -415,12 +425,23 @@ server::listener open_listener(server::server_context& context, command_line con
     }
 }
 
+/// Returns the psql command that reaches the listener's first address from this machine.
+std::string psql_command(server::listener const& listener, server::listener_options const& options) {
+    std::string host = std::filesystem::absolute(options.socket_folder.empty() ? "." : options.socket_folder).string();
+    if (auto const address = env::parse_address(listener.addresses().front()); address && !options.addresses.empty())
+        host = address->host == "0.0.0.0" ? "127.0.0.1" : address->host == "::" ? "::1" : address->host;
+    return "psql -h " + host + " -p " + std::to_string(listener.port()) + " -U postgres";
+}
+
 int serve(command_line& line, server::event_log& log) {
     std::signal(SIGHUP, SIG_IGN);  // until clients are served there is nothing to read again
     heed_signals_as_first_process();
     auto const begun = std::chrono::steady_clock::now();
     auto const data = std::filesystem::absolute(line.data).string();
     log.write(log_level::info, "starting", {{"version", version_text}, {"pid", ::getpid()}, {"data", data}});
+    std::error_code unreadable;  // Opening the directory reports this.
+    bool const is_first_start = !std::filesystem::exists(line.data / "log", unreadable) &&
+                                !std::filesystem::exists(line.data / "store", unreadable);
     auto const first_password = read_first_password(line.first_password_file);
     std::optional<server::tls_identity> identity;
     if (!line.tls_certificate.empty()) identity.emplace(line.tls_certificate, line.tls_key);
@@ -474,6 +495,10 @@ int serve(command_line& line, server::event_log& log) {
         log.write(
             log_level::warning, "no time zones by name",
             {{"hint", "Install tzdata: clients that send a TimeZone such as Europe/London are refused without it."}});
+    }
+    if (is_first_start) {
+        log.write(log_level::info, "how to connect",
+                  {{"command", psql_command(listener, line.listening)}, {"console", web.console_url()}});
     }
     log.write(log_level::info, "ready",
               {{"port", listener.port()},

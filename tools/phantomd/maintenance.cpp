@@ -110,7 +110,7 @@ recovery_target target_of(std::string const& archive, std::string const& until) 
 }  // namespace
 
 int backup(std::filesystem::path const& data, std::string const& file, std::string const& since) {
-    return guarded(1, "A server that runs writes a backup itself: psql -c \"select phantomdb_backup('/path/file')\"",
+    return guarded(1, "To back up a running server, use: psql -c \"select phantomdb_backup('/path/file')\"",
                    [&](progress_line& progress) {
                        auto const facts = sql::backup_directory(data, file, progress.reporter(), since);
                        progress.clear();
@@ -130,7 +130,7 @@ int restore(std::string const& file, std::filesystem::path const& data, std::str
 }
 
 int check(std::filesystem::path const& data) {
-    return guarded(2, "A server that runs checks itself: psql -c \"select * from phantomdb_check()\"",
+    return guarded(2, "To check a running server, use: psql -c \"select * from phantomdb_check()\"",
                    [&](progress_line& progress) {
                        sql::check_report report;
                        report.progress = progress.reporter();

@@ -53,7 +53,7 @@ int ping(std::string const& address) {
     std::size_t const head_size = response.find("\r\n\r\n");
     if (problem || !response.starts_with("HTTP/1.") || head_size == response.npos) {
         std::cerr << "phantomd: no answer from " << address << ": "
-                  << (problem ? problem.message() : "it speaks no HTTP")
+                  << (problem ? problem.message() : "the response is not HTTP")
                   << "\nHINT: Name the address of the server's --http or --metrics: --ping HOST:PORT.\n";
         return 1;
     }

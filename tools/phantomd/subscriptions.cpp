@@ -101,7 +101,7 @@ private:
         std::string const code = field(PG_DIAG_SQLSTATE);
         bool const lacks_function = code == "42883" || code == "3F000";
         return error(sqlstate{"08004"}, "the publisher says: " + field(PG_DIAG_MESSAGE_PRIMARY))
-            .with_hint(lacks_function ? "It has to be a PhantomDB of this version or a later one."
+            .with_hint(lacks_function ? "The publisher must run this version of PhantomDB or a later one."
                                       : field(PG_DIAG_MESSAGE_HINT));
     }
 

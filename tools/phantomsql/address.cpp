@@ -144,7 +144,7 @@ std::string hint_for(address const& refused) {
     if (refused.is_server || !fs::is_regular_file(refused.where, ignored)) return {};
     std::string const begin = "This is a file. Name a database first: phantomsql shop.phantom ";
     if (fs::path(refused.where).extension() == ".sql") return begin + "-f " + refused.where;
-    return "This is a file, and a database is a directory. phantomd --restore makes one of a backup.";
+    return "This is a file, and a database is a directory. To restore a backup file, use phantomd --restore.";
 }
 
 bool is_in_use(std::string const& directory) {

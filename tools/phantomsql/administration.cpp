@@ -33,7 +33,7 @@ constexpr answer_part answer_parts[] = {
         FROM pg_stat_activity WHERE pid <> pg_backend_pid())"},
     {"status", "alerts", "Alerts", "No alerts.",
         "SELECT severity, name, since, summary, advice FROM phantom.alerts ORDER BY 1, 2", true},
-    {"top", "sessions", "Sessions at work", "No other session is at work.", R"(
+    {"top", "sessions", "Active sessions", "No other session is active.", R"(
         SELECT pid, usename AS "user", state,
                round(extract(epoch FROM clock_timestamp() - coalesce(xact_start, query_start))::numeric, 1) AS seconds,
                to_jsonb(pg_blocking_pids(pid)) AS blocked_by, query $2

@@ -71,7 +71,7 @@ void sort_words(std::vector<std::string> words, invocation& asked) {
         words.erase(words.begin());
     }
     if (!words.empty() && is_administration(words[0])) {
-        if (has_work) throw std::invalid_argument(words[0] + " does not go with -c, -f, --dump or --facts");
+        if (has_work) throw std::invalid_argument(words[0] + " cannot be used with -c, -f, --dump or --facts");
         check_administration(words);
         asked.administration = std::exchange(words, {});
     }
@@ -107,13 +107,13 @@ std::optional<int> read_command_line(int argc, char** argv, invocation& asked) {
         "postgresql://127.0.0.1:5432/postgres); then files or a command");
     app.add_option("-d,--database,--dbname", given.database,
                    "database in the directory or of the server (default: postgres)");
-    app.set_help_flag("--help", "print this help and leave; so does -h without a host");
+    app.set_help_flag("--help", "print this help and exit; so does -h without a host");
     auto const* const host = app.add_option("-h,--host", given.host, "host of the server, as in psql")->expected(0, 1);
     app.add_option("-p,--port", given.port, "port of the server");
     app.add_option("-U,--username", given.user, "role to log in as");
-    app.add_option("-c,--command", given.commands, "run a statement or \\command and leave; may be repeated")
+    app.add_option("-c,--command", given.commands, "run a statement or \\command and exit; may be repeated")
         ->take_all();
-    app.add_option("-f,--file", given.files, "run a file and leave; may be repeated, - is the standard input")
+    app.add_option("-f,--file", given.files, "run a file and exit; may be repeated, - is the standard input")
         ->take_all();
     app.add_option("--format", format, "table, csv, tsv, spreadsheet, json, jsonl, markdown, html, unaligned or chart")
         ->check([](std::string const& name) {
@@ -128,32 +128,33 @@ std::optional<int> read_command_line(int argc, char** argv, invocation& asked) {
                              {"--csv", "csv"}})
         app.add_flag_callback(
             flag.first, [&format, name = flag.second] { format = name; }, "same as --format " + flag.second);
-    app.add_option("-F,--field-separator", asked.printing.field_separator, "between unaligned values");
+    app.add_option("-F,--field-separator", asked.printing.field_separator, "field separator for unaligned output");
     app.add_option("-o,--output", asked.output,
                    "write results to a file; .csv, .tsv, .json, .jsonl, .md and .html choose the format");
     app.add_option("-v,--set", asked.variables, "NAME=VALUE, as \\set; may be repeated")->allow_extra_args(false);
-    app.add_option("--table", asked.table, "load the files into this table, new or not");
-    app.add_option("--watch", asked.watch_seconds, "repeat status, top, slow, advise or cluster every so many seconds")
+    app.add_option("--table", asked.table, "load the files into this table, which is created if it does not exist");
+    app.add_option("--watch", asked.watch_seconds,
+                   "repeat status, top, slow, advise or cluster at this interval in seconds")
         ->check(CLI::Range(0.01, 86400.0));
     app.add_flag("-t,--tuples-only", asked.printing.tuples_only, "rows only: no headers, no counts");
     app.add_flag("-x,--expanded", asked.printing.expanded, "one line per column");
     app.add_flag("-q,--quiet", asked.quiet, "no command tags");
-    app.add_flag("--dump", asked.dump, "write the whole database as SQL, to be loaded with -f, and leave");
+    app.add_flag("--dump", asked.dump, "write the whole database as SQL, to be loaded with -f, and exit");
     app.add_flag("--privileges", asked.with_privileges,
-                 "with owners and privileges; their roles must be where it is loaded")
+                 "include owners and privileges; their roles must exist where the dump is loaded")
         ->needs("--dump");
     auto* const facts =
-        app.add_flag("--facts", asked.facts, "write the statistics as a C++ header for typed queries, and leave")
+        app.add_flag("--facts", asked.facts, "write the statistics as a C++ header for typed queries, and exit")
             ->excludes("--dump");
-    app.add_option("--namespace", asked.facts_namespace, "of that header")
+    app.add_option("--namespace", asked.facts_namespace, "C++ namespace of the header that --facts writes")
         ->capture_default_str()
         ->needs(facts)
         ->check([](std::string const& name) { return std::string(is_identifier(name) ? "" : "not a C++ identifier"); });
-    app.add_flag("--stop-on-error", asked.stop_on_error, "a script ends at its first error");
+    app.add_flag("--stop-on-error", asked.stop_on_error, "stop a script at its first error");
     app.set_version_flag("-V,--version", std::string("phantomsql (PhantomDB) ") + phantomdb::version_text);
     app.footer(
-        "Exit status: 0, 1 for options that make no sense, 2 where the connection is refused or lost, 3 after an "
-        "error,\n4 where status, advise, check or cluster has found something.");
+        "Exit status: 0 on success, 1 for invalid options, 2 if the connection is refused or lost, 3 after an "
+        "error,\n4 if status, advise, check or cluster has something to report.");
     try {
         app.parse(argc, argv);
         if (host->count() > 0 && given.host.empty()) {

@@ -22,7 +22,7 @@ void commands::copy(command_call const& call) {
         if (lower.compare(i, 6, " from ") == 0) place = i, from = true;
         else if (lower.compare(i, 4, " to ") == 0) place = i;
     }
-    if (place == std::string::npos) throw command_error("say \\copy TABLE from 'FILE' or \\copy TABLE to 'FILE'");
+    if (place == std::string::npos) throw command_error("use \\copy TABLE from 'FILE' or \\copy TABLE to 'FILE'");
     std::string source = arguments.substr(0, place), rest = arguments.substr(place + (from ? 6 : 4));
     std::string file = take_word(rest);
     while (!rest.empty() && (rest.back() == ';' || rest.back() == ' ')) rest.pop_back();

@@ -87,7 +87,7 @@ void commands::debug_move(command_call const& call) {
 
 void commands::debug_until(command_call const& call) {
     std::string rest = call.text();
-    if (rest.empty()) throw command_error("say the number of an operator, and perhaps a condition");
+    if (rest.empty()) throw command_error("specify the number of an operator, and optionally a condition");
     std::string const number = std::to_string(count_of(take_word(rest)));
     std::string condition = trimmed(rest);
     if (lowered(condition).starts_with("where ")) condition.erase(0, 6);

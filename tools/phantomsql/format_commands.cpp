@@ -40,7 +40,8 @@ void change_print_option(shell& sh, std::string const& name, std::string const& 
         options.format = options.format == other ? output_format::table : other;
     } else if (name == "format") {
         if (!find_format(value))
-            throw command_error("say table, csv, tsv, spreadsheet, json, jsonl, markdown, html, unaligned or chart");
+            throw command_error(
+                "specify table, csv, tsv, spreadsheet, json, jsonl, markdown, html, unaligned or chart");
         options.format = *find_format(value);
     } else if (name == "border") {
         if (value != "0" && value != "1" && value != "2") throw command_error("a border is 0, 1 or 2");

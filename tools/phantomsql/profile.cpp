@@ -63,7 +63,7 @@ void compare_profiles(shell& sh, std::vector<std::string> const& files) {
 }
 
 void save_profile(shell& sh, std::vector<std::string> const& words) {
-    if (words.size() != 2) throw command_error("say which file");
+    if (words.size() != 2) throw command_error("specify a file");
     if (sh.profiles.empty()) throw command_error("there is no run to save; \\profile makes one");
     run_profile const last(sh.profiles.back().first, sh.profiles.back().second);
     output_file file(path_of(words[1]));

@@ -49,7 +49,7 @@ std::string with_backslash(std::string const& line) {
 }  // namespace
 
 outcome interact(shell& sh) {
-    std::cout << "phantomsql " << phantomdb::version_text << " (\\? for help, \\q to leave)\n";
+    std::cout << "phantomsql " << phantomdb::version_text << " (\\? for help, \\q to quit)\n";
     line_editor editor(own_file("PHANTOMSQL_HISTORY", "~/.phantomsql_history"),
                        {[&](std::string const& line, std::size_t cursor) { return complete_line(sh, line, cursor); },
                         [&] { return sh.take_notifications(); }});

@@ -53,7 +53,7 @@ void commands::branch(command_call const& call) {
 void commands::include(command_call const& call) {
     shell& sh = call.sh;
     auto const words = call.words();
-    if (words.empty()) throw command_error("say which file");
+    if (words.empty()) throw command_error("specify a file");
     if (sh.input.depth > 100) throw command_error("files include each other more than 100 deep");
     std::filesystem::path path = path_of(words[0]);
     if (call.name == "ir") path = std::filesystem::path(sh.input.name).parent_path() / path;
@@ -74,7 +74,7 @@ void commands::run_in_shell(command_call const& call) {
 
 void commands::change_directory(command_call const& call) {
     if (call.sh.connection().needs_working_directory())
-        throw command_error("the database was opened by a relative path, which would lead elsewhere then");
+        throw command_error("the database was opened by a relative path, which would then point elsewhere");
     std::string const path = path_of(call.rest.empty() ? "~" : call.word());
     std::error_code failure;
     std::filesystem::current_path(path, failure);

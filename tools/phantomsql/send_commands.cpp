@@ -73,7 +73,7 @@ void commands::send_and_run(command_call const& call) {
 
 void commands::chart(command_call const& call) {
     std::string const statement = statement_to_send(call.sh), shape = call.word();
-    if (!shape.empty() && shape != "bar" && shape != "line") throw command_error("say bar or line");
+    if (!shape.empty() && shape != "bar" && shape != "line") throw command_error("specify bar or line");
     result_output to(call.sh);
     to.options.format = output_format::chart;
     to.options.shape = shape.empty() ? chart_shape::fitting : shape == "bar" ? chart_shape::bars : chart_shape::lines;
@@ -111,7 +111,7 @@ void commands::edit(command_call const& call) {
 }
 
 void commands::write_statement(command_call const& call) {
-    if (call.rest.empty()) throw command_error("say which file");
+    if (call.rest.empty()) throw command_error("specify a file");
     output_file file(call.destination());
     file.write(trimmed(current_statement(call.sh)) + "\n");
     file.close();

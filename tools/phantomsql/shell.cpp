@@ -100,7 +100,7 @@ void shell::set_variable(std::string const& name, cell const& value) {
         (name == "QUIET" ? quiet : stop_on_error) = value && (value->empty() || truth_of(*value));
     // A script that counts on these must not run without them.
     if (name == "AUTOCOMMIT" && value && !truth_of(*value))
-        throw command_error("AUTOCOMMIT cannot be turned off; say BEGIN");
+        throw command_error("AUTOCOMMIT cannot be turned off; use BEGIN");
     if (name == "ON_ERROR_ROLLBACK" && value && *value != "off")
         throw command_error("ON_ERROR_ROLLBACK cannot be turned on; use savepoints");
     if (value) variables.values[name] = *value;

@@ -145,14 +145,14 @@ bool truth_of(std::string const& word) {
 
 std::size_t count_of(std::string const& word) {
     unsigned count = 0;
-    if (!parse_whole(word, count)) throw command_error("\"" + word + "\" is no whole number");
+    if (!parse_whole(word, count)) throw command_error("\"" + word + "\" is not an integer");
     return count;
 }
 
 double seconds_of(std::string const& word) {
     double seconds = 0;
     if (!parse_whole(word, seconds) || !(seconds >= 0 && seconds <= 86400))
-        throw command_error("\"" + word + "\" is no number of seconds");
+        throw command_error("\"" + word + "\" is not a number of seconds");
     return seconds;
 }
 

@@ -41,7 +41,7 @@ public:
 
     void look_after(steady::time_point now) {
         auto const patience = greeted_ ? shared_.options.silence_limit : shared_.options.connect_timeout;
-        if (now - last_sign_ > patience) end("nothing was heard of it for too long");
+        if (now - last_sign_ > patience) end("it was silent for too long");
     }
     void end(std::string const& why) {
         if (ended_) return;
@@ -105,11 +105,11 @@ private:
         wire_.in.allow(shared_.options.limits);
         shared_.tell(transport_event::kind::accepted, said.from, name_of_lane(said.use));
     }
-    void hear(hello_reply const&) { raft::wire::require(false, "It answers what nobody asked."); }
-    void hear(pong const&) { raft::wire::require(false, "It answers what nobody asked."); }
+    void hear(hello_reply const&) { raft::wire::require(false, "It sent a response that matches no request."); }
+    void hear(pong const&) { raft::wire::require(false, "It sent a response that matches no request."); }
     void hear(ping const& asked) {
-        raft::wire::require(greeted_, "It does not greet.");
-        raft::wire::require(out_.size() < 4096, "It asks and does not read the answers.");
+        raft::wire::require(greeted_, "It did not send a handshake.");
+        raft::wire::require(out_.size() < 4096, "It sends requests but does not read the responses.");
         append_frame(out_, pong{asked.number});
     }
     void hear(raft::message& m) {
@@ -127,7 +127,7 @@ private:
         if (shared_.handlers.message) shared_.handlers.message(std::move(m));
     }
     void hear(entry_part const& part) {
-        raft::wire::require(greeted_, "It does not greet.");
+        raft::wire::require(greeted_, "It did not send a handshake.");
         auto& [total, bytes] = parts_[part.entry];
         if (total == 0) {
             // One that is short has no need to come in parts, and must not take memory for being one of millions.
@@ -155,7 +155,7 @@ private:
     }
     std::uint64_t most_bytes() const { return shared_.options.limits.message_bytes; }
     void check_names(node_id from, node_id to) const {
-        raft::wire::require(greeted_, "It does not greet.");
+        raft::wire::require(greeted_, "It did not send a handshake.");
         raft::wire::require(from == who_.from, "It is sent in another node's name.");
         raft::wire::require(to == shared_.options.node, "It is for another node.");
     }

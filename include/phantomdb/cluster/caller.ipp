@@ -75,7 +75,7 @@ public:
     void look_after(steady::time_point now) {
         if (at_ == stage::calling && now > deadline_) return fail("it does not answer in time");
         if (at_ != stage::open) return;
-        if (now - last_sign_ > shared_.options.silence_limit) return fail("nothing was heard of it for too long");
+        if (now - last_sign_ > shared_.options.silence_limit) return fail("it was silent for too long");
         if (now - last_ping_ >= shared_.options.ping_interval && pings_unanswered_ < 8) {
             last_ping_ = now, ++pings_unanswered_;
             append_frame(out_, ping{static_cast<std::uint64_t>(now.time_since_epoch().count())});
@@ -275,7 +275,7 @@ private:
             numbers_.round_trip = trip;
             return true;
         }
-        fail("it sends what nobody asked for");
+        fail("it sent an unexpected message");
         return false;
     }
 

@@ -184,14 +184,14 @@ public:
         bool const is_settled = await_settlement(hold, one, how.patience);
         if (is_settled && one.marked_at != 0) return one.marked_at;
         if (is_settled && !one.may_have_missed_mark) throw lost_error();
-        throw unknown_error("Ask phantom.transaction_status before you run it again.");
+        throw unknown_error("Check phantom.transaction_status before you run it again.");
     }
 
     static error error_of(call_message const& failed) { return codec::unpack<call_error>(failed.body).as_error(); }
     static error lost_error() {
         return error(errc::serialization_failure,
                      "the transaction was not committed, as its node lost touch with the leader")
-            .with_detail("Another node leads now, or the two did not hear each other.")
+            .with_detail("The leader has changed, or the two nodes could not reach each other.")
             .with_hint("Run the transaction again.");
     }
     static error unknown_error(std::string hint) {
@@ -322,7 +322,7 @@ private:
         if (!cancels && !is_late && !is_stopped_ && (how.waits_for_election || leader_ != raft::nobody)) return;
         hang_up(one);
         if (cancels) how.cancel->stop();
-        throw error(no_leader_answers, "this node does not hear from a leader of its cluster").with_hint("Try again.");
+        throw error(no_leader_answers, "this node cannot reach a leader of its cluster").with_hint("Try again.");
     }
 
     /// For a lost line: whether this node comes to apply all that the leader can have committed for it. A leader that still leads is

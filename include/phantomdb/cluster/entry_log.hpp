@@ -175,7 +175,7 @@ public:
         for (raft::entry const& e : cache_.entries(first_index(), index + 1, raft::no_limit)) {
             if (e.kind == raft::entry_kind::command) continue;
             auto const change = raft::decode_membership_change(e.data.view());
-            if (!change) throw_damaged("Entry " + std::to_string(e.index) + " is no change of the membership.");
+            if (!change) throw_damaged("Entry " + std::to_string(e.index) + " is not a membership change.");
             if (auto next = raft::changed(members, *change)) members = std::move(next.members);  // else it was refused
         }
         return members;
@@ -300,9 +300,9 @@ private:
         throw error(errc::data_corrupted, "the replicated log in \"" + directory_ + "\" is damaged")
             .with_detail(how)
             .with_hint(
-                "This node may have promised what it cannot read any more, so it must not vote. Remove it from its "
-                "group, and let it join again with a new id and an empty directory: it gets everything from its "
-                "peers.");
+                "This node may have acknowledged entries that it can no longer read, so it must not vote. Remove it "
+                "from its cluster, and let it join again with a new id and an empty directory: it gets everything from "
+                "its peers.");
     }
 
     std::string directory_;

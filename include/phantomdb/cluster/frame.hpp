@@ -210,9 +210,9 @@ void serialize(Archive& archive, image_piece& piece, unsigned) {
     if constexpr (Archive::is_loading::value) {
         raft::wire::require(piece.bytes.size() <= std::numeric_limits<std::uint64_t>::max() - piece.offset &&
                                 (piece.total == 0 || piece.offset + piece.bytes.size() <= piece.total),
-                            "A piece of an image lies outside of it.");
+                            "A chunk of a snapshot is out of bounds.");
         raft::wire::require(!piece.last || piece.offset + piece.bytes.size() == piece.total,
-                            "The last piece of an image does not end it.");
+                            "The last chunk of a snapshot does not reach its end.");
     }
 }
 template <class Archive>
@@ -284,7 +284,7 @@ struct frame_head {
 /// Judges the first `frame_head_bytes` of a frame.
 inline frame_head read_frame_head(std::string_view bytes, frame_limits const& limits = {}) {
     PHANTOMDB_ASSERT(bytes.size() >= frame_head_bytes);
-    raft::wire::require(bytes[0] == 'P' && bytes[3] == 0, "These bytes are no frame.");
+    raft::wire::require(bytes[0] == 'P' && bytes[3] == 0, "These bytes are not a valid frame.");
     auto const format = static_cast<unsigned char>(bytes[1]), kind = static_cast<unsigned char>(bytes[2]);
     if (format != frame_format) {
         throw error(errc::feature_not_supported, "a message between nodes has a format that is not known here")

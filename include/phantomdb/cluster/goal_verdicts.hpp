@@ -87,10 +87,10 @@ inline goal_verdict judge_home(group_picture const& picture) {
     goal_verdict verdict{"home_region", home, !home.empty()};
     if (home.empty() || is_home(picture)) return verdict;
     member_picture const* const leader = picture.find(picture.leader);
-    verdict.problem = leader == nullptr ? "Nobody leads."
-                      : picture.is_at_home(*leader)
-                          ? "Commits wait for voters outside region " + home + '.'
-                          : "Node " + std::to_string(number_of(leader->node)) + " leads, outside region " + home + '.';
+    verdict.problem = leader == nullptr             ? "There is no leader."
+                      : picture.is_at_home(*leader) ? "Commits wait for voters outside region " + home + '.'
+                                                    : "Node " + std::to_string(number_of(leader->node)) +
+                                                          " is the leader, outside region " + home + '.';
     auto const at_home = [&](auto const& holds) {
         return nodes_where(picture, [&](auto const& m) { return picture.is_at_home(m) && holds(m); });
     };

@@ -54,7 +54,7 @@ void image_exchange::run_sending() {
         try {
             arrived = send_one(what);
         } catch (std::exception const& e) {
-            back_.trouble("an image could not be sent to node " + std::to_string(what.to) + ": " + e.what());
+            back_.trouble("a snapshot could not be sent to node " + std::to_string(what.to) + ": " + e.what());
         }
         back_.sent(what.to, arrived);
         hold.lock();
@@ -101,7 +101,7 @@ bool image_exchange::send_one(sending const& what) {
             if (reply.refused) {
                 hold.unlock();
                 if (!reply.message.empty())
-                    back_.trouble("node " + std::to_string(what.to) + " refuses an image: " + reply.message);
+                    back_.trouble("node " + std::to_string(what.to) + " rejected a snapshot: " + reply.message);
                 return false;
             }
             auto const now = std::chrono::steady_clock::now();
@@ -182,7 +182,7 @@ void image_exchange::receive(image_piece& piece) {
     if (fits) {
         std::uint32_t const checksum = codec::crc32c(piece.bytes, incoming_.checksum);
         if (checksum != piece.crc32c) {
-            throw error(errc::data_corrupted, "a piece of the image arrived damaged");
+            throw error(errc::data_corrupted, "a chunk of the snapshot arrived damaged");
         }
         incoming_.file->write_at(piece.offset, piece.bytes);
         incoming_.checksum = checksum;
@@ -197,7 +197,7 @@ void image_exchange::receive(image_piece& piece) {
     incoming_.file.reset();
     std::string const path = path_of(piece.id);
     auto const facts = storage::verify_image(environment_, path);
-    if (facts.lsn > piece.id.index) throw error(errc::data_corrupted, "the image is of another state than it says");
+    if (facts.lsn > piece.id.index) throw error(errc::data_corrupted, "received snapshot does not match its metadata");
     std::string const pending = env::join(folder_, "pending");
     environment_.rename(path, pending);
     environment_.sync_directory(folder_);

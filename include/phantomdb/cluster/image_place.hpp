@@ -45,7 +45,7 @@ public:
         if (begin <= applied || begin <= 1) return false;  // 1: stands for an empty database
         if (!environment_.exists(path("pending"))) throw_damaged("Its log begins behind what its store has.");
         if (storage::image_reader<Environment>(environment_, path("pending")).lsn() > begin)
-            throw_damaged("Its log begins behind an image that is not there.");
+            throw_damaged("Its log begins after a snapshot that is missing.");
         return true;
     }
 

@@ -78,7 +78,7 @@ inline node_file read_node_file(std::string const& text, std::string const& path
         text.substr(end) == "crc32c " + std::to_string(codec::crc32c(std::string_view(text).substr(0, end))) + "\n";
     if (!sound) {
         throw error(errc::data_corrupted, "file \"" + path + "\" is damaged")
-            .with_hint("It says who this node is. Stop the node, and start it with an empty directory.");
+            .with_hint("The file identifies this node. Stop the node, and start it with an empty directory.");
     }
     if (!text.starts_with(head))
         throw error(errc::feature_not_supported, "file \"" + path + "\" is of another version of PhantomDB");

@@ -36,19 +36,17 @@ struct cluster_option {
 };
 
 inline constexpr std::array<cluster_option, 11> cluster_option_table{{
-    {"node-id", "this node's number in its cluster, above 0"},
-    {"peers", "the first members of the cluster, this node among them: 1=host:port,2=host:port,..."},
-    {"join",
-     "host:port of members of the cluster that this node is to join, divided by commas; a name may stand for several"},
-    {"place", "region/zone where this node is, for instance eu/a"},
-    {"cluster-name", "the cluster's name; nodes of another name are refused (default: phantomdb)"},
+    {"node-id", "this node's id in its cluster, greater than 0"},
+    {"peers", "the initial members of the cluster, including this node: 1=host:port,2=host:port,..."},
+    {"join", "comma-separated host:port of members of the cluster to join; a name may resolve to several members"},
+    {"place", "this node's locality as region/zone, for example eu/a"},
+    {"cluster-name", "the cluster's name; nodes with another cluster name are rejected (default: phantomdb)"},
     {"cluster-listen", "host:port to listen on for other nodes (default: this node's address in --peers)"},
     {"cluster-advertise",
      "host:port where other nodes reach this one (default: its address in --peers, or --cluster-listen); none: they "
-     "are told by "
-     "their own --peers"},
+     "use the address in their own --peers"},
     {"cluster-clients",
-     "host:port where clients reach this node, for the others to tell (default: the first --listen)"},
+     "host:port where clients reach this node, which other nodes report to clients (default: the first --listen)"},
     {"cluster-tls-ca", "certificates (PEM) of the authority that signs the nodes' certificates"},
     {"cluster-tls-cert", "certificate (PEM) of this node, for the name node-<id>"},
     {"cluster-tls-key", "key (PEM) of that certificate"},
@@ -192,7 +190,7 @@ inline std::optional<cluster_options> read_cluster_options(cluster_words const& 
     if (!node) {
         for (cluster_option const& option : cluster_option_table) {
             if (!words.find(option.name)) continue;
-            wrong_option(words.called(option.name) + " needs --node-id", "Say which node of the cluster this one is.");
+            wrong_option(words.called(option.name) + " needs --node-id", "Specify this node's id in the cluster.");
         }
     }
     made.node = read_node_id(*node, words.called("node-id"));
@@ -214,7 +212,7 @@ inline std::optional<cluster_options> read_cluster_options(cluster_words const& 
     if (auto const text = words.find("place")) {
         auto const where = parse_place(*text);
         if (!where) {
-            wrong_option("\"" + *text + "\" in " + words.called("place") + " is not a place",
+            wrong_option("\"" + *text + "\" in " + words.called("place") + " is not a valid locality",
                          "Write it as region/zone, for instance eu/a. " + std::string(place_name_rule));
         }
         made.where = *where;
@@ -232,7 +230,7 @@ inline std::optional<cluster_options> read_cluster_options(cluster_words const& 
             members.push_back(env::text_of(read_node_address(address, words.called("join"), false)));
         if (!words.find("cluster-listen")) {
             wrong_option(words.called("join") + " needs --cluster-listen",
-                         "Say where this node listens for the others.");
+                         "Specify the address on which this node listens for other nodes.");
         }
     }
     if (auto const listen = words.find("cluster-listen")) {
@@ -248,7 +246,7 @@ inline std::optional<cluster_options> read_cluster_options(cluster_words const& 
         auto const target = read_node_address(*advertise, words.called("cluster-advertise"), false);
         if (is_any_host(target.host)) {
             wrong_option("others cannot reach " + me + " at \"" + *advertise + "\"",
-                         "Give a name or a number that is this machine's.");
+                         "Specify a host name or IP address of this machine.");
         }
         made.advertise = env::text_of(target);
     }
@@ -257,11 +255,11 @@ inline std::optional<cluster_options> read_cluster_options(cluster_words const& 
     for (auto const& [other, address] : made.peers) {
         if (!is_any_host(env::parse_address(address)->host)) continue;
         wrong_option("others cannot reach node " + std::to_string(other) + " at \"" + address + "\"",
-                     "Give a name or a number of the node's machine.");
+                     "Specify a host name or IP address of the node's machine.");
     }
     if (made.advertise.empty() && !tells_nothing) {
         wrong_option("others cannot reach " + me + " at \"" + made.listen + "\"",
-                     "Say where they can: --cluster-advertise host:port.");
+                     "Specify a reachable address: --cluster-advertise host:port.");
     }
     // All nodes may be given the same list.
     std::erase_if(members, [&](auto const& address) { return address == made.listen || address == made.advertise; });
@@ -277,7 +275,7 @@ inline std::optional<cluster_options> read_cluster_options(cluster_words const& 
             auto const file = words.find(part);
             if (file && !file->empty()) continue;
             wrong_option("TLS between nodes lacks --" + std::string(part),
-                         "It takes the authority, the certificate, and its key.");
+                         "TLS requires the CA certificate, the node's certificate and its key.");
         }
         made.tls = tls_files{*ca, *certificate, *key};
         return made;

@@ -235,7 +235,7 @@ std::string replica::state::judge_greeting(hello const& said) {
                std::to_string(number_of(said.from)) + ", true)";
     }
     if (said.newest_protocol < first_protocol_with_calls && machine_->has_shards())
-        return "this cluster has shards, which that version of PhantomDB does not know";
+        return "this cluster has shards, which that version of PhantomDB does not support";
     std::lock_guard const hold(mutex_);
     if (said.known_data != 0 && said.known_data != self_.data) {
         notice_loss();
@@ -262,7 +262,7 @@ std::string replica::state::judge_greeting(hello const& said) {
             store_node_file(environment_, options.directory, self_);
         } catch (std::exception const& e) {
             known = before;
-            return std::string("this node cannot note whom it meets: ") + e.what();
+            return std::string("this node cannot record the identities of its peers: ") + e.what();
         }
     }
     // Who has a cluster, and knows nothing else of this node, has heard that all are new.
@@ -317,7 +317,8 @@ void replica::state::meet(std::string const& address, hello_reply const& who) {
         store_node_file(environment_, options.directory, self_);
     } catch (std::exception const& e) {
         self_ = before;
-        tell(replica_event::kind::trouble, who.node, std::string("cannot note whom this node has met: ") + e.what());
+        tell(replica_event::kind::trouble, who.node,
+             std::string("cannot record the identities of this node's peers: ") + e.what());
     }
 }
 
@@ -356,7 +357,7 @@ storage::lsn_type replica::state::append(std::string_view payload, std::uint64_t
     }
     throw error(errc::serialization_failure,
                 "the transaction was not committed, as this node stopped leading its cluster")
-        .with_hint("Run the transaction again, on the node that leads now.");
+        .with_hint("Run the transaction again on the new leader.");
 }
 
 void replica::state::wait(storage::lsn_type lsn, std::uint64_t epoch) {
@@ -378,7 +379,7 @@ void replica::state::wait(storage::lsn_type lsn, std::uint64_t epoch) {
     }
     throw error(codes::resolution_unknown,
                 "it is not known whether the transaction was committed, as this node lost touch with its cluster")
-        .with_hint("Ask phantom.transaction_status before you run it again.");
+        .with_hint("Check phantom.transaction_status before you run it again.");
 }
 
 /// While the store is opened, before anything is applied.
@@ -426,7 +427,7 @@ std::chrono::microseconds replica::state::wait_for_reads(std::chrono::millisecon
         return {};
     }
     if (member_) member_->forget(mine);
-    throw error(codes::cannot_connect_now, failed_.empty() ? "this node does not hear from a leader of its cluster"
+    throw error(codes::cannot_connect_now, failed_.empty() ? "this node cannot reach a leader of its cluster"
                                                            : "this node takes no part in its cluster any more")
         .with_detail(failed_)
         .with_hint("Try again, or read what this node has: set phantomdb.read_consistency = 'local'.");
@@ -436,17 +437,17 @@ std::chrono::microseconds replica::state::wait_for_reads(std::chrono::millisecon
 
 error replica::state::not_the_leader() const {
     std::lock_guard const hold(mutex_);
-    error made(errc::read_only_sql_transaction, "cannot write on this node, which does not lead its cluster");
+    error made(errc::read_only_sql_transaction, "cannot write on this node, which is not the leader of its cluster");
     made.hint = who_leads();
     return made;
 }
 
 std::string replica::state::who_leads() const {
     node_id const leader = member_ ? member_->core().leader() : raft::nobody;
-    if (leader == raft::nobody || leader == options.cluster.node) return "Nobody leads at the moment; try again.";
+    if (leader == raft::nobody || leader == options.cluster.node) return "There is no leader at the moment; try again.";
     auto const found = clients_.find(leader);
     bool const known = found != clients_.end() && !found->second.empty();
-    return "Node " + std::to_string(number_of(leader)) + " leads" +
+    return "Node " + std::to_string(number_of(leader)) + " is the leader" +
            (known ? ": connect to " + found->second + "." : ".");
 }
 

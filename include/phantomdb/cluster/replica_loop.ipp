@@ -230,7 +230,7 @@ void replica::state::wait_for_room(std::unique_lock<std::mutex>& hold) {
         if (e.code != errc::disk_full) throw;
     }
     wake_.wait_for(hold, std::chrono::milliseconds(200), [&] { return stopping_; });
-    if (stopping_) throw error(errc::disk_full, "this node stops without having room for its log");
+    if (stopping_) throw error(errc::disk_full, "this node is stopping without disk space for its log");
 }
 
 void replica::state::install(std::unique_lock<std::mutex>& hold, raft::ready const& work) {

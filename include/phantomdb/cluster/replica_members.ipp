@@ -107,7 +107,7 @@ void replica::state::hear_report(node_id from, std::string_view bytes) {
         }
         store_node_file(environment_, options.directory, self_);
     } catch (std::exception const& e) {
-        tell(replica_event::kind::trouble, from, std::string("cannot note what a node reports: ") + e.what());
+        tell(replica_event::kind::trouble, from, std::string("cannot record a node's report: ") + e.what());
     }
 }
 
@@ -138,7 +138,8 @@ void replica::state::change_members_if_due() {
 /// The error of who asks another node than the leader.
 void replica::state::require_leadership() const {
     if (member_->core().role() == raft::role::leader) return;
-    throw error(errc::object_not_in_prerequisite_state, "this node does not lead its cluster").with_hint(who_leads());
+    throw error(errc::object_not_in_prerequisite_state, "this node is not the leader of its cluster")
+        .with_hint(who_leads());
 }
 
 /// All incarnations of a node that are in the cluster.
@@ -181,7 +182,7 @@ void replica::state::remove_member(node_id number) {
             if (can_spare(leaving, connections)) break;
             throw error(errc::object_not_in_prerequisite_state,
                         "without node " + std::to_string(number) + " the cluster would have no majority")
-                .with_detail("Too few of the other nodes are heard of.")
+                .with_detail("Too few of the remaining nodes are reachable.")
                 .with_hint("Start them again, or remove first those that are gone for good.");
         }
         hold.unlock();
@@ -212,7 +213,7 @@ void replica::state::require_fit_to_lead(node_id node) const {
     if (steward_->is_stopping || std::ranges::none_of(picture.members, is_better)) return;
     std::string const name = "node " + std::to_string(number_of(node));
     if (picture.drains(wanted)) {
-        throw error(errc::object_not_in_prerequisite_state, name + " cannot lead while it drains")
+        throw error(errc::object_not_in_prerequisite_state, name + " cannot become the leader while it is draining")
             .with_hint("Call phantom.undrain_node first.");
     }
     throw error(errc::object_not_in_prerequisite_state, name + " is outside the home region")
@@ -234,9 +235,10 @@ void replica::state::transfer_leadership(node_id number) {
         std::this_thread::sleep_for(options.tick);
         hold.lock();
     }
-    throw error(errc::object_not_in_prerequisite_state, "node " + std::to_string(number) + " cannot lead now")
-        .with_detail("It has no vote, or was not heard of lately.")
-        .with_hint("select * from phantom.cluster shows who can.");
+    throw error(errc::object_not_in_prerequisite_state,
+                "node " + std::to_string(number) + " cannot become the leader now")
+        .with_detail("It is not a voter, or has not been reachable recently.")
+        .with_hint("select * from phantom.cluster shows which nodes can.");
 }
 
 }  // namespace phantomdb::cluster

@@ -84,7 +84,7 @@ void replica::state::make_image_if_needed() {
             log_->keep_image(std::make_shared<raft::image const>(
                 raft::image{{*term, lsn}, log_->members_at(lsn), raft::payload(file)}));
         } else if (!why.empty()) {
-            tell(replica_event::kind::trouble, options.cluster.node, "an image could not be written: " + why);
+            tell(replica_event::kind::trouble, options.cluster.node, "a snapshot could not be written: " + why);
         }
         wake_.notify_all();
     });

@@ -19,7 +19,7 @@ public:
     explicit resting_log(storage::lsn_type applied) : applied_(applied) {}
 
     storage::lsn_type append(std::string_view, epoch_type) override {
-        throw error(errc::object_not_in_prerequisite_state, "a node of a cluster changes together with the others only")
+        throw error(errc::object_not_in_prerequisite_state, "a node of a cluster cannot be modified on its own")
             .with_hint("Start phantomd on its directory.");
     }
     void wait_durable(storage::lsn_type, epoch_type) override {}
@@ -52,7 +52,7 @@ void read_committed(Environment& environment, std::string const& directory, stor
     entry_log<Environment> log(environment, log_of_node(directory));
     if (log.first_index() > std::max<raft::log_index>(applied, 1) + 1) {
         throw error(errc::object_not_in_prerequisite_state,
-                    "the node in \"" + directory + "\" was stopped before it had put an image into its store")
+                    "the node in \"" + directory + "\" was stopped before it had finished installing a snapshot")
             .with_hint("Start phantomd on it once.");
     }
     if (applied > log.last_index()) {
@@ -87,10 +87,10 @@ void verify_entries(Environment& environment, std::string const& directory, stor
             try {
                 storage::write_batch::from_bytes(std::string(e.data.view()));
             } catch (error const& wrong) {
-                report(e, name + " is no change of a database: " + wrong.message);
+                report(e, name + " is not a database change: " + wrong.message);
             }
         } else if (e.kind != raft::entry_kind::command && !raft::decode_membership_change(e.data.view())) {
-            report(e, name + " is no change of the membership");
+            report(e, name + " is not a membership change");
         }
         if (to.on_progress && e.index % 1024 == 0) to.on_progress(e.index - first, end - first);
     }

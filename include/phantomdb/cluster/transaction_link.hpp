@@ -80,7 +80,7 @@ public:
     std::string decide(std::string question) override {
         open();
         auto reply = calls_.call(line_, call_kind::ask, question, options());
-        if (!reply) throw coordinator::unknown_error("Look at what has become of it before you try again.");
+        if (!reply) throw coordinator::unknown_error("Check whether it was committed before you try again.");
         if (reply->kind == call_kind::failed) throw coordinator::error_of(*reply);
         calls_.catch_up(line_, reply->applied, options().patience);
         return std::move(reply->body);

@@ -84,7 +84,7 @@ struct transport::state : shared_part {
         if (options.node == raft::nobody) wrong("a node needs an id above 0");
         if (options.cluster.empty() || options.cluster.size() > 63) wrong("the name of a cluster has 1 to 63 bytes");
         if (options.first_pause.count() < 1 || options.longest_pause < options.first_pause) {
-            wrong("the pauses between attempts to connect make no sense");
+            wrong("the delays between connection attempts are invalid");
         }
         if (options.ping_interval.count() < 1 || options.silence_limit < 2 * options.ping_interval) {
             wrong("the silence limit has to be twice the ping interval or more");
@@ -283,7 +283,7 @@ struct transport::state : shared_part {
         }
         bool const asks = said.to == raft::nobody;
         if (said.to != options.node && !asks && number_of(said.to) == number_of(options.node))
-            return refuse(refusal::other_incarnation, "this node has begun anew since");
+            return refuse(refusal::other_incarnation, "this node has been reinitialized since");
         if (said.to != options.node && !asks)
             return refuse(refusal::wrong_node, "this is node " + std::to_string(number_of(options.node)));
         if (said.from == options.node || said.from == raft::nobody) {
@@ -293,7 +293,7 @@ struct transport::state : shared_part {
             return refuse(refusal::wrong_identity,
                           "the certificate is not that of node " + std::to_string(number_of(said.from)));
         }
-        if (removed.contains(said.from)) return refuse(refusal::removed_node, "it is no member any more");
+        if (removed.contains(said.from)) return refuse(refusal::removed_node, "it is no longer a member");
         for (auto const& other : callees) {
             if (other.get() == &who || !other->greeted() || other->ended() || other->who().from != said.from) continue;
             if (other->who().process != said.process) {
@@ -301,7 +301,7 @@ struct transport::state : shared_part {
                 return refuse(refusal::duplicate_node,
                               "another process is connected as node " + std::to_string(number_of(said.from)));
             }
-            if (other->who().use == said.use) other->end("it calls anew");
+            if (other->who().use == said.use) other->end("it has reconnected");
         }
         if (handlers.greeting) {
             if (std::string why = handlers.greeting(said); !why.empty()) return refuse(refusal::other_data, why);

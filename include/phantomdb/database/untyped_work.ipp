@@ -461,7 +461,7 @@ private:
         }
     }
     [[noreturn]] static void refuse_changed_definitions(std::string const& table) {
-        throw error(errc::serialization_failure, "could not serialize access due to concurrent changes of definitions")
+        throw error(errc::serialization_failure, "could not serialize access due to concurrent schema changes")
             .with_detail("Table \"" + table + "\" was changed after this transaction took its snapshot.")
             .with_hint("Run the transaction again.");
     }

@@ -16,7 +16,7 @@ inline error file_error(std::string_view to, std::string_view path, std::string 
     std::string message = "could not " + std::string(to) + " \"" + std::string(path) + "\": " + reason;
     if (!is_out_of_space) return error(errc::io_error, std::move(message));
     return error(errc::disk_full, std::move(message))
-        .with_hint("Free space on the disk. Reading goes on meanwhile, and writing once there is space again.");
+        .with_hint("Free space on the disk. Reads continue meanwhile, and writes resume once there is space again.");
 }
 
 /// Throws the `file_error` for a value of `errno`.

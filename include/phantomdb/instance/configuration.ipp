@@ -276,7 +276,7 @@ void configuration::alter_system_reset_all() {
 }
 
 void configuration::write_automatic(std::vector<configuration_line> const& lines) {
-    std::string text = "# Written by ALTER SYSTEM, which writes it anew; settings by hand belong into " +
+    std::string text = "# Written by ALTER SYSTEM, which overwrites this file; put manual settings in " +
                        std::string(file_name) + ".\n";
     for (auto const& line : lines) text += line.name + " = " + in_quotes(line.value) + "\n";
     // Complete or not at all, whatever happens meanwhile.

@@ -94,7 +94,7 @@ public:
             case function_id::unpin_shard:
             case function_id::reset_lost_shard:
             case function_id::shard_of_key:
-                throw error(errc::object_not_in_prerequisite_state, "this program is no node of a cluster");
+                throw error(errc::object_not_in_prerequisite_state, "this program is not a node of a cluster");
             default: return common_answer(which);
         }
     }

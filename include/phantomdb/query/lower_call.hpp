@@ -47,7 +47,7 @@ constexpr bool lowering::must_not_have_null(node root, array_view<node> compared
     for (std::size_t i = 0; i < written.size(); ++i) {
         if (terms_[written[i]].kind != term_kind::null) continue;
         wording const other = describe(compared[i == 0 ? 1 : 0]);
-        fail("comparing ", other, " with null is never true, ask with is_null or is_not_null");
+        fail("comparing ", other, " with null is never true, use is_null or is_not_null");
         return false;
     }
     return true;

@@ -157,7 +157,7 @@ constexpr node lowering::lower(node root, query_scope& scope) {
 /// A column, looked for in this query first and in those around it next.
 constexpr node lowering::lower_column(node root, query_scope& scope) {
     term const& said = terms_[root];
-    if (said.ordinal < 0) return fail("a column of struct `", said.record->name, "` is no adapted member of it");
+    if (said.ordinal < 0) return fail("a column of struct `", said.record->name, "` is not an adapted member of it");
     std::string_view name = said.record->members[said.ordinal].name;
     for (query_scope* where = &scope; where != nullptr; where = where->outer) {
         visible_table const* found = nullptr;

@@ -90,7 +90,7 @@ constexpr void lowering::lower_join_keys(query_scope& scope, growing_array<node>
     }
     if (count != 1) {
         fail(count == 0 ? "no foreign key connects table `" : "several foreign keys connect table `", newest.name(),
-             "` with this query; say the condition of the join");
+             "` with this query; specify the condition of the join");
         return;
     }
     auto column = [&](visible_table const& of, std::int16_t ordinal) {

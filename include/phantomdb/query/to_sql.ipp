@@ -291,7 +291,7 @@ private:
         }
         if (count != 1) {
             refuse((count == 0 ? "no foreign key connects table `" : "several foreign keys connect table `") +
-                   std::string(name(newest)) + "` with this query; say the condition of the join");
+                   std::string(name(newest)) + "` with this query; specify the condition of the join");
         }
         write_key(*only.from, *only.to, *only.key);
     }

@@ -285,7 +285,7 @@ namespace detail {
 template <class T>
 inline constexpr auto problem_of_name = make_sentence([] {
     if constexpr (is_table<T>) return wording();
-    else return wording("phantomdb: `", name_of_type<T>(), "` is no table; name the table that holds it");
+    else return wording("phantomdb: `", name_of_type<T>(), "` is not a table; name the table that holds it");
 });
 
 constexpr wording wrong_key(table_shape const& table, array_view<std::int16_t> columns) {
@@ -301,7 +301,7 @@ constexpr wording wrong_engine(table_shape const& table, key_shape const& key) {
     if (!key.method) return {};
     if (key.primary) {
         return wording("phantomdb: the primary key of table `", table.name,
-                       "` is the table itself; say its engine as an option of the table");
+                       "` is the table itself; set its engine as an option of the table");
     }
     if (!key.is_hashed()) return {};
     if (key.unique) {
@@ -409,7 +409,7 @@ constexpr wording problem_of_tables(array_view<table_shape const*> tables) {
                 return wording("phantomdb: foreign key `", tables[i]->record->members[key.columns[0]].name,
                                "` of table `", tables[i]->name, "` refers to `",
                                key.referenced->members[key.referenced_columns[0]].name, "` of struct `",
-                               key.referenced->name, "`, which is no unique key of a table of this schema");
+                               key.referenced->name, "`, which is not a unique key of a table of this schema");
             }
         }
     }

@@ -66,7 +66,7 @@ bool is_shed(server_context const& context, peer_address const& peer) {
 
 void refuse_if_draining(server_context const& context, peer_address const& peer) {
     if (!is_shed(context, peer)) return;
-    throw error(errc::cannot_connect_now, "this node drains and takes no new sessions")
+    throw error(errc::cannot_connect_now, "this node is draining and accepts no new sessions")
         .with_hint("Connect to another node. There, phantom.undrain_node ends the draining.");
 }
 

@@ -86,11 +86,11 @@ void connection::end_if_shed() {
 
 error connection::reason_to_end() const {
     if (is_shed_) {
-        return error(errc::admin_shutdown, "terminating connection because this node drains")
+        return error(errc::admin_shutdown, "terminating connection because this node is draining")
             .with_hint("Connect to another node.");
     }
     if (stopping_) return error(errc::admin_shutdown, "terminating connection due to administrator command");
-    return error(errc::admin_shutdown, "terminating connection because this node leads the cluster no more")
+    return error(errc::admin_shutdown, "terminating connection because this node is no longer the leader")
         .with_hint("Connect again.");
 }
 
@@ -244,9 +244,9 @@ bool connection::forward(startup_message const& message) {
         auto const left =
             std::chrono::duration_cast<std::chrono::milliseconds>(until - std::chrono::steady_clock::now());
         if (stopping_ || left.count() <= 0) {
-            throw error(sqlstate("57P03"), "the node that leads the cluster cannot be reached from this one")
-                .with_detail(leader.node == 0 ? "Nobody leads at the moment."
-                                              : "Node " + std::to_string(leader.node) + " leads.")
+            throw error(sqlstate("57P03"), "the leader of the cluster cannot be reached from this node")
+                .with_detail(leader.node == 0 ? "There is no leader at the moment."
+                                              : "Node " + std::to_string(leader.node) + " is the leader.")
                 .with_hint(
                     leader.node != 0 && !leader.is_self && leader.clients.empty()
                         ? "Start that node with --cluster-clients, so that this one knows where clients reach it."
@@ -256,13 +256,14 @@ bool connection::forward(startup_message const& message) {
         if (!there) std::this_thread::sleep_for(std::chrono::milliseconds(20));
     }
     if (there->loopback && !peer_.local) {
-        throw error(errc::invalid_authorization, "a connection from another machine is not passed on within this one")
+        throw error(errc::invalid_authorization,
+                    "a connection from another machine is not forwarded to a loopback address")
             .with_detail("Node " + std::to_string(leader.node) + " is reached at " + leader.clients +
-                         ", where it trusts who connects.")
+                         ", where it trusts every client.")
             .with_hint("Start it with --cluster-clients and an address that other machines reach.");
     }
     if (client->encrypted() && !there->wire->encrypted() && !there->loopback) {
-        throw error(errc::invalid_authorization, "an encrypted connection is not passed on to a node without TLS")
+        throw error(errc::invalid_authorization, "an encrypted connection is not forwarded to a node without TLS")
             .with_hint("Start node " + std::to_string(leader.node) + " with --tls-cert and --tls-key.");
     }
     context_.log.write(log_level::info, "connection passed on",
@@ -302,7 +303,7 @@ bool connection::check_password(std::string const& user, std::optional<sql::scra
     auto const next_response = [&] {
         channel_.flush();
         auto const message = channel_.next(false);
-        if (!message) throw error(errc::connection_failure, "the client left while asked for its password");
+        if (!message) throw error(errc::connection_failure, "the client disconnected before sending its password");
         return message->body;
     };
 

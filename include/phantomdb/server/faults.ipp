@@ -124,7 +124,7 @@ client_faults::client_faults(fault_source& source, sql::session_options& options
     std::erase_if(options.settings, is_ours);
     if (stream_ == "off" || is_stream_name(stream_)) return;
     throw error(errc::invalid_parameter_value, "invalid value for parameter \"phantomdb.faults\": \"" + stream_ + '"')
-        .with_hint("Say off, a seed, or a seed and a client's number, as in 17.2.");
+        .with_hint("Specify off, a seed, or a seed and a client's number, as in 17.2.");
 }
 
 void client_faults::greet(reply_buffer& replies) const {

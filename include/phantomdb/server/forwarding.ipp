@@ -36,7 +36,7 @@ void backend_stream::take(std::string_view bytes) {
             message_reader reader(head_);
             type_ = static_cast<char>(reader.byte());
             auto const length = static_cast<std::uint32_t>(reader.int32());
-            if (length < 4) throw error(errc::protocol_violation, "the node that leads sent no protocol message");
+            if (length < 4) throw error(errc::protocol_violation, "the leader sent an invalid protocol message");
             left_ = length - 4;
             kept_.clear();
             head_.clear();
@@ -209,7 +209,7 @@ std::optional<error> relay::reason_to_end(std::chrono::steady_clock::time_point 
     if (now < next_look_) return std::nullopt;
     next_look_ = now + std::chrono::milliseconds(100);
     if (with_.is_shed && with_.is_shed() && said_.idle() && !server_.has_out()) {
-        return error(errc::admin_shutdown, "terminating connection because this node drains")
+        return error(errc::admin_shutdown, "terminating connection because this node is draining")
             .with_hint("Connect to another node.");
     }
     if (with_.still_leads()) {
@@ -218,11 +218,11 @@ std::optional<error> relay::reason_to_end(std::chrono::steady_clock::time_point 
     }
     if (!deposed_) deposed_ = now;
     if (said_.idle() && !server_.has_out()) {
-        return error(errc::admin_shutdown, "terminating connection because another node leads the cluster now")
+        return error(errc::admin_shutdown, "terminating connection because another node is now the leader")
             .with_hint("Connect again.");
     }
     if (now - *deposed_ < patience) return std::nullopt;
-    return error(errc::connection_failure, "the node that led the cluster does not answer any more")
+    return error(errc::connection_failure, "the former leader no longer responds")
         .with_hint("Connect again, and find out what was done before you repeat it.");
 }
 

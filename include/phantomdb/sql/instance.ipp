@@ -334,7 +334,7 @@ instance instance::open(std::filesystem::path const& directory, instance_options
     instance made = join(std::move(home), options);
     if (!is_new && !agrees(*made.state_, options)) {
         throw error(sqlstate{"55P02"}, "this program has \"" + directory.string() + "\" open with other settings")
-            .with_hint("Open it with the settings where it is opened first; those who come later share them.");
+            .with_hint("Pass the settings where the database is first opened; later callers share them.");
     }
     if (is_new && !options.replica) adopt_older_tables(made);
     if (options.progress) {

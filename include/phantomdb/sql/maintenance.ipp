@@ -45,7 +45,7 @@ std::unique_ptr<mvcc::local_shard> open_at_rest(env::posix& environment, std::st
     how.before_opening = [&] {
         if (!environment.exists(env::join(env::join(directory, "image"), "installing"))) return;
         throw error(errc::object_not_in_prerequisite_state,
-                    "the node in \"" + directory + "\" was stopped while it put an image into its store")
+                    "the node in \"" + directory + "\" was stopped while it was installing a snapshot")
             .with_hint("Start phantomd on it once.");
     };
     auto const self = [&] { return cluster::load_node_file(environment, directory).value().node; };

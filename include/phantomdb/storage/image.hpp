@@ -178,7 +178,7 @@ public:
         : path_(std::move(path)), file_(environment.open(path_, env::open_mode::read)), size_(file_.size()) {
         std::string const header(read(detail::image_header_bytes));
         if (!header.starts_with(detail::image_magic)) {
-            throw error(errc::data_corrupted, "file \"" + path_ + "\" is no image of a database, or damaged");
+            throw error(errc::data_corrupted, "file \"" + path_ + "\" is not a backup file or snapshot, or is damaged");
         }
         if (codec::load_fixed<std::uint32_t>(header.data() + 28) !=
             codec::crc32c(std::string_view(header).substr(0, 28)))
@@ -186,9 +186,9 @@ public:
         std::uint32_t const format = codec::load_fixed<std::uint32_t>(header.data() + 8);
         is_increment_ = format == detail::increment_format;
         if (format != detail::image_format && format != other_format) {
-            throw error(errc::feature_not_supported, "image file \"" + path_ + "\" has format " +
+            throw error(errc::feature_not_supported, "backup or snapshot file \"" + path_ + "\" has format " +
                                                          std::to_string(format) +
-                                                         ", which this version of PhantomDB does not know");
+                                                         ", which this version of PhantomDB does not support");
         }
         facts_.lsn = codec::load_fixed<std::uint64_t>(header.data() + 16);
         facts_.checksum = codec::crc32c(header);
@@ -252,7 +252,7 @@ private:
 
     [[noreturn]] void throw_damaged() const {
         throw error(errc::data_corrupted,
-                    "image file \"" + path_ + "\" is damaged near offset " + std::to_string(offset_))
+                    "backup or snapshot file \"" + path_ + "\" is damaged near offset " + std::to_string(offset_))
             .with_hint("Use another copy of it.");
     }
 

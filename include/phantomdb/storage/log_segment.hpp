@@ -145,7 +145,7 @@ inline std::optional<segment> parse_header(std::string_view bytes, std::uint64_t
         return std::nullopt;
     if (salted && format != segment_format) {
         throw error(errc::feature_not_supported, "the commit log has format " + std::to_string(format) +
-                                                     ", which this version of PhantomDB does not know");
+                                                     ", which this version of PhantomDB does not support");
     }
     std::uint32_t const salt = salted ? codec::load_fixed<std::uint32_t>(bytes.data() + 24) : 0;
     if (codec::load_fixed<std::uint32_t>(bytes.data() + 12) != static_cast<std::uint32_t>(number)) return std::nullopt;

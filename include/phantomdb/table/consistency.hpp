@@ -230,7 +230,7 @@ private:
             auto const* const target = parent ? schema::target_index(*parent->table, key) : nullptr;
             if (target && !has_current_sort_keys(*target)) continue;  // dealt with at its own table
             if (parent) references.push_back({&key, std::move(parent), {}});
-            else found("foreign key \"" + key.name + "\" refers to a table that is not there");
+            else found("foreign key \"" + key.name + "\" refers to a table that does not exist");
         }
 
         std::string const from = storage::object_prefix(table.id), to = storage::object_end(table.id);
@@ -260,11 +260,11 @@ private:
         of.decode(row.value, values_, nulls_);
         schema::row_reference const cells{values_.data(), nulls_.data()};
         if (of.is_numbered()) {
-            if (row.key.size() != schema::id_bytes + 8) found("the key " + hex(row.key) + " is no row's");
+            if (row.key.size() != schema::id_bytes + 8) found("the key " + hex(row.key) + " belongs to no row");
         } else if (schema::has_null(*of.primary(), cells)) {
             found("the row under " + hex(row.key) + " has a null in its primary key");
         } else if (schema::row_key(of, cells) != row.key) {
-            found(describe(of, row) + " lies under the key of another");
+            found(describe(of, row) + " is stored under the key of another");
         }
         for (std::size_t i = 0; i < of.table->columns.size(); ++i) {
             schema::column_descriptor const& column = of.table->columns[i];
@@ -327,7 +327,7 @@ private:
                 !one.index->paths.empty() && one.entries.keys[i][schema::id_bytes] == schema::further_entry_mark;
             std::string const key = is_further ? "an element of an array" : columns_text(of, *one.index, row);
             std::string problem = describe(of, row) + " has no entry for " + key;
-            if (there) problem = "the entry for " + key + " of " + describe(of, row) + " leads to another row";
+            if (there) problem = "the entry for " + key + " of " + describe(of, row) + " points to another row";
             found_in(one.object, std::move(problem));
         });
         one.entries.clear();
@@ -343,7 +343,7 @@ private:
 
     void report_reference(layout const& of, reference const& one, storage::slice row) {
         found(describe(of, row) + " refers by foreign key \"" + one.key->name + "\" to a row of table " +
-              name_of(*one.parent->table) + " that is not there");
+              name_of(*one.parent->table) + " that does not exist");
     }
 
     /// Entries are as many as rows call for, or each is followed.
@@ -367,7 +367,7 @@ private:
                 targets.add(storage::object_prefix(of.table->id) + std::string(slices[i].value), {}, i);
             look_up(targets, [&](std::size_t i, std::optional<storage::stored_value> const& there) {
                 if (!there) {
-                    found("the entry " + hex(slices[i].key) + " leads to a row that is not there");
+                    found("the entry " + hex(slices[i].key) + " points to a row that does not exist");
                     return;
                 }
                 if (!of.rows.is_sound(there->value)) return;  // told with the table
@@ -378,7 +378,7 @@ private:
                     [&](std::string_view entry, schema::row_reference) { fits |= entry == slices[i].key; });
                 if (!fits) {
                     found("the entry " + hex(slices[i].key) + " is not that of " +
-                          describe(of, {targets.keys[i], there->value}) + ", to which it leads");
+                          describe(of, {targets.keys[i], there->value}) + ", to which it points");
                 }
             });
         }

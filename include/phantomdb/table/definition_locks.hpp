@@ -21,7 +21,7 @@ namespace phantomdb::exec {
 /// is a serialization failure.
 struct definitions_moved : error {
     definitions_moved()
-        : error(errc::serialization_failure, "could not serialize access due to concurrent changes of definitions") {
+        : error(errc::serialization_failure, "could not serialize access due to concurrent schema changes") {
         hint = "Run the transaction again.";
     }
 };

@@ -299,7 +299,7 @@ private:
     void store(schema::object_id id, sequence_state state, std::uint64_t epoch) {
         auto transaction = begin_({.synchronous = false});
         if (transaction.epoch() != epoch) {  // what is known of the sequence is of another time
-            throw error(errc::serialization_failure, "could not count on, as another node has led meanwhile")
+            throw error(errc::serialization_failure, "could not advance the sequence, because the leader has changed")
                 .with_hint("Run the transaction again.");
         }
         transaction.put(key(id), codec::pack(state));

@@ -31,7 +31,7 @@ constexpr byte_order_mark byte_order_marks[] = {
         shown += text;
     }
     throw error(errc::character_not_in_repertoire, "invalid byte sequence for encoding \"UTF16\":" + shown)
-        .with_hint("The text was cut, or not sent as it is. psql cannot send UTF-16; phantomsql can.");
+        .with_hint("The text was truncated or altered in transit. psql cannot send UTF-16; phantomsql can.");
 }
 
 }  // namespace

@@ -88,7 +88,7 @@ public:
             return !shard.is_everywhere && shard.holders.contains(self_);
         };
         if (std::ranges::any_of(map_->shards(), is_lacking))
-            throw error(errc::data_corrupted, "this node was sent an image that lacks the shards it holds");
+            throw error(errc::data_corrupted, "this node received a snapshot that lacks the shards it stores");
     }
 
     void admit(storage::write_batch const& batch) const override {

@@ -172,7 +172,8 @@ private:
     static std::string name_of(shard_record const& shard) { return "shard " + std::to_string(shard.number); }
     static void require_settled(shard_record const& shard) {
         if (!shard.is_everywhere && shard.fillers.empty()) return;
-        throw refusal(name_of(shard) + " is being copied").with_hint("Try again once phantom.shards shows it settled.");
+        throw refusal(name_of(shard) + " is being copied")
+            .with_hint("Try again once phantom.shards shows that it is no longer being copied.");
     }
 
     std::uint64_t next_number() {

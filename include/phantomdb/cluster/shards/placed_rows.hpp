@@ -212,7 +212,7 @@ private:
         if (caller_ != nullptr) return *caller_;
         throw error(errc::object_not_in_prerequisite_state, "some rows of this database are on other nodes")
             .with_detail("This is the directory of a node whose cluster has shards.")
-            .with_hint("Start phantomd on it, and ask that.");
+            .with_hint("Start phantomd on the directory, and query that server.");
     }
     /// For what a statement can do without.
     std::chrono::milliseconds short_patience() const { return limits().patience / 5; }

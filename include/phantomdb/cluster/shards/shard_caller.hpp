@@ -154,7 +154,7 @@ private:
         return error(errc::serialization_failure,
                      "shard " + std::to_string(shard) + " is no longer kept as of this snapshot")
             .with_detail(
-                "Its nodes have started again, have left the cluster, or have not heard from this one for a while.")
+                "Its nodes have restarted, have left the cluster, or have been unable to reach this node for a while.")
             .with_hint("Run the transaction again.");
     }
     /// Another holder may do better.

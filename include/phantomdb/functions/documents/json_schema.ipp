@@ -123,7 +123,7 @@ private:
         arena digits;
         return require(compare(exact::modulo(value_.as_numeric(digits), operand.as_numeric(digits), digits),
                                numeric::from(0)) == 0,
-                       "is no multiple of ", operand);
+                       "is not a multiple of ", operand);
     }
 
     bool of_string(std::string_view word, document_view operand) {

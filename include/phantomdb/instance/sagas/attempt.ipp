@@ -26,7 +26,7 @@ error current_failure() {
     } catch (std::exception const& failure) {
         return error(external_routine_exception, failure.what());
     } catch (...) {
-        return error(external_routine_exception, "the step threw something that is no std::exception");
+        return error(external_routine_exception, "the step threw something that is not a std::exception");
     }
 }
 

@@ -83,7 +83,7 @@ void require_sound(definition const& saga) {
             throw error(errc::invalid_object_definition, "two steps are named " + in_quotes(step.name));
         if (!step.has_undo && &step != &saga.steps.back()) {
             throw error(errc::invalid_object_definition, "step " + in_quotes(step.name) + " has no undo")
-                .with_hint("Only the last step may lack one. Where there is nothing to undo, give '' as the undo.");
+                .with_hint("Only the last step may lack one. If a step needs no compensation, use '' as its undo.");
         }
     }
     retry_policy const& policy = saga.policy;

@@ -25,7 +25,7 @@ std::string enclosed_in(char quote, std::string_view text) {
 std::string import_target(request const& head) {
     std::string const schema_name = head.parameter("schema").value_or(""), table = head.parameter("table").value_or("");
     auto const file = head.parameter("file");
-    if (table.empty() && !file) throw refusal(status::bad_request, "say ?table=NAME or ?file=NAME");
+    if (table.empty() && !file) throw refusal(status::bad_request, "specify ?table=NAME or ?file=NAME");
     return (schema_name.empty() ? "" : enclosed_in('"', schema_name) + '.') +
            (table.empty() ? sql::import_table_name(*file) : enclosed_in('"', table));
 }

@@ -92,7 +92,7 @@ std::shared_ptr<logins::entry> const& logins::find(std::string_view token) const
     if (found != entries_.end() && is_valid(*found->second)) return found->second;
     throw refusal(status::unauthorized,
                   error(errc::invalid_authorization, "the session has ended, or the token is wrong")
-                      .with_hint("POST /api/login gives a token; send it as \"Authorization: Bearer TOKEN\"."));
+                      .with_hint("POST /api/login returns a token; send it as \"Authorization: Bearer TOKEN\"."));
 }
 
 credential logins::credential_of(std::string_view token) {

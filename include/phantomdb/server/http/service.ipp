@@ -173,7 +173,7 @@ struct service::state {
         std::string const host = host_part(head.host);
         if (!names_loopback(host) && host != console_host && std::ranges::count(options.names, host) == 0) {
             throw refusal(status::misdirected,
-                          error(errc::protocol_violation, "the server does not know the name it was called by")
+                          error(errc::protocol_violation, "the server does not recognize the requested host name")
                               .with_hint("Start it with --http-name NAME."));
         }
         // A proxy in front may have ended TLS.

@@ -94,7 +94,7 @@ void rule_check::run(schema::table_descriptor const& table, std::function<void(s
         add(column.default_expression,
             name + as_text + " IS DISTINCT FROM CAST((" + column.default_expression + ") AS " +
                 format_type(context.names, column.type) + ")" + as_text,
-            "has another value in generated column \"" + column.name + "\" than its expression gives");
+            "has another value in generated column \"" + column.name + "\" than its expression returns");
     }
     if (rules.empty()) return;
 

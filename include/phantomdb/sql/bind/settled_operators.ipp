@@ -31,7 +31,7 @@ bool are_alike_but_for_places(boost::json::value const& a, boost::json::value co
 
 error unsettled_operator(std::string const& symbol) {
     return error(errc::feature_not_supported,
-                 "a definition cannot use the user-defined operator " + symbol + " without naming it")
+                 "a schema object cannot use the user-defined operator " + symbol + " without naming it")
         .with_hint("Write the operator itself in place of IN, BETWEEN, LIKE, IS DISTINCT FROM, NULLIF, CASE or USING.");
 }
 

@@ -100,7 +100,7 @@ std::string change_descriptions(session_core& session, bound_statement const& bo
     if (session.read_only) throw session.refuse_writing("cannot execute " + bound.tag + " in a read-only transaction");
     if (!session.is_superuser()) refuse_access("table", "pg_description");
     if (session.kept_notices != nullptr)
-        throw error(errc::feature_not_supported, "pg_description cannot be changed while a definition runs");
+        throw error(errc::feature_not_supported, "pg_description cannot be changed while a DDL statement runs");
     session.see_group();
     std::vector<result_column> const columns(description_changes::width);
     return *until_settled(session, [&]() -> std::optional<std::string> {

@@ -166,7 +166,7 @@ std::int32_t number_between(std::vector<enum_type::label> const& labels, std::si
     bool const fits = middle != below && middle >= std::numeric_limits<std::int32_t>::min() &&
                       middle <= std::numeric_limits<std::int32_t>::max();
     if (fits) return static_cast<std::int32_t>(middle);
-    throw error(errc::program_limit_exceeded, "there is no room for another label at this place")
+    throw error(errc::program_limit_exceeded, "no more labels can be added at this position")
         .with_hint("Create a new type with all labels, and change the columns to it.");
 }
 
@@ -223,7 +223,7 @@ std::string create_enum(session_core& session, ast node, std::string_view text) 
         if (made.labels.find(label)) {
             throw error(errc::unique_violation,
                         "duplicate key value violates unique constraint \"pg_enum_typid_label_index\"")
-                .with_detail("The label \"" + label + "\" is there twice.");
+                .with_detail("The label \"" + label + "\" appears twice.");
         }
         auto const number = static_cast<std::int64_t>(made.labels.labels.size()) * distance;
         made.labels.labels.push_back({static_cast<std::int32_t>(number), label});

@@ -39,7 +39,7 @@ public:
         if (!known->missing.empty()) {
             session_.note(
                 severity::warning, errc::feature_not_supported,
-                "of extension \"" + name + "\" these functions are not there: " + std::string(known->missing));
+                "of extension \"" + name + "\" these functions are not supported: " + std::string(known->missing));
         }
         database_.extensions.push_back({session_.new_id(), home, name, std::string(known->comment)});
         return finish("CREATE EXTENSION");

@@ -95,7 +95,7 @@ private:
         part_.emplace(session_.begin_apart(how));
         if (part_->leader_epoch() != session_.transaction->leader_epoch())
             throw error(errc::serialization_failure, "leadership of the cluster has moved while the index was built")
-                .with_hint("Run the transaction again, on the node that leads now.");
+                .with_hint("Run the transaction again on the new leader.");
         writer_.emplace(session_.writing(*part_));
         bytes_ = 0;
     }

@@ -147,7 +147,7 @@ void close_to_public(session_core& session, guarded_object const& object) {
     access.kept = schema::object_access::privileges::by_default;
     change_access(session.edit(), object, std::move(access));
     session.note(severity::notice, sqlstate{"00000"},
-                 "everybody had all rights on " + std::string(object.word()) + " \"" + object.name +
+                 "every role had all privileges on " + std::string(object.word()) + " \"" + object.name +
                      "\", which is from an older version; from now on only its privileges count");
 }
 

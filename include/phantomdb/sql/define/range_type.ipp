@@ -75,7 +75,7 @@ std::uint32_t read_range_collation(name_space const& names, type_id subtype, ast
     if ((collation.is_default() ? names.catalog->database(names.database)->collation : collation).is_bytewise())
         return collation.id < schema::first_user_id ? collation.id : schema::c_collation_id;
     throw error(errc::feature_not_supported, "ranges cannot have the collation of a language")
-        .with_hint("Say collation = \"C\".");
+        .with_hint("Use collation = \"C\".");
 }
 
 std::string default_multirange_name(std::string name) {

@@ -96,8 +96,8 @@ private:
         if (is_md5) {
             throw error(errc::feature_not_supported, "passwords that are hashed with MD5 are not supported")
                 .with_hint(
-                    "Say the password itself: ALTER ROLE name PASSWORD 'password'. It is kept as a SCRAM-SHA-256 "
-                    "verifier; verifiers of that kind can be taken over from PostgreSQL as they are.");
+                    "Specify the password itself: ALTER ROLE name PASSWORD 'password'. It is stored as a SCRAM-SHA-256 "
+                    "verifier; verifiers of that kind can be copied from PostgreSQL unchanged.");
         }
         if (password.empty()) {
             role.password.clear();

@@ -212,7 +212,7 @@ std::string create_table_as(session_core& session, prepared_statement const& pre
 namespace {
 
 void note_waiting_writers(session_core& session) {
-    session.note(severity::warning, errc::warning, "who writes rows of the table waits all the same (CONCURRENTLY)");
+    session.note(severity::warning, errc::warning, "CONCURRENTLY is accepted, but writes to the table still block");
 }
 
 }  // namespace

@@ -309,8 +309,8 @@ private:
                         (row.fields.size() == 1 ? " field" : " fields") + ", but " + line_name(first_.line) + " has " +
                         std::to_string(first_.fields.size()) + ": " + cited_row(row),
                     row.fields.size() < first_.fields.size()
-                        ? "The file may be cut. Add pad=yes to fill short rows with NULL, or footer=N to leave out the "
-                          "last N rows."
+                        ? "The file may be truncated. Add pad=yes to fill short rows with NULL, or footer=N to leave "
+                          "out the last N rows."
                         : "The file is read as " + separator_words(source_.separator) +
                               ", and a value that holds one needs quotes. Add skip=N for lines above the table, or "
                               "separator=CHARACTER or separator=none.");

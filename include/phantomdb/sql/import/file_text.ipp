@@ -164,7 +164,7 @@ std::string detect_encoding(std::string_view bytes, note_list& notes) {
                              "shift_jis", "gb18030", "big5", "windows-949"}) {
         if (convert_to_utf8(example, name, text)) hint += std::string("\n  encoding=") + name + " gives " + cited(text);
     }
-    refuse_bytes(bytes.substr(0, invalid), "is not UTF-8, and its encoding cannot be told", hint);
+    refuse_bytes(bytes.substr(0, invalid), "is not UTF-8, and its encoding cannot be detected", hint);
 }
 
 std::string_view without_fence(std::string_view text) {
@@ -186,7 +186,7 @@ file_text::file_text(std::string_view bytes, std::string const& named_encoding, 
         wide != nullptr && ucnv_compareNames(encoding_.c_str(), "UTF-16") == 0)
         encoding_ = wide;
     constexpr char const* damaged =
-        "The file is cut, or mixes encodings. If all of it is in another one, add encoding=NAME.";
+        "The file is truncated, or mixes encodings. If all of it is in another one, add encoding=NAME.";
     view_ = bytes;
     if (encoding_ != "UTF-8" && !bytes.empty()) {
         if (!convert_to_utf8(bytes, encoding_, converted_))

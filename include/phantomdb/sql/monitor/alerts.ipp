@@ -16,15 +16,16 @@ public:
     std::vector<alert> all() const {
         return {
             {"PhantomDBNoLeader", "critical",
-             "Bring a majority of the nodes back; phantom.cluster shows which are reached.", no_leader()},
+             "Bring a majority of the nodes back; phantom.cluster shows which are reachable.", no_leader()},
             {"PhantomDBNodeBehind", "warning",
              "Look at that node's log, disk and network, or remove it with phantom.remove_node.", node_behind()},
-            {"PhantomDBGoalNotMet", "warning", "phantom.goals says what to do.", unmet_goal()},
-            {"PhantomDBWritesRefused", "critical", "Make room on the disk, or see phantom.log for its error.",
+            {"PhantomDBGoalNotMet", "warning", "phantom.goals shows what to do.", unmet_goal()},
+            {"PhantomDBWritesRefused", "critical", "Free disk space, or see phantom.log for the disk's error.",
              now_.refuses_writes ? "Writes are refused." : ""},
             {"PhantomDBBackgroundTaskFails", "critical", "See the event \"background task failed\" in phantom.log.",
              failing_task()},
-            {"PhantomDBDiskFillsUp", "warning", "Make room on the disk, or stop what writes so much.", filling_disk()},
+            {"PhantomDBDiskFillsUp", "warning", "Free disk space, or stop the workload that is filling the disk.",
+             filling_disk()},
             {"PhantomDBManyConnections", "warning", "Make the clients' pools smaller, or raise max_connections.",
              many_connections()},
             {"PhantomDBLongLockWait", "warning", "phantom.blocking names the blocker; pg_terminate_backend ends it.",
@@ -39,11 +40,11 @@ public:
             {"PhantomDBCertificateExpires", "warning", "Renew the certificate, and start the server again.",
              ending_certificate()},
             {"PhantomDBAuditLogFails", "critical",
-             "Check the room and the permissions of audit/ in the data directory.",
+             "Check the free disk space and the permissions of audit/ in the data directory.",
              now_.is_audit_failing ? "The audit log cannot be written." : ""},
-            {"PhantomDBSagaHangs", "warning", "phantom.sagas says what it waits for.", hanging_saga()},
+            {"PhantomDBSagaHangs", "warning", "phantom.sagas shows what it is waiting for.", hanging_saga()},
             {"PhantomDBSagaUndoFails", "warning",
-             "phantom.sagas has the error. Mend its cause, or call phantom.skip_undo.", failing_undo()},
+             "phantom.sagas shows the error. Fix its cause, or call phantom.skip_undo.", failing_undo()},
         };
     }
 
@@ -139,8 +140,8 @@ private:
     std::string ending_certificate() const {
         std::int64_t const left = now_.certificate_end - now_.at;
         if (now_.certificate_end == 0 || left > 14 * day_us) return {};
-        return left <= 0 ? "The TLS certificate has ended."
-                         : fmt::format("The TLS certificate ends in {} hours.", left / hour_us);
+        return left <= 0 ? "The TLS certificate has expired."
+                         : fmt::format("The TLS certificate expires in {} hours.", left / hour_us);
     }
 
     bool runs_sagas() const { return !now_.group || now_.group->takes_writes; }
@@ -154,7 +155,7 @@ private:
     std::string failing_undo() const {
         auto const& [failures, saga] = now_.open_sagas.undoing.failures;
         if (!runs_sagas() || failures < 5) return {};
-        return fmt::format("An undo of saga \"{}\" has failed {} times in a row.", saga, failures);
+        return fmt::format("A compensation of saga \"{}\" has failed {} times in a row.", saga, failures);
     }
 
     readings const& now_;

@@ -217,7 +217,7 @@ void add_session_metrics(metric_families& out, readings const& now) {
     out.gauge("phantomdb_idle_transaction_seconds", "The longest pause within a transaction at present.",
               idlest ? as_seconds(now.at - idlest->state_change) : 0);
     if (now.certificate_end != 0)
-        out.gauge("phantomdb_certificate_expiry_timestamp_seconds", "When the TLS certificate ends.",
+        out.gauge("phantomdb_certificate_expiry_timestamp_seconds", "When the TLS certificate expires.",
                   unix_seconds_at(now.certificate_end));
 }
 
@@ -227,9 +227,9 @@ void add_storage_metrics(metric_families& out, readings const& now) {
     for (char const* const name : {"checkpoints_req", "buffers_alloc", "buffers_backend", "buffers_backend_fsync",
                                    "buffers_checkpoint", "buffers_clean"})
         out.counter(fmt::format("pg_stat_bgwriter_{}_total", name), "Always 0; for dashboards of PostgreSQL.", 0);
-    out.histogram("phantomdb_log_flush_seconds", "How long commits waited for the log.", now.statements.commits);
-    out.counter("phantomdb_log_bytes_total", "Bytes written to the log.", now.shard.log.bytes);
-    out.counter("phantomdb_log_flushes_total", "Flushes of the log.", now.shard.log.syncs);
+    out.histogram("phantomdb_log_flush_seconds", "How long commits waited for the WAL.", now.statements.commits);
+    out.counter("phantomdb_log_bytes_total", "Bytes written to the WAL.", now.shard.log.bytes);
+    out.counter("phantomdb_log_flushes_total", "Flushes of the WAL.", now.shard.log.syncs);
     std::uint64_t hits = 0, reads = 0;
     for (auto const& [id, counted] : now.databases) hits += counted.hits, reads += counted.reads;
     out.counter("phantomdb_cache_hits_total", "Requests to the store that needed no file.", hits);
@@ -237,14 +237,15 @@ void add_storage_metrics(metric_families& out, readings const& now) {
     out.gauge("phantomdb_checkpoint_age_seconds", "Time since the last checkpoint, or since the start.",
               as_seconds(now.at - std::max(now.troubles.checkpoints.since, now.opened_at)));
     if (now.disk) {
-        out.gauge("phantomdb_disk_free_bytes", "Free room on the disk of the data directory.", now.disk->available);
+        out.gauge("phantomdb_disk_free_bytes", "Free space on the disk of the data directory.", now.disk->available);
         out.gauge("phantomdb_disk_size_bytes", "Size of the disk of the data directory.", now.disk->capacity);
     }
     out.gauge("phantomdb_memory_bytes", "Memory in use.", now.memory_bytes);
     out.gauge("phantomdb_writes_refused", "1 while the disk makes writes fail.", now.refuses_writes);
     out.gauge("phantomdb_audit_log_failing", "1 while the audit log cannot be written.", now.is_audit_failing);
     for (std::uint8_t task = 0; task < now.troubles.tasks.size(); ++task)
-        out.gauge("phantomdb_background_failures", "Failures of a task in a row.", now.troubles.tasks[task].failures,
+        out.gauge("phantomdb_background_failures", "Consecutive failures of a background task.",
+                  now.troubles.tasks[task].failures,
                   {{"task", std::string(mvcc::name_of(mvcc::background_task{task}))}});
     out.gauge("phantomdb_last_backup_timestamp_seconds", "When the last backup ended; 0: there is none.",
               unix_seconds_at(now.last_backup));
@@ -254,8 +255,8 @@ void add_saga_metrics(metric_families& out, saga_census const& census) {
     for (auto const& [status, direction] :
          {std::pair("running", &census.running), std::pair("undoing", &census.undoing)}) {
         metric_labels const labels{{"status", status}};
-        out.gauge("phantomdb_sagas", "Sagas that are not over.", direction->count, labels);
-        out.gauge("phantomdb_saga_failures", "The most failures in a row of a saga's current step or undo.",
+        out.gauge("phantomdb_sagas", "Sagas that have not finished.", direction->count, labels);
+        out.gauge("phantomdb_saga_failures", "The most consecutive failures of a saga's current step or compensation.",
                   direction->failures.value, labels);
     }
     out.gauge("phantomdb_saga_stall_seconds", "The longest time for which a saga has been due and has not moved.",
@@ -263,21 +264,22 @@ void add_saga_metrics(metric_families& out, saga_census const& census) {
 }
 
 void add_cluster_metrics(metric_families& out, readings const& now) {
-    out.gauge("pg_replication_is_replica", "1 on a node that takes no writes.", now.group && !now.group->takes_writes);
+    out.gauge("pg_replication_is_replica", "1 on a node that accepts no writes.",
+              now.group && !now.group->takes_writes);
     if (!now.group) return;
-    out.gauge("phantomdb_cluster_leader", "1 on the node that leads.", now.group->role == raft::role::leader);
+    out.gauge("phantomdb_cluster_leader", "1 on the leader.", now.group->role == raft::role::leader);
     out.gauge("phantomdb_cluster_has_leader", "1 while this node knows of a leader.",
               now.group->leader != raft::nobody);
     out.gauge("phantomdb_cluster_unmet_goals", "Stated goals that are not met, as this node sees it.",
               now.unmet_goals.size());
-    out.gauge("phantomdb_cluster_term", "The term of Raft.", now.group->term);
+    out.gauge("phantomdb_cluster_term", "The current Raft term.", now.group->term);
     out.counter("phantomdb_cluster_leader_changes_total", "Changes of the leader that this node has seen.",
                 now.troubles.leader_changes);
-    out.counter("phantomdb_cluster_shard_calls_total", "Times that this node has asked another for rows.",
+    out.counter("phantomdb_cluster_shard_calls_total", "Requests for rows that this node has sent to other nodes.",
                 now.shard_calls);
     for (auto const& member : now.group->members) {
         metric_labels const labels{{"node", std::to_string(member.node)}};
-        out.gauge("phantomdb_cluster_reachable", "1 while this node reaches that one.",
+        out.gauge("phantomdb_cluster_reachable", "1 while that node is reachable from this one.",
                   member.is_self || member.is_reachable, labels);
         if (auto const lag = now.lag_of(member))
             out.gauge("phantomdb_cluster_lag_entries", "Committed entries that a node lacks.", *lag, labels);
@@ -293,7 +295,7 @@ void fill_metrics(system_rows& rows) {
     out.gauge("pg_up", "Always 1.", 1);
     out.gauge("pg_postmaster_start_time_seconds", "When the server started.", unix_seconds_at(now.opened_at));
     for (alert const& one : shared.monitored->alerts.update(*shared.monitored, now))
-        out.gauge("phantomdb_alert", "1 while an alert holds.", one.holds(),
+        out.gauge("phantomdb_alert", "1 while an alert is firing.", one.holds(),
                   {{"name", std::string(one.name)}, {"severity", std::string(one.severity)}});
     for (auto const& [id, database] : rows.catalog.databases()) add_database_metrics(out, now, *database);
     add_lock_metrics(out, now, rows);

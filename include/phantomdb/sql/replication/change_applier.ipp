@@ -135,7 +135,9 @@ void change_applier::apply(sent_change const& change) {
     if (change.version.time > static_cast<mvcc::commit_time>(session_.clock() - unix_epoch_microseconds + most_ahead)) {
         throw error(errc::object_not_in_prerequisite_state,
                     "the publisher's clock is more than a minute ahead of this one")
-            .with_hint("Set the clocks. The subscription goes on once the time of the change has come.");
+            .with_hint(
+                "Synchronize the clocks. The subscription resumes once the local clock reaches the time of the "
+                "change.");
     }
     session_.shared.shard->feed().raise(change.version.time);
 

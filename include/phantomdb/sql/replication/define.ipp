@@ -104,7 +104,7 @@ public:
         set_options(subscription);
         subscriptions().push_back(std::move(subscription));
         session_.note(severity::notice, sqlstate{"00000"}, "phantomd connects to the publisher in the background", {},
-                      "phantom.subscriptions shows how far it is, or what is in the way.");
+                      "phantom.subscriptions shows its progress, or what is blocking it.");
     }
 
     void alter_subscription() {
@@ -325,7 +325,7 @@ private:
             return;
         }
         throw error(errc::invalid_parameter_value, "invalid value for \"conflict\": \"" + rule + "\"")
-            .with_hint("Say 'newest', or name a function that takes two rows of a table and returns one.");
+            .with_hint("Specify 'newest', or name a function that takes two rows of a table and returns one.");
     }
 
     session_core& session_;

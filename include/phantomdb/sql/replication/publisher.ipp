@@ -78,7 +78,8 @@ private:
                     throw error(errc::object_not_in_prerequisite_state,
                                 "table \"" + table->name + "\" keeps no changes")
                         .with_hint(
-                            "It was created beside its publication. Say ALTER TABLE … SET (keep_changes = '1 day').");
+                            "It was created concurrently with its publication. Use ALTER TABLE … SET (keep_changes = "
+                            "'1 day').");
                 }
                 found.try_emplace(id, published_table{table, {}}).first->second.kinds += publication->kinds;
             }
@@ -98,7 +99,7 @@ private:
         } else if (request_.publisher != 0 && !request_.copies) {
             throw error(errc::object_not_in_prerequisite_state,
                         "this is not the database that the subscription has followed")
-                .with_hint("Say ALTER SUBSCRIPTION … SET (copy_data = true), or create the subscription again.");
+                .with_hint("Use ALTER SUBSCRIPTION … SET (copy_data = true), or create the subscription again.");
         }
         for (auto& [id, one] : found) {
             auto const home = catalog_->schema(one.table->schema);
@@ -263,7 +264,7 @@ std::string send_changes(session_core& session, std::string_view packed) {
         request = codec::unpack<change_request>(packed);
     } catch (error const&) {
         throw error(errc::invalid_parameter_value,
-                    "the argument of phantom.send_changes is no request of a subscriber");
+                    "the argument of phantom.send_changes is not a subscriber's request");
     }
     auto builder = std::make_optional<reply_builder>(session, request);
     change_reply reply = builder->build();

@@ -112,7 +112,7 @@ void require_nestable(session_core& session, ast node) {
     bool const defines_nothing = node.is("CallStmt") || node.is("DoStmt") || node.is("VariableSetStmt") ||
                                  node.is("NotifyStmt") || node.is("FetchStmt");
     if (session.kept_notices != nullptr && !defines_nothing)
-        throw error(errc::feature_not_supported, "a routine that a definition calls can only run queries");
+        throw error(errc::feature_not_supported, "a routine that a DDL statement calls can only run queries");
 }
 
 std::string run_nested_utility(session_core& session, prepared_statement const& prepared,

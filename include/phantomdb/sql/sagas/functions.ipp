@@ -204,7 +204,8 @@ private:
             std::string const key = sagas::record_key(saga, text(1));
             if (session_.transaction->holds(key, mvcc::lock_mode::update) ||
                 session_.transaction->holds(sagas::definition_key_of(key), mvcc::lock_mode::update)) {
-                throw error(errc::active_sql_transaction, "the saga cannot go on before this transaction has committed")
+                throw error(errc::active_sql_transaction,
+                            "the saga cannot continue before this transaction has committed")
                     .with_hint("Commit first, and wait then.");
             }
             monitor::session_watch::waiting const shown(session_.watch, monitor::wait_kind::sleep);

@@ -215,11 +215,11 @@ void session_core::settle_roles() {
 
 schema::catalog_edit& session_core::edit() {
     if (edit_) return *edit_;
-    if (read_only) throw refuse_writing("cannot change definitions in a read-only transaction");
+    if (read_only) throw refuse_writing("cannot change the schema in a read-only transaction");
     if (auto const node = shared.replica ? shared.replica->outdated_node() : raft::nobody; node != raft::nobody) {
         throw error(errc::object_not_in_prerequisite_state,
-                    "cannot change definitions while the cluster is being upgraded")
-            .with_detail("Node " + std::to_string(node) + " is of an older version, which could not read them.")
+                    "cannot change the schema while the cluster is being upgraded")
+            .with_detail("Node " + std::to_string(node) + " is of an older version, which could not read the change.")
             .with_hint("Upgrade that node, or stop it until it is upgraded.");
     }
     return edit_.emplace(*current_catalog);

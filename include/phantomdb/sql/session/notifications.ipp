@@ -13,7 +13,7 @@ notification_hub& session_notifications::hub() const { return session_.shared.no
 // ---- within a transaction ----
 
 void session_notifications::listen(std::string_view channel) {
-    if (session_.follows) throw session_.refuse_writing("cannot execute LISTEN on a node that does not lead");
+    if (session_.follows) throw session_.refuse_writing("cannot execute LISTEN on a node that is not the leader");
     requests_.push_back({verb::listen, std::string(channel), {}});
 }
 
@@ -23,7 +23,7 @@ void session_notifications::unlisten(std::string_view channel) {
 }
 
 void session_notifications::notify(std::string_view channel, std::string_view payload) {
-    if (session_.follows) throw session_.refuse_writing("cannot execute NOTIFY on a node that does not lead");
+    if (session_.follows) throw session_.refuse_writing("cannot execute NOTIFY on a node that is not the leader");
     check_notification(channel, payload);
     if (!requests_.empty()) {  // a trigger may say the same for each of many rows
         request const& last = requests_.back();

@@ -426,7 +426,7 @@ bool session_core::catch_up_with_definitions(std::vector<std::shared_ptr<schema:
     for (auto const& table : used) {
         bool const is_own = defined.objects.contains({schema::record_kind::table, table->id});
         if (is_own || table->id < schema::first_user_id || newest->table(table->id) == table) continue;
-        throw error(errc::serialization_failure, "could not serialize access due to concurrent changes of definitions")
+        throw error(errc::serialization_failure, "could not serialize access due to concurrent schema changes")
             .with_detail("Table \"" + table->name + "\" was changed after this transaction took its snapshot.")
             .with_hint("Run the transaction again.");
     }

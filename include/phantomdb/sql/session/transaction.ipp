@@ -450,7 +450,7 @@ void set_read_only(session_core& session, bool read_only) {
         }
         if (session.follows) {
             throw error(errc::feature_not_supported,
-                        "cannot set transaction read-write mode on a node that does not lead")
+                        "cannot set transaction read-write mode on a node that is not the leader")
                 .with_hint(session.shared.replica->not_the_leader().hint);
         }
     }

@@ -22,7 +22,7 @@ std::optional<std::string> transaction_status_of(session_core& session, std::str
     auto& shared = session.shared;
     std::uint64_t const epoch = shared.replica ? shared.shard->epoch() : 0;
     if (shared.replica) {
-        if (epoch == 0) throw session.refuse_writing("only the node that leads knows what became of a transaction");
+        if (epoch == 0) throw session.refuse_writing("only the leader knows the outcome of a transaction");
         session.await_group();
     }
     auto outcome = read_outcome(*shared.shard, id, shared.advisory_owner.fetch_add(1));

@@ -73,7 +73,7 @@ void session_core::prepare(std::string const& name) {
         ensure_transaction();
         complete_work();
         require_detachable_work(*this);
-        if (follows) throw refuse_writing("cannot execute PREPARE TRANSACTION on a node that does not lead");
+        if (follows) throw refuse_writing("cannot execute PREPARE TRANSACTION on a node that is not the leader");
         if (name.size() > longest_transaction_name)
             throw error(errc::invalid_parameter_value, "transaction identifier \"" + name + "\" is too long");
         auto const most = static_cast<std::size_t>(shared.configuration.number("max_prepared_transactions"));
@@ -124,7 +124,7 @@ std::string run_finish_prepared(session_core& session, std::string const& name, 
     session.refuse_failed();
     if (session.in_block()) throw error(errc::active_sql_transaction, tag + " cannot run inside a transaction block");
     if (session.statement_ran) throw error(errc::active_sql_transaction, tag + " cannot be executed within a pipeline");
-    if (session.follows) throw session.refuse_writing("cannot execute " + tag + " on a node that does not lead");
+    if (session.follows) throw session.refuse_writing("cannot execute " + tag + " on a node that is not the leader");
     session.start_statement();
     session.transaction->choose_leader();
     std::uint64_t const epoch = session.transaction->epoch();
@@ -153,7 +153,7 @@ std::string run_finish_prepared(session_core& session, std::string const& name, 
             throw error(errc::serialization_failure, "leadership of the cluster has moved during " + tag)
                 .with_hint("Send it again.");
         }
-        throw session.refuse_writing("cannot execute " + tag + " on a node that does not lead");
+        throw session.refuse_writing("cannot execute " + tag + " on a node that is not the leader");
     }
     return tag;
 }

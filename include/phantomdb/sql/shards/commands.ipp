@@ -43,7 +43,8 @@ cluster::shard_map await_map(session_core& session, Predicate const& holds) {
         if (!map.empty() && !map.shards().front().is_everywhere && holds(map)) return map;
         session.cancel.check();
         if (std::chrono::steady_clock::now() > until)
-            throw shard_refusal("shards are being copied", "Try again once phantom.shards shows them settled.");
+            throw shard_refusal("shards are being copied",
+                                "Try again once phantom.shards shows that they are no longer being copied.");
     }
 }
 cluster::shard_map await_map(session_core& session) {
@@ -60,7 +61,7 @@ session_map_editor edit_map(session_core& session) {
 void give_up_fills(session_map_editor& editor, cluster::placed_shard const& shard) {
     if (shard.is_placed_by_hand && !shard.fillers.empty() && shard.holders.contains(shard.leaving)) {
         throw shard_refusal("shard " + std::to_string(shard.number) + " is being moved",
-                            "Try again once phantom.shards shows it settled.");
+                            "Try again once phantom.shards shows that it is no longer being copied.");
     }
     for (auto const& [node, fill] : shard.fillers) editor.remove_copy(shard.number, node);
 }
@@ -135,7 +136,7 @@ std::uint64_t split_shard(session_core& session, written_key const& key) {
     if (root == 0) throw shard_refusal('"' + object.name() + "\" is everywhere", "Such a table has no shards.");
     auto const homes = home_columns(session.catalog(), editor.map());
     if (auto const home = homes.find(root); home != homes.end() && key.values.size() > home->second.size()) {
-        throw error(errc::invalid_parameter_value, "this split would part rows that belong together")
+        throw error(errc::invalid_parameter_value, "this split would separate colocated rows")
             .with_detail("Rows stay with their parent, and with those that have the same values in shard_by.")
             .with_hint("Give values for at most " + std::to_string(home->second.size()) + " of the columns.");
     }

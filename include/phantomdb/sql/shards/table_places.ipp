@@ -88,7 +88,7 @@ void check_place_options(schema::table_descriptor const& table) {
         throw refusal("a table that is everywhere has no shards", "Leave out shard_by.");
     if (std::ranges::any_of(table.shard_by, [&](std::int16_t ordinal) { return column(ordinal).dropped; }))
         throw refusal("cannot drop a column that shard_by of table \"" + table.name + "\" names",
-                      "Say ALTER TABLE … RESET (shard_by) first.");
+                      "Run ALTER TABLE … RESET (shard_by) first.");
     if (auto const* const key = table.primary_constraint()) {
         auto const keys = key->keys | std::views::take(table.shard_by.size());
         if (!std::ranges::equal(table.shard_by, keys, {}, {}, &schema::index_key::column)) {
@@ -100,7 +100,7 @@ void check_place_options(schema::table_descriptor const& table) {
     type_id const first = table.shard_by.empty() ? type_id::unknown : column(table.shard_by.front()).type.id;
     if (first != type_id::text && first != type_id::varchar) {
         throw refusal("a table that is placed by region needs a text column first in shard_by",
-                      "Say WITH (shard_by = 'region, id', place = 'by region').");
+                      "Use WITH (shard_by = 'region, id', place = 'by region').");
     }
 }
 

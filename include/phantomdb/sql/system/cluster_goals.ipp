@@ -168,7 +168,7 @@ void drain_node(session_core& session, raft::node_id number) {
     if (!change.await(cluster::can_spare_draining)) {
         throw error(errc::object_not_in_prerequisite_state,
                     "without node " + std::to_string(number) + " the cluster would have no majority")
-            .with_detail("Too few of the other nodes are heard of and do not drain.")
+            .with_detail("Too few of the remaining nodes are reachable and not draining.")
             .with_hint("Start or undrain them, or add a node.");
     }
     change.write();

@@ -254,7 +254,7 @@ private:
     void require_cluster(std::string_view change = {}) const {
         if (!change.empty()) session_.require_superuser(change);
         if (session_.shared.replica) return;
-        throw error(errc::object_not_in_prerequisite_state, "this server is no node of a cluster")
+        throw error(errc::object_not_in_prerequisite_state, "this server is not a node of a cluster")
             .with_hint("Start phantomd with --node-id and --peers.");
     }
     template <class Change>

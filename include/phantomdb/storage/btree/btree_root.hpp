@@ -111,9 +111,9 @@ struct btree_root {
         bool const second = found[1] == reading::good;
         if (!first && !second) {
             if (found[0] == reading::unknown_format) {
-                throw error(errc::feature_not_supported, "file \"" + file.path() +
-                                                             "\" has a format or a page size that this version of "
-                                                             "PhantomDB does not know")
+                throw error(errc::feature_not_supported,
+                            "file \"" + file.path() +
+                                "\" has a format or a page size that this version of PhantomDB does not support")
                     .with_hint("Open it with the version of PhantomDB that wrote it.");
             }
             throw error(errc::data_corrupted, "file \"" + file.path() +

@@ -41,7 +41,7 @@ public:
         for (std::uint32_t page = 0; page < root_.pages && !incomplete_; ++page) {
             if (in_use.test(page) == reached_.test(page)) continue;
             report(page, reached_.test(page) ? "the map calls the page free, but it is used"
-                                             : "the map calls the page used, but nothing leads to it");
+                                             : "the page is marked as used, but nothing points to it");
         }
     }
 

@@ -76,7 +76,7 @@ public:
     std::optional<error> refusal() const {
         if (is_poisoned()) {
             return failed_sync().with_hint(
-                "Reading goes on. Open the database again; what was committed is in the log.");
+                "Reads continue. Open the database again; committed transactions are in the WAL.");
         }
         if (!is_failing()) return std::nullopt;
         std::lock_guard const hold(mutex_);

@@ -133,7 +133,7 @@ inline error damaged_page(std::string const& path, std::uint32_t page, std::size
     return error(errc::data_corrupted, "file \"" + path + "\" is damaged: page " + std::to_string(page) +
                                            " at offset " + std::to_string(std::uint64_t{page} * page_bytes) + ": " +
                                            std::string(fault))
-        .with_hint("Restore the directory from a backup. What lies in other pages can still be read.");
+        .with_hint("Restore the directory from a backup. Data in other pages can still be read.");
 }
 
 }  // namespace phantomdb::storage

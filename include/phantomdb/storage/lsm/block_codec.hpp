@@ -101,7 +101,7 @@ inline bool decompress(std::uint8_t codec, std::string_view stored, char* into, 
 #endif
         default:
             throw error(errc::feature_not_supported, "a block is compressed with codec " + std::to_string(codec) +
-                                                         ", which this build of PhantomDB does not know");
+                                                         ", which this build of PhantomDB does not support");
     }
 }
 

@@ -160,7 +160,8 @@ public:
             return error(errc::disk_full, "the disk is full")
                 .with_detail("Changes that could not be written yet take " + std::to_string(pending) +
                              " bytes of memory.")
-                .with_hint("Free space on the disk. Reading goes on meanwhile, and writing once there is space again.");
+                .with_hint(
+                    "Free space on the disk. Reads continue meanwhile, and writes resume once there is space again.");
         }
         return std::nullopt;
     }

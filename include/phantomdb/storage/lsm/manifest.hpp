@@ -90,7 +90,7 @@ struct manifest {
         std::uint32_t const format = codec::load_fixed<std::uint32_t>(in.data() + 8);
         if (format != manifest_format) {
             throw error(errc::feature_not_supported, "file \"" + path + "\" has format " + std::to_string(format) +
-                                                         ", which this version of PhantomDB does not know");
+                                                         ", which this version of PhantomDB does not support");
         }
         manifest m;
         m.number = codec::load_fixed<std::uint64_t>(in.data() + 16);

@@ -44,7 +44,7 @@ void check_run(Environment& environment, std::string const& directory, run_recor
                         if (e.lsn > claimed.highest)
                             throw damaged_file(path, offset, "An entry is newer than the run.");
                         if (entries == 1 && e.key != claimed.least)
-                            throw damaged_file(path, offset, "The first key is another than the run says.");
+                            throw damaged_file(path, offset, "The first key does not match the run's metadata.");
                         if (!file.may_hold(e.key)) throw damaged_file(path, offset, "The filter denies a key.");
                     }
                 });

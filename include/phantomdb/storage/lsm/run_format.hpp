@@ -125,7 +125,7 @@ struct run_footer {
         std::uint32_t const format = codec::load_fixed<std::uint32_t>(in.data() + 40);
         if (format != run_format_version) {
             throw error(errc::feature_not_supported, "file \"" + path + "\" has format " + std::to_string(format) +
-                                                         ", which this version of PhantomDB does not know");
+                                                         ", which this version of PhantomDB does not support");
         }
         run_footer f;
         std::uint64_t* const fields[] = {&f.index, &f.filter, &f.spans, &f.properties, &f.number};

@@ -39,7 +39,7 @@ feed_position start_of_feed(sql_view const& view, schema::table_descriptor const
     storage::slice first;
     if (scan.next(first)) return detail::position_in_key(first.key);
     throw error(errc::object_not_in_prerequisite_state, "table \"" + table.name + "\" keeps no changes")
-        .with_hint("Say ALTER TABLE … SET (keep_changes = '1 day'), or call phantomdb::keep_changes.");
+        .with_hint("Use ALTER TABLE … SET (keep_changes = '1 day'), or call phantomdb::keep_changes.");
 }
 
 feed_position start_of_both_feeds(sql_view const& view, schema::table_descriptor const& table) {

@@ -38,7 +38,7 @@ struct index_rows::programs {
     std::optional<row_program> program_of(schema::expression_code const& code) const {
         auto program = row_program::of(code);
         if (program || code.empty()) return program;
-        throw error(errc::feature_not_supported, "index \"" + index.name + "\" calls a function that is not there");
+        throw error(errc::feature_not_supported, "index \"" + index.name + "\" calls a function that does not exist");
     }
 
     std::shared_ptr<schema::table_descriptor const> table;

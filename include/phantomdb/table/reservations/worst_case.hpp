@@ -74,7 +74,8 @@ public:
             }
         } catch (error& refusal) {
             if (row.claims.size() > row.claims.count(own))
-                refusal.hint = "That counts in what open transactions have reserved. They may still give it back.";
+                refusal.hint =
+                    "This includes the amounts that open transactions have reserved. They may still release them.";
             throw;
         }
         return true;
