@@ -59,7 +59,7 @@ TEST_CASE("a node whose log is damaged does not vote with it, and gets everythin
     cluster.stop(node, SIGKILL);
     damage_log_of(cluster, node);
     cluster.start(node);
-    CHECK(cluster.log(node).find("begins anew") != std::string::npos);
+    CHECK(cluster.log(node).find("reinitialized") != std::string::npos);
     CHECK(std::filesystem::exists(cluster.folder_of(node) + "/damaged-1/raft"));
     CHECK(members_of(cluster) == "1 true, 2 true, 3 true");
     REQUIRE(cluster.on_leader("insert into t values (0, '')").ok());
@@ -115,11 +115,11 @@ TEST_CASE("a majority that has lost its disks begins no new cluster while anothe
         }
         return false;
     };
-    CHECK(says(1, "not heard of yet: 3"));
-    CHECK(says(2, "not heard of yet: 3"));
+    CHECK(says(1, "not reached yet: 3"));
+    CHECK(says(2, "not reached yet: 3"));
     cluster.start(3);
-    CHECK(says(1, "begins anew"));
-    CHECK(says(2, "begins anew"));
+    CHECK(says(1, "reinitialized"));
+    CHECK(says(2, "reinitialized"));
     CHECK(cluster.ask(3, "set phantomdb.read_consistency = 'local'; select count(*) from t")->value() == "100");
     for (int node = 1; node <= 2; ++node) CHECK(cluster.log(node).find("what=leads") == std::string::npos);
 }

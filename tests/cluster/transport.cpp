@@ -292,10 +292,10 @@ TEST_CASE("a node that has lost its files hears of it from whoever counts on the
     two->set_peer(1, "127.0.0.1:" + port);
     CHECK(two.hears("this node has lost what it had stored"));
     for (int patience = 0; patience < 2000; ++patience) {
-        if (test::read_file(folder / "log").find("begins anew") != std::string::npos) break;
+        if (test::read_file(folder / "log").find("reinitialized") != std::string::npos) break;
         std::this_thread::sleep_for(10ms);
     }
-    CHECK(test::read_file(folder / "log").find("begins anew") != std::string::npos);
+    CHECK(test::read_file(folder / "log").find("reinitialized") != std::string::npos);
 }
 
 TEST_CASE("bytes that are not the protocol end the connection and nothing else") {

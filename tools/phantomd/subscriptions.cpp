@@ -160,7 +160,7 @@ private:
             subscriber_->apply(publisher.ask(subscriber_->request(), stop_));
             pause_ = first_pause;
             if (std::exchange(problem_, "") != "")
-                log_.write(log_level::info, "subscription goes on",
+                log_.write(log_level::info, "subscription resumed",
                            {{"database", wanted_.database}, {"name", wanted_.definition.name}});
         }
     }

@@ -34,11 +34,11 @@ std::string_view name_of(replica_event::kind what) {
         case kind::no_leader: return "no leader";
         case kind::stopped: return "stopped";
         case kind::failed: return "failed";
-        case kind::image_sent: return "image sent";
-        case kind::image_installed: return "image installed";
+        case kind::image_sent: return "snapshot sent";
+        case kind::image_installed: return "snapshot installed";
         case kind::membership: return "membership";
         case kind::hands_over: return "hands over";
-        case kind::begins_anew: return "begins anew";
+        case kind::begins_anew: return "reinitialized";
         case kind::trouble: break;
     }
     return "trouble";
@@ -88,7 +88,8 @@ void replica::state::before_opening() {
         }
         if (!self) self = node_file{options.cluster.name, options.cluster.node, 0, false, {}, {}};
         self = begin_anew(environment_, options.directory, std::move(*self));
-        tell(replica_event::kind::begins_anew, self->node, options.begins_anew + "; what it had is in " + self->aside);
+        tell(replica_event::kind::begins_anew, self->node,
+             options.begins_anew + "; its previous data is in " + self->aside);
     } else if (environment_.exists(env::join(options.directory, node_file::name))) {
         self = load_node_file(environment_, options.directory);
     }
@@ -343,7 +344,7 @@ storage::lsn_type replica::state::append(std::string_view payload, std::uint64_t
     raft::payload command{std::string(payload)};
     std::unique_lock hold(mutex_);
     if (!failed_.empty())
-        throw error(errc::io_error, "this node takes no part in its cluster any more").with_detail(failed_);
+        throw error(errc::io_error, "this node no longer participates in its cluster").with_detail(failed_);
     if (epoch == 0) {
         hold.unlock();
         throw not_the_leader();
@@ -356,7 +357,7 @@ storage::lsn_type replica::state::append(std::string_view payload, std::uint64_t
         return *place;
     }
     throw error(errc::serialization_failure,
-                "the transaction was not committed, as this node stopped leading its cluster")
+                "the transaction was not committed, because this node is no longer the leader")
         .with_hint("Run the transaction again on the new leader.");
 }
 
@@ -428,7 +429,7 @@ std::chrono::microseconds replica::state::wait_for_reads(std::chrono::millisecon
     }
     if (member_) member_->forget(mine);
     throw error(codes::cannot_connect_now, failed_.empty() ? "this node cannot reach a leader of its cluster"
-                                                           : "this node takes no part in its cluster any more")
+                                                           : "this node no longer participates in its cluster")
         .with_detail(failed_)
         .with_hint("Try again, or read what this node has: set phantomdb.read_consistency = 'local'.");
 }

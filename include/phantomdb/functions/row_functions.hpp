@@ -262,7 +262,7 @@ inline void changes(call_context& context, call_arguments const& arguments, row_
 inline constexpr row_function changes_since = &changes, changes_limited = &changes;
 
 inline void routine_rows(call_context& context, call_arguments const& arguments, row_emitter const& emit) {
-    if (!context.services) raise(errc::feature_not_supported, "the function needs a SQL session to run in");
+    if (!context.services) raise(errc::feature_not_supported, "the function requires a SQL session");
     context.services->routine_rows({arguments.values, arguments.size()}, emit);
 }
 

@@ -21,7 +21,7 @@ namespace detail {
 
 template <function_id Function>
 nullable_datum ask_services(call_context& call, call_arguments const& arguments) {
-    if (call.services == nullptr) raise(errc::feature_not_supported, "the function needs a SQL session to run in");
+    if (call.services == nullptr) raise(errc::feature_not_supported, "the function requires a SQL session");
     return call.services->ask(Function, call, {arguments.values, arguments.size()});
 }
 

@@ -28,7 +28,7 @@ public:
     /// The same for the rows of a routine, with the arguments of `function_id::routine_rows`.
     virtual void routine_rows(std::span<nullable_datum const>,
                               std::function<bool(std::span<nullable_datum const>)> const&) {
-        raise(errc::feature_not_supported, "the function needs a SQL session to run in");
+        raise(errc::feature_not_supported, "the function requires a SQL session");
     }
 
     /// The same for phantom.changes.

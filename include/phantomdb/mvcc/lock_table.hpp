@@ -169,7 +169,7 @@ public:
     }
     static error leadership_lost() {
         return error(errc::serialization_failure,
-                     "the transaction has lost its locks, as this node stopped leading its cluster")
+                     "the transaction has lost its locks, because this node is no longer the leader")
             .with_hint("Run the transaction again.");
     }
 

@@ -283,7 +283,7 @@ bool connection::forward(startup_message const& message) {
         return bytes.bytes();
     };
     relay(*client, *there->wire, std::move(with)).run(forwarded_startup(message) + channel_.take_unread());
-    context_.log.write(log_level::info, "passed connection ended", {{"client", peer_.text}, {"node", leader.node}});
+    context_.log.write(log_level::info, "forwarded connection ended", {{"client", peer_.text}, {"node", leader.node}});
     return true;
 }
 

@@ -181,7 +181,7 @@ std::string awaited_by(cluster::replica const& replica) {
     std::string nodes;
     for (auto const node : replica.awaited_founders()) nodes += (nodes.empty() ? "" : ", ") + std::to_string(node);
     if (nodes.empty()) return "waiting for a majority of the cluster";
-    return "waiting for all first members, before a new cluster begins; not heard of yet: " + nodes;
+    return "waiting for all initial members before a new cluster starts; not reached yet: " + nodes;
 }
 
 }  // namespace

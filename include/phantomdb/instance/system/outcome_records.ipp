@@ -91,7 +91,7 @@ void write_outcome(exec::sql_transaction& transaction, std::string_view id) { tr
 void require_outcome_id(std::string_view id) {
     if (id.size() != id_digits || id.find_first_not_of("0123456789abcdef") != id.npos) {
         throw error(errc::invalid_text_representation, "\"" + std::string(id) + "\" is not the id of a transaction")
-            .with_hint("It is what phantom.transaction_id() gave.");
+            .with_hint("Pass a value that phantom.transaction_id() returned.");
     }
 }
 

@@ -15,7 +15,7 @@ public:
 
     /// Nothing for a function of another family, and for objects of other kinds.
     std::optional<nullable_datum> answer(function_id which) {
-        if (calls_routine(which)) raise(errc::feature_not_supported, "the function needs a SQL session to run in");
+        if (calls_routine(which)) raise(errc::feature_not_supported, "the function requires a SQL session");
         switch (which) {
             case function_id::pg_trigger_depth: return number(0);
             case function_id::pg_get_functiondef:

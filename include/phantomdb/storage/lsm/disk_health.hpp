@@ -33,14 +33,14 @@ public:
         if (why == cause::none) return std::nullopt;
         if (why == cause::memory) {
             return error(errc::out_of_memory, "out of memory")
-                .with_detail("What was written to the disk could not be taken note of.")
-                .with_hint("Open the database again; what was committed is in the log.");
+                .with_detail("The data written to the disk could not be recorded.")
+                .with_hint("Open the database again; committed transactions are in the WAL.");
         }
         std::lock_guard const hold(mutex_);
         return error(why == cause::room ? errc::disk_full : errc::io_error,
                      message_.empty() ? "could not sync or rename a file" : message_)
             .with_detail("What the disk holds is unknown since.")
-            .with_hint("See to the disk, then open the database again.");
+            .with_hint("Repair the disk, then open the database again.");
     }
 
     /// Does what must not fail half: a sync, a rename. Whatever it throws poisons, with its code where the disk was full, else

@@ -132,7 +132,7 @@ struct run_footer {
         for (std::size_t i = 0; i < 5; ++i) *fields[i] = codec::load_fixed<std::uint64_t>(in.data() + 8 * i);
         std::uint64_t left = offset;
         for (std::uint64_t const part : {f.index, f.filter, f.spans, f.properties}) {
-            if (part > left) throw damaged_file(path, offset, "The footer speaks of more than the file has.");
+            if (part > left) throw damaged_file(path, offset, "The footer refers to data beyond the end of the file.");
             left -= part;
         }
         if (f.number != number) throw damaged_file(path, offset, "This is run " + std::to_string(f.number) + ".");
