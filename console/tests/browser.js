@@ -125,7 +125,7 @@ step("a slow statement brings its plan, and after the index button the next plan
   await sees(markup);
   await inspect("slow");
   await page.getByRole("row", { name: "t.title" }).getByRole("link").first().click();
-  await sees("rows thrown away");
+  await sees("rows filtered out");
   await open("Statements");
   await sees(markup);
   await inspect("statements");
@@ -191,7 +191,7 @@ step("find a blocker and end it", async () => {
   await inspect("sessions");
   await tabTo(button(`End session ${pid}`));
   await press("Enter", "Tab", "Enter");
-  await sees("Nobody waits");
+  await sees("No session is waiting");
   await waiting;
 });
 
@@ -310,11 +310,11 @@ step("a cluster: hand over, and go on looking while nobody leads", async () => {
   await button("Log in").click();
   await sees("3 of 3");
   await inspect("cluster");
-  await button(/^Hand over to/).click();
-  await button("Hand over").click();
+  await button(/^Make leader/).click();
+  await button("Transfer leadership").click();
   await sees("Only the leader knows");
   await Promise.all(nodes.filter((node) => node !== leader).map((node) => node.stop("SIGKILL")));
-  await sees("Nobody leads");
+  await sees("Writes fail until a majority");
   await open("Alerts");
   await sees("No leader:");
   await inspect("alerts");

@@ -67,7 +67,7 @@ export function Finder({ onClose }: { onClose(): void }) {
           </button>
         ))}
       </div>
-      {hits.length === 0 && <Empty>Nothing has that name.</Empty>}
+      {hits.length === 0 && <Empty>No matches.</Empty>}
     </Dialog>
   );
 }

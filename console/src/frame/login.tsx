@@ -23,9 +23,7 @@ export function LoginPage() {
         <h1 class="brand">
           <Icon name="ghost" /> PhantomDB
         </h1>
-        {sessionStorage.getItem("ended") && (
-          <p class="note">Your session has ended. What it had not committed was rolled back.</p>
-        )}
+        {sessionStorage.getItem("ended") && <p class="note">Your session has ended. Uncommitted changes were rolled back.</p>}
         <label>
           User <input name="user" required autocomplete="username" defaultValue={localStorage.getItem("user") ?? "postgres"} />
         </label>

@@ -70,7 +70,7 @@ export async function post(route: string, token: string | undefined, body: objec
     });
     text = await response.text();
   } catch {
-    throw new ServerError({ message: "The server does not answer." }, 0);
+    throw new ServerError({ message: "The server is not responding." }, 0);
   }
   if (response.ok) return text;
   const isOurs = response.headers.get("Content-Type") === "application/json";

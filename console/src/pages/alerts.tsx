@@ -20,7 +20,7 @@ export function FiringAlerts() {
   if (alerts.rows.length === 0)
     return (
       <p class="note good">
-        <strong>All is well.</strong> No alert fires.
+        <strong>All is well.</strong> No alerts are firing.
       </p>
     );
   return (
@@ -49,12 +49,12 @@ export function Alerts() {
   return (
     <>
       <FiringAlerts />
-      <Card title="What is watched">
+      <Card title="Alert rules">
         <List
           of={watched}
-          empty="Nothing is watched."
+          empty="There are no alert rules."
           fields={[
-            { title: "State", show: ({ fires }) => <Badge tone={fires ? "bad" : "good"}>{fires ? "fires" : "quiet"}</Badge> },
+            { title: "State", show: ({ fires }) => <Badge tone={fires ? "bad" : "good"}>{fires ? "firing" : "inactive"}</Badge> },
             { title: "Alert", value: ({ name }) => inWords(name) },
             { title: "Severity", value: (row) => row.severity },
             { title: "Name in Prometheus and in the log", kind: "wide", show: ({ name }) => <code>{name}</code> },

@@ -30,13 +30,13 @@ export function Backups() {
         `select pg_catalog.phantomdb_backup(${files.map(literal).join(", ")}) as size`,
       );
       setTyped(undefined);
-      return `The backup is written and verified: ${bytes(written?.size)}.`;
+      return `The backup was written and verified: ${bytes(written?.size)}.`;
     });
   return (
     <>
       <Card title="New backup">
         <Form class="stack padded" onSubmit={backUp}>
-          <p>One file with all databases and roles as of one commit. Clients go on meanwhile. It takes a superuser.</p>
+          <p>Writes a snapshot of all databases and roles to one file, without blocking clients. Requires a superuser.</p>
           <div class="row bottom">
             <label class="grow">
               File on the server's machine{" "}
@@ -53,7 +53,7 @@ export function Backups() {
           </div>
           {last && (
             <Check
-              label="Only what has changed since the last backup, which a restore then needs, too"
+              label="Incremental: only the changes since the last backup. A restore also needs that backup."
               value={isIncremental}
               onChange={setIncremental}
             />

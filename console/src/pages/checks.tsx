@@ -14,7 +14,7 @@ const lastCheck = signal<{ at: number; tookMs: number; problems: number; finding
 function remedyFor({ isProblem, text }: Finding): string {
   if (!isProblem) return text.includes("sequence") ? "Move the sequence past the column's highest value with setval." : "";
   if (text.startsWith("index")) return "Drop the index and create it again.";
-  return "Restore a backup, or save with COPY what can still be read. Find out what the disk did.";
+  return "Restore a backup, or export the readable rows with COPY. Check the disk for faults.";
 }
 
 export function Checks() {
@@ -42,8 +42,8 @@ export function Checks() {
         }
       >
         <p class="padded">
-          Reads the log, every page, row and index entry, and tests constraints and sequences, as of one snapshot. Clients go on
-          meanwhile. It takes a superuser.
+          Reads the WAL and every page, row and index entry, and verifies constraints and sequences. The check uses one snapshot
+          and does not block clients. It requires a superuser.
         </p>
         <Progress of={action} />
       </Card>

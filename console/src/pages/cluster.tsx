@@ -47,34 +47,34 @@ function Controls({ member: { node, role, reachable }, action }: { member: Membe
     confirmAndRun(
       action,
       {
-        title: `Let node ${node} lead?`,
-        text: "Clients of this node have to connect again.",
+        title: `Transfer leadership to node ${node}?`,
+        text: "Clients of this node must reconnect.",
         sql: `select phantom.transfer_leadership(${node})`,
-        verb: "Hand over",
+        verb: "Transfer leadership",
       },
-      `Node ${node} is asked to lead.`,
+      `The transfer of leadership to node ${node} was requested.`,
     );
   const remove = () =>
     confirmAndRun(
       action,
       {
         title: `Remove node ${node}?`,
-        text: "It leaves the cluster for good, and its process ends.",
+        text: "The node leaves the cluster permanently, and its process exits.",
         sql: `select phantom.remove_node(${node})`,
         verb: "Remove node",
       },
-      `Node ${node} is removed.`,
+      `Node ${node} was removed.`,
     );
   return (
     <span class="row end">
       <button
         type="button"
         class="small"
-        aria-label={`Hand over to node ${node}`}
+        aria-label={`Make leader: node ${node}`}
         disabled={!reachable || role !== "follower"}
         onClick={handOver}
       >
-        Hand over
+        Make leader
       </button>
       <button type="button" class="small" aria-label={`Remove node ${node}`} onClick={remove}>
         Remove
@@ -94,7 +94,7 @@ export function Cluster() {
     return (
       <Command
         title="This server is not part of a cluster"
-        text="Three nodes keep one database, and go on when one fails. Start each like this, with an empty directory, then load a dump of this database."
+        text="A cluster of three nodes replicates the data and survives the failure of one node. Start each node like this, with an empty directory, then load a dump of this database."
         command="phantomd --data DIRECTORY --listen HOST1:5432 --node-id 1 --peers 1=HOST1:7000,2=HOST2:7000,3=HOST3:7000"
       />
     );
@@ -103,14 +103,16 @@ export function Cluster() {
     <>
       <Figures
         of={{
-          Leader: leader ? `Node ${leader.node}` : "Nobody",
+          Leader: leader ? `Node ${leader.node}` : "None",
           "Reachable from here": `${members.filter((member) => member.reachable).length} of ${members.length}`,
           Term: count(contact.term),
         }}
       />
-      {!leader && <p class="note bad">Nobody leads: writes fail until most nodes reach each other.</p>}
+      {!leader && (
+        <p class="note bad">The cluster has no leader. Writes fail until a majority of the nodes can reach each other.</p>
+      )}
       {leader && !leader.self && (
-        <p class="note">Only the leader knows how far the others are, and only it can change the cluster.</p>
+        <p class="note">Only the leader knows the replication lag, and only the leader can change the cluster's membership.</p>
       )}
       <Progress of={action} />
       <Card title="Nodes">
@@ -125,11 +127,11 @@ export function Cluster() {
               title: "State",
               show: ({ reachable }) => <Badge tone={reachable ? "good" : "bad"}>{reachable ? "reachable" : "unreachable"}</Badge>,
             },
-            { title: "For clients", value: (row) => row.clients },
-            { title: "For nodes", value: (row) => row.address },
-            figure("Position", (row) => row.position),
+            { title: "Client address", value: (row) => row.clients },
+            { title: "Peer address", value: (row) => row.address },
+            figure("Log position", (row) => row.position),
             figure("Entries behind", (row) => row.lag),
-            { title: "Console", kind: "wide", show: (row) => (row.self ? "this one" : <ConsoleLink {...row} />) },
+            { title: "Console", kind: "wide", show: (row) => (row.self ? "this node" : <ConsoleLink {...row} />) },
             {
               title: "Actions",
               kind: "number",
@@ -140,7 +142,7 @@ export function Cluster() {
       </Card>
       <Command
         title="Add a node"
-        text="Run this on the new machine, with an empty directory and the cluster's TLS options. The node gets all data, then votes."
+        text="Run this on the new machine, with an empty directory and the cluster's TLS options. The node copies all data, then becomes a voter."
         command={`phantomd --data DIRECTORY --listen HOST:5432 --node-id ${Math.max(...members.map(({ node }) => node)) + 1} --join ${contact.address} --cluster-listen HOST:7000`}
       />
     </>

@@ -39,7 +39,7 @@ function ServerLog({ search, kind, showsLogins, everySeconds }: Filter) {
     <List<LogEvent>
       of={events}
       id={(row) => row.id}
-      empty="There is no such event."
+      empty="No events match."
       fields={[
         time("When", (row) => row.at),
         { title: "Level", show: ({ level }) => <Badge tone={tones[level]}>{level}</Badge> },
@@ -73,7 +73,7 @@ function AuditLog({ search, kind, showsLogins, everySeconds }: Filter) {
   return (
     <List<AuditEntry>
       of={entries}
-      empty="There is no such entry."
+      empty="No entries match."
       fields={[
         time("When", (row) => row.at),
         { title: "Action", value: (row) => row.action },
@@ -110,8 +110,8 @@ export function Logs() {
         ]
       : [
           ["login", "Logins"],
-          ["rights", "Rights"],
-          ["definition", "Definitions"],
+          ["rights", "Privileges"],
+          ["definition", "DDL"],
           ["setting", "Settings"],
         ];
   return (

@@ -10,8 +10,8 @@ import { StatementLink } from "./slow";
 
 /** Each line is a column of phantom.history. */
 const charts: { title: string; lines: Record<string, string>; format?: typeof count }[] = [
-  { title: "Statements a second", lines: { statements_per_second: "statements", errors_per_second: "errors" } },
-  { title: "Time of a statement", lines: { p99_ms: "p99", p95_ms: "p95", p50_ms: "p50" }, format: duration },
+  { title: "Statements per second", lines: { statements_per_second: "statements", errors_per_second: "errors" } },
+  { title: "Statement latency", lines: { p99_ms: "p99", p95_ms: "p95", p50_ms: "p50" }, format: duration },
   {
     title: "Transactions, and what they wait for",
     lines: {
@@ -22,7 +22,7 @@ const charts: { title: string; lines: Record<string, string>; format?: typeof co
       idle_in_transaction: "client",
     },
   },
-  { title: "Rows a second", lines: { rows_read_per_second: "read", rows_written_per_second: "written" } },
+  { title: "Rows per second", lines: { rows_read_per_second: "read", rows_written_per_second: "written" } },
   { title: "Free on disk", lines: { disk_free_bytes: "free" }, format: bytes },
   { title: "Memory", lines: { memory_bytes: "in use" }, format: bytes },
 ];
@@ -60,7 +60,7 @@ function Minute({ at, onClose }: { at: number; onClose(): void }) {
     <Dialog title={`The minute around ${moment(at)}`} onClose={onClose}>
       <List<Sampled>
         of={statements}
-        empty="No statement was seen running. Sessions are looked at once a second, and that is kept for an hour."
+        empty="No statement was seen running. Sessions are sampled once a second, and samples are kept for an hour."
         fields={[
           { title: "Statement", kind: "wide", show: (row) => <StatementLink {...row} /> },
           figure("Seconds", (row) => row.seconds),
@@ -97,12 +97,12 @@ export default function Overview() {
       <Problem error={error} />
       <Figures
         of={{
-          "Statements a second": count(latest?.statements_per_second),
-          "99 % take under": duration(latest?.p99_ms),
+          "Statements per second": count(latest?.statements_per_second),
+          "p99 latency": duration(latest?.p99_ms),
           Sessions: facts ? `${facts.sessions} of ${facts.allowed}` : "–",
           "This database": bytes(facts?.size),
           "Free on disk": bytes(latest?.disk_free_bytes),
-          "Up for": age(facts && facts.now - facts.started),
+          Uptime: age(facts && facts.now - facts.started),
         }}
       />
       <div class="row">

@@ -60,7 +60,7 @@ function Controls({ pid, isActive, action }: { pid: number | null; isActive: boo
   if (pid === null) return null;
   const cancel = () =>
     action.run((session) =>
-      session.result(`select pg_catalog.pg_cancel_backend(${pid})`).then(() => `The statement of session ${pid} is cancelled.`),
+      session.result(`select pg_catalog.pg_cancel_backend(${pid})`).then(() => `The statement of session ${pid} was cancelled.`),
     );
   const end = () =>
     confirmAndRun(
@@ -71,7 +71,7 @@ function Controls({ pid, isActive, action }: { pid: number | null; isActive: boo
         sql: `select pg_catalog.pg_terminate_backend(${pid})`,
         verb: "End session",
       },
-      `Session ${pid} is ended.`,
+      `Session ${pid} was ended.`,
     );
   return (
     <span class="row end">
@@ -99,7 +99,7 @@ function Waiters({ branches, action }: { branches: Branch[]; action: Action }) {
       {branches.map(({ wait, behind }) => (
         <li key={wait.pid}>
           <div class="row">
-            <Badge tone="warn">waits</Badge>
+            <Badge tone="warn">waiting</Badge>
             <strong>{nameOf(wait.pid, wait.usename)}</strong>
             <span class="grow muted">
               {age(wait.now - wait.waiting_since)} for {wait.lock}
@@ -118,7 +118,7 @@ function Blockers({ action }: { action: Action }) {
   const loaded = useRows<Wait>("select now(), * from phantom.blocking order by waiting_since", { everySeconds: 2 });
   const waits = loaded.rows;
   if (!waits) return <Pending of={loaded} />;
-  if (waits.length === 0) return <Empty>Nobody waits for a lock.</Empty>;
+  if (waits.length === 0) return <Empty>No session is waiting for a lock.</Empty>;
   const blockers = [...new Map(waits.map((wait) => [wait.blocking_pid, wait])).values()];
   const roots = blockers.filter(({ blocking_pid }) => blocking_pid === null || !waits.some(({ pid }) => pid === blocking_pid));
   // In a deadlock that is not yet broken, everybody waits.
@@ -127,11 +127,11 @@ function Blockers({ action }: { action: Action }) {
       {(roots.length ? roots : blockers).map((root) => (
         <li key={root.blocking_pid}>
           <div class="row">
-            <Badge tone="bad">blocks</Badge>
+            <Badge tone="bad">blocking</Badge>
             <strong>{nameOf(root.blocking_pid, root.blocking_usename)}</strong>
             <span class="grow muted">
               {root.blocking_state}
-              {root.blocking_xact_start && `, begun ${age(root.now - root.blocking_xact_start)} ago`}
+              {root.blocking_xact_start && `, started ${age(root.now - root.blocking_xact_start)} ago`}
             </span>
             <Controls pid={root.blocking_pid} isActive={root.blocking_state === "active"} action={action} />
           </div>
@@ -144,7 +144,7 @@ function Blockers({ action }: { action: Action }) {
 }
 
 function State({ state, wait_event_type: wait }: Activity) {
-  if (state === "active") return <Badge tone={wait ? "warn" : "good"}>{wait ? `waits: ${wait}` : state}</Badge>;
+  if (state === "active") return <Badge tone={wait ? "warn" : "good"}>{wait ? `waiting: ${wait}` : state}</Badge>;
   return <Badge tone={state?.startsWith("idle in") ? "warn" : undefined}>{state ?? "hidden"}</Badge>;
 }
 
@@ -166,14 +166,14 @@ export function Sessions() {
     <>
       <Progress of={action} />
       {watched.value !== undefined && <RunningPlan pid={watched.value} onClose={() => watch()} />}
-      <Card title="Who waits for whom">
+      <Card title="Lock waits">
         <Blockers action={action} />
       </Card>
       <Card
         title="Other sessions"
         tools={
           <>
-            <Check label="Idle ones" value={showsIdle} onChange={setShowsIdle} />
+            <Check label="Idle sessions" value={showsIdle} onChange={setShowsIdle} />
             <Search label="Filter sessions" value={search} onChange={setSearch} />
           </>
         }
@@ -181,11 +181,11 @@ export function Sessions() {
         <List<Activity>
           of={shown}
           id={(row) => row.pid}
-          empty="There is no such session."
+          empty="No sessions match."
           fields={[
             { title: "Session", value: (row) => row.pid },
             {
-              title: "Who",
+              title: "User",
               value: (row) => row.usename,
               show: (row) => (
                 <>

@@ -70,7 +70,7 @@ function Change({ setting, onClose }: { setting: Setting; onClose(): void }) {
       await session.result(statement);
       await session.result("select pg_catalog.pg_reload_conf()");
       onClose();
-      return context === "postmaster" ? `${name} changes at the next start.` : `${name} is saved.`;
+      return context === "postmaster" ? `${name} changes at the next start.` : `${name} was saved.`;
     });
   return (
     <Dialog title={name} onClose={onClose}>
@@ -84,8 +84,8 @@ function Change({ setting, onClose }: { setting: Setting; onClose(): void }) {
           <input aria-label="Value" value={value} onInput={(event) => setValue(event.currentTarget.value)} />
         )}
         <pre>{sql}</pre>
-        {context === "postmaster" && <p class="note warn">It takes effect when the server is started again.</p>}
-        {source === "command line" && <p class="note warn">The server's command line sets this, too, and wins.</p>}
+        {context === "postmaster" && <p class="note warn">The change takes effect when the server restarts.</p>}
+        {source === "command line" && <p class="note warn">The server's command line overrides this setting.</p>}
         <Progress of={action} />
         <Buttons onCancel={onClose}>
           <button type="button" onClick={() => apply(`alter system reset ${name}`)}>
@@ -123,7 +123,7 @@ export function Settings() {
       <List
         of={settings}
         id={(row) => row.name}
-        empty="There is no such setting."
+        empty="No settings match."
         fields={[
           {
             title: "Setting",
@@ -148,7 +148,7 @@ export function Settings() {
           },
           { title: "Default", show: (row) => <code class="muted">{row.source === "default" ? row.shown : defaultOf(row)}</code> },
           {
-            title: "From",
+            title: "Source",
             value: (row) => row.source,
             show: (row) => isConfigured(row) && <Badge tone="accent">{row.sourcefile?.split("/").at(-1) || row.source}</Badge>,
           },

@@ -90,7 +90,7 @@ function SlowRuns() {
         of={filtered(runs, ({ query }) => contains(query, search))}
         fields={runFields}
         id={(row) => row.run}
-        empty="No such run took as long as the setting phantomdb.slow_plan."
+        empty="No matching run took as long as the setting phantomdb.slow_plan."
       />
     </Card>
   );

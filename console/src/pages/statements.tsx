@@ -37,7 +37,7 @@ function OneStatement({ id }: { id: string }) {
   const runs = useRows<Run>(`${runsSql} where queryid = $1 order by run desc limit 20`, options);
   if (!uses.rows) return <Pending of={uses} />;
   const [first] = uses.rows;
-  if (!first) return <Empty>No figures are kept for this statement. It may still be running.</Empty>;
+  if (!first) return <Empty>There are no statistics for this statement. It may still be running.</Empty>;
   const plan = uses.rows.find((use) => use.plan)?.plan;
   return (
     <>
@@ -96,12 +96,12 @@ function AllStatements() {
     confirmAndRun(
       action,
       {
-        title: "Reset the figures?",
-        text: "Statements, slow runs and index advice of all databases begin at zero.",
+        title: "Reset the statistics?",
+        text: "This clears the statement statistics, slow runs and index advice of all databases.",
         sql: "select pg_catalog.pg_stat_statements_reset()",
         verb: "Reset",
       },
-      "The figures are reset.",
+      "The statistics were reset.",
     );
   return (
     <>
@@ -121,7 +121,7 @@ function AllStatements() {
       >
         <List<Statement>
           of={filtered(statements, ({ query }) => contains(query, search))}
-          empty="No such statement has run in this database."
+          empty="No matching statement has run in this database."
           fields={[
             { title: "Statement", kind: "wide", show: (row) => <StatementLink {...row} /> },
             { title: "User", value: (row) => row.usename },

@@ -23,18 +23,18 @@ export function Advice({ keeps, onDone }: { keeps(advice: IndexAdvice): boolean;
     action.run(async (session) => {
       await session.result(ddl);
       onDone?.();
-      return `The index on ${tablename} is created.`;
+      return `The index on ${tablename} was created.`;
     });
   const drop = ({ ddl }: IndexAdvice) =>
     confirmAndRun(
       action,
       {
         title: "Drop this index?",
-        text: "Its use is counted on this node alone, since the node started.",
+        text: "Index usage is counted only on this node, and only since it started.",
         sql: ddl,
         verb: "Drop index",
       },
-      "The index is dropped.",
+      "The index was dropped.",
     );
   return (
     <>
@@ -46,7 +46,7 @@ export function Advice({ keeps, onDone }: { keeps(advice: IndexAdvice): boolean;
             {advice.action === "create" && (
               <p class="muted">
                 Helps {plural(advice.statements, "statement")}; the planner's cost falls from {count(advice.cost_before)} to{" "}
-                {count(advice.cost_after)}. Writers of {advice.tablename} wait while it is built.
+                {count(advice.cost_after)}. Writes to {advice.tablename} block while the index is built.
               </p>
             )}
           </div>

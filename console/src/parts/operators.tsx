@@ -38,7 +38,7 @@ export function RunningPlan({ pid, onClose }: { pid: number; onClose(): void }) 
   return (
     <Dialog title={`Inside session ${pid}`} onClose={onClose}>
       {!loaded.rows && <Pending of={loaded} />}
-      {loaded.rows && !last.current && <Empty>It runs no statement with a plan now.</Empty>}
+      {loaded.rows && !last.current && <Empty>The session is not running a statement that has a plan.</Empty>}
       {last.current && (
         <>
           <span class="sql">{last.current[0]?.query}</span>
@@ -63,7 +63,7 @@ export function RunningPlan({ pid, onClose }: { pid: number; onClose(): void }) 
                 show: ({ rows, removed_rows, loops }) => (
                   <>
                     {count(rows)}
-                    {removed_rows > 0 && <small>{count(removed_rows)} thrown away</small>}
+                    {removed_rows > 0 && <small>{count(removed_rows)} filtered out</small>}
                     {loops > 1 && <small>in {count(loops)} loops</small>}
                   </>
                 ),
@@ -75,7 +75,8 @@ export function RunningPlan({ pid, onClose }: { pid: number; onClose(): void }) 
       )}
       <div class="row">
         <span class="grow muted">
-          {last.current && (loaded.rows?.length ? "Live. The statement runs on." : "It has ended. This is the last look at it.")}
+          {last.current &&
+            (loaded.rows?.length ? "Live. The statement is still running." : "The statement has ended. This is its last sample.")}
         </span>
         <button type="button" onClick={onClose}>
           Close

@@ -10,7 +10,7 @@ function warningsOf(node: PlanNode): string[] {
   const { "Actual Rows": rows, "Plan Rows": expected, "Rows Removed by Filter": removed = 0 } = node;
   if (rows === undefined) return [];
   const warnings = [];
-  if (removed >= 1000 && removed > 9 * rows) warnings.push(`${count(removed)} of ${count(removed + rows)} rows thrown away`);
+  if (removed >= 1000 && removed > 9 * rows) warnings.push(`${count(removed)} of ${count(removed + rows)} rows filtered out`);
   if (expected && rows >= 100 && rows >= 10 * expected)
     warnings.push(`${count(Math.round(rows / expected))} times more rows than expected`);
   return warnings;

@@ -129,7 +129,7 @@ export function Comparison({ before, after }: { before: Explained; after: Explai
       <p class="note" role="status">
         <strong>
           {format(total("before"))} before, {format(total("after"))} now:{" "}
-          {verdict(total("before"), total("after"), isTimed(after) ? ["faster", "slower"] : ["cheaper", "dearer"])}.
+          {verdict(total("before"), total("after"), isTimed(after) ? ["faster", "slower"] : ["cheaper", "more expensive"])}.
         </strong>{" "}
         {pairs.every((pair) => pair.before && pair.after) ? "The operators are the same." : "The plans differ."}
       </p>

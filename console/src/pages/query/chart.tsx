@@ -88,7 +88,9 @@ function Curves({ x, ys, rows, asPoints }: Drawn & { asPoints: boolean }) {
         series={ys.map((y) => ({ name: y.name, values: points.map(({ row }) => numberIn(row, y)) }))}
       />
       {points.length < rows.length && (
-        <p class="padded muted">Left out, for want of a place on the axis: {plural(rows.length - points.length, "row")}.</p>
+        <p class="padded muted">
+          Omitted because the axis value cannot be plotted: {plural(rows.length - points.length, "row")}.
+        </p>
       )}
     </>
   );
@@ -102,7 +104,7 @@ export function Chart({ columns, rows }: { columns: Column[]; rows: Cell[][] }) 
   const x = all[chosen.x ?? -1] ?? all.find(({ type }) => isTemporal(type)) ?? all.find(({ type }) => !isNumeric(type)) ?? all[0];
   const numbers = all.filter(({ type }) => isNumeric(type));
   if (!x || numbers.length === 0 || all.length < 2 || rows.length === 0)
-    return <Empty>A chart needs rows with a column of numbers, and another column to draw them over.</Empty>;
+    return <Empty>A chart needs rows with a column of numbers, and another column for the axis.</Empty>;
   const candidates = numbers.filter((column) => column !== x);
   const measures = candidates.filter(({ name }) => !/(^|_)id$/.test(name));
   const ys = candidates.filter((y) => toggled[y.place] ?? (measures.length ? measures : candidates).slice(0, 4).includes(y));

@@ -156,8 +156,8 @@ function RunTo({ operator, columns, restarts }: Operator & { restarts?: string }
 const purposes: [RegExp, string][] = [
   [/Seq Scan/, "Reads the whole table."],
   [/Index Scan/, "Finds rows through an index."],
-  [/Hash .*Join/, "Keeps its second input in memory, and finds partners there for each row of the first."],
-  [/Nested Loop/, "Goes through its second input for each row of the first."],
+  [/Hash .*Join/, "Builds a hash table from its second input, and probes it with each row of the first."],
+  [/Nested Loop/, "Scans its second input for each row of the first."],
   [/Aggregate/, "Reads all its input, then passes on a row for each group."],
   [/Sort/, "Reads all its input, then passes it on in order."],
   [/Project/, "Computes the columns of the result."],
@@ -188,7 +188,7 @@ function Rows({ query, state, operators, samples }: Debugged) {
             {!isOver && " so far"}, {count(expected_rows)} expected{loops > 1 && " in each"}
             {sample.length > 0 && sample.length < rows && `, ${sample.length} shown`}.
             {removed_rows > 0 && (
-              <Badge tone={removed_rows > 9 * rows ? "warn" : undefined}>{count(removed_rows)} thrown away</Badge>
+              <Badge tone={removed_rows > 9 * rows ? "warn" : undefined}>{count(removed_rows)} filtered out</Badge>
             )}
           </p>
         </div>

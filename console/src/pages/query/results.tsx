@@ -25,7 +25,7 @@ function Messages({ results, notices, error, transaction }: Outcome) {
       ))}
       {error && results.length > 0 && transaction === "idle" && (
         <p>
-          <strong>All since the last COMMIT was rolled back.</strong>
+          <strong>All changes since the last COMMIT were rolled back.</strong>
         </p>
       )}
     </div>

@@ -43,7 +43,7 @@ export function EditCell({
       />
       <p class="muted">
         {column.type}.{" "}
-        {column.is_generated ? "The database generates this column." : "Enter takes the value, Shift+Enter begins a line."}
+        {column.is_generated ? "The database generates this column." : "Enter accepts the value. Shift+Enter starts a new line."}
       </p>
       <Buttons onCancel={onClose}>
         <button type="button" disabled={column.is_required || column.is_generated} onClick={() => set(null)}>
@@ -99,7 +99,7 @@ export function Review({ table, columns, onClose }: { table: Table; columns: Tab
     onClose();
   }
   return (
-    <Dialog title="These run in one transaction" onClose={cancel}>
+    <Dialog title="These statements run in one transaction" onClose={cancel}>
       <pre>{statements.join(";\n")};</pre>
       <Progress of={action} />
       <Buttons onCancel={cancel}>

@@ -41,7 +41,7 @@ export function Structure({ table, columns }: { table: Table; columns: TableColu
       {use && (
         <Figures
           of={{
-            "Rows, about": count(use.rows),
+            "Estimated rows": count(use.rows),
             Size: bytes(use.size),
             Indexes: bytes(use.indexes),
             "Full scans": count(use.seq_scan),

@@ -53,7 +53,7 @@ function AllTables({ tables }: { tables: Table[] }) {
             show: (row) => <a href={link("tables", { table: row.sql })}>{row.label}</a>,
           },
           { title: "Kind", value: kindOf },
-          figure("Rows, about", of("rows")),
+          figure("Estimated rows", of("rows")),
           figure("Size", of("size"), bytes),
           figure("Indexes", of("indexes"), bytes),
           figure("Full scans", of("seq_scan")),

@@ -1,4 +1,4 @@
-import{x as n}from"./chunk.WXMYQ7A4.js";var t=`pg_catalog.pg_class c join pg_namespace n on n.oid = c.relnamespace and c.relkind in ('r', 'v', 'm')
+import{x as n}from"./chunk.TCKMZJ27.js";var t=`pg_catalog.pg_class c join pg_namespace n on n.oid = c.relnamespace and c.relkind in ('r', 'v', 'm')
   and n.nspname !~ '^pg_' and n.nspname not in ('information_schema', 'phantom')`,i=()=>n(`
   select c.oid, nspname as schema, relname as name, relkind as kind, format('%I.%I', nspname, relname) as sql,
          case nspname when 'public' then '' else nspname || '.' end || relname as label
