@@ -58,7 +58,8 @@ private:
         };
         parts->group.refuse_writes = [host = parts->host] {
             if (host->epoch() != 0) return;
-            throw error(errc::read_only_sql_transaction, "cannot write on this node, which does not lead its cluster");
+            throw error(errc::read_only_sql_transaction,
+                        "cannot write on this node, which is not the leader of its cluster");
         };
         parts->clock = [this] { return typed_.true_time_us() + clock_error_us + unix_epoch_microseconds; };
         parts->let_definitions_change();
