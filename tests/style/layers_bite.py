@@ -12,6 +12,10 @@ TREE = {
     "base/up.hpp": "#include <phantomdb/query/ir.hpp>\n",
     "query/ir.hpp": '#include "phantomdb/base/config.hpp"\n#  include <phantomdb/phantomdb.hpp>\n',
     "exec/gone.ipp": "#include <phantomdb/value/gone.hpp>\n",
+    "exec/operators/up.hpp": "#include <phantomdb/exec/vector/chunk.hpp>\n",
+    "exec/typed/peer.hpp": "#include <phantomdb/exec/operators/up.hpp>\n#include <phantomdb/exec/vector/chunk.hpp>\n",
+    "exec/unknown/x.hpp": "\n",
+    "exec/vector/chunk.hpp": "#include <phantomdb/exec/gone.ipp>\n",
     "manager/x.hpp": "\n",
     "phantomdb.hpp": "#include <phantomdb/query/ir.hpp>\n",
 }
@@ -19,10 +23,13 @@ EXPECTED = [
     "include/phantomdb/base/up.hpp:1: 'base/up.hpp' (rank 0) includes 'query/ir.hpp' (rank 4)",
     "include/phantomdb/env/file.hpp:2: 'env/file.hpp' (rank 1) includes 'value/type.hpp' (rank 1)",
     "include/phantomdb/exec/gone.ipp:1: 'exec/gone.ipp' includes 'value/gone.hpp', which does not exist",
+    "include/phantomdb/exec/operators/up.hpp:1: 'exec/operators/up.hpp' (subfolder rank 0) includes 'exec/vector/chunk.hpp' (subfolder rank 1)",
+    "include/phantomdb/exec/typed/peer.hpp:2: 'exec/typed/peer.hpp' (subfolder rank 1) includes 'exec/vector/chunk.hpp' (subfolder rank 1)",
+    "include/phantomdb/exec/unknown/x.hpp:1: 'exec/unknown/x.hpp' is in a subfolder that has no rank",
     "include/phantomdb/manager/x.hpp:1: 'manager/x.hpp' is in a folder that no layer names",
     "include/phantomdb/query/ir.hpp:1: 'query/ir.hpp' includes \"phantomdb/base/config.hpp\"; say <phantomdb/layer/file.hpp>",
     "include/phantomdb/query/ir.hpp:2: 'query/ir.hpp' includes the umbrella 'phantomdb.hpp'",
-    "6 include(s) against the layers",
+    "9 include(s) against the layers",
 ]
 
 checker = pathlib.Path(__file__).resolve().parents[2] / "tools" / "check_layers"

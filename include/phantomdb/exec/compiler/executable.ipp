@@ -1,9 +1,9 @@
 /// @file Defines the members of `executable`.
 #pragma once
 
-#include <phantomdb/exec/compiler/plan_compiler.hpp>
 #include <phantomdb/exec/spread/fragment_choice.hpp>
 #include <phantomdb/exec/vector/executable.hpp>
+#include <phantomdb/exec/vector/plan_compiler.hpp>
 
 namespace phantomdb::exec {
 

@@ -1,9 +1,9 @@
 /// @file Defines the part of `plan_compiler` for operators that change or lock rows.
 #pragma once
 
-#include <phantomdb/exec/compiler/plan_compiler.hpp>
 #include <phantomdb/exec/vector/operators/changes.hpp>
 #include <phantomdb/exec/vector/operators/lock_rows.hpp>
+#include <phantomdb/exec/vector/plan_compiler.hpp>
 
 #include <tuple>
 

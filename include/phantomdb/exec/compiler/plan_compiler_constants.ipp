@@ -1,7 +1,7 @@
 /// @file Defines what `plan_compiler` knows of constants: which expressions are some, and which are computed ahead.
 #pragma once
 
-#include <phantomdb/exec/compiler/plan_compiler.hpp>
+#include <phantomdb/exec/vector/plan_compiler.hpp>
 
 #include <algorithm>
 

@@ -1,11 +1,11 @@
 /// @file Defines the part of `plan_compiler` for side effects: pacing (exec/vector/row_pacing.hpp), CTEs, and the locks of cursors.
 #pragma once
 
-#include <phantomdb/exec/compiler/plan_compiler.hpp>
 #include <phantomdb/exec/vector/operators/common.hpp>
 #include <phantomdb/exec/vector/operators/cursor_locks.hpp>
 #include <phantomdb/exec/vector/operators/paused_common.hpp>
 #include <phantomdb/exec/vector/operators/single_rows.hpp>
+#include <phantomdb/exec/vector/plan_compiler.hpp>
 
 #include <algorithm>
 #include <set>

@@ -1,9 +1,9 @@
 /// @file Defines the expression half of `plan_compiler`.
 #pragma once
 
-#include <phantomdb/exec/compiler/plan_compiler.hpp>
 #include <phantomdb/exec/vector/array_expression.hpp>
 #include <phantomdb/exec/vector/case_subject.hpp>
+#include <phantomdb/exec/vector/plan_compiler.hpp>
 #include <phantomdb/exec/vector/subquery_expression.hpp>
 #include <phantomdb/plan/expression_facts.hpp>
 

@@ -1,10 +1,10 @@
 /// @file Defines the part of `plan_compiler` for fragments (plan/fragments.hpp): what runs on a piece, and what puts the pieces together.
 #pragma once
 
-#include <phantomdb/exec/compiler/plan_compiler.hpp>
 #include <phantomdb/exec/operators/aggregate.hpp>
 #include <phantomdb/exec/spread/gather.hpp>
 #include <phantomdb/exec/spread/partial_aggregates.hpp>
+#include <phantomdb/exec/vector/plan_compiler.hpp>
 #include <phantomdb/plan/index_conditions.hpp>
 
 namespace phantomdb::exec {

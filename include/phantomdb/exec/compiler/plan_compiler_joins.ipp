@@ -1,13 +1,13 @@
 /// @file Defines the part of `plan_compiler` for joins. A join keeps and passes on only the columns that are read above it.
 #pragma once
 
-#include <phantomdb/exec/compiler/plan_compiler.hpp>
 #include <phantomdb/exec/operators/hash_join.hpp>
 #include <phantomdb/exec/operators/lookup_join.hpp>
 #include <phantomdb/exec/operators/loop_join.hpp>
 #include <phantomdb/exec/vector/listed_scan.hpp>
 #include <phantomdb/exec/vector/operators/apply_join.hpp>
 #include <phantomdb/exec/vector/operators/domain_join.hpp>
+#include <phantomdb/exec/vector/plan_compiler.hpp>
 #include <phantomdb/exec/vector/probe_keys.hpp>
 #include <phantomdb/exec/vector/read_ahead.hpp>
 #include <phantomdb/plan/index_conditions.hpp>

@@ -2,7 +2,6 @@
 #pragma once
 
 #include <phantomdb/base/stack_left.hpp>
-#include <phantomdb/exec/compiler/plan_compiler.hpp>
 #include <phantomdb/exec/operators/aggregate.hpp>
 #include <phantomdb/exec/operators/distinct.hpp>
 #include <phantomdb/exec/operators/filter.hpp>
@@ -14,6 +13,7 @@
 #include <phantomdb/exec/vector/operators/common.hpp>
 #include <phantomdb/exec/vector/operators/set_operation.hpp>
 #include <phantomdb/exec/vector/operators/sources.hpp>
+#include <phantomdb/exec/vector/plan_compiler.hpp>
 #include <phantomdb/exec/vector/scan_filter.hpp>
 #include <phantomdb/plan/expression_facts.hpp>
 #include <phantomdb/plan/index_conditions.hpp>

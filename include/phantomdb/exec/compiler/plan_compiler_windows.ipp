@@ -1,8 +1,8 @@
 /// @file Defines the part of `plan_compiler` for windows.
 #pragma once
 
-#include <phantomdb/exec/compiler/plan_compiler.hpp>
 #include <phantomdb/exec/vector/operators/window.hpp>
+#include <phantomdb/exec/vector/plan_compiler.hpp>
 
 namespace phantomdb::exec {
 

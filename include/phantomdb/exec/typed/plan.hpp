@@ -3,7 +3,7 @@
 ///     struct scope { static constexpr auto const& query = …; static constexpr auto const& plan = …; using tables = stored_tables; };
 ///     typed_plan<scope>::run(context, [](auto const& row) { use(row.template get<0>()); return flow_signal::more; });
 ///
-/// The same operators run SQL (exec/compiler/plan_compiler.hpp); here their parts are expressions the compiler can see through.
+/// The same operators run SQL (exec/vector/plan_compiler.hpp); here their parts are expressions the compiler can see through.
 #pragma once
 
 #include <phantomdb/exec/operators/aggregate.hpp>

@@ -2,8 +2,8 @@
 #pragma once
 
 #include <phantomdb/base/arena.hpp>
-#include <phantomdb/exec/compiler/plan_compiler.hpp>
 #include <phantomdb/exec/operators/table_scan.hpp>
+#include <phantomdb/exec/vector/plan_compiler.hpp>
 #include <phantomdb/exec/vector/read_ahead.hpp>
 #include <phantomdb/table/table_access.hpp>
 #include <phantomdb/value/array.hpp>

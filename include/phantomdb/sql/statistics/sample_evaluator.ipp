@@ -1,4 +1,4 @@
-#include <phantomdb/exec/compiler/plan_compiler.hpp>
+#include <phantomdb/exec/vector/plan_compiler.hpp>
 #include <phantomdb/sql/session/core.hpp>
 #include <phantomdb/sql/statistics/sample_evaluator.hpp>
 

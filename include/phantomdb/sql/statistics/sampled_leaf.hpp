@@ -1,7 +1,7 @@
 /// @file Defines `sampled_leaf`: the join columns of those rows of a table that pass its filters, to be found by their values.
 #pragma once
 
-#include <phantomdb/exec/compiler/plan_compiler.hpp>
+#include <phantomdb/exec/vector/plan_compiler.hpp>
 #include <phantomdb/plan/costs.hpp>
 #include <phantomdb/sql/statistics/row_sample.hpp>
 
