@@ -5,7 +5,7 @@ function(write_third_party_notices output)
     file(GLOB console_notices CONFIGURE_DEPENDS "${PROJECT_SOURCE_DIR}/console/dist/assets/licences.*.txt")
     file(GLOB boost_notices "/usr/share/doc/libboost${phantomdb_boost_version}-dev/copyright")
     set(notices ${boost_notices})
-    foreach(package libcli11-dev librange-v3-dev libfmt-dev libspdlog-dev libhowardhinnant-date-dev)
+    foreach(package libcli11-dev librange-v3-dev libfmt-dev libspdlog-dev)
         list(APPEND notices "/usr/share/doc/${package}/copyright")
     endforeach()
     if(PgQuery_LIBRARY MATCHES "^(.*/libpg_query-15)/lib/")  # tools/bootstrap built it.

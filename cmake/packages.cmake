@@ -44,7 +44,7 @@ list(TRANSFORM CPACK_DEBIAN_SERVER_PACKAGE_CONTROL_EXTRA PREPEND "${PROJECT_SOUR
 set(development_packages libboost${phantomdb_boost_version}-dev librange-v3-dev liblz4-dev libzstd-dev pkgconf)
 if(TARGET phantomdb_sql)
     list(APPEND development_packages libboost-json${phantomdb_boost_version}-dev libssl-dev libicu-dev libcrypt-dev libfmt-dev
-                libspdlog-dev libhowardhinnant-date-dev "${time_zone_packages}")
+                libspdlog-dev "${time_zone_packages}")
     if(NOT brings_pg_query)
         list(APPEND development_packages "libpg-query-dev (>= 15)" "libpg-query-dev (<< 16)")
     endif()

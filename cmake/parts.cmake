@@ -29,4 +29,4 @@ if(PHANTOMDB_TESTS AND PHANTOMDB_SQL AND NOT PHANTOMDB_TOOLS)
 endif()
 
 set(sql_dependencies PkgConfig::phantomdb_crypt PgQuery::PgQuery Boost::json OpenSSL::Crypto OpenSSL::SSL ICU::i18n ICU::uc fmt::fmt
-                     spdlog::spdlog date::date-tz)
+                     spdlog::spdlog)
