@@ -40,6 +40,14 @@ class Skips(unittest.TestCase):
         self.assertEqual(summary_of("run", unittest_output("pass", skip)), "1 passed, 0 failed, 1 skipped")
         self.assertEqual(summary_of("run", unittest_output(skip, skip)), "0 passed, 0 failed, 2 skipped")
 
+    def test_slowest_tests_come_first(self):
+        with tempfile.NamedTemporaryFile("w") as report:
+            cases = "".join(f'<testcase name="t{seconds}" status="run" time="{seconds}.2"/>' for seconds in range(30))
+            report.write(f"<testsuite>{cases}</testsuite>")
+            report.flush()
+            printed = subprocess.run([sys.executable, COUNT_TESTS, report.name], capture_output=True, text=True).stdout
+        self.assertEqual([line.split()[-1] for line in printed.splitlines() if " s  " in line], [f"t{n}" for n in range(29, 9, -1)])
+
 
 if __name__ == "__main__":
     unittest.main()
