@@ -1,7 +1,6 @@
 """Reads on followers at a known time, and ways to join a cluster: docs/operations/clusters.md."""
 
 import os
-import signal
 import subprocess
 
 from stage import PHANTOMD, Stage, main, servers
