@@ -1,4 +1,4 @@
-// expect: comparing column `boss_id` (integer) with null is never true, ask with is_null or is_not_null
+// expect: comparing column `boss_id` (integer) with null is never true, use is_null or is_not_null
 #include <phantomdb/query/arguments.hpp>
 #include <phantomdb/query/dsl_functions.hpp>
 

@@ -1,4 +1,4 @@
-// expect: foreign key `boss_id` of table `users` refers to `id` of struct `user`, which is no unique key of a table of this schema
+// expect: foreign key `boss_id` of table `users` refers to `id` of struct `user`, which is not a unique key of a table of this schema
 #include <phantomdb/schema/document.hpp>
 #include <phantomdb/schema/table.hpp>
 

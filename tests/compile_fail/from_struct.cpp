@@ -1,4 +1,4 @@
-// expect: `artist` is no table; name the table that holds it
+// expect: `artist` is not a table; name the table that holds it
 #include <phantomdb/phantomdb.hpp>
 
 namespace pdb = phantomdb;
