@@ -1,7 +1,8 @@
 /// @file Defines the concept `environment`: files, clocks and randomness as everything above sees them.
 ///
-/// Nothing above this folder opens a file or asks for the time by itself, so that a model of this concept can stand in for the
-/// machine: `native` is the machine, `posix` or `windows`; tests have one in memory that fails when told to and can lose power.
+/// The stores and the WAL reach their files only through this concept, so that a simulation can replace the machine. Some
+/// higher layers, such as the audit log, open files or read the standard clocks directly. `native` is the machine, `posix`
+/// or `windows`; tests have a model in memory that fails on request and can lose power.
 /// Every failure is thrown as `error`: disk_full (53100) where space or quota ran out, io_error (58030) otherwise.
 /// Paths are UTF-8 with '/' between names, on Windows also '\'. Environments may be used from any thread; a file by one writer at a time.
 #pragma once
