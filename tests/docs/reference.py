@@ -4,7 +4,7 @@ reference.py BUILD_FOLDER            prints a diff and fails unless the pages ar
 reference.py BUILD_FOLDER --write    regenerates the pages
 
 Each page is a template in reference_text/ whose {{placeholders}} are filled from phantomd and phantomsql.
-Exits with 77 if a program is missing, or prints its help in a layout that reference_help.py cannot read.
+Exits with 77 if a program prints its help in a layout that reference_help.py cannot read.
 """
 
 from __future__ import annotations
@@ -122,8 +122,7 @@ def main() -> int:
     build = arguments.build.resolve()
     for program in ("phantomd", "phantomsql"):
         if not (build / program).is_file():
-            print(f"skipped: {build / program} does not exist")
-            return SKIPPED
+            parser.error(f"{build / program} does not exist")
     try:
         with tempfile.TemporaryDirectory(prefix="phantomdb-reference-") as scratch:
             pages = generate(Programs(build, pathlib.Path(scratch)))
