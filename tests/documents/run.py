@@ -121,6 +121,19 @@ def competing_clients_lose_nothing(address: str) -> None:
     assert answers(address, [f"select count(*) from phantom.find('jobs', {quoted({'n': clients})});"]) == [[str(turns)]]
 
 
+def an_upsert_waits_for_a_concurrent_insert(address: str) -> None:
+    """The upsert changes the other client's document if that matches its filter, and fails otherwise."""
+    assert not any(answers(address, ["create table hits (_id bigserial primary key, doc jsonb); create unique index on hits (phantom.path(doc, 'key'));"]))
+    wait_for = "do $$ begin for i in 1..6000 loop exit when exists (select from pg_locks where %s); perform pg_sleep(0.01); end loop; end $$;"
+    upsert = """select inserted, doc -> 'n' from phantom.update('hits', %s, '{"$inc": {"n": 1}}', '{"upsert": true, "give": "after"}');"""
+    for key, more, wanted in (1, {}, "f|2"), (2, {"open": True}, "ERROR:  23505"):
+        first = ["begin;", upsert % quoted({"key": key}), "select from pg_advisory_xact_lock(1);", wait_for % "not granted", "commit;"]
+        second = [wait_for % "locktype = 'advisory'", upsert % quoted({"key": key, **more})]
+        with ThreadPoolExecutor(2) as pool:
+            inserter, waiter = pool.map(answers, [address] * 2, [first, second])
+        assert inserter[1] == ["t|1"] and waiter[1][0].startswith(wanted), (inserter, waiter)
+
+
 def a_dump_keeps_indexes_and_schemas(address: str) -> None:
     dump = subprocess.check_output([str(PROGRAMS / "pg_dump"), "-t", "people", address], text=True)
     questions = [
@@ -151,6 +164,7 @@ def main() -> int:
         statements_answer_as_written(address, options.rewrite)
         indexes_find_what_scans_do(address, random.Random(options.seed), options.rounds)
         competing_clients_lose_nothing(address)
+        an_upsert_waits_for_a_concurrent_insert(address)
         server.restart()
         a_dump_keeps_indexes_and_schemas(address)
         server.process.terminate()

@@ -7,6 +7,7 @@
 #include <phantomdb/functions/documents/id.hpp>
 #include <phantomdb/functions/documents/json_schema.hpp>
 #include <phantomdb/functions/documents/projection.hpp>
+#include <phantomdb/functions/documents/upsert_mismatch.hpp>
 #include <phantomdb/functions/packed/registry.hpp>
 #include <phantomdb/value/array.hpp>
 #include <phantomdb/value/document_builder.hpp>
@@ -122,10 +123,7 @@ void add_statement_parts(registry& all) {
         return in.bytes(0);
     });
     all.add<function_signature::volatile_>("phantom.refuse_upsert", {text}, jsonb, [](call in) -> std::string_view {
-        std::string const index(in.bytes(0));
-        throw error(errc::unique_violation, "duplicate key value violates unique constraint \"" + index + "\"")
-            .with_detail("A document has this key, but does not match the rest of the filter.")
-            .on_constraint(index);
+        throw upsert_mismatch(std::string(in.bytes(0)));
     });
     // Stable, so that it is not computed ahead: an upsert that finds its document must not fail for the one that it does not insert.
     all.add<registry::stable>("phantom.equalities", {jsonb}, jsonb,

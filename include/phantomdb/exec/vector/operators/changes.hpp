@@ -6,6 +6,7 @@
 
 #include <phantomdb/exec/vector/chunk_flow.hpp>
 #include <phantomdb/exec/vector/operators/row_claim.hpp>
+#include <phantomdb/functions/documents/upsert_mismatch.hpp>
 #include <phantomdb/table/reservations/reservations.hpp>
 #include <phantomdb/table/writer.hpp>
 
@@ -229,7 +230,15 @@ private:
         chunk judged = one;
         conflict.filter.narrow(context, judged);
         if (judged.count == 0) return false;
-        conflict.values.prepare(context, one);
+        try {
+            conflict.values.prepare(context, one);
+        } catch (documents::upsert_mismatch const&) {
+            sql_transaction const& transaction = writer.transaction();
+            if (transaction.level() == mvcc::isolation::read_committed &&
+                transaction.has_changed_since(context.shared.view, rival.row_key))
+                throw mvcc::statement_restart();
+            throw;
+        }
         auto cells = conflict.values.get(0);
         for (std::size_t c = 0; c < width; ++c) {
             nullable_datum kept;
