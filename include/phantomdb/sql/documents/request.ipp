@@ -141,8 +141,8 @@ private:
                ")::" + std::string(facts(request_.id_type).name) + "), " + tail + ", true) d";
     }
 
-    /// If another client inserts the document first, ON CONFLICT waits for it and makes the statement begin again; then the update finds it.
-    /// DO UPDATE is reached only for a document that the update has seen and passed over.
+    /// DO UPDATE is reached only for a document that the update did not change. If another client wrote that document first, the
+    /// statement restarts and the update finds it. Otherwise the upsert fails: functions/documents/upsert_mismatch.hpp.
     std::string upsert() {
         if (wants_none_) documents::refuse("an upsert cannot have the limit 0");
         schema::index_descriptor const& index = arbiter();
