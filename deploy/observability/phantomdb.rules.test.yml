@@ -212,7 +212,66 @@ tests:
           - exp_labels: {severity: warning, job: phantomdb}
             exp_annotations:
               summary: phantomdb has had no backup on any node for 26 hours
-              description: Take one with phantomdb_backup().
+              description: Take one with phantomdb_backup(). With the Helm chart, see the jobs of its backup CronJob.
+
+  # Releases of the Helm chart.
+  - interval: 5m
+    input_series:
+      # The dumps succeed after 1 and 2 hours, and then stop. kube-state-metrics is down from hour 26 to hour 28.
+      - series: phantomdb_last_backup_timestamp_seconds{job="phantomdb-shop", namespace="shop", pod="phantomdb-0"}
+        values: 0+0x345
+      - series: pg_postmaster_start_time_seconds{job="phantomdb-shop", namespace="shop", pod="phantomdb-0"}
+        values: 1+0x345
+      - series: phantomdb_last_backup_timestamp_seconds{job="phantomdb-shop", namespace="shop", pod="phantomdb-1"}
+        values: 0+0x345
+      - series: pg_postmaster_start_time_seconds{job="phantomdb-shop", namespace="shop", pod="phantomdb-1"}
+        values: 1+0x345
+      - series: kube_cronjob_status_last_successful_time{job="kube-state-metrics", namespace="shop", cronjob="phantomdb-backup"}
+        values: _x12 3600+0x11 7200+0x287 stale _x23 7200+0x9
+      # Those dumps count neither for another release in the namespace, nor for one with the same name elsewhere.
+      - series: phantomdb_last_backup_timestamp_seconds{job="phantomdb-again", namespace="shop", pod="again-phantomdb-0"}
+        values: 0+0x345
+      - series: pg_postmaster_start_time_seconds{job="phantomdb-again", namespace="shop", pod="again-phantomdb-0"}
+        values: 1+0x345
+      - series: phantomdb_last_backup_timestamp_seconds{job="phantomdb-staging", namespace="staging", pod="phantomdb-0"}
+        values: 0+0x345
+      - series: pg_postmaster_start_time_seconds{job="phantomdb-staging", namespace="staging", pod="phantomdb-0"}
+        values: 1+0x345
+      # The dumps stop after 1 hour, but phantomdb_backup() runs after 3 hours.
+      - series: phantomdb_last_backup_timestamp_seconds{job="phantomdb-both", namespace="both", pod="phantomdb-0"}
+        values: 0+0x35 10800+0x309
+      - series: pg_postmaster_start_time_seconds{job="phantomdb-both", namespace="both", pod="phantomdb-0"}
+        values: 1+0x345
+      - series: kube_cronjob_status_last_successful_time{job="kube-state-metrics", namespace="both", cronjob="phantomdb-backup"}
+        values: _x12 3600+0x333
+    alert_rule_test:
+      - {alertname: PhantomDBNoRecentBackup, eval_time: 25h, exp_alerts: []}
+      - alertname: PhantomDBNoRecentBackup
+        eval_time: 27h50m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: phantomdb-again}
+            exp_annotations:
+              summary: phantomdb-again has had no backup on any node for 26 hours
+              description: Take one with phantomdb_backup(). With the Helm chart, see the jobs of its backup CronJob.
+          - exp_labels: {severity: warning, job: phantomdb-staging}
+            exp_annotations:
+              summary: phantomdb-staging has had no backup on any node for 26 hours
+              description: Take one with phantomdb_backup(). With the Helm chart, see the jobs of its backup CronJob.
+      - alertname: PhantomDBNoRecentBackup
+        eval_time: 28h10m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: phantomdb-again}
+            exp_annotations:
+              summary: phantomdb-again has had no backup on any node for 26 hours
+              description: Take one with phantomdb_backup(). With the Helm chart, see the jobs of its backup CronJob.
+          - exp_labels: {severity: warning, job: phantomdb-shop}
+            exp_annotations:
+              summary: phantomdb-shop has had no backup on any node for 26 hours
+              description: Take one with phantomdb_backup(). With the Helm chart, see the jobs of its backup CronJob.
+          - exp_labels: {severity: warning, job: phantomdb-staging}
+            exp_annotations:
+              summary: phantomdb-staging has had no backup on any node for 26 hours
+              description: Take one with phantomdb_backup(). With the Helm chart, see the jobs of its backup CronJob.
 
   - interval: 1m
     input_series:

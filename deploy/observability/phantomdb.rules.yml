@@ -5,6 +5,19 @@ groups:
       - record: instance:phantomdb_statement_duration_seconds:p99_15m
         expr: histogram_quantile(0.99, sum without (kind) (rate(phantomdb_statement_duration_seconds_bucket[15m])))
 
+      # The time of a cluster's last backup, or 0. The nodes do not record the dumps of the Helm chart, so the second half takes
+      # their time from kube-state-metrics: the pods NAME-0, NAME-1, ... are dumped by the CronJob NAME-backup of their namespace.
+      # The range bridges restarts of kube-state-metrics.
+      - record: job:phantomdb_last_backup_timestamp_seconds:max
+        expr: |
+          max by (job) (
+            phantomdb_last_backup_timestamp_seconds
+            or
+            0 * label_replace(phantomdb_last_backup_timestamp_seconds, "cronjob", "$1-backup", "pod", "(.+)-[0-9]+")
+            + on (namespace, cronjob) group_left ()
+            max by (namespace, cronjob) (max_over_time(kube_cronjob_status_last_successful_time{cronjob=~".+-backup"}[26h]))
+          )
+
       - alert: PhantomDBDown
         expr: up{job=~"phantomdb.*"} == 0
         for: 1m
@@ -105,13 +118,13 @@ groups:
       - alert: PhantomDBNoRecentBackup
         expr: |
           time() - (
-            max by (job) (phantomdb_last_backup_timestamp_seconds) > 0
+            job:phantomdb_last_backup_timestamp_seconds:max > 0
             or min by (job) (pg_postmaster_start_time_seconds and phantomdb_last_backup_timestamp_seconds)
           ) > 26 * 3600
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.job }} has had no backup on any node for 26 hours"
-          description: Take one with phantomdb_backup().
+          description: Take one with phantomdb_backup(). With the Helm chart, see the jobs of its backup CronJob.
 
       - alert: PhantomDBCertificateExpires
         expr: phantomdb_certificate_expiry_timestamp_seconds - time() < 14 * 86400

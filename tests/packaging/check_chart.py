@@ -12,7 +12,7 @@ import threading
 from typing import TYPE_CHECKING
 
 import programs
-from commands import Folders, Missing, need, refused, run, step, wait_until
+from commands import PROJECT, Folders, Missing, need, refused, run, step, wait_until
 from page import repository_url, section
 
 if TYPE_CHECKING:
@@ -150,6 +150,19 @@ class Story:
         assert len(kept) == 1 + 7 and kept[0].startswith("other") and older[0] not in kept and file in kept, kept
         return str(file)
 
+    def match_backup_alert(self) -> None:
+        """phantomdb.rules.test.yml tests the alert itself, with names like these."""
+        step("the Prometheus rules derive the name of each release's CronJob from its pods")
+        rules = (PROJECT / "deploy/observability/phantomdb.rules.yml").read_text()
+        [(replacement, pod_pattern)] = re.findall(r'"cronjob", "(.+?)", "pod", "(.+?)"', rules)
+        [cronjob_pattern] = re.findall(r'cronjob=~"(.+?)"', rules)
+        for release in ("phantomdb", "shop-2", "x" * 53):
+            manifests = self.reader.render(release, [self.chart_file(), "--set", "image=x,backup.claim=backups"])
+            names = {manifest["kind"]: manifest["metadata"]["name"] for manifest in manifests}
+            pod = re.fullmatch(pod_pattern, names["StatefulSet"] + "-0")
+            assert pod and replacement.replace("$1", pod[1]) == names["CronJob"], names
+            assert re.fullmatch(cronjob_pattern, names["CronJob"]), names
+
     def grow(self) -> None:
         step("a fourth node joins")
         self.reader.shell(f"helm upgrade phantomdb {self.chart_file()} --reuse-values --set replicas=4")
@@ -198,6 +211,7 @@ def chart(folders: Folders, image: pathlib.Path | None = None) -> None:
         story.upgrade()
         story.fail_to_upgrade()
         file = story.back_up()
+        story.match_backup_alert()
         story.grow()
         story.restore(file)
     except AssertionError:
