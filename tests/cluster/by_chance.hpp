@@ -60,6 +60,8 @@ public:
             if (!registers.goes_on(60) || !lists.goes_on(20))
                 report_.problems.push_back("nothing goes on after: " + what);
         }
+        if (!registers.succeed_more_than(100) || !lists.succeed_more_than(20))
+            report_.problems.push_back("too few operations succeed");
         registers.stop();
         lists.stop();
         judge(registers.history());

@@ -21,7 +21,7 @@ using namespace std::chrono_literals;
 
 namespace {
 
-std::vector<std::string> const forwarding{"--set", "phantomdb.on_follower=forward"};
+std::vector<std::string> const forwarding = test::steady_leader({"--set", "phantomdb.on_follower=forward"});
 
 int other_than(test::real_cluster const& cluster, int node) { return node % cluster.size() + 1; }
 
@@ -126,7 +126,11 @@ TEST_CASE("clients of any node work on the one that leads, where they are passed
         test::sql_client client(cluster.connection(other));
         std::unique_ptr<PGcancel, void (*)(PGcancel*)> const cancel(PQgetCancel(client.handle()), PQfreeCancel);
         REQUIRE(PQsendQuery(client.handle(), "select pg_sleep(60)") == 1);
-        std::this_thread::sleep_for(100ms);
+        REQUIRE(test::comes_true([&] {
+            return cluster.ask(leader, "select count(*) from pg_stat_activity where wait_event = 'PgSleep'")
+                       .value()
+                       .value() == "1";
+        }));
         char message[256];
         REQUIRE(PQcancel(cancel.get(), message, sizeof message) == 1);
         std::unique_ptr<PGresult, void (*)(PGresult*)> const result(PQgetResult(client.handle()), PQclear);
@@ -231,7 +235,7 @@ TEST_CASE(
     CHECK(refused.status == 2);
     CHECK_THAT(refused.errors,
                test::contains("a connection from another machine is not forwarded to a loopback address"));
-    CHECK_THAT(cluster.log(other), test::contains("sqlstate=28000"));
+    CHECK(cluster.logs(other, "sqlstate=28000"));
     CHECK(ask(other, "options='-c phantomdb.on_follower=redirect'").output == "on\n");
     CHECK(cluster.ask(other, "show in_hot_standby")->value() == "off");
 
@@ -253,7 +257,7 @@ TEST_CASE(
     auto const unsafe = ask(other, "sslmode=require");
     CHECK(unsafe.status == 2);
     CHECK_THAT(unsafe.errors, test::contains("an encrypted connection is not forwarded to a node without TLS"));
-    CHECK_THAT(cluster.log(other), test::contains("sqlstate=28000"));
+    CHECK(cluster.logs(other, "sqlstate=28000"));
     CHECK(ask(other, "sslmode=disable").output == "off\n");
 }
 
@@ -265,18 +269,9 @@ TEST_CASE("between nodes with certificates all goes encrypted, and a stranger is
         stranger.sign(name, name, name);
     }
     auto const files = [&](test::authority const& of) {
-        return std::vector<std::string>{"--cluster-tls-ca",
-                                        of.path(),
-                                        "--cluster-tls-cert",
-                                        of.certificate("node-%n"),
-                                        "--cluster-tls-key",
-                                        of.key("node-%n"),
-                                        "--tls-cert",
-                                        of.certificate("node-%n"),
-                                        "--tls-key",
-                                        of.key("node-%n"),
-                                        "--set",
-                                        "phantomdb.on_follower=forward"};
+        return test::steady_leader({"--cluster-tls-ca", of.path(), "--cluster-tls-cert", of.certificate("node-%n"),
+                                    "--cluster-tls-key", of.key("node-%n"), "--tls-cert", of.certificate("node-%n"),
+                                    "--tls-key", of.key("node-%n"), "--set", "phantomdb.on_follower=forward"});
     };
     test::real_cluster cluster(3, files(authority));
     int const leader = leader_of(cluster), other = other_than(cluster, leader);
@@ -294,8 +289,7 @@ TEST_CASE("between nodes with certificates all goes encrypted, and a stranger is
     // Certificates of another authority: the others go on, that node is out of it.
     cluster.stop(other);
     cluster.launch_only(other, files(stranger));
-    std::this_thread::sleep_for(1s);
-    CHECK(cluster.log(other).find("TLS failed") != std::string::npos);
+    CHECK(cluster.logs(other, "TLS failed"));
     int const third = 6 - leader - other;
     CHECK(cluster.ask(third, "insert into t values (2, 'y')")->ok());
     CHECK(cluster.ask(third, "select reachable from phantom.cluster where node = " + std::to_string(other))->value() ==

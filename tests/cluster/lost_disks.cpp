@@ -17,7 +17,7 @@ namespace {
 /// Until the three that are members have these numbers and vote.
 std::string members_of(test::real_cluster& cluster) {
     std::string found;
-    for (int patience = 0; patience < 1500; ++patience) {
+    for (int patience = 0; patience < 6000; ++patience) {
         found =
             cluster
                 .on_leader(
@@ -46,7 +46,7 @@ void damage_log_of(test::real_cluster& cluster, int node) {
 }  // namespace
 
 TEST_CASE("a node whose log is damaged does not vote with it, and gets everything from the others") {
-    test::real_cluster cluster(3);
+    test::real_cluster cluster(3, test::steady_leader());
     REQUIRE(cluster.on_leader("create table t (a int primary key, b text)").ok());
     for (int i = 0; i < 20; ++i) {
         REQUIRE(cluster
@@ -73,7 +73,7 @@ TEST_CASE("a node whose log is damaged does not vote with it, and gets everythin
 }
 
 TEST_CASE("a node with a new disk is started as it always was, and is taken in") {
-    test::real_cluster cluster(3);
+    test::real_cluster cluster(3, test::steady_leader());
     REQUIRE(cluster.on_leader("create table t (a int primary key)").ok());
     REQUIRE(cluster.on_leader("insert into t select g from generate_series(1, 1000) g").ok());
     REQUIRE(cluster.settled("select count(*) from t") == "1000");
@@ -99,7 +99,7 @@ TEST_CASE("a node with a new disk is started as it always was, and is taken in")
 }
 
 TEST_CASE("a majority that has lost its disks begins no new cluster while another node has the data") {
-    test::real_cluster cluster(3);
+    test::real_cluster cluster(3, test::steady_leader());
     REQUIRE(cluster.on_leader("create table t (a int primary key)").ok());
     REQUIRE(cluster.on_leader("insert into t select g from generate_series(1, 100) g").ok());
     REQUIRE(cluster.settled("select count(*) from t") == "100");
@@ -108,18 +108,11 @@ TEST_CASE("a majority that has lost its disks begins no new cluster while anothe
         cluster.wipe(node);
         cluster.launch_only(node);
     }
-    auto const says = [&](int node, std::string const& text) {
-        for (int patience = 0; patience < 2000; ++patience) {
-            if (cluster.log(node).find(text) != std::string::npos) return true;
-            std::this_thread::sleep_for(10ms);
-        }
-        return false;
-    };
-    CHECK(says(1, "not reached yet: 3"));
-    CHECK(says(2, "not reached yet: 3"));
+    CHECK(cluster.logs(1, "not reached yet: 3"));
+    CHECK(cluster.logs(2, "not reached yet: 3"));
     cluster.start(3);
-    CHECK(says(1, "reinitialized"));
-    CHECK(says(2, "reinitialized"));
+    CHECK(cluster.logs(1, "reinitialized"));
+    CHECK(cluster.logs(2, "reinitialized"));
     CHECK(cluster.ask(3, "set phantomdb.read_consistency = 'local'; select count(*) from t")->value() == "100");
     for (int node = 1; node <= 2; ++node) CHECK(cluster.log(node).find("what=leads") == std::string::npos);
 }

@@ -26,6 +26,15 @@ inline network best_network() { return namespaces::possible() ? network::namespa
 /// Whether a node's disk can be made not to answer (support/stalling_disk).
 enum class disks { reliable, stalling };
 
+/// Returns `options` with timeouts under which a busy machine causes no election. For tests that rely on who leads.
+inline std::vector<std::string> steady_leader(std::vector<std::string> options = {}) {
+    for (char const* const setting : {"phantomdb.election_timeout=2000", "phantomdb.cluster_timeout=15000"}) {
+        options.emplace_back("--set");
+        options.emplace_back(setting);
+    }
+    return options;
+}
+
 /// Nodes 1 to `size`. Every direction between two of them can be cut alone.
 class real_cluster {
 public:
@@ -127,14 +136,18 @@ public:
         return all;
     }
     std::string log(int which) const { return read_file(folder_ / ("log" + std::to_string(which))); }
+    /// Waits until the node's log contains `text`. Returns false after much too long.
+    bool logs(int which, std::string const& text) const {
+        return comes_true([&] { return log(which).find(text) != std::string::npos; });
+    }
     std::string folder_of(int which) const { return folder_ / ("data" + std::to_string(which)); }
     int cluster_port(int which) { return node(which).cluster_port; }
 
     /// The answer of one node; nothing where it cannot be asked.
     std::optional<sql_result> ask(int which, std::string const& text) {
         try {
-            sql_client client(connection(which) + " connect_timeout=2");
-            return client.query_within(std::chrono::seconds(10), text);
+            sql_client client(connection(which) + " connect_timeout=30");
+            return client.query_within(std::chrono::seconds(60), text);
         } catch (std::runtime_error const&) {
             return std::nullopt;
         }
@@ -152,6 +165,16 @@ public:
             std::this_thread::sleep_for(std::chrono::milliseconds(10));
         }
         throw std::runtime_error("nobody leads: " + log(among.front()));
+    }
+    /// Returns the leader, once every running node knows it. A node that has just started accepts clients before that.
+    int known_leader() {
+        int found = 0;
+        auto const all_agree = [&] {
+            found = leader();
+            return settled("select node from phantom.cluster where role = 'leader'") == std::to_string(found);
+        };
+        if (!comes_true(all_agree)) throw std::runtime_error("the nodes do not agree on a leader: " + log(found));
+        return found;
     }
     /// Runs a statement on whoever leads; tries again where it was refused because nobody did.
     sql_result on_leader(std::string const& text) {

@@ -46,6 +46,7 @@ TEST_CASE("registers stay linearizable while the server is killed") {
         place.start();
     }
     REQUIRE(clients.goes_on(150));
+    REQUIRE(clients.succeed_more_than(300));
     clients.stop();
     auto const history = clients.history();
     auto const known =
@@ -77,6 +78,7 @@ TEST_CASE("transactions stay strictly serializable while the server is killed") 
         place.start();
     }
     REQUIRE(clients.goes_on(80));
+    REQUIRE(clients.succeed_more_than(50));
     clients.stop();
     auto history = clients.history();
     // One more reads everything: nothing that was acknowledged may be missing.

@@ -94,9 +94,9 @@ public:
     register_recorder(std::uint64_t number, std::vector<std::string> servers, std::size_t keys)
         : client_(number, std::move(servers)), keys_(keys) {}
 
-    /// One operation chosen by chance, if there is a server.
-    void step() {
-        if (!client_.connect()) return;
+    /// One operation chosen by chance, if there is a server. Returns whether it succeeded.
+    bool step() {
+        if (!client_.connect()) return false;
         auto& random = client_.random();
         operation made{client_.number(), "r" + std::to_string(random() % keys_), {}, {}, recording_client::now(), 0};
         made.call.kind = static_cast<kind>(random() % 3);
@@ -114,9 +114,10 @@ public:
             made.result = result;
         } else if (made.call.kind == kind::read || !leaves_open(answer.sqlstate)) {
             ++failed_;
-            return;
+            return false;
         }
         history_.push_back(std::move(made));
+        return answer.ok();
     }
     std::vector<operation> const& history() const { return history_; }
     /// Operations that surely did not happen.
@@ -152,9 +153,9 @@ public:
     list_recorder(std::uint64_t number, std::vector<std::string> servers, std::size_t keys, std::string isolation)
         : client_(number, std::move(servers)), keys_(keys), isolation_(std::move(isolation)) {}
 
-    /// One transaction of one to four steps, if there is a server.
-    void step() {
-        if (!client_.connect()) return;
+    /// One transaction of one to four steps, if there is a server. Returns whether it committed.
+    bool step() {
+        if (!client_.connect()) return false;
         auto& random = client_.random();
         testing::list_transaction made;
         made.client = client_.number();
@@ -187,6 +188,7 @@ public:
         }
         made.returned = recording_client::now();
         history_.push_back(std::move(made));
+        return history_.back().outcome == testing::fate::committed;
     }
     std::vector<testing::list_transaction> const& history() const { return history_; }
 
@@ -213,7 +215,7 @@ public:
         for (Recorder& each : recorders_) {
             threads_.emplace_back([this, &each] {
                 while (!stopped_) {
-                    each.step();
+                    if (each.step()) ++successes_;
                     ++steps_;
                 }
             });
@@ -237,6 +239,10 @@ public:
         }
         return false;
     }
+    /// Waits until more than `count` steps have succeeded in all. `goes_on` also counts those that fail during an election.
+    bool succeed_more_than(std::size_t count) const {
+        return comes_true([&] { return successes_ > count; });
+    }
     /// Everything, once it is stopped.
     auto history() const {
         std::remove_cvref_t<decltype(recorders_[0].history())> all;
@@ -248,7 +254,7 @@ private:
     std::vector<Recorder> recorders_;
     std::vector<std::thread> threads_;
     std::atomic<bool> stopped_{false};
-    std::atomic<std::size_t> steps_{0};
+    std::atomic<std::size_t> steps_{0}, successes_{0};
 };
 
 }  // namespace phantomdb::test

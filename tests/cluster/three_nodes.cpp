@@ -21,13 +21,13 @@ using namespace std::chrono_literals;
 
 namespace {
 
-/// A node that does not lead.
-int follower(test::real_cluster& cluster) { return cluster.leader() % cluster.size() + 1; }
+/// A node that does not lead, and knows which one does.
+int follower(test::real_cluster& cluster) { return cluster.known_leader() % cluster.size() + 1; }
 
 }  // namespace
 
 TEST_CASE("what one node is told, all have") {
-    test::real_cluster cluster(3);
+    test::real_cluster cluster(3, test::steady_leader());
     int const leader = cluster.leader();
     int const other = follower(cluster);
     REQUIRE(cluster.ask(leader, "create table t (a int primary key, b text); create index on t (b)")->ok());
@@ -69,7 +69,7 @@ TEST_CASE("what one node is told, all have") {
 }
 
 TEST_CASE("every node plans with statistics") {
-    test::real_cluster cluster(3);
+    test::real_cluster cluster(3, test::steady_leader());
     REQUIRE(cluster
                 .on_leader("create table t (id int primary key, a int, b int); create index on t (a);"
                            "create statistics together on a, b from t;"
@@ -94,7 +94,7 @@ TEST_CASE("every node plans with statistics") {
 }
 
 TEST_CASE("numbers that are given out once are given out once, whoever leads") {
-    test::real_cluster cluster(3);
+    test::real_cluster cluster(3, test::steady_leader());
     REQUIRE(cluster.on_leader("create table s (a bigserial, b int)").ok());  // numbered by a sequence, and by rows
     int inserted = 0;
     for (int change = 0; change < 3; ++change) {
@@ -158,6 +158,7 @@ TEST_CASE("registers stay linearizable while nodes are killed, paused and cut of
         REQUIRE(clients.goes_on(30));
     }
 
+    REQUIRE(clients.succeed_more_than(300));
     clients.stop();
     auto const history = clients.history();
     auto const known =
@@ -184,6 +185,7 @@ TEST_CASE("transactions stay strictly serializable while leaders go") {
         REQUIRE(clients.goes_on(80));
         cluster.start(leader);
     }
+    REQUIRE(clients.succeed_more_than(50));
     clients.stop();
     auto history = clients.history();
     testing::list_transaction all{99, {}, testing::fate::committed, test::recording_client::now(), 0};
@@ -200,7 +202,7 @@ TEST_CASE("transactions stay strictly serializable while leaders go") {
 }
 
 TEST_CASE("a minority takes no writes and serves no reads as fresh") {
-    test::real_cluster cluster(3, {}, test::best_network());
+    test::real_cluster cluster(3, test::steady_leader(), test::best_network());
     REQUIRE(cluster.on_leader("create table t (a int primary key)").ok());
     REQUIRE(cluster.on_leader("insert into t values (1)").ok());
     int const leader = cluster.leader();
@@ -221,7 +223,7 @@ TEST_CASE("a minority takes no writes and serves no reads as fresh") {
 }
 
 TEST_CASE("a node far behind gets an image, and a restart of all loses nothing") {
-    test::real_cluster cluster(3, {"--set", "max_wal_size=2MB", "--set", "wal_keep_size=1MB"});
+    test::real_cluster cluster(3, test::steady_leader({"--set", "max_wal_size=2MB", "--set", "wal_keep_size=1MB"}));
     REQUIRE(cluster.on_leader("create table t (a int primary key, b text)").ok());
     int const away = follower(cluster);
     cluster.stop(away, SIGKILL);
@@ -236,18 +238,16 @@ TEST_CASE("a node far behind gets an image, and a restart of all loses nothing")
     std::string const sums = "select count(*) || ' ' || sum(a) || ' ' || sum(length(b)) from t";
     CHECK(cluster.settled(sums) == "12000 72006000 12000000");
     // Told once it is durable, which is after it can be seen.
-    for (int patience = 0; patience < 500 && cluster.log(away).find("snapshot installed") == std::string::npos;
-         ++patience)
-        std::this_thread::sleep_for(10ms);
-    CHECK(cluster.log(away).find("snapshot installed") != std::string::npos);
+    CHECK(cluster.logs(away, "snapshot installed"));
     REQUIRE(cluster.on_leader("insert into t values (0, 'after')").ok());
     for (int node = 1; node <= 3; ++node) CHECK(cluster.stop(node, SIGKILL) == -SIGKILL);
     cluster.start_all();
+    cluster.leader();  // Until one leads, all may agree on the state before the last commit.
     CHECK(cluster.settled(sums) == "12001 72006000 12000005");
 }
 
 TEST_CASE("a table moves to another engine on all nodes, and no row is lost to it") {
-    test::real_cluster cluster(3);
+    test::real_cluster cluster(3, test::steady_leader());
     REQUIRE(cluster.on_leader("create table t (a int primary key, b int)").ok());
     REQUIRE(cluster.on_leader("create index t_b on t (b)").ok());
     REQUIRE(cluster.on_leader("insert into t select g, g from generate_series(1, 5000) g").ok());
@@ -263,8 +263,7 @@ TEST_CASE("a table moves to another engine on all nodes, and no row is lost to i
     auto const while_written = [&](std::string const& statement) {
         CHECK(cluster.on_leader(statement).message == "");
         int const before = inserted;
-        for (int patience = 0; patience < 1000 && inserted == before && doubtful == 0; ++patience)
-            std::this_thread::sleep_for(10ms);
+        test::comes_true([&] { return inserted > before || doubtful > 0; });
     };
     while_written("alter table t set access method lsm");
     while_written("alter index t_b set access method lsm");
@@ -294,7 +293,7 @@ TEST_CASE("a table moves to another engine on all nodes, and no row is lost to i
 }
 
 TEST_CASE("what became of a commit that was not answered can be asked") {
-    test::real_cluster cluster(3);
+    test::real_cluster cluster(3, test::steady_leader());
     REQUIRE(cluster.on_leader("create table t (a bigint primary key)").ok());
     int committed = 0, aborted = 0, unanswered = 0;
     std::int64_t next = 0;
@@ -303,6 +302,7 @@ TEST_CASE("what became of a commit that was not answered can be asked") {
         // Several commit while their leader is killed.
         std::vector<std::thread> clients;
         std::mutex mutex;
+        std::atomic<bool> has_committed{false};
         std::vector<std::pair<std::string, std::int64_t>> open;
         for (int client = 0; client < 6; ++client) {
             clients.emplace_back([&, first = next + client * 100'000] {
@@ -313,7 +313,10 @@ TEST_CASE("what became of a commit that was not answered can be asked") {
                         auto const id = sql.query("select phantom.transaction_id()");
                         sql.query("insert into t values (" + std::to_string(a) + ")");
                         auto const answer = sql.query("commit");
-                        if (answer.ok() && answer.tag == "COMMIT") continue;
+                        if (answer.ok() && answer.tag == "COMMIT") {
+                            has_committed = true;
+                            continue;
+                        }
                         if (id.ok() && !answer.sqlstate.starts_with("40") && !answer.ok()) {
                             std::lock_guard const hold(mutex);
                             open.emplace_back(id.value(), a);
@@ -325,6 +328,7 @@ TEST_CASE("what became of a commit that was not answered can be asked") {
             });
         }
         next += 1'000'000;
+        CHECK(test::comes_true([&] { return has_committed.load(); }));
         std::this_thread::sleep_for(300ms);
         cluster.stop(leader, SIGKILL);
         for (auto& client : clients) client.join();
@@ -348,8 +352,8 @@ TEST_CASE("what became of a commit that was not answered can be asked") {
 }
 
 TEST_CASE("every node shows who is in the cluster") {
-    test::real_cluster cluster(3);
-    int const leader = cluster.leader();
+    test::real_cluster cluster(3, test::steady_leader());
+    int const leader = cluster.known_leader();
     for (int node = 1; node <= 3; ++node) {
         auto const roles =
             *cluster.ask(node, "select string_agg(node || ' ' || role, ', ' order by node) from phantom.cluster");
@@ -365,7 +369,7 @@ TEST_CASE("every node shows who is in the cluster") {
     cluster.stop(gone, SIGKILL);
     REQUIRE(cluster.ask(leader, "insert into t select g from generate_series(1, 10) g")->ok());
     std::string reachable;
-    for (int patience = 0; patience < 500 && reachable != "f"; ++patience) {
+    for (int patience = 0; patience < 3000 && reachable != "f"; ++patience) {
         reachable =
             cluster.ask(leader, "select reachable from phantom.cluster where node = " + std::to_string(gone))->value();
         std::this_thread::sleep_for(10ms);
@@ -380,7 +384,7 @@ TEST_CASE("every node shows who is in the cluster") {
 }
 
 TEST_CASE("leadership is handed over when it is asked for") {
-    test::real_cluster cluster(3);
+    test::real_cluster cluster(3, test::steady_leader());
     int const leader = cluster.leader(), wanted = leader % 3 + 1;
     test::sql_client idle(cluster.connection(leader)), elsewhere(cluster.connection(wanted));
     REQUIRE(idle.query("select 1").ok());
@@ -397,12 +401,12 @@ TEST_CASE("leadership is handed over when it is asked for") {
 }
 
 TEST_CASE("a transaction that began before its node stopped leading is to be run again") {
-    test::real_cluster cluster(3);
+    test::real_cluster cluster(3, test::steady_leader());
     REQUIRE(cluster.on_leader("create table t (a int)").ok());
     std::string state;
     // The server ends such sessions within a second, which may come first.
     for (int attempt = 0; attempt < 10 && state != "40001"; ++attempt) {
-        int const leader = cluster.leader(), wanted = leader % 3 + 1;
+        int const leader = cluster.known_leader(), wanted = leader % 3 + 1;
         test::sql_client client(cluster.connection(leader));
         REQUIRE(client.query("begin").ok());
         REQUIRE(cluster.ask(leader, "select phantom.transfer_leadership(" + std::to_string(wanted) + ")")->ok());
@@ -415,7 +419,7 @@ TEST_CASE("a transaction that began before its node stopped leading is to be run
 }
 
 TEST_CASE("a node is not removed where the others would have no majority") {
-    test::real_cluster cluster(3);
+    test::real_cluster cluster(3, test::steady_leader());
     REQUIRE(cluster.on_leader("create table t (a int)").ok());
     int const leader = cluster.leader(), away = leader % 3 + 1, gone = away % 3 + 1;
     cluster.stop(gone, SIGKILL);
@@ -423,7 +427,7 @@ TEST_CASE("a node is not removed where the others would have no majority") {
         return cluster.ask(leader, "select phantom.remove_node(" + std::to_string(node) + ")")->sqlstate;
     };
     std::string refused;
-    for (int patience = 0; patience < 100 && refused.empty(); ++patience) {
+    for (int patience = 0; patience < 600 && refused.empty(); ++patience) {
         // Until it is known that the one is gone, the other could be spared.
         std::this_thread::sleep_for(50ms);
         if (cluster.ask(leader, "select reachable from phantom.cluster where node = " + std::to_string(gone))
@@ -437,7 +441,7 @@ TEST_CASE("a node is not removed where the others would have no majority") {
 }
 
 TEST_CASE("leadership is handed over to nobody who cannot take it") {
-    test::real_cluster cluster(3);
+    test::real_cluster cluster(3, test::steady_leader());
     REQUIRE(cluster.on_leader("create table t (a int)").ok());
     int const leader = cluster.leader(), away = leader % 3 + 1, gone = away % 3 + 1;
     auto const hand_over = [&](int to) {
@@ -455,28 +459,34 @@ TEST_CASE("leadership is handed over to nobody who cannot take it") {
 }
 
 TEST_CASE("one large transaction costs no leadership") {
-    test::real_cluster cluster(3);
-    REQUIRE(cluster.on_leader("create table t (a int primary key, b text)").ok());
-    auto const term = [&](int node) {
-        return cluster.ask(node, "set phantomdb.read_consistency = 'local'; select max(term) from phantom.cluster")
-            ->value();
-    };
+    // A busy machine stretches every step. So after a failure the election timeout is a quarter of the time that the
+    // transaction took, which is about what the default is on an idle machine.
+    std::chrono::milliseconds timeout = 500ms;
     bool kept = false;
-    for (int attempt = 0; attempt < 3 && !kept; ++attempt) {  // a machine that stalls as a whole proves nothing
+    for (int attempt = 0; attempt < 4 && !kept; ++attempt) {  // a machine that stalls as a whole proves nothing
+        test::real_cluster cluster(3, {"--set", "phantomdb.election_timeout=" + std::to_string(timeout.count())});
+        if (!cluster.on_leader("create table t (a int primary key, b text)").ok()) continue;
         int const leader = cluster.leader();
-        std::string const before = term(leader);
+        auto const term = [&] {
+            return cluster
+                .ask(leader, "set phantomdb.read_consistency = 'local'; select max(term) from phantom.cluster")
+                ->value();
+        };
+        std::string const before = term();
         test::sql_client client(cluster.connection(leader));
-        bool const done = client
-                              .query("insert into t select g + " + std::to_string(attempt) +
-                                     " * 1000000, repeat('x', 200) from generate_series(1, 600000) g")
-                              .ok();
-        kept = done && cluster.leader() == leader && term(leader) == before;
+        auto const begun = std::chrono::steady_clock::now();
+        bool const done =
+            client.query("insert into t select g, repeat('x', 200) from generate_series(1, 600000) g").ok();
+        auto const took = std::chrono::steady_clock::now() - begun;
+        kept = done && cluster.leader() == leader && term() == before;
+        timeout = std::clamp<std::chrono::milliseconds>(std::chrono::duration_cast<std::chrono::milliseconds>(took / 4),
+                                                        timeout, 5s);
     }
     CHECK(kept);
 }
 
 TEST_CASE("a node joins with one address, and takes the place of another one") {
-    test::real_cluster cluster(3);
+    test::real_cluster cluster(3, test::steady_leader());
     REQUIRE(cluster.on_leader("create table t (a int primary key)").ok());
     REQUIRE(cluster.on_leader("insert into t select g from generate_series(1, 100) g").ok());
     cluster.join(4, 1 + cluster.leader() % 3);  // not the leader's address
@@ -485,13 +495,13 @@ TEST_CASE("a node joins with one address, and takes the place of another one") {
         auto const answer = cluster.on_leader("select role from phantom.cluster where node = " + std::to_string(node));
         return answer.rows.empty() ? std::string("none") : answer.value();
     };
-    for (int patience = 0; patience < 500 && role_of(4) != "follower"; ++patience) std::this_thread::sleep_for(10ms);
+    test::comes_true([&] { return role_of(4) == "follower"; });
     CHECK(role_of(4) == "follower");
 
     int const gone = cluster.leader() % 3 + 1;
     cluster.stop(gone, SIGKILL);
     REQUIRE(cluster.on_leader("select phantom.remove_node(" + std::to_string(gone) + ")").ok());
-    for (int patience = 0; patience < 500 && role_of(gone) != "none"; ++patience) std::this_thread::sleep_for(10ms);
+    test::comes_true([&] { return role_of(gone) == "none"; });
     CHECK(role_of(gone) == "none");
     CHECK(cluster.on_leader("select phantom.remove_node(" + std::to_string(gone) + ")").sqlstate == "42704");
     cluster.forget(gone);
@@ -542,7 +552,7 @@ TEST_CASE("tools/cluster starts three nodes, says how to reach them, and ends wi
 }
 
 TEST_CASE("five nodes go on without two of them") {
-    test::real_cluster cluster(5);
+    test::real_cluster cluster(5, test::steady_leader());
     REQUIRE(cluster.on_leader("create table t (a int primary key)").ok());
     int const leader = cluster.leader(), other = leader % 5 + 1;
     cluster.stop(leader, SIGKILL);

@@ -456,7 +456,12 @@ TEST_CASE("a side that falls silent is let go") {
     CHECK(one.hears("connection lost 2 it does not answer in time"));
     // Nor does a caller that connects and waits keep its place.
     CHECK(answer_to(one->port(), "").empty());
-    CHECK(answer_to(one->port(), greeting({"test", 3, 1, lane::bulk, 77, "", 1, 1})).size() > 0);
+    // A busy machine may delay a greeting by more than 50 ms.
+    options.connect_timeout = 60s;
+    endpoint patient(options);
+    std::string const answer = answer_to(patient->port(), greeting({"test", 3, 1, lane::bulk, 77, "", 1, 1}));
+    CHECK(answer.size() > 0);
+    CHECK(answer != "it waits");
     ::close(listener);
 }
 

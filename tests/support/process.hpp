@@ -51,6 +51,17 @@ inline int free_port() {
     throw std::runtime_error("no free port");
 }
 
+/// Polls `condition` until it holds. Returns false after `limit`, which only a test that fails should reach.
+template <class Condition>
+bool comes_true(Condition condition, std::chrono::milliseconds limit = std::chrono::minutes(1)) {
+    auto const deadline = std::chrono::steady_clock::now() + limit;
+    while (!condition()) {
+        if (std::chrono::steady_clock::now() > deadline) return false;
+        std::this_thread::sleep_for(std::chrono::milliseconds(10));
+    }
+    return true;
+}
+
 inline std::string read_file(std::string const& path) {
     std::ifstream file(path, std::ios::binary);
     if (!file) throw std::system_error(errno, std::generic_category(), path);
