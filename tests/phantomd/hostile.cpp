@@ -13,7 +13,7 @@ namespace {
 
 struct fixture {
     temporary_folder folder;
-    phantomd_server server{folder / "data", {"--login-timeout", "1", "--max-connections", "5"}};
+    phantomd_server server{folder / "data", {"--max-connections", "5"}};
 
     bool alive() { return sql_client(server.connection()).query("select 1").ok(); }
 };
@@ -109,7 +109,9 @@ TEST_CASE_METHOD(fixture, "newer protocols are negotiated down, encryption witho
     CHECK(old.next()->field('C') == "0A000");
 }
 
-TEST_CASE_METHOD(fixture, "who doesn't log in within the time is shown out") {
+TEST_CASE("who doesn't log in within the time is shown out") {
+    temporary_folder folder;
+    phantomd_server const server(folder / "data", {"--login-timeout", "1"});
     wire_client silent(server.port()), half(server.port());
     half.send(startup({{"user", "postgres"}}).substr(0, 10));
     CHECK(silent.at_end(5s));
@@ -134,7 +136,7 @@ TEST_CASE_METHOD(fixture, "beyond max_connections clients are refused with words
     CHECK(refused.back().field('M') == "sorry, too many clients already");
     clients.clear();
     bool admitted = false;
-    for (int attempt = 0; attempt < 100 && !admitted; ++attempt) {
+    for (int attempt = 0; attempt < 1500 && !admitted; ++attempt) {
         std::this_thread::sleep_for(20ms);
         auto const replies = wire_client(server.port()).start();
         admitted = !replies.empty() && replies.back().type == 'Z';

@@ -19,6 +19,14 @@ struct fixture {
     temporary_folder folder;
     phantomd_server server{folder / "data"};
     sql_client client{server.connection()};
+
+    /// Waits until the server runs the statement that `sender` has sent.
+    bool starts_running(sql_client& sender) const {
+        sql_client observer(server.connection());
+        std::string const state =
+            "select state from pg_stat_activity where pid = " + std::to_string(PQbackendPID(sender.handle()));
+        return comes_true([&] { return observer.query(state).value() == "active"; });
+    }
 };
 
 program_result psql(phantomd_server const& server, std::vector<std::string> arguments, std::string const& input = "") {
@@ -91,6 +99,7 @@ TEST_CASE_METHOD(fixture, "PQcancel stops a running statement and the session go
     auto const started = std::chrono::steady_clock::now();
     std::unique_ptr<PGcancel, void (*)(PGcancel*)> const cancel(PQgetCancel(client.handle()), PQfreeCancel);
     REQUIRE(PQsendQuery(client.handle(), "select count(*) from generate_series(1, 4000000000) as g(a)") == 1);
+    REQUIRE(starts_running(client));
     std::this_thread::sleep_for(200ms);
     char message[256];
     REQUIRE(PQcancel(cancel.get(), message, sizeof message) == 1);
@@ -135,7 +144,10 @@ TEST_CASE_METHOD(fixture, "pg_terminate_backend ends an idle session and a busy 
         sql_client victim(server.connection());
         std::string const id = victim.query("select pg_backend_pid()").value();
         CHECK(id == std::to_string(PQbackendPID(victim.handle())));
-        if (busy) PQsendQuery(victim.handle(), "select count(*) from generate_series(1, 4000000000) as g(a)");
+        if (busy) {
+            PQsendQuery(victim.handle(), "select count(*) from generate_series(1, 4000000000) as g(a)");
+            REQUIRE(starts_running(victim));
+        }
         std::this_thread::sleep_for(50ms);
         CHECK(client.query("select pg_terminate_backend(" + id + ")").value() == "t");
         auto const told = busy ? next_result(victim.handle()) : result_pointer(nullptr, PQclear);

@@ -25,8 +25,8 @@ TEST_CASE("under a limit of address space statements are refused with 53200, and
         REQUIRE(sql_client(server.connection()).query("create table t (a int primary key, b text)").ok());
         std::atomic<bool> done = false;
         std::string trouble;
+        sql_client client(server.connection());  // Later there may be no memory for a connection.
         std::thread modest([&] {
-            sql_client client(server.connection());
             while (!done) {
                 auto const answer =
                     client.query("insert into t values (" + std::to_string(kept) + ", repeat('x', 100))");
@@ -52,8 +52,7 @@ TEST_CASE("under a limit of address space statements are refused with 53200, and
             int const before = kept;
             CHECK(sql_client(server.connection()).query("select count(*) from generate_series(1, 100000)").value() ==
                   "100000");
-            for (int i = 0; i < 500 && kept == before; ++i) std::this_thread::sleep_for(std::chrono::milliseconds(20));
-            CHECK(kept > before);
+            CHECK(comes_true([&] { return kept > before; }));
         }
         done = true;
         modest.join();

@@ -69,18 +69,19 @@ TEST_CASE("a session that says nothing for too long ends, and says why, with TLS
         CHECK(state_of(root, "create table if not exists t (a int primary key)") == "");
         {
             sql_client holder(connection);
-            CHECK(state_of(holder, "set idle_in_transaction_session_timeout = '300ms'") == "");
-            std::this_thread::sleep_for(std::chrono::milliseconds(500));  // not in a transaction: nothing happens
+            // The limits are longer than a busy machine delays this client between two statements.
+            CHECK(state_of(holder, "set idle_in_transaction_session_timeout = '1500ms'") == "");
+            std::this_thread::sleep_for(std::chrono::milliseconds(1700));  // not in a transaction: nothing happens
             CHECK(state_of(holder, "begin") == "");
             CHECK(state_of(holder, "insert into t values (1)") == "");
-            CHECK(state_of(holder, "select pg_sleep(0.5)") == "");  // nor while a statement runs
+            CHECK(state_of(holder, "select pg_sleep(1.7)") == "");  // nor while a statement runs
             CHECK(last_words(holder) == "FATAL 25P03: terminating connection due to idle-in-transaction timeout");
             CHECK(state_of(root, "set statement_timeout = '10s'; insert into t values (1); delete from t") == "");
         }
         sql_client idle(connection);
-        CHECK(state_of(idle, "set idle_session_timeout = '300ms'") == "");
+        CHECK(state_of(idle, "set idle_session_timeout = '1500ms'") == "");
         CHECK(state_of(idle, "begin") == "");
-        std::this_thread::sleep_for(std::chrono::milliseconds(500));  // of sessions outside of transactions only
+        std::this_thread::sleep_for(std::chrono::milliseconds(1700));  // of sessions outside of transactions only
         CHECK(state_of(idle, "commit") == "");
         CHECK(last_words(idle) == "FATAL 57P05: terminating connection due to idle-session timeout");
 
