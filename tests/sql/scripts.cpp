@@ -22,20 +22,25 @@ using namespace phantomdb::test;
 /// What a script's clients have said to one server and not been answered yet.
 class stage {
 public:
-    explicit stage(std::string connection) : connections_{std::move(connection)} {}
+    /// `observer` is a client of the server that keeps the locks.
+    stage(std::string connection, sql_client& observer) : connections_{std::move(connection)}, observer_(observer) {}
     /// Clients take these in turns.
-    explicit stage(std::vector<std::string> connections) : connections_(std::move(connections)) {}
+    stage(std::vector<std::string> connections, sql_client& observer)
+        : connections_(std::move(connections)), observer_(observer) {}
 
     /// Sends a statement that has to wait; false where it was answered at once.
     bool begin(script_statement const& statement) {
         sql_client& client = of(statement.client);
         waiting_[statement.client] =
             std::async(std::launch::async, [&client, text = statement.text] { return client.query(text); });
-        return waiting_[statement.client].wait_for(pause) == std::future_status::timeout;
+        waiting_[statement.client].wait_for(pause);
+        await_rest();
+        return is_unanswered(waiting_[statement.client]);
     }
     /// Waits for those that can go on now.
     void let_go_on() {
         for (auto& [client, answer] : waiting_) answer.wait_for(pause);
+        await_rest();
     }
     sql_result answer_of(std::string const& client) {
         auto const found = waiting_.find(client);
@@ -46,6 +51,21 @@ public:
     sql_result run(script_statement const& statement) { return of(statement.client).query(statement.text); }
 
 private:
+    static bool is_unanswered(std::future<sql_result> const& answer) {
+        return answer.wait_for(std::chrono::seconds(0)) == std::future_status::timeout;
+    }
+    /// Waits until every unanswered statement waits for a lock. On a busy machine that takes longer than `pause`, and the
+    /// next statement would overtake it. The limit is for waits that pg_locks does not show.
+    void await_rest() {
+        auto const all_are_blocked = [&] {
+            long unanswered = 0;
+            for (auto const& [client, answer] : waiting_) unanswered += is_unanswered(answer);
+            if (unanswered == 0) return true;
+            sql_result const blocked = observer_.query("select count(*) from pg_locks where not granted");
+            return blocked.ok() && std::stol(blocked.value()) >= unanswered;
+        };
+        comes_true(all_are_blocked, std::chrono::seconds(3));
+    }
     sql_client& of(std::string const& client) {
         auto& found = clients_[client];
         std::size_t const role = client.find(" as ");
@@ -59,6 +79,7 @@ private:
     static constexpr std::chrono::milliseconds pause{150};
 
     std::vector<std::string> connections_;
+    sql_client& observer_;
     std::map<std::string, std::unique_ptr<sql_client>> clients_;
     std::map<std::string, std::future<sql_result>> waiting_;  // before the clients they use
 };
@@ -135,7 +156,8 @@ void run_without_rewrites(std::vector<script_statement> const& statements, std::
         REQUIRE(owner.query("drop database " + name + " with (force)").ok());
         REQUIRE(owner.query("create database " + name).ok());
         stage ours(server.connection("options='-c synchronous_commit=off -c phantomdb.skip_rewrites=" + skipped +
-                                     "' dbname=" + name));
+                                     "' dbname=" + name),
+                   owner);
         for (std::size_t i = 0; i < statements.size(); ++i) compare(statements[i], ours.run(statements[i]), answers[i]);
     }
 }
@@ -171,9 +193,9 @@ TEST_CASE("scripts: every statement answers as PostgreSQL's, whatever keeps the 
                 std::string const name = file.stem().string() + "_" + engine;
                 REQUIRE(ours.query("create database " + name).ok());
                 REQUIRE(theirs.query("create database " + name).ok());
-                stage here(
-                    phantom.connection("options='-c default_table_access_method=" + engine + "' dbname=" + name));
-                stage there(oracle->connection(name));
+                stage here(phantom.connection("options='-c default_table_access_method=" + engine + "' dbname=" + name),
+                           ours);
+                stage there(oracle->connection(name), theirs);
                 auto const answers = run_script(statements, here, there);
                 if (engine == "lsm" && answers.size() == statements.size())
                     run_without_rewrites(statements, answers, phantom, name);
@@ -188,7 +210,7 @@ TEST_CASE("scripts: the same in a cluster, with each client on another node") {
     // No election may end a script's transactions, however busy the machine is.
     real_cluster nodes(3, {"--set", "max_prepared_transactions=4", "--set", "phantomdb.election_timeout=2000"});
     int const leader = nodes.leader();
-    sql_client theirs(oracle->connection());
+    sql_client ours(nodes.connection(leader)), theirs(oracle->connection());
 
     for (auto const& file : chosen_scripts()) {
         std::string const text = read_file(file), script = file.stem().string(), name = script + "_cluster";
@@ -204,7 +226,7 @@ TEST_CASE("scripts: the same in a cluster, with each client on another node") {
             int const node = (leader + after) % 3 + 1;
             connections.push_back(nodes.connection(node) + " options='-c phantomdb.on_follower=serve' dbname=" + name);
         }
-        stage here(connections), there(oracle->connection(name));
+        stage here(connections, ours), there(oracle->connection(name), theirs);
         run_script(read_script(text), here, there);
     }
 }
