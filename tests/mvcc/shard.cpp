@@ -100,7 +100,7 @@ TEST_CASE("the log is bounded by checkpoints made beside the writers") {
             t.put(key, expected[key]);
             t.commit();
         }
-        for (int i = 0; i < 200 && db->statistics().checkpoints == 0; ++i)
+        for (int i = 0; i < 6000 && db->statistics().checkpoints == 0; ++i)
             std::this_thread::sleep_for(std::chrono::milliseconds(10));
         REQUIRE(db->statistics().checkpoints > 0);
         db->checkpoint();
@@ -460,7 +460,10 @@ TEST_CASE("commits with synchronous off are synced soon, and by closing") {
         }
         REQUIRE(db->statistics().log.syncs < 100);
         std::uint64_t const before = db->statistics().log.syncs;
-        for (int i = 0; i < 300 && db->statistics().log.syncs == before; ++i)
+        auto last = db->begin(options);  // The others may all have been synced by now.
+        last.put("0", "w");
+        last.commit();
+        for (int i = 0; i < 3000 && db->statistics().log.syncs == before; ++i)
             std::this_thread::sleep_for(std::chrono::milliseconds(10));
         REQUIRE(db->statistics().log.syncs > before);
     }

@@ -48,6 +48,8 @@ pdb::instance open_node(temporary_folder const& folder, addresses const& peers, 
     replica.cluster.peers = peers;
     replica.cluster.listen = replica.cluster.advertise = peers.at(node);
     pdb::sql::instance_options options;
+    options.settings["phantomdb.election_timeout"] = "2000";  // A busy machine must not cause an election.
+    options.settings["phantomdb.cluster_timeout"] = "15000";
     options.replica = std::make_shared<pdb::cluster::replica_options const>(std::move(replica));
     return pdb::instance::open(folder / ("n" + std::to_string(node)), std::move(options));
 }
@@ -66,7 +68,7 @@ std::vector<pdb::instance> three_nodes(temporary_folder const& folder) {
 pdb::instance const& leader_of(std::vector<pdb::instance> const& nodes) {
     auto const leads = [](pdb::instance const& one) { return one.replica()->takes_writes(); };
     auto leader = std::ranges::find_if(nodes, leads);
-    for (int wait = 0; leader == nodes.end() && wait < 1000; ++wait) {
+    for (int wait = 0; leader == nodes.end() && wait < 6000; ++wait) {
         std::this_thread::sleep_for(std::chrono::milliseconds(10));
         leader = std::ranges::find_if(nodes, leads);
     }

@@ -23,6 +23,12 @@ private:
     std::future<sql_result> result_;
 };
 
+/// Waits until a session waits for a lock. `running::waits` also holds for a statement that has not started yet.
+bool lock_wait_begins(stage& on) {
+    auto const observer = on.another();
+    return comes_true([&] { return !stage::run(*observer, "select from pg_locks where not granted").rows.empty(); });
+}
+
 }  // namespace
 
 TEST_CASE("READ COMMITTED waits for a changed row and then looks at it anew") {
@@ -129,6 +135,7 @@ TEST_CASE("deadlocks have one victim") {
     stage::run(*two, "update t set b = 2 where a = 2");
     running first(one.session, "update t set b = 1 where a = 2");
     REQUIRE(first.waits());
+    CHECK(lock_wait_begins(one));
     sql_result second = stage::run(*two, "update t set b = 2 where a = 1");
     stage::run(*two, "rollback");
     sql_result other = first.get();
@@ -157,6 +164,7 @@ TEST_CASE("locks can be refused, skipped and given up") {
     stage::run(*two, "set statement_timeout = 0");
     running waiting(*two, "delete from t where a = 1");
     REQUIRE(waiting.waits());
+    CHECK(lock_wait_begins(one));
     two->cancel();
     CHECK(waiting.get().message == "canceling statement due to user request");
     CHECK(stage::run(*two, "select 1").ok());
