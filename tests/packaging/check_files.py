@@ -59,4 +59,6 @@ def scripts(folders: Folders) -> None:
     step("shellcheck")
     found = [path for path in (PROJECT / "deploy").rglob("*") if path.is_file() and path.read_bytes().startswith(b"#!")]
     assert found
-    run("shellcheck", *found, PROJECT / "tools/package", PROJECT / "tools/try_installs")
+    older = {"bootstrap", "cluster", "platforms", "test"}  # These scripts are older than the check.
+    tools = [path for path in (PROJECT / "tools").iterdir() if path.is_file() and path.name not in older]
+    run("shellcheck", *found, *(path for path in tools if path.read_bytes().startswith(b"#!/usr/bin/env bash")))
