@@ -34,6 +34,8 @@ SLOW_CLUSTER = "--set phantomdb.election_timeout=4000 --set phantomdb.cluster_ti
 # Bash prints this at an unpredictable time after a background job is killed.
 KILL_NOTICE = re.compile(r"bash: line \d+: +\d+ Killed .*")
 
+reservations: list[socket.socket] = []
+
 
 class Failure(Exception):
     """The product does not behave as the page says."""
@@ -55,16 +57,20 @@ class Step:
         return "reachable" in self.command
 
 
-def free_prefix(taken: set[str]) -> str:
-    """Returns the prefix of ten free ports. They are below the ephemeral range, so no client takes one meanwhile."""
+def free_prefix() -> str:
+    """Returns the prefix of ten free ports. They are below the ephemeral range, so no client takes one meanwhile.
+
+    They stay bound, so no other test takes one either. A server can still listen there, because it sets SO_REUSEADDR.
+    """
     while True:
         prefix = str(random.randint(1000, 3199))
         with contextlib.suppress(OSError):
             for digit in range(10):
                 with socket.socket() as probe:
                     probe.bind(("127.0.0.1", int(f"{prefix}{digit}")))
-            if prefix not in taken:
-                return prefix
+                    probe.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
+                    reservations.append(probe.dup())
+            return prefix
 
 
 def read_steps(page: str) -> list[Step]:
@@ -73,7 +79,7 @@ def read_steps(page: str) -> list[Step]:
 
     def replace_port(match: re.Match[str]) -> str:
         if match[0] not in prefixes:
-            prefixes[match[0]] = free_prefix(set(prefixes.values()))
+            prefixes[match[0]] = free_prefix()
         return prefixes[match[0]]
 
     steps: list[Step] = []

@@ -11,6 +11,7 @@ import threading
 import time
 
 running = []
+reservations = []
 
 
 @contextlib.contextmanager
@@ -24,11 +25,17 @@ def ending_all():
 
 
 def free_port():
-    """Below the ports that the system gives to clients: a server that restarts would find such a port taken."""
+    """Below the ports that the system gives to clients: a server that restarts would find such a port taken.
+
+    A node binds its port only seconds later, so the port stays bound until this process ends. That hides it from later calls and
+    from other tests. A server can still listen there, because it sets SO_REUSEADDR.
+    """
     while True:
         port = random.randint(10_000, 32_000)
         with socket.socket() as probe, contextlib.suppress(OSError):
             probe.bind(("127.0.0.1", port))
+            probe.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)  # only now, so that the bind fails on a reserved port
+            reservations.append(probe.dup())
             return port
 
 
