@@ -10,6 +10,9 @@ import subprocess
 import threading
 import time
 
+# With these options, a node that stalls for a second on a busy machine causes neither an election nor a read that times out.
+STEADY = "--set", "phantomdb.election_timeout=2000", "--set", "phantomdb.cluster_timeout=60000"
+
 running = []
 reservations = []
 

@@ -42,7 +42,7 @@ class Health(Served):
             self.await_rows("select name from phantom.alerts", *alerts)
         self.expect("select file, bytes, position, finished > now() - interval '2 h' from phantom.backups",
                     ("b", 5, 7, False), ("b", 5, 7, True))
-        self.expect("select event from phantom.log where fields->>'name' ~ 'Backup' order by id", "alert", "alert resolved")
+        self.await_rows("select event from phantom.log where fields->>'name' ~ 'Backup' order by id", "alert", "alert resolved")
 
     def test_alerts_of_a_server_in_trouble(self) -> None:
         key, certificate = str(self.folder / "key"), str(self.folder / "certificate")

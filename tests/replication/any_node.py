@@ -14,7 +14,7 @@ class AnyNode(Stage):
         super().setUp()
         # Only the tests move leadership, also on a busy machine.
         self.nodes = servers.cluster(PHANTOMD, self.folder, "--set", "phantomdb.on_follower=serve", "--set", "max_prepared_transactions=2",
-                                     "--set", "phantomdb.election_timeout=1000", "--http", "")
+                                     *servers.STEADY, "--http", "")
         self.leader, self.one, self.other = self.by_role()
 
     def by_role(self):
@@ -61,6 +61,7 @@ class AnyNode(Stage):
         self.sql(self.one, "create database d")
         sessions = [self.client(node) for node in (self.leader, self.other)]
         for session in sessions:
+            session("select from pg_database")  # a login waits only briefly for its node to catch up
             session("\\c d\nselect 1")
         self.sql(self.one, "drop database d")
         for session in sessions:
@@ -100,10 +101,12 @@ class AnyNode(Stage):
         a("begin; update t set v = 1 where id = 1")
         self.assertEqual(b("set lock_timeout = 30; update t set v = 2; reset lock_timeout"), ["55P03"])
         self.assertEqual(b("set statement_timeout = 300; update t set v = 2; reset statement_timeout"), ["57014"])
+        self.await_waiters(0)
         b.send("update t set v = 2")
         self.await_waiters(1)
         self.sql(self.other, f"select pg_cancel_backend({pid})")
         self.assertEqual(b.receive(), ["57014"])
+        self.await_waiters(0)
         b("begin; update t set v = 2 where id = 2")
         b.send("update t set v = v + 10 where id = 1")
         self.await_waiters(1)
@@ -164,7 +167,8 @@ class AnyNode(Stage):
         with concurrent.futures.ThreadPoolExecutor(3) as pool:
             workers = [pool.submit(work, self.client(node)) for node in self.nodes]
             try:
-                for node in (self.one, self.other, self.leader, self.one):
+                for turn, node in enumerate((self.one, self.other, self.leader, self.one), 1):
+                    self.eventually(node, f"select count(*) >= {3 * turn} from log", ["t"])
                     self.hand_over(node)
             finally:
                 is_over = True
@@ -180,6 +184,7 @@ class AnyNode(Stage):
         kill(self.one)
         self.one.launch()
         self.one.wait_until_ready()
+        self.eventually(self.one, "table t", ["1"])  # the leader needs it for a majority
         self.other.pause()
         self.sql(self.leader, "select pg_advisory_lock(1); delete from t; insert into t values (2)")
         self.other.process.send_signal(signal.SIGCONT)
@@ -189,6 +194,7 @@ class AnyNode(Stage):
     def test_prepared_transactions_are_finished_on_any_node(self):
         self.sql(self.one, "create role clerk login; begin; create table t (id serial primary key); insert into t default values; "
                            "prepare transaction 'p'")
+        self.sql(self.other, "select from pg_roles")  # a login waits only briefly for its node to catch up
         self.refused(self.other, "commit prepared 'p'", "42501", user="clerk")
         self.hand_over(self.one)
         self.assertEqual(self.sql(self.other, "commit prepared 'p'; insert into t default values; table t"), ["1", "2"])

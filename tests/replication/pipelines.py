@@ -58,7 +58,7 @@ class Pipeline:
 class Pipelines(Stage):
     def setUp(self):
         super().setUp()
-        nodes = servers.cluster(PHANTOMD, self.folder, "--http", "", "--set", "phantomdb.on_follower=serve")
+        nodes = servers.cluster(PHANTOMD, self.folder, "--http", "", "--set", "phantomdb.on_follower=serve", *servers.STEADY)
         self.node = self.leader_of(nodes)
         self.holder = next(node for node in nodes if node is not self.node)
         number = nodes.index(self.holder) + 1

@@ -77,7 +77,7 @@ class Stage(unittest.TestCase):
         return server
 
     def cluster(self):
-        return servers.cluster(PHANTOMD, self.folder)
+        return servers.cluster(PHANTOMD, self.folder, *servers.STEADY)
 
     def sql(self, server, text, **who):
         done = psql(server, text, **who)
