@@ -29,7 +29,7 @@ def crc32c(data: bytes) -> int:
 
 
 class Regions(Stage):
-    def found(self, *places: str, founders: int = 3, election_ms: int = 500) -> None:
+    def found(self, *places: str, founders: int = 3, election_ms: int = 1500) -> None:
         """Nodes 1, 2, … at these places; those after the founders join."""
         addresses = {number: f"127.0.0.1:{servers.free_port()}" for number in range(1, len(places) + 1)}
         peers = ",".join(f"{number}={addresses[number]}" for number in range(1, founders + 1))
@@ -37,7 +37,8 @@ class Regions(Stage):
         for number, place in enumerate(places, 1):
             way_in = ["--peers", peers] if number <= founders else ["--join", addresses[1], "--cluster-listen", addresses[number]]
             options = ["--node-id", str(number), *way_in, "--http", "", "--metrics", "127.0.0.1:0", *(["--place", place] if place else [])]
-            self.nodes[number] = servers.Phantomd(PHANTOMD, self.folder / f"node{number}", *options, "--set", f"phantomdb.election_timeout={election_ms}")
+            options += ["--set", f"phantomdb.election_timeout={election_ms}", "--set", "phantomdb.cluster_timeout=30000"]
+            self.nodes[number] = servers.Phantomd(PHANTOMD, self.folder / f"node{number}", *options)
         for node in self.nodes.values():
             node.wait_until_ready()
         self.on_leader("create table if not exists t (a int primary key)")
@@ -144,10 +145,11 @@ class Regions(Stage):
             self.eventually(self.nodes[number], "select 1", ["1"])
 
             idle, busy = self.session(number, "select where false"), self.session(number, "begin")
-            passed_on = self.session(number, "select where false", "-c phantomdb.on_follower=forward")
+            passed_on = self.session(number, "set application_name = passed_on", "-c phantomdb.on_follower=forward")
             self.on_leader(f"select phantom.drain_node({number})")
             while "57P01" not in self.nodes[number].log().rpartition("session started")[2]:
                 time.sleep(0.03)
+            self.await_rows("select count(*) from pg_stat_activity where application_name = 'passed_on'", "0")
             self.assertRegex(busy.communicate("select 'still here'; commit; select 2;")[0], "^still here\nFATAL:  57P01.*is draining")
             for client in (idle, passed_on):
                 self.assertRegex(client.communicate("select pg_sleep(0.3); select 2;")[0], "FATAL:  57P01.*is draining")
@@ -155,17 +157,17 @@ class Regions(Stage):
             self.await_rows("select count(*) from phantom.cluster", "3")
 
         self.nodes.pop(number).process.wait(60)
-        first, second = (other for other in self.nodes if other != self.leader())
+        first, second = sorted(self.nodes.keys() - {self.leader()})
         kill(self.nodes[first])
         self.await_rows(UNMET, "survive")
         self.assertRegex(self.ask_leader(f"select phantom.drain_node({second})").stderr, "55000.*no majority")
 
     def test_a_silent_voter_is_replaced(self) -> None:
-        self.found("eu/a", "eu/b", "eu/c", "eu/c", "eu/c", founders=5, election_ms=300)
+        self.found("eu/a", "eu/b", "eu/c", "eu/c", "eu/c", founders=5)
         self.on_leader("select phantom.set_goal('survive', 'zone')")
         self.await_rows("select string_agg(zone, '' order by zone) from phantom.cluster where role <> 'learner'", "abc")
         lost = int(self.on_leader(VOTERS)[0][-1])
-        self.on_leader("select phantom.set_goal('replace_after', '1s')")
+        self.on_leader("select phantom.set_goal('replace_after', '3s')")
         kill(self.nodes[lost])
         self.await_rows(f"select role, zone, ({UNMET} limit 1) from phantom.cluster where node = {lost}", "learner|c|")
         voters = self.on_leader(VOTERS)
@@ -175,7 +177,7 @@ class Regions(Stage):
         self.assertEqual(self.on_leader(VOTERS), voters)
 
     def test_members_that_have_never_met_find_each_other(self) -> None:
-        self.found("", "", "", founders=1, election_ms=200)
+        self.found("", "", "", founders=1)
         self.await_rows(VOTERS, "1 2 3")
         for own in (2, 3):
             kill(self.nodes[own])
@@ -185,6 +187,8 @@ class Regions(Stage):
             kept = "".join(line for line in file.read_text().splitlines(keepends=True)[:-1] if address not in line)
             file.write_text(f"{kept}crc32c {crc32c(kept.encode())}\n")
             self.nodes[own].launch()
+        # Only a leader passes addresses on, and node 1 may have lost the lead while it had no majority.
+        self.await_rows("select from phantom.transfer_leadership(1); select node from phantom.cluster where self", "1")
         self.eventually(self.nodes[2], "select bool_and(reachable) from phantom.cluster", ["t"])
 
     def test_goals_are_transactional_checked_and_durable(self) -> None:
