@@ -12,7 +12,7 @@ SETTLED = "select bool_and(state = 'settled') from phantom.shards"
 class RemoteRows(Stage):
     def found(self, copies, *options):
         """Returns the leader, and the others."""
-        self.nodes = servers.cluster(PHANTOMD, self.folder, "--http", "", "--set", "phantomdb.on_follower=serve", *options)
+        self.nodes = servers.cluster(PHANTOMD, self.folder, "--http", "", "--set", "phantomdb.on_follower=serve", *servers.STEADY, *options)
         self.sql(self.nodes[0], f"select phantom.set_goal('copies', '{copies}')")
         self.eventually(self.nodes[0], f"select max(cardinality(nodes)) from phantom.shards; {SETTLED}", [str(copies), "t"])
         [number] = self.sql(self.nodes[0], "select node from phantom.cluster where role = 'leader'")
@@ -84,7 +84,8 @@ class RemoteRows(Stage):
         first, second = (self.nodes[int(number) - 1] for number in holders.split())
         [reader] = (node for node in self.nodes if node not in (first, second))
         local = "set phantomdb.read_consistency = local;"
-        self.assertEqual(self.sql(reader, "table t"), ["1", "2"])
+        for node in reader, second:  # without a leader, the second holder could not catch up
+            self.assertEqual(self.sql(node, "table t"), ["1", "2"])
         kill(first)
         self.assertEqual(self.sql(reader, f"{local} table t"), ["1", "2"])
         kill(second)
@@ -109,7 +110,7 @@ class RemoteRows(Stage):
             self.assertEqual(old("begin isolation level repeatable read; select a from t where a = 1"), ["1"])
             self.sql(leader, f"select phantom.drain_node({number})")
             self.eventually(leader, f"select bool_or({number} = any (nodes)) from phantom.shards; {SETTLED}", ["f", "t"])
-            self.refused(leader, f"select phantom.remove_node({number})", "55006")
+            self.refused(leader, f"set phantomdb.cluster_timeout = 5000; select phantom.remove_node({number})", "55006")
             self.assertEqual(old("table t"), ["1", "2"])
             self.sql(leader, f"select phantom.remove_node({number}, true)")
             kill(holder)
@@ -118,6 +119,7 @@ class RemoteRows(Stage):
 
     def test_the_only_copy_is_waited_for_within_a_limit_and_not_replaced_by_an_empty_directory(self):
         leader, _, holder = self.found(1, "--set", "max_wal_size=2MB", "--set", "wal_keep_size=1MB")
+        self.move(1, leader)  # a shard that was never moved is not pinned, and the balancer could move it after the split
         self.move(1, holder)
         self.sql(leader, "create table t (a int primary key); insert into t values (1); create table near (v text)")
         [shard] = self.sql(leader, "select phantom.split('near')")

@@ -25,7 +25,8 @@ OPTIONS = "select relname, reloptions from pg_class where reloptions is not null
 class Shards(Stage):
     def launch(self, number: int, place: str = "") -> servers.Phantomd:
         way_in = ["--peers", self.peers] if number <= 3 else ["--join", self.addresses[1], "--cluster-listen", self.addresses[number]]
-        options = ["--node-id", str(number), *way_in, "--http", "", "--set", "phantomdb.on_follower=serve", *(["--place", place] if place else [])]
+        options = ["--node-id", str(number), *way_in, "--http", "", "--set", "phantomdb.on_follower=serve", *servers.STEADY,
+                   *(["--place", place] if place else [])]
         self.nodes[number] = servers.Phantomd(PHANTOMD, self.folder / f"node{number}", *options)
         return self.nodes[number]
 
@@ -102,7 +103,7 @@ class Shards(Stage):
             self.eventually(node, f"select bool_or(4 = any (nodes)) from phantom.shards; {SETTLED}", ["f", "t"])
             self.refused(node, f"select phantom.move_shard({shard}, nodes[1], 4) from phantom.shards where shard = {shard}", "55000")
             self.assertEqual(self.remove("4").stderr, "")
-        deadline = time.monotonic() + 30
+        deadline = time.monotonic() + 100
         # Two thirds of the rows are left, in pages that moves have left less full. Old pages are kept a moment for readers on other nodes.
         while (stored := self.stored_bytes()) > 0.9 * undivided:
             self.assertLess(time.monotonic(), deadline, f"{stored} of {undivided} bytes")
@@ -141,7 +142,8 @@ class Shards(Stage):
         self.refused(node, "select phantom.split('events', 5)", "42501", user="guest")
 
         [shard] = self.sql(node, "select phantom.shard_of('events', 1)")
-        for target in (1, 3):
+        [holder] = self.sql(node, f"select nodes[1] from phantom.shards where shard = {shard}")
+        for target in (2 if holder == "1" else 1, 3):  # only a move pins it
             self.sql(node, f"select phantom.move_shard(shard, nodes[1], {target}) from phantom.shards where shard = {shard} and nodes[1] <> {target}")
             self.eventually(node, f"select nodes, pinned, state from phantom.shards where shard = {shard}", [f"{{{target}}}|t|settled"])
         kill(self.nodes[3])

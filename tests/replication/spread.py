@@ -1,6 +1,7 @@
 """Queries run where their rows are, and answer as a single server does: docs/guides/query-tuning.md."""
 
 import io
+import itertools
 import re
 import signal
 import time
@@ -120,7 +121,7 @@ SCRIPTS = [
 class Spread(Stage):
     def setUp(self):
         super().setUp()
-        self.nodes = servers.cluster(PHANTOMD, self.folder, "--set", "phantomdb.on_follower=serve", "--http", "")
+        self.nodes = servers.cluster(PHANTOMD, self.folder, "--set", "phantomdb.on_follower=serve", "--http", "", *servers.STEADY)
         self.sql(self.nodes[0], TABLES + CONTENTS)
 
     def client(self, node):
@@ -134,14 +135,22 @@ class Spread(Stage):
         self.sql(first, f"select phantom.set_goal('copies', '{copies}')")
         self.eventually(first, "select count(*) > 0 from phantom.shards", ["t"])
         self.sql(first, "select phantom.split('orders', 1001); select phantom.split('orders', 2001)")
+        while self.move_into_place(copies):  # the balancer may take away a shard that needed no move, and so is not pinned
+            pass
+
+    def move_into_place(self, copies):
+        """Returns whether any shard was elsewhere."""
+        first, was_elsewhere = self.nodes[0], False
         for place, key in enumerate((1, 1001, 2001)):
             wanted = {(place + step) % 3 + 1 for step in range(copies)}
             [shard] = self.sql(first, f"select phantom.shard_of('orders', {key})")
             settled = f"from phantom.shards where shard = {shard} and cardinality(nodes) = {copies} and coalesce(cardinality(filling), 0) = 0"
             while (holders := {int(node) for node in self.sql(first, f"select unnest(nodes) {settled}")}) != wanted:
+                was_elsewhere = True
                 if holders:  # refused if the balancer has been quicker
                     psql(first, f"select phantom.move_shard({shard}, {min(holders - wanted)}, {min(wanted - holders)})")
                 time.sleep(0.02)
+        return was_elsewhere
 
     def shards_line(self, client, query):
         """Of the first fragment: shards here and there, answers, rows."""
@@ -249,7 +258,17 @@ class Spread(Stage):
         for turn in range(180):
             self.assertEqual(clients[turn % 3](add), [str(5 + turn)])
         made = [int(client(CALLS)[0]) - first for client, first in zip(clients, before, strict=True)]
+        [number] = clients[0]("select node from phantom.cluster where role = 'leader'")
+        leader = clients[int(number) - 1]
+        del made[int(number) - 1]
         self.assertIn(max(made), range(1, 40), made)
+
+        # The leader's total grows with time, because it measures the shards twice a second. So single statements are counted there.
+        def fewest_calls(statement):
+            counts = [int(leader(f"{statement}; {CALLS}")[-1]) for _ in range(20)]
+            return min(later - earlier for earlier, later in itertools.pairwise(counts))
+
+        self.assertEqual(fewest_calls(add), fewest_calls("select 1"))
 
     def test_a_query_outlives_a_holder(self):
         self.cut(2)
