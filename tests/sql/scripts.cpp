@@ -220,6 +220,7 @@ TEST_CASE("scripts: the same in a cluster, with each client on another node") {
         if (script == "activity_and_locks") continue;  // each node shows its own sessions
         INFO(script);
         REQUIRE(nodes.on_leader("create database " + name).ok());
+        REQUIRE(nodes.settled("select datname from pg_database where datname = '" + name + "'") == name);
         REQUIRE(theirs.query("create database " + name).ok());
         std::vector<std::string> connections;
         for (int const after : {0, 1, 2}) {  // the leader last

@@ -31,22 +31,23 @@
 
 namespace phantomdb::test {
 
-/// A TCP port of the loopback interface that was free a moment ago, and that this process was not given before. Not one of those
-/// that the system gives to whoever calls somewhere: a server that is started again on it would find it taken.
+/// Returns a free TCP port of the loopback interface, below the range that the system gives to clients. The port stays
+/// bound until this process ends, so no other test takes it while a server starts or restarts. The server can still
+/// listen there, because it sets SO_REUSEADDR.
 inline int free_port() {
-    static std::set<int> given;
     static std::mt19937 random{std::random_device{}()};
     for (int attempt = 0; attempt < 1000; ++attempt) {
         int const port = std::uniform_int_distribution(10'000, 32'000)(random);
-        if (!given.insert(port).second) continue;
-        int const listener = ::socket(AF_INET, SOCK_STREAM, 0);
+        int const reservation = ::socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0);
         sockaddr_in address{};
         address.sin_family = AF_INET;
         address.sin_addr.s_addr = htonl(INADDR_LOOPBACK);
         address.sin_port = htons(static_cast<std::uint16_t>(port));
-        bool const free = ::bind(listener, reinterpret_cast<sockaddr*>(&address), sizeof address) == 0;
-        ::close(listener);
-        if (free) return port;
+        int const on = 1;  // The option is set after the bind, so that the bind fails on a reserved port.
+        if (::bind(reservation, reinterpret_cast<sockaddr*>(&address), sizeof address) == 0 &&
+            ::setsockopt(reservation, SOL_SOCKET, SO_REUSEADDR, &on, sizeof on) == 0)
+            return port;
+        ::close(reservation);
     }
     throw std::runtime_error("no free port");
 }
