@@ -47,6 +47,10 @@ public:
         return notice.append(from).append(to);
     }
 
+    /// Returns the notice for a commit that erases all rows of a table at once. `follow` then reports `table_prefix`,
+    /// which is the key of no row, as deleted.
+    static std::string truncation_notice(std::string_view table_prefix) { return move_notice(0, {}, table_prefix); }
+
     /// Records the batch at `lsn`, which is above all that were recorded before.
     void record(storage::write_batch const& batch, storage::lsn_type lsn) noexcept {
         try {

@@ -272,15 +272,17 @@ public:
 
     /// Returns false if `latest` has `key`. Otherwise the caller puts a row there, which is new or has had `old_key`. Statements
     /// that have found a row under one of these keys learn from mvcc/row_history.hpp what became of it.
-    bool claim_row_key(std::string_view key, std::string_view old_key = {}) {
-        bool is_erased = false;
+    /// Without `reports_spans`, a new row under a key that `erase_span` has erased leaves no notice.
+    bool claim_row_key(std::string_view key, std::string_view old_key = {}, bool reports_spans = true) {
+        bool is_erased = false, is_reported = false;
         if (writes_ != nullptr) {
             auto const mine = writes_->tree.get(key);
             if (mine && mine->lsn != erased_mark) return false;
             is_erased = mine || writes_->hides(key);
+            is_reported = mine || (is_erased && reports_spans);
         }
         if (!is_erased && is_committed(key)) return false;
-        if (is_erased || !old_key.empty()) [[unlikely]]
+        if (is_reported || !old_key.empty()) [[unlikely]]
             erase(row_history::move_notice(++row_moves_, old_key, key));
         return true;
     }

@@ -353,9 +353,10 @@ private:
 
     bool is_there(std::string_view key) const { return with_.transaction.latest(key).has_value(); }
 
-    /// Returns false if `row_key_` is taken. Without row locks no other statement is changing the table, so none has to be told.
+    /// Returns false if `row_key_` is taken. Even without row locks, the cursors of other sessions need the notices.
+    /// TRUNCATE and table rewrites leave one notice for the whole table instead of one for each new row.
     bool claim_row_key(bool locks, std::string_view old_key) const {
-        return locks ? with_.transaction.claim_row_key(row_key_, old_key) : !is_there(row_key_);
+        return with_.transaction.claim_row_key(row_key_, old_key, locks);
     }
 
     void refuse_nulls(schema::table_layout const& layout, schema::row_reference row) const {

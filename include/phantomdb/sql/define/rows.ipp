@@ -1,3 +1,4 @@
+#include <phantomdb/mvcc/row_history.hpp>
 #include <phantomdb/sql/define/index_build.hpp>
 #include <phantomdb/sql/define/rows.hpp>
 #include <phantomdb/sql/index/definition.hpp>
@@ -147,6 +148,7 @@ void verify_not_null(session_core& session, schema::table_descriptor const& tabl
 
 void erase_all(session_core& session, schema::object_id id) {
     session.transaction->erase_span(table_begin(id), table_begin(id + 1));
+    if (session.catalog().table(id)) session.transaction->erase(mvcc::row_history::truncation_notice(table_begin(id)));
 }
 
 void run_pending_checks(session_core& session, schema::table_descriptor const& table) {

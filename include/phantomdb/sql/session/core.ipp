@@ -306,7 +306,7 @@ exec::writer_surroundings session_core::writing(exec::sql_transaction& in) {
         [this](schema::table_layout const& layout, std::vector<datum>& values, std::vector<std::uint8_t>& nulls,
                arena& memory) { apply_rules(layout, values, nulls, memory); }};
     around.as_replica = settings.active().as_replica;
-    // A writer that takes no row locks leaves no notices of changed keys either, and WHERE CURRENT OF needs them.
+    // A writer that takes no row locks does not report new rows under truncated keys, and WHERE CURRENT OF needs that.
     if (!exclusive.empty() && !edit_) {
         for (auto const& named : portals) {
             for (row_key const& key : named.second->row_keys) {

@@ -21,7 +21,8 @@ public:
         : snapshot_(view.lsn()), writes_(view.own()), locks_rows_(locks_rows) {}
 
     /// Returns the present key of the row that the cursor has read under `key`, or nothing if the row is known to be deleted.
-    /// Throws `serialization_failure` if the row has changed in commits that the history has forgotten.
+    /// Throws `serialization_failure` if the row has changed in commits that the history has forgotten, or if another
+    /// transaction has truncated or rewritten the table.
     std::optional<std::string> locate(exec::sql_transaction& transaction, std::string const& key);
 
     /// Returns whether commits since the last `locate` have moved its row. `has_changed_rows`: also whether they have deleted it.

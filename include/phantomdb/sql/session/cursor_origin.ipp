@@ -29,6 +29,12 @@ bool cursor_origin::is_outdated(exec::sql_transaction& transaction, bool has_cha
 std::optional<std::string> cursor_origin::after_commits(exec::sql_transaction& transaction, std::string key) const {
     if (locks_rows_ || snapshot_ == transaction.snapshot_lsn() || (writes_ && writes_->get(key))) return key;
     using outcome = mvcc::row_history::outcome;
+    std::string table = storage::object_prefix(storage::object_of(key));
+    if (transaction.history().follow(table, snapshot_, transaction.snapshot_lsn()) == outcome::deleted) {
+        throw error(errc::serialization_failure, "could not serialize access due to concurrent update")
+            .with_detail("The table was truncated or rewritten after the cursor was opened.")
+            .with_hint("Declare the cursor FOR UPDATE, or run the transaction again.");
+    }
     outcome const found = transaction.history().follow(key, snapshot_, transaction.snapshot_lsn());
     if (found == outcome::exists) return key;
     if (found == outcome::deleted) return std::nullopt;

@@ -104,20 +104,6 @@ struct keeping_sink final : result_sink {
     bool rows(row_block const& block) override { return rows_kept.append(block, columns), true; }
 };
 
-/// Returns whether `query` assigns to the primary key of a table that other sessions' cursors may be reading.
-bool assigns_shared_key(session_core const& session, compiled_query const& query) {
-    query::query_view const q = query.bound.query.view();
-    return std::ranges::any_of(q.relations, [&](query::relation const& r) {
-        if (r.kind != query::relation_kind::update && r.conflict != query::conflict_action::update) return false;
-        schema::table_layout const& layout = *query.tables[static_cast<std::size_t>(r.table)].layout;
-        if (session.defined.objects.contains({schema::record_kind::table, layout.table->id})) return false;
-        auto const assigned = q.list(r.kind == query::relation_kind::update ? r.assigned : r.conflict_assigned);
-        return std::ranges::any_of(layout.row_key, [&](schema::key_part const& part) {
-            return std::ranges::count(assigned, part.column) != 0;
-        });
-    });
-}
-
 /// `watched` points to `query` where that may be the query of a client's statement. Gives how many rows were changed.
 std::uint64_t run_once(session_core& session, compiled_query const& query, std::span<nullable_datum const> parameters,
                        row_forwarder& rows, std::vector<exec::operator_counters>* counters,
@@ -126,8 +112,6 @@ std::uint64_t run_once(session_core& session, compiled_query const& query, std::
     pl::running_statement triggers(session, query.changed_tables);
     exec::writer_surroundings around = triggers.writing();
     around.several_changes = query.changed_tables.size() > 1;
-    // Under LOCK TABLE too, a changed key has to leave its notice for WHERE CURRENT OF.
-    if (!session.exclusive.empty() && assigns_shared_key(session, query)) around.exclusive = nullptr;
     exec::table_writer writer(std::move(around));
     exec::sql_view const* const fixed = session.routines.fixed_view;
     exec::statement_state state{
