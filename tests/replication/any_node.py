@@ -94,6 +94,24 @@ class AnyNode(Stage):
         self.sql(self.one, "create sequence small maxvalue 40")
         self.refused(self.other, "select nextval('small') from generate_series(1, 41)", "2200H")
 
+    def test_a_follower_keeps_no_sequence_values_between_statements(self):
+        self.sql(self.leader, "create sequence s")
+        session = self.client(self.one)
+        self.assertEqual(session("begin; select max(nextval('s')) from generate_series(1, 20)"), ["20"])
+        self.assertEqual(self.sql(self.other, "select nextval('s'); select setval('s', 100)"), ["21", "100"])
+        self.assertEqual(session("select nextval('s'); commit"), ["101"])
+
+    def test_a_restart_on_a_follower_does_not_repeat_values_taken_meanwhile(self):
+        self.sql(self.leader, "create sequence s")
+        session = self.client(self.one)
+        self.assertEqual(session("begin; alter sequence s restart 1"), [])
+        self.assertEqual(self.sql(self.leader, "select nextval('s')"), ["1"])
+        self.assertEqual(session("commit; select nextval('s')"), ["40001", "2"])
+        self.assertEqual(session("begin; alter sequence s restart 100"), [])
+        self.assertEqual(self.sql(self.other, "select nextval('s')"), ["3"])
+        self.assertEqual(session("commit; select nextval('s')"), ["100"])
+        self.assertEqual(session("alter sequence s restart 1; select nextval('s')"), ["1"])
+
     def test_waits_end_by_deadlock_timeout_and_cancel(self):
         self.sql(self.one, "create table t (id int primary key, v int); insert into t values (1, 0), (2, 0)")
         a, b = self.client(self.one), self.client(self.other)

@@ -1,7 +1,7 @@
 /// @file Defines `remote_counters`: numbers of sequences and of rows for a transaction whose node does not lead.
 ///
 /// The leader counts for all nodes, so numbers rise in the order in which they are asked for, as on one machine. A transaction that
-/// takes many gets them in growing blocks, and returns what is left of a sequence's block when it ends.
+/// takes many gets them in growing blocks, and returns what is left of a sequence's block when the client's statement ends.
 #pragma once
 
 #include <phantomdb/table/leader_questions.hpp>
@@ -46,11 +46,36 @@ public:
         give_back(sequence);
         own_[sequence].push_back({value, false});
     }
+    /// The same for ALTER SEQUENCE … RESTART. The leader keeps counting for other transactions until the commit.
+    void restart(schema::sequence_descriptor const& sequence, std::int64_t value) {
+        if (!own_.contains(sequence.id))
+            restarts_.insert_or_assign(sequence.id, restart_record{sequence, now(sequence), value});
+        else if (auto const earlier = restarts_.find(sequence.id); earlier != restarts_.end())
+            earlier->second.extend_to(value);
+        begin_own(sequence.id, value);
+    }
+    /// Throws `serialization_failure` if others have taken values since the restart that the sequence would return again.
+    void check_restart(schema::object_id sequence) {
+        auto const entry = restarts_.find(sequence);
+        if (entry == restarts_.end()) return;
+        restart_record record = std::move(entry->second);
+        restarts_.erase(entry);
+        record.extend_to(own(sequence).last_value);
+        auto const state = codec::unpack<sequence_state>(ask_leader(link_, read_sequence{{record.sequence}}));
+        bool const is_used =
+            state.is_called && (!record.before.is_called || state.last_value != record.before.last_value);
+        if (!is_used || record.precedes(state.last_value, record.first)) return;
+        throw error(errc::serialization_failure,
+                    "sequence \"" + record.sequence.name + "\" was used by another transaction during its restart")
+            .with_hint("Run the transaction again.");
+    }
     /// Undoes the last `begin_own` of the sequence.
     void forget_own(schema::object_id sequence) {
         auto& states = own_.at(sequence);
         states.pop_back();
-        if (states.empty()) own_.erase(sequence);
+        if (!states.empty()) return;
+        own_.erase(sequence);
+        restarts_.erase(sequence);
     }
     sequence_state const& own(schema::object_id sequence) const { return own_.at(sequence).back(); }
 
@@ -82,12 +107,14 @@ public:
         return codec::unpack<sequence_state>(ask_leader(link_, read_sequence{{sequence}}));
     }
 
-    /// Before the transaction ends. Where it fails, the sequence has a gap.
+    /// Must be called when a statement or the transaction ends, because others may then use or set the sequences.
+    /// Where it fails, the sequence has a gap.
     void give_back_all() noexcept {
         try {
             for (auto const& entry : sequences_) give_back(entry.first);
         } catch (...) {
         }
+        sequences_.clear();
     }
 
 private:
@@ -96,6 +123,16 @@ private:
 
     struct row_block {
         std::uint64_t next = 0, end = 0, size = 0;
+    };
+    struct restart_record {
+        schema::sequence_descriptor sequence;
+        sequence_state before;   // This was the leader's state at the restart.
+        std::int64_t first = 0;  // The transaction has restarted the sequence at no earlier value.
+
+        bool precedes(std::int64_t a, std::int64_t b) const { return sequence.increment > 0 ? a < b : a > b; }
+        void extend_to(std::int64_t value) {
+            if (precedes(value, first)) first = value;
+        }
     };
     struct sequence_use {
         number_block block;  // what is left of it
@@ -118,6 +155,7 @@ private:
     std::map<schema::object_id, row_block> rows_;
     std::map<schema::object_id, sequence_use> sequences_;
     std::map<schema::object_id, std::vector<sequence_state>> own_;  // One state for each `begin_own`.
+    std::map<schema::object_id, restart_record> restarts_;
 };
 
 /// The sequences as one transaction uses them: this node's counters, or the leader's. Functions as of `sequence_states`.
@@ -133,9 +171,10 @@ public:
     }
     void restart(schema::sequence_descriptor const& sequence, std::int64_t value) const {
         transaction_.lock(table_lock_key(sequence.id));
-        remote_ ? remote_->begin_own(sequence.id, value) : local_.restart(sequence, value, transaction_);
+        remote_ ? remote_->restart(sequence, value) : local_.restart(sequence, value, transaction_);
     }
     void make_durable(schema::object_id id) const {
+        if (remote_) remote_->check_restart(id);
         remote_ ? sequence_states::begin_with(transaction_, id, remote_->own(id))
                 : local_.make_durable(transaction_, id);
     }

@@ -7,6 +7,7 @@
 #include <phantomdb/sql/session/compiled_query.hpp>
 #include <phantomdb/sql/session/core.hpp>
 #include <phantomdb/sql/session/portal_rows.hpp>
+#include <phantomdb/table/remote_counters.hpp>
 
 #include <boost/container/small_vector.hpp>
 
@@ -164,6 +165,14 @@ std::string run_statement(session_core& session, prepared_statement const& prepa
 
 namespace {
 
+/// Publishes the statement's counts, and returns the sequence values that it has left unused on a follower.
+void finish_statement(session_core& session) {
+    session.merge_usage();
+    exec::sql_transaction* const transaction = session.transaction.get();
+    if (transaction != nullptr && transaction->is_remote() && transaction->link()->attachment)
+        exec::remote_counters::of(*transaction)->give_back_all();
+}
+
 /// A statement in a transaction that goes on whatever becomes of the statement.
 std::string run_alone(session_core& session, prepared_statement const& prepared,
                       std::span<nullable_datum const> parameters, result_sink& sink) {
@@ -188,7 +197,7 @@ std::string run_in_transaction(session_core& session, prepared_statement const& 
     auto const alarm = session.limit_time();
     struct merging {
         session_core& of;
-        ~merging() { of.merge_usage(); }
+        ~merging() { finish_statement(of); }
     } const at_the_end{session};
     session.cancel.check();
     if (runs_query) return run_query(session, prepared, parameters, sink);
@@ -514,7 +523,7 @@ std::int64_t fetch_from_portal(session_core& core, portal& bound, std::int64_t m
     auto const alarm = bound.rows->is_complete() ? std::nullopt : core.limit_time();
     sink.begin_rows(*bound.columns);
     std::int64_t const count = bound.rows->forward(most, &sink);
-    core.merge_usage();
+    finish_statement(core);
     return count;
 }
 
