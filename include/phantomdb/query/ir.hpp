@@ -57,6 +57,7 @@ enum class expression_kind : std::uint8_t {
     literal,      ///< `detail` is an index into `literals`
     parameter,    ///< `detail` is the parameter's ordinal, from 0
     call,         ///< `function` over `arguments`; arguments already have the function's types
+                  ///< `flag`: a set-returning routine must compute each row only when that row is read
     cast,         ///< `arguments[0]` to `type`; `flag` set for an explicit cast
     logical_and,  ///< two or more arguments, three-valued
     logical_or,

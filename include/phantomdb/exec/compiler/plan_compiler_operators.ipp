@@ -258,7 +258,14 @@ compiled plan_compiler::simple(node number) {
             }
             if (functions.size() == 1) return {detail::erased<function_rows>(number, std::move(functions[0])), layout};
             for (std::size_t i = 0; i < functions.size(); ++i) functions[i].types = {layout.types[i]};
-            return {detail::erased<lockstep_rows>(number, std::move(functions), layout.types), layout};
+            std::vector<lockstep_rows::later_function> others;
+            for (std::size_t i = 1; i < functions.size(); ++i) {
+                others.push_back(
+                    {std::make_shared<any_operator>(detail::erased<function_rows>(none, std::move(functions[i]))),
+                     q_.expressions[static_cast<std::size_t>(q_.list(r.expressions)[i])].flag});
+            }
+            return {detail::erased<lockstep_rows>(number, std::move(functions[0]), std::move(others), layout.types),
+                    layout};
         }
         case operator_kind::set_operation: {
             compiled left = compile(p.left), right = compile(p.right);

@@ -301,7 +301,10 @@ node binding::overload_call(pl::overload& match, ast e, std::vector<node> const&
     // The mark asks for one column of whole rows in place of their fields.
     bool const wants_whole_rows = entry.returns_set && result.is_row() && !is_in_from;
     std::string site = match.site.text();
-    if (entry.returns_set && !is_in_from && entry.language == "sql") site += pl::call_site::row_by_row_mark;
+    bool const is_from_item = is_in_from || (scope_ && scope_->where == clause::from_function);  // as in ROWS FROM
+    bool const is_row_by_row = entry.returns_set && !is_from_item && entry.language == "sql";
+    if (is_row_by_row) site += pl::call_site::row_by_row_mark;
+    called.flag = is_row_by_row && entry.changes == 'v';
     inputs[0] = add_text_literal({type_id::text}, site + (wants_whole_rows ? "*" : ""), -1);
     called.arguments = q_.add_list(inputs);
     made_.calls.push_back(noted);

@@ -50,7 +50,8 @@ private:
     void start_thread() {
         constexpr std::size_t threads_max = 512, stack_bytes = std::size_t{8} << 20;
         if (threads_in_process >= threads_max)
-            throw error(sqlstate{"53400"}, "too many WITH queries with side effects are being read at once");
+            throw error(sqlstate{"53400"},
+                        "too many WITH queries or functions with side effects are being read at once");
         thread_.emplace(stack_bytes, [this] {
             env::memory_gauge::begin_statement();
             cancellable const here(context_.call.cancelled);

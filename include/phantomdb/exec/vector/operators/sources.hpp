@@ -3,8 +3,12 @@
 
 #include <phantomdb/exec/vector/chunk_flow.hpp>
 #include <phantomdb/exec/vector/executable.hpp>
+#include <phantomdb/exec/vector/operators/paused_common.hpp>
 #include <phantomdb/functions/row_function.hpp>
 
+#include <algorithm>
+#include <deque>
+#include <memory>
 #include <vector>
 
 namespace phantomdb::exec {
@@ -94,32 +98,39 @@ struct function_rows {
 };
 
 /// Several set-returning functions of one column each, side by side: as many rows as the longest gives, nulls after the end
-/// of the others. The rows of all but the first are kept.
+/// of the others. The rows of all but the first are kept. For each row, the functions are called in their order.
 struct lockstep_rows {
-    std::vector<function_rows> functions;
+    struct later_function {
+        std::shared_ptr<any_operator> rows;
+        bool is_row_by_row;  ///< Its side effects must wait until their row is read, so it is paused on a thread.
+    };
+
+    function_rows first;
+    std::vector<later_function> others;
     std::vector<sql_type> types;
 
     template <class Sink>
     flow_signal run(dynamic_context& context, Sink&& sink) {
-        std::vector<tuple_store> kept;
-        kept.reserve(functions.size());
-        std::size_t longest = 0;
-        for (std::size_t f = 1; f < functions.size(); ++f) {
-            tuple_store& rows = kept.emplace_back(functions[f].types);
-            functions[f].run(context, [&](chunk& unit) {
-                chunk_flow::for_each(unit, [&](chunk_row const& row) { rows.push(row); });
-                return flow_signal::more;
-            });
-            longest = std::max(longest, rows.size());
-        }
+        std::deque<partial_common_table> kept;
+        for (std::size_t f = 0; f < others.size(); ++f)
+            kept.emplace_back(others[f].rows, context, std::vector<sql_type>{types[f + 1]});
+        bool const one_by_one = std::ranges::any_of(others, &later_function::is_row_by_row);
         chunk_builder out(types);
         std::size_t number = 0;
-        auto put_row = [&](nullable_datum first) {
-            out.put(0, first);
-            for (std::size_t f = 1; f < functions.size(); ++f) {
-                tuple_store const& rows = kept[f - 1];
-                out.put(f, number < rows.size() ? rows.at(number, 0) : nullable_datum{});
+        // Returns whether one of the other functions has a value for the next row.
+        auto advance_others = [&] {
+            bool has_row = false;
+            for (std::size_t f = 0; f < kept.size(); ++f) {
+                while (number >= kept[f].size() && kept[f].advance(others[f].is_row_by_row)) {
+                }
+                has_row |= number < kept[f].size();
             }
+            return has_row;
+        };
+        auto put_row = [&](nullable_datum first_cell) {
+            out.put(0, first_cell);
+            for (std::size_t f = 0; f < kept.size(); ++f)
+                out.put(f + 1, number < kept[f].size() ? kept[f].at(number, 0) : nullable_datum{});
             out.next_row();
             ++number;
         };
@@ -130,13 +141,17 @@ struct lockstep_rows {
             return signal;
         };
         // The text of a chunk's rows goes with the chunk.
-        flow_signal signal = functions[0].run(context, [&](chunk& unit) {
-            chunk_flow::for_each(unit, [&](chunk_row const& row) { put_row(row.at(0)); });
+        flow_signal signal = first.run(context, [&](chunk& unit) {
+            for (std::size_t i = 0; i < unit.count; ++i) {
+                advance_others();
+                put_row(chunk_row{&unit, unit.row(i)}.at(0));
+                if (one_by_one && pass() == flow_signal::stop) return flow_signal::stop;
+            }
             return pass();
         });
-        while (signal == flow_signal::more && number < longest) {
+        while (signal == flow_signal::more && advance_others()) {
             put_row({});
-            if (out.full()) signal = pass();
+            if (one_by_one || out.full()) signal = pass();
         }
         return signal == flow_signal::stop ? signal : pass();
     }
