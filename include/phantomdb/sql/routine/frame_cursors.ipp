@@ -72,6 +72,7 @@ void frame::open(step const& now) {
         auto const query = compile(session_, bound(*now.subject)->prepared);
         cursor->row_keys = query->bound.row_keys;
         note_origin(session_, *cursor, *query);
+        cursor->rows->watch_formats(session_, *query);
     }
     if (!cursor->row_keys.empty()) {
         std::vector<result_column> visible = *answer.columns;

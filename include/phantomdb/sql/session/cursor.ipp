@@ -252,6 +252,7 @@ std::string run_declare(session_core& session, prepared_statement const& outer,
     }
     hide_row_keys(*made);
     note_origin(session, *made, *query);
+    if (made->rows) made->rows->watch_formats(session, *query);
     made->created_at = session.statement_time;
     session.portals.emplace(name, std::move(made));
     return "DECLARE CURSOR";

@@ -1,6 +1,7 @@
 /// @file Defines `lazy_query`: a SELECT that computes its rows when they are asked for.
 ///
-/// 1. Opening it copies what later statements could change: the view of the rows, parameters, formats, the current user.
+/// 1. Opening it copies what later statements could change: the view of the rows, parameters, the current user.
+///    The formats are copied by the first `advance`.
 /// 2. If the first `advance` asks for a few rows that are expected at once, the plan runs on the session's thread and is stopped when it
 ///    has them. Often no more are asked for, and a thread would cost more than the rows.
 /// 3. Otherwise `advance` starts the plan on a thread of its own, with operators of its own: the prepared statement stays free to run.
@@ -9,6 +10,9 @@
 /// 5. A small plan, or one that gets no thread, runs to its end on the session's thread instead.
 ///
 /// A query with side effects (plan/side_effects.hpp) takes neither shortcut, because it must not compute a row twice or too early.
+///
+/// A query that locks rows and cannot recheck a changed one restarts on a later snapshot, as a statement does. The new run
+/// must begin with the rows that have been returned, so that the whole result is that of the later snapshot.
 ///
 /// docs/internals/sessions.md has the reasons.
 #pragma once
@@ -58,6 +62,10 @@ public:
     bool advance(consumer take, std::int64_t wanted);
     /// Whether a second run gives the same rows and has no effects: the query calls no volatile function.
     bool is_repeatable() const;
+    /// Whether its rows depend on the time zone or on another format setting at the time when they are fetched.
+    bool reads_formats() const;
+    /// Throws `feature_not_supported` if one of these settings has changed since the first `advance`.
+    void require_same_formats() const;
     /// The tables whose rows it locks.
     std::span<schema::object_id const> locked_tables() const;
     /// Makes the next `advance` begin at the first row.

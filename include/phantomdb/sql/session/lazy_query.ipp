@@ -4,10 +4,14 @@
 #include <phantomdb/plan/side_effects.hpp>
 #include <phantomdb/sql/session/compiled_query.hpp>
 #include <phantomdb/sql/session/core.hpp>
+#include <phantomdb/sql/session/format_uses.hpp>
 #include <phantomdb/sql/session/lazy_query.hpp>
+#include <phantomdb/value/compare.hpp>
 
 #include <algorithm>
 #include <atomic>
+#include <bit>
+#include <functional>
 #include <utility>
 
 namespace phantomdb::sql {
@@ -20,6 +24,17 @@ bool calls_function(compiled_query const& query, Predicate is_meant) {
     return std::any_of(expressions.begin(), expressions.end(), [&](query::expression const& one) {
         return one.kind == query::expression_kind::call && is_meant(signature_of(one.function));
     });
+}
+
+bool calls_volatile(compiled_query const& query) {
+    return calls_function(
+        query, [](function_signature const& function) { return function.changes() == volatility::volatile_; });
+}
+
+[[noreturn]] void refuse_cursor_restart() {
+    throw error(errc::serialization_failure, "could not serialize access due to concurrent update")
+        .with_detail("A row was changed after the cursor was opened, and its query cannot test that row again.")
+        .with_hint("Run the transaction again.");
 }
 
 /// Whether an expression asks the session or the catalog, whose answers may change between two fetches.
@@ -133,6 +148,7 @@ struct lazy_query::state final : result_sink {
     void begin_rows(std::vector<result_column> const&) override {}
     bool rows(row_block const& block) override {
         if (take == nullptr) return false;  // the plan is being stopped
+        if (may_restart) hash_rows(block);
         if (to_skip >= block.rows) return to_skip -= block.rows, true;
         if (to_skip == 0) return give(block);
         row_block rest = block;
@@ -141,6 +157,23 @@ struct lazy_query::state final : result_sink {
         for (auto& nulls : rest.nulls) nulls += nulls == nullptr ? 0 : to_skip;
         to_skip = 0;
         return give(rest);
+    }
+    /// Throws `serialization_failure` if a restarted run does not begin with the rows that have been returned.
+    void hash_rows(row_block const& block) {
+        constexpr std::uint64_t multiplier = 0x9e3779b97f4a7c15;
+        for (std::size_t i = 0; i < block.rows; ++i) {
+            for (std::size_t c = 0; c < block.columns.size(); ++c) {
+                bool const is_null = block.nulls[c][i] != 0;
+                std::uint64_t const cell =
+                    is_null ? 1 : hash_of_cell(query->bound.columns[c].type.id, block.columns[c][i]);
+                run_hash = (std::rotl(run_hash, 23) + cell + 1) * multiplier;
+            }
+            if (i + 1 == to_skip && run_hash != given_hash) refuse_cursor_restart();
+            if (i >= to_skip) given_hash = run_hash;
+        }
+    }
+    static std::uint64_t hash_of_cell(type_id type, datum const& cell) {
+        return physical_of(type) == physical::text ? std::hash<std::string_view>()(cell.t) : hash_of(type, cell);
     }
     bool give(row_block const& block) {
         given += block.rows;
@@ -180,7 +213,25 @@ struct lazy_query::state final : result_sink {
     void run_own_operators() {
         exec::executable operators(query->bound.query.view(), query->plan.view(), query->tables,
                                    [this]() -> exec::sql_transaction& { return *session.transaction; });
-        run(operators);
+        for (;; restart()) {
+            run_hash = 0;
+            try {
+                run(operators);
+                break;
+            } catch (mvcc::statement_restart const&) {
+            }
+        }
+        if (may_restart && to_skip != 0) refuse_cursor_restart();
+    }
+    /// Takes the newest commits into the view. The transaction's own writes stay as they were when the query was opened.
+    void restart() {
+        exec::sql_transaction& transaction = *session.transaction;
+        if (!may_restart || take == nullptr || transaction.has_late_writes()) refuse_cursor_restart();
+        auto const newest = session.shared.catalog.pair_with_snapshot(nullptr, [&] { transaction.refresh_snapshot(); });
+        if (newest->version() != committed_version || transaction.snapshot_lsn() == view.lsn()) refuse_cursor_restart();
+        view = exec::sql_view(transaction.view().base(), view.own(), nullptr);
+        holders = holders_of(session, view);
+        to_skip = given;
     }
 
     void end_run() noexcept {
@@ -197,13 +248,15 @@ struct lazy_query::state final : result_sink {
     std::shared_ptr<compiled_query const> const query;
     std::shared_ptr<schema::catalog const> const catalog =
         session.current_catalog;  // keeps what the query was bound to
-    exec::sql_view const view =
-        session.routines.fixed_view ? *session.routines.fixed_view : session.transaction->view();
+    std::uint64_t const committed_version = session.committed_catalog().version();
+    exec::sql_view view = session.routines.fixed_view ? *session.routines.fixed_view : session.transaction->view();
     bool const has_effects = has_side_effects(*query), has_effects_by_row = has_side_effects_by_row(*query);
-    cluster::placed_rows const* const holders = holders_of(session, view);
+    bool const may_restart = query->locks_rows() && !calls_volatile(*query);
+    format_uses const used_formats{query->bound.query.view()};
+    cluster::placed_rows const* holders = holders_of(session, view);
     arena memory;
     // Copies, because rows inside the paused plan may point into them.
-    format_settings const formats = session.settings.active().formats;
+    format_settings formats = session.settings.active().formats;
     exec::session_facts const facts = session.call(memory).session;
     std::int64_t const transaction_time = session.transaction_time, statement_time = session.statement_time;
     std::vector<value> parameters;
@@ -211,7 +264,8 @@ struct lazy_query::state final : result_sink {
     consumer const* take = nullptr;  // of the running `advance`
     std::size_t given = 0,
                 to_skip = 0;  // rows: that consumers have got; of these, that the running plan has yet to pass
-    bool is_first_rows_run = false;
+    std::uint64_t given_hash = 0, run_hash = 0;  // These cover the `given` rows, and the rows of the current run.
+    bool is_first_rows_run = false, has_started = false;
     std::unique_ptr<env::pausable_thread> thread;
 };
 
@@ -256,6 +310,7 @@ void lazy_query::start_thread() {
 
 bool lazy_query::advance(consumer take, std::int64_t wanted) {
     if (!state_) throw error(errc::invalid_cursor_name, "the portal has ended with its transaction");
+    if (!std::exchange(state_->has_started, true)) state_->formats = state_->session.settings.active().formats;
     if (!state_->thread) {
         bool const may_pause =
             wanted != all_rows && (state_->has_effects ? state_->has_effects_by_row : !is_small(*state_->query));
@@ -285,10 +340,15 @@ bool lazy_query::advance(consumer take, std::int64_t wanted) {
     return false;
 }
 
-bool lazy_query::is_repeatable() const {
-    return state_ && !state_->has_effects && !calls_function(*state_->query, [](function_signature const& function) {
-               return function.changes() == volatility::volatile_;
-           });
+bool lazy_query::is_repeatable() const { return state_ && !state_->has_effects && !calls_volatile(*state_->query); }
+
+bool lazy_query::reads_formats() const {
+    return state_ && state_->used_formats.has_any() && !state_->used_formats.is_sorted();
+}
+
+void lazy_query::require_same_formats() const {
+    if (reads_formats() && state_->has_started)
+        state_->used_formats.require_same(state_->formats, state_->session.settings.active().formats);
 }
 
 std::span<schema::object_id const> lazy_query::locked_tables() const {

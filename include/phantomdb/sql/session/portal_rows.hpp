@@ -6,6 +6,7 @@
 #include <phantomdb/sql/session/lazy_query.hpp>
 
 #include <cstdint>
+#include <functional>
 #include <memory>
 #include <optional>
 #include <span>
@@ -37,6 +38,10 @@ public:
     /// Sets the error that is raised when the position passes the last row.
     void end_with(error const& failure) { failure_ = failure; }
 
+    /// Makes reading fail with `feature_not_supported` once a format setting of `session` that `query` reads has changed.
+    /// It does nothing unless the rows were given in advance.
+    void watch_formats(session_core& session, compiled_query const& query);
+
     /// The current row, from 1. 0: before the first; one more than there are: after the last.
     std::int64_t position() const { return position_; }
     bool is_after_last() const { return position_ > computed(); }
@@ -67,6 +72,7 @@ private:
     std::int64_t computed() const { return dropped_ + static_cast<std::int64_t>(kept_.rows()); }
     void compute(std::int64_t wanted);
     bool hand_over(std::size_t first, std::size_t count, result_sink& sink) const;
+    void require_same_formats();
     void recompute();
     void raise_failure();
     void fail();
@@ -80,6 +86,7 @@ private:
     bool is_complete_ = true, has_failed_ = false, is_running_ = false;
     std::unique_ptr<lazy_query> query_;
     std::optional<cursor_origin> origin_;
+    std::function<bool()> check_formats_;  // It returns false if no further checks are needed.
 };
 
 /// Opens a query for which `lazy_query::has_side_effects` holds, within the running statement. No row is computed or locked yet.

@@ -1,3 +1,5 @@
+#include <phantomdb/sql/session/compiled_query.hpp>
+#include <phantomdb/sql/session/format_uses.hpp>
 #include <phantomdb/sql/session/portal_rows.hpp>
 
 #include <algorithm>
@@ -20,8 +22,24 @@ portal_rows::portal_rows(column_list columns, std::unique_ptr<lazy_query> query,
     if (way_ == way_back::recomputed && !query_->is_repeatable()) way_ = way_back::kept;
 }
 
+void portal_rows::watch_formats(session_core& session, compiled_query const& query) {
+    if (query_) return;
+    format_uses const uses(query.bound.query.view());
+    if (!uses.has_any()) return;
+    check_formats_ = [&session, uses, formats = session.settings.active().formats] {
+        uses.require_same(formats, session.settings.active().formats);
+        return !uses.is_sorted();
+    };
+}
+
+void portal_rows::require_same_formats() {
+    if (query_) query_->require_same_formats();
+    if (check_formats_ && !check_formats_()) check_formats_ = nullptr;
+}
+
 std::int64_t portal_rows::forward(std::int64_t most, result_sink* sink) {
     constexpr std::int64_t batch_rows_max = 16384;
+    if (most > 0 && !is_after_last()) require_same_formats();
     std::int64_t passed = 0;
     while (passed < most && !is_after_last()) {
         if (position_ == computed() && !is_complete_) compute(std::min(most - passed, batch_rows_max));
@@ -41,6 +59,7 @@ std::int64_t portal_rows::forward(std::int64_t most, result_sink* sink) {
 
 std::int64_t portal_rows::backward(std::int64_t most, result_sink* sink) {
     if (most <= 0 || position_ == 0) return 0;
+    if (position_ > 1) require_same_formats();
     if (dropped_ > 0 && position_ - most <= dropped_) recompute();
     std::int64_t const from = position_, count = std::min(most, from - 1);
     position_ = std::max<std::int64_t>(from - most, 0);
@@ -77,6 +96,8 @@ std::vector<value> portal_rows::current(std::size_t first_column, std::size_t co
 }
 
 void portal_rows::complete() {
+    if (!is_after_last() || way_ != way_back::never) require_same_formats();
+    check_formats_ = nullptr;
     way_ = way_back::kept;
     origin_.reset();
     if (!is_complete_) compute(lazy_query::all_rows);
@@ -112,7 +133,7 @@ void portal_rows::compute(std::int64_t wanted) {
         fail();
         throw;
     }
-    if (is_complete_ && (way_ != way_back::recomputed || dropped_ == 0)) query_.reset();
+    if (is_complete_ && (way_ != way_back::recomputed || dropped_ == 0) && !query_->reads_formats()) query_.reset();
 }
 
 /// Runs the query again up to the position, and keeps all rows from now on.
