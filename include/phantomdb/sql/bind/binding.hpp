@@ -373,6 +373,7 @@ private:
     node collected_inputs(ast e, std::vector<node> inputs);
 
     // operator_call.ipp
+    bool is_stored_text() const;
     static operator_name written_operator(ast e, std::string_view field = "name");
     std::shared_ptr<schema::operator_descriptor const> find_operator(operator_name const& name, node left, node right,
                                                                      std::int64_t location);

@@ -91,6 +91,15 @@ node binding::operation(std::string_view symbol, node left, node right, std::int
             types[i] = type_id::char_;
         }
     }
+    // Older versions concatenated a tsvector and an untyped constant as text. Newer stored text gives the constant its type.
+    if (symbol == "||" && operands.size() == 2 && is_stored_text()) {
+        for (std::size_t i : {0, 1}) {
+            if (types[i] != type_id::unknown || types[1 - i] != type_id::tsvector || expr(operands[i]).nullable)
+                continue;
+            operands[i] = coerce(operands[i], {type_id::text}, coercion::implicit);
+            types[i] = type_id::text;
+        }
+    }
     auto found = query::resolve_in_sql<function_id>(symbol, std::span<type_id const>(types, operands.size()), true);
     // To older versions current_time was a time without zone. What only works with that goes on working.
     for (node* const side : {&left, &right}) {

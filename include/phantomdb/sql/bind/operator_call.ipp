@@ -98,13 +98,17 @@ operator_name binding::written_operator(ast e, std::string_view field) {
     return {parts.back(), parts.size() > 1 ? parts[parts.size() - 2] : std::string_view(), true};
 }
 
+/// Whether the text being bound comes from the catalog, where its names and constants were resolved when it was stored.
+bool binding::is_stored_text() const {
+    return !positions_ || context_.is_definition || (context_.variables && context_.variables->is_definition());
+}
+
 /// Null where the name means no operator of the catalog for these operands. 42725, and 42883 for a shell.
 shared_operator binding::find_operator(operator_name const& name, node left, node right, std::int64_t location) {
     auto const& all = context_.names.catalog->all<schema::operator_descriptor>();
     if (all.begin() == all.end()) return nullptr;
     // Stored text names these with their schemas. Else a reader's own operator would see what a view hides.
-    bool const is_stored =
-        !positions_ || context_.is_definition || (context_.variables && context_.variables->is_definition());
+    bool const is_stored = is_stored_text();
     if (is_stored && name.schema.empty()) return nullptr;
     name_space space = context_.names;
     if (is_stored) space.role = 0;

@@ -189,9 +189,7 @@ node binding::routine_call(ast e, std::vector<node> const& operands, bool is_cal
     auto const& all = catalog.all<schema::routine_descriptor>();
     if (all.begin() == all.end() && !is_call_statement) return none;
     // In stored text a built-in function's name means that function. Else a reader's own overload would see what a view hides.
-    if (auto const name = e.names("funcname");
-        name.size() == 1 &&
-        (!positions_ || context_.is_definition || (context_.variables && context_.variables->is_definition()))) {
+    if (auto const name = e.names("funcname"); name.size() == 1 && is_stored_text()) {
         if (!query::detail::functions_named(name[0]).empty() || !packed_functions_named(name[0]).empty() ||
             !query::detail::aggregates_named(name[0]).empty() || !packed_aggregates_named(name[0]).empty() ||
             find_type(name[0]))

@@ -34,6 +34,17 @@ bool is_settled(std::string_view text, sql_type type, datum value) {
     return true;
 }
 
+/// Gives an untyped `tsvector` constant its type. Without one, `||` in stored text takes the constant for text.
+void settle_tsvector(std::string_view text, std::size_t at, text_edits& edits) {
+    std::size_t const size = constant_size(text, at);
+    token_reader reader(text);
+    token before;
+    for (token t = reader.next(); !t.text.empty() && t.begin < at; t = reader.next()) before = t;
+    token const after = token_reader(text, at + size).next();
+    bool const follows_type = before.is_word("tsvector") || before.text == "\"tsvector\"";
+    if (!follows_type && !after.is(':')) edits.replace(at, size, std::string(text.substr(at, size)) + "::tsvector");
+}
+
 /// Writes an array as `ARRAY[…]`. Throws `feature_not_supported` for lower bounds other than 1, which that cannot express.
 template <class Spell>
 std::string array_constructor(array_value const& array, Spell const& spell) {
@@ -99,6 +110,7 @@ void settle_constants(bound_statement const& bound, std::string_view text, text_
             edits.insert(static_cast<std::size_t>(call.location), call.missing_prefix);
     }
     each_read_constant(bound, [&](std::size_t at, sql_type type, datum value, std::string_view) {
+        if (type.id == type_id::tsvector && text.find("||") != text.npos) return settle_tsvector(text, at, edits);
         type_id const element = is_array(type.id) ? element_of(type.id) : type.id;
         if (element != type_id::regclass && element != type_id::regtype && element != type_id::regnamespace &&
             element != type_id::regrole)
