@@ -261,7 +261,7 @@ std::vector<query::sort_key> binding::call_order(ast_list items) {
         check_sortable(value, location_of(value));
         query::sort_key key;
         key.expression = value;
-        std::tie(key.descending, key.nulls_first) = direction_of(item);
+        std::tie(key.descending, key.nulls_first) = direction_of(item, value);
         keys.push_back(key);
     }
     return keys;

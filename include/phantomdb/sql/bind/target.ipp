@@ -200,14 +200,14 @@ std::size_t binding::expression_target(ast item, std::vector<target>& targets, c
     return targets.size() - 1;
 }
 
-/// Whether an item of ORDER BY sorts descending, and NULLs first.
-std::pair<bool, bool> binding::direction_of(ast item) const {
+/// Whether an item of ORDER BY, which sorts by `value`, sorts descending, and NULLs first.
+std::pair<bool, bool> binding::direction_of(ast item, node value) {
     bool descending = item.text("sortby_dir") == "SORTBY_DESC";
     if (item.text("sortby_dir") == "SORTBY_USING") {
         operator_name const name = written_operator(item, "useOp");
         std::string_view const symbol = name.symbol;
         // A user's operator cannot be in an operator family.
-        bool is_defined = false;
+        bool is_defined = find_operator(name, value, value, item.location()) != nullptr;
         for (auto const& [id, entry] : context_.names.catalog->all<schema::operator_descriptor>())
             is_defined |= entry->name == symbol && context_.names.catalog->schema(entry->schema)->name == name.schema;
         if (is_defined || (symbol != "<" && symbol != ">")) {
@@ -228,7 +228,7 @@ std::vector<target_order> binding::order_by(ast_list items, std::vector<target>&
         target_order key;
         key.target = output_target(item["node"], targets, clause::order_by, true);
         check_sortable(targets[key.target].value, item["node"].location());
-        std::tie(key.descending, key.nulls_first) = direction_of(item);
+        std::tie(key.descending, key.nulls_first) = direction_of(item, targets[key.target].value);
         bool repeated =
             std::any_of(order.begin(), order.end(), [&](auto const& each) { return each.target == key.target; });
         if (!repeated) order.push_back(key);
