@@ -102,7 +102,8 @@ node binding::folded_cast(node e, sql_type to, bool explicit_cast) {
     if (constant.null) return add_null(to, location);
     bool plain = (is_number(from.id) && is_number(to.id)) || (is_string(from.id) && is_string(to.id)) ||
                  (is_object_id(from.id) && is_object_id(to.id));
-    if (!plain) return none;
+    // A constant has the collation of its type, but a cast to or from `name` keeps that of its operand.
+    if (!plain || (from.id == type_id::name) != (to.id == type_id::name)) return none;
     arena memory;
     value const held(from, query::datum_of(q_.view(), constant));  // adding a literal moves the text of the others
     datum const raw = held.raw();

@@ -32,6 +32,17 @@ constexpr bool is_collated_text(type_id type) {
     return is_collatable(type) && type_of_elements(type) != type_id::citext;
 }
 
+bool is_case_change(function_id function) {
+    std::string_view const name = signature_of(function).name;
+    return name == "lower" || name == "upper" || name == "initcap";
+}
+
+bool is_regex_search(function_id function) {
+    std::string_view const name = signature_of(function).name;
+    return name == "~" || name == "!~" || name == "~*" || name == "!~*" || name.starts_with("regexp_") ||
+           function == function_id::substring_regex;
+}
+
 class collation_writer {
     using node = query::node;
     using kind = query::expression_kind;
@@ -211,7 +222,7 @@ private:
     void write_call(query::expression& e, derived_collation const& derived) {
         if (calls_routine(e.function)) return write_call_site(e, derived);
         std::string_view const name = signature_of(e.function).name;
-        if (name == "lower" || name == "upper" || name == "initcap") return write_case_change(e, derived);
+        if (is_case_change(e.function)) return write_case_change(e, derived);
         if (name == "[mode]" || name == "[percentile_disc]") {
             std::vector<node> operands = listed(e.arguments);
             operands.back() = text_constant(recipe(type_of(operands[0]), derived, true));
@@ -234,11 +245,10 @@ private:
         q_.expressions[q_.lists[e.arguments.first]] = q_.expressions[site];
     }
 
-    /// Whether a column or a COLLATE says "C", where only ASCII has letter case and character classes.
+    /// Whether a column, a COLLATE or the type `name` says "C", where only ASCII has letter case and character classes.
     static bool is_ascii_only(derived_collation const& derived) {
         order const* const collation = derived.collation;
-        return collation != nullptr && collation != &collation_of_names() && !collation->of_icu &&
-               (collation->locale == "C" || collation->locale == "POSIX");
+        return collation != nullptr && !collation->of_icu && (collation->locale == "C" || collation->locale == "POSIX");
     }
 
     /// Returns the locale whose rules of letter case apply; it is empty where those of Unicode do.
@@ -294,8 +304,7 @@ private:
         bool const changes_elements = name == "array_remove" || name == "array_replace";
         if (changes_elements && !recipe(type, derived, false).empty()) refuse(std::string(name));
         if (!is_collatable(type)) return;
-        bool const is_regex = name == "~" || name == "!~" || name == "~*" || name == "!~*" ||
-                              name.starts_with("regexp_") || e.function == function_id::substring_regex;
+        bool const is_regex = is_regex_search(e.function);
         bool const is_citext_like = type == type_id::citext && name.ends_with("~~");
         refuse_search(is_citext_like ? "~~*" : name, is_regex, derived);
         if (name.ends_with("~~*") || is_citext_like) return write_ilike(e, derived);
@@ -517,6 +526,20 @@ bool has_collated_expression(bound_statement const& statement, bind_context cons
     });
 }
 
+/// Whether the collation "C" of a `name` may reach a function that depends on letter case or character classes.
+bool may_classify_names(bound_statement const& statement) {
+    using kind = query::expression_kind;
+    auto const is_name = [](query::expression const& e) { return e.type.id == type_id::name; };
+    auto const classifies = [](query::expression const& e) {
+        if (e.kind != kind::call && e.kind != kind::array_test && e.kind != kind::quantified) return false;
+        return calls_routine(e.function) || is_case_change(e.function) || is_regex_search(e.function) ||
+               signature_of(e.function).name.ends_with("~~*");
+    };
+    auto const& expressions = statement.query.expressions;
+    return std::any_of(expressions.begin(), expressions.end(), is_name) &&
+           std::any_of(expressions.begin(), expressions.end(), classifies);
+}
+
 }  // namespace
 
 void apply_collations(bound_statement& statement, bind_context const& context,
@@ -527,7 +550,8 @@ void apply_collations(bound_statement& statement, bind_context const& context,
     bool const has_column = std::ranges::any_of(statement.tables, [](auto const& table) {
         return std::ranges::any_of(table->columns, [](auto const& column) { return !column.collation.is_default(); });
     });
-    if (has_column || !written.empty() || !of_database.is_bytewise() || has_collated_expression(statement, context))
+    if (has_column || !written.empty() || !of_database.is_bytewise() || has_collated_expression(statement, context) ||
+        may_classify_names(statement))
         collation_writer(statement, context, of_database, written).run();
 }
 

@@ -223,6 +223,25 @@ private:
         return of_column(result_source(statement_.query, relation), column);
     }
 
+    /// Whether an expression has the collation of its input even if that is the default, rather than that of its type.
+    bool keeps_default_collation(query::expression const& e) const {
+        using kind = query::relation_kind;
+        switch (e.kind) {
+            case query::expression_kind::cast: return is_collatable(q_.expressions[q_.list(e.arguments)[0]].type.id);
+            case query::expression_kind::parameter:
+                return context_.variables != nullptr &&
+                       context_.variables->has_collation_of_call(static_cast<std::size_t>(e.detail));
+            case query::expression_kind::column: {
+                node const relation = q_.sources[e.source].relation;
+                if (relation == query::none) return false;
+                kind const origin = q_.relations[relation].kind;
+                return origin == kind::project || origin == kind::common || origin == kind::values ||
+                       origin == kind::set_operation;
+            }
+            default: return false;
+        }
+    }
+
     derived_collation derive(query::expression const& e) {
         check_cancelled();
         if (is_collate_mark(e)) return {strength::written, &written_[static_cast<std::size_t>(e.detail)]};
@@ -232,8 +251,10 @@ private:
         if (holds_records(e.type.id)) return of_anonymous_record(e);
         bool const is_column = e.kind == query::expression_kind::column;
         derived_collation const inner = is_column ? of_column(e.source, e.column) : of_result_of_operands(e);
-        if (inner.collation == nullptr)
-            return e.type.id == type_id::name ? derived_collation{strength::implicit, &collation_of_names()} : inner;
+        if (inner.collation == nullptr) {
+            if (e.type.id != type_id::name || keeps_default_collation(e)) return inner;
+            return {strength::implicit, &collation_of_names()};
+        }
         if (!is_column) return inner;
         auto const kind = q_.relations[q_.sources[e.source].relation].kind;
         return kind == query::relation_kind::aggregate || kind == query::relation_kind::window ? inner
