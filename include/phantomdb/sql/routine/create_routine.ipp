@@ -7,7 +7,6 @@
 #include <phantomdb/instance/setting_groups.hpp>
 #include <phantomdb/query/function_resolution.hpp>
 #include <phantomdb/schema/object_uses.hpp>
-#include <phantomdb/sql/parse/escaped_strings.hpp>
 #include <phantomdb/sql/parse/source_text.hpp>
 #include <phantomdb/sql/routine/define.hpp>
 #include <phantomdb/sql/routine/extra_checks.hpp>
@@ -244,19 +243,6 @@ void apply_routine_setting(session_core& session, schema::routine_descriptor& en
     entry.settings.push_back(name + "=" + wanted);
 }
 
-/// The routine's own SET clause comes before the session's setting.
-bool body_has_standard_strings(session_core& session, schema::routine_descriptor const& entry) {
-    std::string const name = "standard_conforming_strings";
-    std::size_t const mark = session.settings.mark();
-    for (std::string const& setting : entry.settings) {
-        if (setting.starts_with(name + "="))
-            session.settings.set(name, setting.substr(name.size() + 1), session_settings::scope::transaction);
-    }
-    bool const is_on = session.settings.active().standard_strings;
-    session.settings.rollback_to(mark);
-    return is_on;
-}
-
 std::string routine_estimate(ast option) {
     ast const number = option["arg"];
     std::string const text =
@@ -303,8 +289,6 @@ void apply_routine_options(session_core& session, schema::routine_descriptor& en
         else if (word == "safe" || word == "restricted" || word == "unsafe") entry.parallel = word[0];
         else throw error(errc::syntax_error, "parameter \"parallel\" must be SAFE, RESTRICTED, or UNSAFE");
     }
-    if (said.contains("as") && !body_has_standard_strings(session, entry))
-        entry.body = with_escaped_strings(entry.body);
     if (said.contains("language") && entry.language == "internal" && !said.contains("cost")) entry.cost = "1";
     if (said.contains("rows") && !entry.returns_set)
         throw error(errc::invalid_parameter_value, "ROWS is not applicable when function does not return a set");

@@ -1,7 +1,6 @@
 /// @file Defines what sql/routine/invoke.hpp declares, and how a call enters and leaves its routine.
 #pragma once
 
-#include <phantomdb/sql/parse/escaped_strings.hpp>
 #include <phantomdb/sql/routine/frame.hpp>
 #include <phantomdb/sql/routine/invoke.hpp>
 #include <phantomdb/sql/session/compiled_query.hpp>
@@ -123,14 +122,19 @@ namespace {
 
 /// The right to call is asked for here, once for a role and a version of the catalog.
 std::shared_ptr<program> program_of_call(session_core& session, nullable_datum const& site_text) {
-    return cached_program(session, site_text.value.t, [&] {
+    auto const compile_call = [&] {
         call_site const site = call_site::read(site_text.value.t);
         auto const entry = routine_with_id(session, site.routine);
         if (rights_on(session.catalog(), session.role, guarded_object_of(session.catalog(), *entry)) == 0)
             refuse_access(entry->word(), entry->name);
         routine_surroundings const inside(session, *entry);
         return compile_routine(session, entry, site, 0);
-    });
+    };
+    auto code = cached_program(session, site_text.value.t, compile_call);
+    if (!code->is_sql || code->routine->body.find('\\') == std::string::npos) return code;
+    // PostgreSQL parses a body in SQL for each statement, so its backslashes follow the setting. PL/pgSQL is parsed once.
+    char const* const strings = session.settings.active().standard_strings ? " standard" : " escaped";
+    return cached_program(session, std::string(site_text.value.t).append(strings), compile_call);
 }
 
 bool is_spared_by_null(program const& code, std::span<nullable_datum const> arguments) {
@@ -167,7 +171,6 @@ std::string run_do(session_core& session, ast node) {
     entry->result = {{type_id::void_}};
     for (ast option : node.list("args"))
         (option.text("defname") == "as" ? entry->body : entry->language) = option["arg"].text("sval");
-    if (!session.settings.active().standard_strings) entry->body = with_escaped_strings(entry->body);
     if (entry->language == "sql")
         throw error(errc::feature_not_supported, "language \"sql\" does not support inline code execution");
     if (entry->language != "plpgsql")

@@ -6,6 +6,7 @@
 #include <phantomdb/catalog/token_reader.hpp>
 #include <phantomdb/sql/bind/collations.hpp>
 #include <phantomdb/sql/define/domain.hpp>
+#include <phantomdb/sql/parse/escaped_strings.hpp>
 #include <phantomdb/sql/parse/types.hpp>
 #include <phantomdb/sql/routine/program.hpp>
 
@@ -218,6 +219,12 @@ std::shared_ptr<program> compile_routine(session_core& session, std::shared_ptr<
         auto loop = compile_aggregate(session, *entry, site);
         loop->input_collation = site.collation;
         return loop;
+    }
+    // A body in quotes is stored as it was written. Any other was translated with the statement that created it.
+    if (!session.settings.active().standard_strings && entry->body_path.empty()) {
+        auto translated = std::make_shared<schema::routine_descriptor>(*entry);
+        translated->body = with_escaped_strings(entry->body);
+        entry = std::move(translated);
     }
     name_space const names = session.names();
     schema::catalog const& catalog = *names.catalog;
