@@ -12,7 +12,8 @@ namespace phantomdb::sql {
 struct result_column {
     std::string name;
     sql_type type{};
-    /// A computed column has no table. It has the id of its collation here, or 0 for the default; clients always get 0.
+    /// A computed column has no table. It has the id of its collation here, or 0 for the default. Inside a routine, it
+    /// may have that of its domain instead. Clients always get 0.
     std::uint32_t table_oid = 0;
     std::int16_t table_column = 0;  ///< attnum, from 1; 0 where the column is computed
 };

@@ -230,7 +230,8 @@ node binding::overload_call(pl::overload& match, ast e, std::vector<node> const&
             throw error(errc::datatype_mismatch, "polymorphic arguments are not all alike");
     }
 
-    if (!entry.is_aggregate()) {
+    // An array of a domain would be checked again at each step of an aggregate, even the NULLs of an outer join in it.
+    if (!entry.is_aggregate() || !entry.aggregate.state.is_generic_array()) {
         resolve_polymorphic_domains(catalog, match, [&](std::size_t i) -> std::optional<schema::object_id> {
             if (type(operands[i]) == type_id::unknown) return std::nullopt;
             return exact_domain_of_value(made_, context_, operands[i]);

@@ -4,6 +4,7 @@
 #include <phantomdb/schema/catalog.hpp>
 #include <phantomdb/schema/implied_types.hpp>
 #include <phantomdb/sql/bind/collations.hpp>
+#include <phantomdb/sql/result_column.hpp>
 
 #include <algorithm>
 #include <cstdint>
@@ -31,6 +32,18 @@ inline schema::collation_descriptor domain_collation(schema::catalog const& cata
     auto type = catalog.type(id);
     if (!type) type = schema::element_domain(catalog, id);
     return type && type->domain ? type->domain->value.collation : schema::collation_descriptor();
+}
+
+/// Records the domains of computed result columns, for the variables that get their rows from EXECUTE or FETCH.
+inline void note_computed_domains(schema::catalog const& catalog, std::vector<result_column>& columns,
+                                  std::vector<schema::object_id> const& domains) {
+    for (std::size_t i = 0; i < domains.size(); ++i) {
+        result_column& column = columns[i];
+        if (column.table_column != 0 || domains[i] == 0) continue;
+        // One field holds either the domain or the collation, so the domain must imply the collation.
+        std::uint32_t const collation = column.table_oid == 0 ? schema::default_collation_id : column.table_oid;
+        if (domain_collation(catalog, domains[i]).id == collation) column.table_oid = domains[i];
+    }
 }
 
 /// Returns the columns of a composite type or row type, or of an array of one, dropped ones included. Returns null for an

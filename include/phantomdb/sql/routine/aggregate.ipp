@@ -22,36 +22,49 @@ namespace phantomdb::sql::pl {
 
 namespace {
 
-/// The body. Its variables: `inputs`, the array; `state`; `a1`, `a2`, …
-std::string aggregate_loop(session_core& session, schema::routine_descriptor const& entry, bool has_records) {
+/// The domain that a polymorphic parameter has in this call, or 0.
+schema::object_id polymorphic_domain(call_site const& site, schema::routine_parameter const& parameter) {
+    return parameter.declared.is_generic() ? site.resolved(parameter.declared).domain : 0;
+}
+
+/// The body. Its variables: `inputs`, the array; `state`; the arguments `a1`, `a2`, …; and `null1`, `null2`, …, which have
+/// the arguments' types and are never assigned. An argument with a domain is first read into `base1`, `base2`, …, because
+/// the NULL of an outer join must not be checked.
+std::string aggregate_loop(session_core& session, schema::routine_descriptor const& entry, call_site const& site,
+                           bool has_records) {
     schema::aggregate_definition const& aggregate = entry.aggregate;
     auto const name_of_function = [&](schema::aggregate_definition::function const& function) {
         if (function.routine == 0) return "pg_catalog." + quote_name(function.built_in);
         auto const called = routine_with_id(session, function.routine);
         return quote_name(session.catalog().schema(called->schema)->name) + "." + quote_name(called->name);
     };
-    std::string list, cleared;
+    std::string list, nulls, targets, conversions;
     for (std::size_t i = 1; i <= entry.parameters.size(); ++i) {
-        std::string const input = std::string("a").append(std::to_string(i));
+        std::string const number = std::to_string(i), input = "a" + number, base = "base" + number;
+        bool const has_domain = polymorphic_domain(site, entry.parameters[i - 1]) != 0;
         list += ", " + input;
-        cleared += input + " := NULL; ";
+        nulls += ", null" + number;
+        targets += ", " + (has_domain ? base : input);
+        if (!has_domain) continue;
+        conversions += "IF pg_catalog.num_nulls(" + base + ") > 0 THEN " + input + " := null" + number + "; ELSE " +
+                       input + " := " + base + "; END IF; ";
     }
     // FOREACH takes a record apart only for several variables, hence the spare ones.
-    std::string const variables = has_records ? (list + ", spare, spare").substr(2) : "a1";
+    std::string const variables = (has_records ? targets + ", spare, spare" : targets).substr(2);
     bool const is_strict = aggregate.transition.routine != 0
                                ? routine_with_id(session, aggregate.transition.routine)->strict
                                : aggregate.transition.strict;
     std::string body = "DECLARE spare boolean; is_first boolean := true; BEGIN ";
     if (aggregate.has_initial) body += "state := " + quote_text(aggregate.initial) + "; ";
-    body += "IF inputs IS NOT NULL THEN FOREACH " + variables + " IN ARRAY inputs LOOP ";
+    body += "IF inputs IS NOT NULL THEN FOREACH " + variables + " IN ARRAY inputs LOOP " + conversions;
     if (is_strict && !list.empty()) {
         body += "CONTINUE WHEN pg_catalog.num_nulls(" + list.substr(2) + ") > 0; ";
         if (!aggregate.has_initial) body += "IF is_first THEN state := a1; is_first := false; CONTINUE; END IF; ";
     }
     body += "state := " + name_of_function(aggregate.transition) + "(state" + list + "); END LOOP; END IF; ";
     if (!aggregate.finish) return body + "RETURN state; END";
-    return body + cleared + "RETURN " + name_of_function(aggregate.finish) + "(state" +
-           (aggregate.finish_takes_nulls ? list : "") + "); END";
+    return body + "RETURN " + name_of_function(aggregate.finish) + "(state" +
+           (aggregate.finish_takes_nulls ? nulls : "") + "); END";
 }
 
 }  // namespace
@@ -62,7 +75,7 @@ std::shared_ptr<program> compile_aggregate(session_core& session, schema::routin
     bool const has_records = entry.parameters.size() != 1 || is_array(input(0).id);
     sql_type const element = has_records ? sql_type{type_id::record} : input(0);
     auto loop = std::make_shared<schema::routine_descriptor>(entry);
-    loop->body = aggregate_loop(session, entry, has_records);
+    loop->body = aggregate_loop(session, entry, site, has_records);
     auto code = std::make_shared<program>();
     code->routine = loop;
     auto const declare = [&](std::string const& name, schema::declared_type const& declared) {
@@ -72,8 +85,14 @@ std::shared_ptr<program> compile_aggregate(session_core& session, schema::routin
     declare({}, {{type_id::boolean}});
     code->inputs.push_back(declare("inputs", {{array_of(element.id), element.modifier}}));
     declare("state", site.resolved(entry.aggregate.state));
-    for (std::size_t i = 0; i < entry.parameters.size(); ++i)
-        declare(std::string("a").append(std::to_string(i + 1)), {input(i)});
+    for (std::size_t i = 0; i < entry.parameters.size(); ++i) {
+        std::string const number = std::to_string(i + 1);
+        schema::declared_type const argument{input(i), schema::pseudo_type::plain,
+                                             polymorphic_domain(site, entry.parameters[i])};
+        declare("a" + number, argument);
+        declare("null" + number, argument);
+        if (argument.domain != 0) declare("base" + number, {input(i)});
+    }
     parse_plpgsql(*code, session.names());
     return code;
 }

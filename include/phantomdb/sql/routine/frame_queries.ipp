@@ -204,8 +204,10 @@ std::shared_ptr<bound_text> frame::bind_anew(sql_text& text, sql_type wanted) {
         bound_statement const query = sql::bind(node, text.script.text(), context);
         if (!query.cacheable) next->catalog_version = 0;
         if (next->prepared.inner) return text.bound = next;
-        next->columns = std::make_shared<std::vector<result_column> const>(query.columns);
         next->column_domains = exact_domains_of_result(query, node, text.script.text(), context);
+        std::vector<result_column> columns = query.columns;
+        note_computed_domains(*context.names.catalog, columns, next->column_domains);
+        next->columns = std::make_shared<std::vector<result_column> const>(std::move(columns));
         if (next->column_domains.size() == 1) next->value_domain = next->column_domains[0];
         next->is_plain_insert =
             consists_of(query, query::relation_kind::insert) && query.columns.empty() && !node.has("withClause");

@@ -4,6 +4,7 @@
 #include <phantomdb/sql/instance_state.hpp>
 #include <phantomdb/sql/routine/extra_checks.hpp>
 #include <phantomdb/sql/routine/frame.hpp>
+#include <phantomdb/sql/routine/variable_collation.hpp>
 #include <phantomdb/sql/routine/variable_domain.hpp>
 #include <phantomdb/value/cast.hpp>
 #include <phantomdb/value/text_io.hpp>
@@ -29,7 +30,7 @@ schema::object_id field_domain(schema::catalog const& catalog, program const& co
         if (text.bound && text.bound->columns == shape) return domain_in(text.bound->column_domains);
     }
     result_column const& field = (*shape)[ordinal];
-    if (field.table_column == field_of_domain) return field.table_oid;
+    if (field.table_column == field_of_domain || has_computed_domain(catalog, field)) return field.table_oid;
     if (field.table_column == 0) return 0;
     auto const place = static_cast<std::size_t>(field.table_column - 1);
     auto const domain_of_origin = [&](auto const& relation) -> schema::object_id {
@@ -79,6 +80,7 @@ void frame::assign(destination const& to, typed_datum const& given) {
         sql_type const type = (*row.shape)[field].type;
         nullable_datum const cell = converted(given, type);
         if (!meant.field_domains.empty()) require_domain(meant.field_domains[field], cell, given);
+        else if (!meant.shape) require_domain(field_domain(session_.catalog(), code_, row.shape, field), cell, given);
         if (meant.declared.domain != 0) {
             record_variable next = row;
             next.fields[field].assign(type, cell);

@@ -10,6 +10,13 @@
 
 namespace phantomdb::sql::pl {
 
+/// Whether the `table_oid` of a computed column is its domain, rather than its collation.
+inline bool has_computed_domain(schema::catalog const& catalog, result_column const& column) {
+    if (column.table_column != 0 || column.table_oid < schema::first_user_id) return false;
+    auto const type = schema::describe_type(catalog, column.table_oid);
+    return type && type->domain;
+}
+
 /// As in PostgreSQL, the collation of the call replaces that of the variable's type.
 inline schema::collation_descriptor scalar_collation(schema::catalog const& catalog, program const& code,
                                                      variable const& scalar) {
@@ -30,6 +37,7 @@ inline schema::collation_descriptor field_collation(schema::catalog const& catal
         }
     }
     if (field.table_oid == 0) return {};
+    if (has_computed_domain(catalog, field)) return domain_collation(catalog, field.table_oid);
     if (field.table_column == 0) return collation_with_id(catalog, field.table_oid);
     auto const origin = declared_columns(catalog, declared_row(schema::row_type_id(field.table_oid)).type);
     auto const place = static_cast<std::size_t>(field.table_column - 1);

@@ -4,6 +4,8 @@
 #include <phantomdb/plan/side_effects.hpp>
 #include <phantomdb/schema/materialized.hpp>
 #include <phantomdb/sql/bind/amount_uses.hpp>
+#include <phantomdb/sql/bind/lineage.hpp>
+#include <phantomdb/sql/collation/declared.hpp>
 #include <phantomdb/sql/define/temporary.hpp>
 #include <phantomdb/sql/documents/shapes.hpp>
 #include <phantomdb/sql/index/planning.hpp>
@@ -256,6 +258,11 @@ std::shared_ptr<compiled_query const> compile_anew(session_core& session, prepar
     made->statistics_version = session.shared.statistics.version(session.shared.shard->changes());
     made->bound = sql::bind(prepared.node(), prepared.text(), context);
     made->bound.catalog_version = session.catalog().version();
+    if (session.routines.innermost != nullptr &&
+        std::ranges::count(made->bound.columns, 0, &result_column::table_column) > 0) {
+        note_computed_domains(*context.names.catalog, made->bound.columns,
+                              exact_domains_of_result(made->bound, prepared.node(), prepared.text(), context));
+    }
     if (prepared.promised && !std::ranges::equal(*prepared.promised, made->bound.columns, same_for_clients)) {
         throw error(errc::feature_not_supported, std::string(stale_plan_message));
     }
