@@ -256,6 +256,20 @@ select phantom.valid(s::jsonb, '[1, 1.0, "ab"]') from unnest(array['{"uniqueItem
 --> t
 --> f
 --> t
+select string_agg(phantom.valid(jsonb_build_object('$schema', 'https://json-schema.org/' || draft || '/schema') || s::jsonb, d::jsonb)::text, ' ' order by n) from (values (1, '{"type": "integer"}', '1.0'), (2, '{"const": 1}', '2'), (3, '{"if": true, "then": false}', '1'), (4, '{"definitions": {"n": {"type": "number"}}, "$ref": "#/definitions/n", "maximum": 0}', '1'), (5, '{"contains": {"type": "number"}, "minContains": 2}', '[1]'), (6, '{"prefixItems": [{}], "items": {"type": "string"}}', '[1]'), (7, '{"contains": {}, "unevaluatedItems": false}', '[1]')) c (id, s, d), unnest(array['draft-04', 'draft-06', 'draft-07', 'draft/2019-09', 'draft/2020-12']) with ordinality u (draft, n) group by id order by id;
+--> false true true true true
+--> true false false false false
+--> true true false false false
+--> true true true false false
+--> true true true false false
+--> false false false false true
+--> true true true false true
+select phantom.valid('{"$schema": "http://json-schema.org/draft-03/schema#", "divisibleBy": 2}', '1');
+--> ERROR:  0A000: divisibleBy is not supported inside a JSON Schema
+select phantom.valid('{"$schema": "http://json-schema.org/draft-02/schema#"}', '1');
+--> ERROR:  0A000: JSON Schema drafts before draft 3 are not supported
+select phantom.valid('{"$schema": "http://json-schema.org/draft-04/schema#", "items": {"id": "other", "items": {"$ref": "#"}}}', '1');
+--> ERROR:  0A000: id is not supported inside a JSON Schema
 select phantom.valid('{"type": "int"}', '1');
 --> ERROR:  22023: invalid JSON Schema: type cannot be "int"
 select phantom.valid('{"$ref": "other.json"}', '1');

@@ -1,9 +1,15 @@
-/// @file Defines validation by JSON Schema 2020-12, with references inside the schema only.
+/// @file Defines validation by JSON Schema, with references inside the schema only.
 #pragma once
 
 #include <phantomdb/functions/documents/path.hpp>
 
 namespace phantomdb::documents {
+
+/// The drafts that differ in what they accept, from the oldest to the newest.
+enum class schema_draft { draft3, draft4, draft6, draft7, draft2019, draft2020 };
+
+/// Returns the draft that `$schema` names, or else 2020-12. Throws `feature_not_supported` for drafts before the third.
+schema_draft draft_of(document_view root);
 
 /// Throws 22023 where a keyword has a wrong value, 0A000 for remote and dynamic references. Unknown keywords are annotations.
 void check_schema(document_view schema);

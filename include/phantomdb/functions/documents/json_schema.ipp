@@ -8,15 +8,43 @@
 #include <phantomdb/value/document_builder.hpp>
 
 #include <algorithm>
+#include <utility>
 
 namespace phantomdb::documents {
 
 namespace {
 
-bool has_schema_type(document_view value, document_view type) {
+/// Whether a draft has a keyword. In an earlier draft, the keyword is only an annotation.
+bool draft_has_keyword(schema_draft draft, std::string_view word) {
+    using enum schema_draft;
+    static constexpr std::pair<std::string_view, schema_draft> introduced[] = {{"allOf", draft4},
+                                                                               {"anyOf", draft4},
+                                                                               {"oneOf", draft4},
+                                                                               {"not", draft4},
+                                                                               {"multipleOf", draft4},
+                                                                               {"minProperties", draft4},
+                                                                               {"maxProperties", draft4},
+                                                                               {"const", draft6},
+                                                                               {"contains", draft6},
+                                                                               {"propertyNames", draft6},
+                                                                               {"if", draft7},
+                                                                               {"minContains", draft2019},
+                                                                               {"maxContains", draft2019},
+                                                                               {"dependentRequired", draft2019},
+                                                                               {"dependentSchemas", draft2019},
+                                                                               {"unevaluatedItems", draft2019},
+                                                                               {"unevaluatedProperties", draft2019},
+                                                                               {"prefixItems", draft2020}};
+    return draft == draft2020 || std::ranges::none_of(introduced, [&](auto const& keyword) {
+               return keyword.second > draft && keyword.first == word;
+           });
+}
+
+bool has_schema_type(document_view value, document_view type, schema_draft draft) {
     if (type.as_string() != "integer" || !value.is_number()) return type.as_string() == name_of(value.kind());
     std::string digits;
     value.append_number(digits);
+    if (draft <= schema_draft::draft4) return digits.find('.') == digits.npos;
     return digits.find_first_not_of(".0", digits.find('.')) == digits.npos;
 }
 
@@ -30,16 +58,21 @@ struct schema_failure {
 /// One schema, applied to one value.
 class schema_validation {
 public:
-    schema_validation(document_view root, document_view schema, document_view value, schema_failure& failure)
-        : root_(root), schema_(schema), value_(value), failure_(failure), evaluated_(value.size()) {}
+    schema_validation(document_view root, schema_draft draft, document_view schema, document_view value,
+                      schema_failure& failure)
+        : root_(root), schema_(schema), value_(value), draft_(draft), failure_(failure), evaluated_(value.size()) {}
 
     bool run() {
         constexpr std::size_t least_stack = 128 << 10;
         if (stack_left() < least_stack) throw error(errc::statement_too_complex, "stack depth limit exceeded");
         check_cancelled();
         if (schema_.is_boolean()) return schema_.as_boolean() || fail("is not allowed");
+        // Up to draft 7, a reference replaces the keywords beside it.
+        if (maybe_value const reference = draft_ <= schema_draft::draft7 ? schema_.find("$ref") : std::nullopt)
+            return combines("$ref", *reference);
         for (std::size_t i = 0; i < schema_.size(); ++i) {
             std::string_view const word = schema_.key(i);
+            if (!draft_has_keyword(draft_, word)) continue;
             document_view const operand = schema_.member(i);
             if (!of_any_value(word, operand) || !combines(word, operand)) return false;
             if (value_.is_number() && !of_number(word, operand)) return false;
@@ -54,6 +87,9 @@ public:
     }
 
 private:
+    maybe_value operand_of(std::string_view word) const {
+        return draft_has_keyword(draft_, word) ? schema_.find(word) : std::nullopt;
+    }
     bool fail(std::string complaint) {
         failure_ = {{}, value_, std::move(complaint)};
         return false;
@@ -62,11 +98,11 @@ private:
         return is_right || fail(complaint + excerpt(operand));
     }
     bool accepts(document_view schema, document_view value) const {
-        return schema_validation(root_, schema, value, failure_).run();
+        return schema_validation(root_, draft_, schema, value, failure_).run();
     }
     /// Another schema for the same value. The parts that it has evaluated count for `unevaluated…` if it holds.
     bool in_place(document_view schema) {
-        schema_validation other(root_, schema, value_, failure_);
+        schema_validation other(root_, draft_, schema, value_, failure_);
         if (!other.run()) return false;
         for (std::size_t i = 0; i < evaluated_.size(); ++i) evaluated_[i] = evaluated_[i] || other.evaluated_[i];
         return true;
@@ -92,7 +128,7 @@ private:
 
     bool of_any_value(std::string_view word, document_view operand) {
         auto const is_equal = [&](document_view one) { return compare(value_, one) == 0; };
-        auto const is_type = [&](document_view one) { return has_schema_type(value_, one); };
+        auto const is_type = [&](document_view one) { return has_schema_type(value_, one, draft_); };
         if (word == "const") return require(is_equal(operand), "is not ", operand);
         if (word == "enum") return require(count_of(operand, is_equal) > 0, "is none of ", operand);
         if (word != "type") return true;
@@ -147,8 +183,12 @@ private:
         }
         if (word != "contains") return true;
         std::size_t count = 0;
-        for (std::size_t i = 0; i < value_.size(); ++i) count += part(i, operand) ? 1 : 0;
-        maybe_value const least = schema_.find("minContains"), most = schema_.find("maxContains");
+        for (std::size_t i = 0; i < value_.size(); ++i) {
+            // Only in 2020-12 does a match count as evaluated.
+            count +=
+                (draft_ == schema_draft::draft2020 ? part(i, operand) : accepts(operand, value_.element(i))) ? 1 : 0;
+        }
+        maybe_value const least = operand_of("minContains"), most = operand_of("maxContains");
         if (most && !counts("max", *most, count, "matching elements")) return false;
         return least ? counts("min", *least, count, "matching elements")
                      : require(count > 0, "has no element that matches ", operand);
@@ -180,9 +220,9 @@ private:
     }
 
     bool of_element(std::size_t i) {
-        maybe_value const prefix = schema_.find("prefixItems");
+        maybe_value const prefix = operand_of("prefixItems");
         if (!part(i, prefix && i < prefix->size() ? prefix->element(i) : schema_.find("items"))) return false;
-        return evaluated_[i] || part(i, schema_.find("unevaluatedItems"));
+        return evaluated_[i] || part(i, operand_of("unevaluatedItems"));
     }
 
     bool of_member(std::size_t i) {
@@ -195,10 +235,11 @@ private:
             is_additional = false;
         }
         if (!part(i, is_additional ? schema_.find("additionalProperties") : own)) return false;
-        return evaluated_[i] || part(i, schema_.find("unevaluatedProperties"));
+        return evaluated_[i] || part(i, operand_of("unevaluatedProperties"));
     }
 
     document_view root_, schema_, value_;
+    schema_draft draft_;
     schema_failure& failure_;
     std::vector<bool> evaluated_;  ///< by member or element
 };
@@ -207,7 +248,7 @@ private:
 
 std::string violation(document_view schema, document_view document) {
     schema_failure failure;
-    if (schema_validation(schema, schema, document, failure).run()) return {};
+    if (schema_validation(schema, draft_of(schema), schema, document, failure).run()) return {};
     return failure.pointer + (failure.pointer.empty() ? "" : ": ") + excerpt(failure.value) + " " + failure.complaint;
 }
 

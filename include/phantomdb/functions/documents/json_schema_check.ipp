@@ -90,7 +90,34 @@ maybe_value anchored_schema(document_view root, std::string_view name) {
     return std::nullopt;
 }
 
+/// Whether a subschema has an `id`, as `$id` was called up to draft 4, that changes where its references lead.
+bool rebases_references(document_view schema) {
+    maybe_value const id = schema.find("id");
+    if (!id || !id->is_string() || id->as_string().starts_with('#') || schema.find("$ref")) return false;
+    std::vector<document_view> all{schema};
+    for (std::size_t i = 0; i < all.size(); ++i) {
+        if (all[i].find("$ref")) return true;
+        add_subschemas(all[i], all);
+    }
+    return false;
+}
+
 }  // namespace
+
+schema_draft draft_of(document_view root) {
+    constexpr std::string_view site = "json-schema.org/draft";
+    maybe_value const uri = root.find("$schema");
+    std::size_t const at = uri && uri->is_string() ? uri->as_string().find(site) : site.npos;
+    if (at == site.npos) return schema_draft::draft2020;
+    std::string_view const version = uri->as_string().substr(at + site.size(), 3);
+    if (is_among(version, {"-00", "-01", "-02"}))
+        throw error(errc::feature_not_supported, "JSON Schema drafts before draft 3 are not supported");
+    if (version == "-03") return schema_draft::draft3;
+    if (version == "-04" || version == "-05") return schema_draft::draft4;
+    if (version == "-06") return schema_draft::draft6;
+    if (version == "-07") return schema_draft::draft7;
+    return uri->as_string().find("/2019-09/") != site.npos ? schema_draft::draft2019 : schema_draft::draft2020;
+}
 
 document_view referenced_schema(document_view root, std::string_view reference) {
     if (!reference.starts_with('#')) {
@@ -111,6 +138,7 @@ document_view referenced_schema(document_view root, std::string_view reference) 
 void check_schema(document_view schema) {
     std::vector<document_view> all{schema};
     std::set<char const*> checked;
+    schema_draft const draft = draft_of(schema);
     for (std::size_t n = 0; n < all.size(); ++n) {
         document_view const one = all[n];
         check_cancelled();
@@ -120,7 +148,9 @@ void check_schema(document_view schema) {
             std::string const word(one.key(i));
             document_view const value = one.member(i);
             // Ignoring these would let documents pass that the author means to refuse.
-            if (is_among(word, {"$dynamicRef", "$recursiveRef", "dependencies"}) || (word == "$id" && n > 0))
+            if (is_among(word, {"$dynamicRef", "$recursiveRef", "dependencies"}) || (word == "$id" && n > 0) ||
+                (draft == schema_draft::draft3 && is_among(word, {"divisibleBy", "extends", "disallow"})) ||
+                (draft <= schema_draft::draft4 && word == "id" && n > 0 && rebases_references(one)))
                 throw error(errc::feature_not_supported, word + " is not supported inside a JSON Schema");
             if (!fits_keyword(word, value)) refuse("invalid JSON Schema: " + word + " cannot be " + excerpt(value));
             if (word == "$ref") all.push_back(referenced_schema(schema, value.as_string()));
