@@ -11,6 +11,7 @@
 #include <phantomdb/sql/define/database.hpp>
 #include <phantomdb/sql/define/index_build.hpp>
 #include <phantomdb/sql/define/renumbering.hpp>
+#include <phantomdb/value/array.hpp>
 
 #include <algorithm>
 
@@ -133,7 +134,49 @@ private:
         return std::ranges::any_of(table.columns, in_column) || std::ranges::any_of(table.indexes, in_index);
     }
 
+    /// Whether an `oid`, or an element of an `oid[]`, equals the id of an object that gets another id in the copy.
+    bool is_stale_oid(type_id type, nullable_datum const& cell) const {
+        if (cell.null) return false;
+        if (!is_array(type)) {
+            auto const id = static_cast<schema::object_id>(cell.value.i);
+            return id >= schema::first_user_id && ids_.of(id) != id && !catalog_->database(id);
+        }
+        array_value const elements(cell.value.t);
+        for (std::size_t i = 0; i < elements.size(); ++i) {
+            if (is_stale_oid(type_id::oid, elements[i])) return true;
+        }
+        return false;
+    }
+
+    /// An `oid` may be any number, so neither renumbering it nor rejecting the copy is safe.
+    void warn_of_stale_oids(schema::table_descriptor const& table) {
+        std::vector<std::size_t> columns;
+        for (std::size_t c = 0; c < table.columns.size(); ++c) {
+            type_id const type = table.columns[c].type.id;
+            if (!table.columns[c].dropped && (type == type_id::oid || type == array_of(type_id::oid)))
+                columns.push_back(c);
+        }
+        if (columns.empty()) return;
+        schema::table_layout const layout(catalog_->table(table.id));
+        std::vector<datum> values(table.columns.size());
+        std::vector<std::uint8_t> nulls(table.columns.size());
+        schema::row_reference const row{values.data(), nulls.data()};
+        auto scan = rows_.scan(storage::object_prefix(table.id), storage::object_end(table.id));
+        for (storage::slice entry; !columns.empty() && scan.next(entry);) {
+            session_.cancel.check();
+            layout.decode(entry.value, values, nulls);
+            std::erase_if(columns, [&](std::size_t c) {
+                if (!is_stale_oid(table.columns[c].type.id, row.at(c))) return false;
+                session_.note(severity::warning, errc::warning,
+                              "column \"" + table.columns[c].name + "\" of table \"" + table.name +
+                                  "\" holds OIDs of the template's objects, which have other OIDs in the new database");
+                return true;
+            });
+        }
+    }
+
     void copy_contents(schema::table_descriptor const& table) {
+        warn_of_stale_oids(table);
         if (stores_ids(table)) return copy_renumbered(table);
         for (auto const& [id, method] : schema::engines_of(table)) {
             fill(id, ids_.of(id), method,
