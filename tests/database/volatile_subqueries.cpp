@@ -65,3 +65,15 @@ TEST_CASE("a correlated volatile subquery runs for each row") {
         pdb::select(pdb::value_of(winner | pdb::where(drawn(&ticket::id) != own(&ticket::id))));
     CHECK(count_distinct(hundred_tickets().run<others>()) > 1);
 }
+
+TEST_CASE("a nested volatile subquery runs once for each row of the innermost query that it reads") {
+    static constexpr auto own = pdb::alias<"own", tickets>;
+    static constexpr auto other = pdb::value_of(winner | pdb::where(drawn(&ticket::id) != own(&ticket::id)));
+    static constexpr auto winners = pdb::from<tickets> | pdb::where(pdb::col<&ticket::holder> == other);
+    static constexpr auto draws =
+        pdb::from<std::remove_const_t<decltype(own)>> | pdb::select(pdb::value_of(winners | pdb::select(pdb::count())),
+                                                                    pdb::value_of(winners | pdb::select(pdb::min(id))));
+    auto const rows = hundred_tickets().run<draws>();
+    for (auto const& row : rows) CHECK(std::get<0>(row) == 1);
+    CHECK(count_distinct(rows) > 1);
+}

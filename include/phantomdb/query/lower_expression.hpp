@@ -400,16 +400,25 @@ constexpr node lowering::lower_subquery(node root, query_scope& scope) {
     auto const first_source = static_cast<node>(out_.ir.sources.size());
     rows below = lower_query(root - 1, &scope);
     if (failed()) return 0;
-    // `detail` marks an uncorrelated subquery with a volatile function, which must run once (exec/typed/subquery_cache.hpp).
-    bool is_correlated = false, is_volatile = false;
+    node innermost_source = none;  // of those outside the subquery that it reads
+    bool is_volatile = false;
     for (std::size_t i = first_expression; i < out_.ir.expressions.size(); ++i) {
         expression const& e = out_.ir.expressions[i];
-        is_correlated |= e.kind == expression_kind::column && e.source < first_source;
+        if (e.kind == expression_kind::column && e.source < first_source && e.source > innermost_source)
+            innermost_source = e.source;
         is_volatile |= e.kind == expression_kind::call && signature_of(e.function).changes() == volatility::volatile_;
+    }
+    node unread_levels = 0;
+    for (query_scope const* around = &scope; around != nullptr; around = around->outer, ++unread_levels) {
+        bool is_read = false;
+        for (visible_table const& table : around->tables)
+            is_read |= table.source != none && table.source <= innermost_source;
+        if (is_read) break;
     }
     expression made;
     made.relation = below.relation;
-    made.detail = is_volatile && !is_correlated ? 1 : none;
+    // A volatile subquery runs once for a run of the queries around it that it does not read (exec/typed/subquery_cache.hpp).
+    made.detail = is_volatile && unread_levels > 0 ? unread_levels : none;
     made.type = detail::boolean_type;
     made.flag = said.flag;
     if (said.kind == term_kind::exists) {

@@ -269,8 +269,15 @@ struct typed_subquery {
             inner{context.view, context.layouts,   context.arguments, context.call.with_memory(scratch),
                   outer,        context.subqueries};
         using detail::make_operator;
-        auto operators = make_operator<Scope, root>(inner);
-        operators.run(inner, f);
+        if constexpr (needs_subquery_cache(Scope::query.expressions)) {
+            subquery_cache nested(context.subqueries);
+            inner.subqueries = &nested;
+            auto operators = make_operator<Scope, root>(inner);
+            operators.run(inner, f);
+        } else {
+            auto operators = make_operator<Scope, root>(inner);
+            operators.run(inner, f);
+        }
     }
 
     /// Runs the subquery, and copies as many of its values as an answer can need.
@@ -300,7 +307,8 @@ struct typed_subquery {
                 return Scope::query.columns[static_cast<std::size_t>(source.columns.first)].type.id;
             }();
             auto const compute = [&](arena& memory) { return materialize(context, row, memory); };
-            for (nullable_datum const& cell : context.subqueries->values_of(e.relation, compute)) {
+            for (nullable_datum const& cell :
+                 context.subqueries->outermost_of(e.detail).values_of(e.relation, compute)) {
                 cached_row<physical_type<type>> const cached{cell};
                 if (f(cached) == flow_signal::stop) return;
             }

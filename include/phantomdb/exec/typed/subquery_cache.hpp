@@ -1,7 +1,8 @@
 /// @file Defines `subquery_cache`, which keeps the rows of the subqueries that a typed plan must run only once.
 ///
 /// SQL runs an uncorrelated subquery once for a statement. A typed plan runs a subquery for each outer row, which gives the same
-/// result unless the subquery calls a volatile function. Only those subqueries are cached.
+/// result unless the subquery calls a volatile function. Only those subqueries are cached. A nested subquery that reads only
+/// queries further out runs once for each of their rows, so each run of a subquery has a cache of its own.
 #pragma once
 
 #include <phantomdb/base/arena.hpp>
@@ -15,7 +16,8 @@
 
 namespace phantomdb::exec {
 
-/// Whether an expression of a typed query is an uncorrelated subquery with a volatile function. `lower_subquery` marks them.
+/// Whether an expression of a typed query is a subquery with a volatile function that does not read the query around it.
+/// `lower_subquery` sets its `detail` to the number of enclosing queries that it does not read, counted from the inside.
 constexpr bool runs_once(query::expression const& e) { return e.relation != query::none && e.detail != query::none; }
 
 constexpr bool needs_subquery_cache(array_view<query::expression> expressions) {
@@ -25,9 +27,15 @@ constexpr bool needs_subquery_cache(array_view<query::expression> expressions) {
     return false;
 }
 
-/// It lives for one run of a query.
+/// It lives for one run of a query or subquery.
 class subquery_cache {
 public:
+    subquery_cache() = default;
+    explicit subquery_cache(subquery_cache* outer) : outer_(outer) {}
+
+    /// Returns the cache of the outermost of `levels` nested queries, of which this cache's is the innermost.
+    subquery_cache& outermost_of(query::node levels) { return levels > 1 ? outer_->outermost_of(levels - 1) : *this; }
+
     /// Returns the values of a subquery's column. The first call for a subquery gets them from `compute(arena&)`, which copies
     /// borrowed text into the arena and may use this cache for nested subqueries.
     template <class Compute>
@@ -45,6 +53,7 @@ private:
         std::vector<nullable_datum> values;
     };
 
+    subquery_cache* outer_ = nullptr;
     std::vector<entry> entries_;
     arena memory_;
 };
