@@ -223,6 +223,7 @@ TEST_CASE("an index entry removed behind the back is found") {
     CHECK(checked.status == 1);
     CHECK_THAT(checked.output, contains("index \"child_parent\" of table \"postgres.public.child\": row (id)=("));
     CHECK_THAT(checked.output, contains("has no entry for (parent)=("));
+    CHECK_THAT(checked.errors, contains("1 problem\n"));
     CHECK(std::count(checked.output.begin(), checked.output.end(), '\n') == 1);
 
     phantomd_server server(data);

@@ -212,6 +212,14 @@ TEST_CASE("phantomd: where it listens can stand in its configuration") {
     CHECK(client.query("show port").value() == port);
     CHECK(client.query("show listen_addresses").value() == "localhost");
     CHECK(client.query("show max_connections").value() == "7");
+    std::string const from_file =
+        "select count(*) from pg_settings where name in ('listen_addresses', 'port', 'max_connections') "
+        "and source = 'configuration file'";
+    CHECK(client.query(from_file).value() == "3");
+    CHECK(client.query("alter system set max_connections = 9").ok());
+    CHECK(client.query("select pg_reload_conf()").ok());
+    CHECK(client.query("select name || ' ' || setting from pg_settings where pending_restart").value() ==
+          "max_connections 7");
     server.stop();
     phantomd_server other(data, {"--max-connections", "8"});  // options win
     CHECK(std::to_string(other.port()) != port);

@@ -56,6 +56,8 @@ struct command_line {
     server::listener_options listening;
     std::optional<std::vector<std::string>> listen;  ///< what is not said here is in the configuration
     std::optional<std::size_t> max_connections;
+    bool has_socket_option = false;
+    bool has_configured_hosts = false;  ///< The setting `listen_addresses` decides where to listen.
     server::authentication who_must_authenticate = server::authentication::automatic;
     server::log_format format = server::log_format::text;
     log_level level = log_level::info;
@@ -266,13 +268,14 @@ void configure_listening(command_line& line) {
     sql::configuration const files(line.data.string(), settings_of(line));
     line.listening.max_connections =
         line.max_connections.value_or(static_cast<std::size_t>(files.number("max_connections")));
-    if (line.listening.socket_folder.empty()) line.listening.socket_folder = files.value("unix_socket_directories");
+    line.has_socket_option = !line.listening.socket_folder.empty();
+    if (!line.has_socket_option) line.listening.socket_folder = files.value("unix_socket_directories");
     if (line.listen) {
         line.listening.addresses = *line.listen;
     } else {
         line.listening.addresses.clear();
-        std::string const hosts =
-            files.now()->values.contains("listen_addresses") ? files.value("listen_addresses") : "127.0.0.1";
+        line.has_configured_hosts = files.now()->values.contains("listen_addresses");
+        std::string const hosts = line.has_configured_hosts ? files.value("listen_addresses") : "127.0.0.1";
         std::istringstream names(hosts);
         for (std::string name; std::getline(names, name, ',');) {
             std::erase(name, ' ');
@@ -358,18 +361,17 @@ sql::instance open_store(command_line& line, server::event_log& log, server::bac
     options.synchronous_commit = line.synchronous_commit;
     options.settings = settings_of(line);
     if (line.slow_ms) options.settings["log_min_duration_statement"] = std::to_string(*line.slow_ms);
-    options.settings["max_connections"] = std::to_string(line.listening.max_connections);
-    if (!line.listening.socket_folder.empty()) {
-        options.settings["unix_socket_directories"] = line.listening.socket_folder.string();
-    }
+    // A value from the configuration files must not be repeated here, or it would hide later changes to those files.
+    if (line.max_connections) options.settings["max_connections"] = std::to_string(*line.max_connections);
+    if (line.has_socket_option) options.settings["unix_socket_directories"] = line.listening.socket_folder.string();
     std::string addresses;
     for (auto const& text : line.listening.addresses) {
         auto const address = env::parse_address(text);
         addresses += (addresses.empty() ? "" : ", ") + (address ? address->host : text);
-        if (address && &text == &line.listening.addresses.front())
+        if (line.listen && address && &text == &line.listening.addresses.front())
             options.settings["port"] = std::to_string(address->port);
     }
-    options.settings["listen_addresses"] = addresses;
+    if (!line.has_configured_hosts) options.settings["listen_addresses"] = addresses;
     auto last = std::chrono::steady_clock::now();
     options.progress = [&log, &web, last](std::string_view step, std::uint64_t done, std::uint64_t total) mutable {
         std::string const obstacle =

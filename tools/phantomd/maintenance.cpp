@@ -144,7 +144,8 @@ int check(std::filesystem::path const& data) {
                        };
                        auto const problems = sql::check_directory(data, report);
                        progress.clear();
-                       std::cerr << (problems == 0 ? "no problems" : std::to_string(problems) + " problems") << '\n';
+                       std::cerr << (problems == 0 ? "no" : std::to_string(problems))
+                                 << (problems == 1 ? " problem\n" : " problems\n");
                        return problems == 0 ? 0 : 1;
                    });
 }
