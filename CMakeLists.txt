@@ -119,12 +119,12 @@ endif()
 if(PHANTOMDB_TESTS)
     enable_testing()
     add_subdirectory(tests)
-    add_executable(raft_script tools/raft_script/main.cpp)  # runs scripts of the Raft core; not installed
+    add_executable(raft_script tests/raft/program/main.cpp)  # runs scripts of the Raft core; not installed
     target_compile_features(raft_script PRIVATE cxx_std_20)
     target_include_directories(raft_script PRIVATE include tests)  # the core is headers alone and needs no engine
     target_link_libraries(raft_script PRIVATE phantomdb_strict)
     if(PHANTOMDB_SQL)  # the simulated groups of the tests, for as many seeds as one likes; not installed
-        add_executable(simulate tools/simulate/main.cpp)
+        add_executable(simulate tests/cluster/program/main.cpp)
         target_compile_features(simulate PRIVATE cxx_std_20)
         target_include_directories(simulate PRIVATE include tests)
         # Databases without SQL are headers alone, too.
@@ -133,15 +133,16 @@ if(PHANTOMDB_TESTS)
                               PkgConfig::phantomdb_zstd)
     endif()
     if(TARGET phantomd)  # tortures what the tests torture, for as long as one likes; not installed
-        add_executable(torture tools/torture/main.cpp tools/torture/cluster.cpp tools/torture/kill.cpp tools/torture/laws.cpp)
+        file(GLOB torture_sources CONFIGURE_DEPENDS tests/torture/program/*.cpp)
+        add_executable(torture ${torture_sources})
         target_link_libraries(torture PRIVATE failing_new phantomdb phantomdb_strict CLI11::CLI11 PkgConfig::phantomdb_libpq OpenSSL::Crypto)
         target_include_directories(torture PRIVATE tests)
         target_compile_definitions(torture PRIVATE PHANTOMDB_BINARY_FOLDER="${PROJECT_BINARY_DIR}")
         add_dependencies(torture phantomd)
-        add_executable(compare tools/compare/main.cpp)  # the statements of the tests beside PostgreSQL, as many as one likes; not installed
+        add_executable(compare tests/compare/program/main.cpp)  # the statements of the tests beside PostgreSQL, as many as one likes; not installed
         target_link_libraries(compare PRIVATE statement_comparison phantomdb_strict CLI11::CLI11)
         add_dependencies(compare phantomd)
-        add_executable(fuzz tools/fuzz/main.cpp tools/phantomd/counted_memory.cpp)  # the nonsense of the tests, for as long as one likes; not installed
+        add_executable(fuzz tests/fuzz/program/main.cpp tools/phantomd/counted_memory.cpp)  # the nonsense of the tests, for as long as one likes; not installed
         target_link_libraries(fuzz PRIVATE session_fuzzing phantomdb_strict CLI11::CLI11)
         if(PHANTOMDB_BUILD_ONCE)  # No test runs these two, which compile the tests' own code again. headers.clang reads them.
             set_target_properties(simulate torture PROPERTIES EXCLUDE_FROM_ALL ON)

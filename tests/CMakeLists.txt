@@ -1,4 +1,5 @@
 # A folder tests/<layer> becomes the program test_<layer>; each of its files is one test for ctest.
+# tests/<layer>/program has the command for long runs of that layer's tests, if it has one.
 # Next to the layers: headers (each compiles alone), two_units, compile_fail, install_consume, docs, drivers and the checks of style.
 
 set(CMAKE_RUNTIME_OUTPUT_DIRECTORY "${CMAKE_CURRENT_BINARY_DIR}")
@@ -40,8 +41,9 @@ add_library(stalling_disk MODULE support/stalling_disk/stalling_disk.cpp)
 target_link_libraries(stalling_disk PRIVATE phantomdb_strict ${CMAKE_DL_LIBS})
 set_target_properties(stalling_disk PROPERTIES LIBRARY_OUTPUT_DIRECTORY "${CMAKE_CURRENT_BINARY_DIR}")
 
-# Generates statements and compares what two servers answer: for test_compare, and for the program in tools/compare.
+# Generates statements and compares what two servers answer: for test_compare, and for the program in compare/program.
 file(GLOB comparison_sources CONFIGURE_DEPENDS compare/*/*.cpp)
+list(FILTER comparison_sources EXCLUDE REGEX "/program/[^/]+$")
 add_library(statement_comparison STATIC ${comparison_sources})
 target_compile_features(statement_comparison PUBLIC cxx_std_20)
 target_include_directories(statement_comparison PUBLIC "${CMAKE_CURRENT_SOURCE_DIR}" PRIVATE "${PROJECT_SOURCE_DIR}/include")
@@ -49,9 +51,10 @@ target_compile_definitions(statement_comparison PUBLIC PHANTOMDB_BINARY_FOLDER="
 target_link_libraries(statement_comparison PUBLIC PkgConfig::libpq Threads::Threads PRIVATE phantomdb_strict)
 use_prelude(statement_comparison)
 
-# Makes up what clients send and looks for what ends a server: for test_fuzz, and for the program in tools/fuzz.
+# Makes up what clients send and looks for what ends a server: for test_fuzz, and for the program in fuzz/program.
 if(PHANTOMDB_SQL)
     file(GLOB fuzzing_sources CONFIGURE_DEPENDS fuzz/*/*.cpp)
+    list(FILTER fuzzing_sources EXCLUDE REGEX "/program/[^/]+$")
     add_library(session_fuzzing STATIC ${fuzzing_sources})
     target_include_directories(session_fuzzing PUBLIC "${CMAKE_CURRENT_SOURCE_DIR}")
     target_compile_definitions(session_fuzzing PRIVATE PHANTOMDB_SOURCE_FOLDER="${PROJECT_SOURCE_DIR}"

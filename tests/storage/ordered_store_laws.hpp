@@ -1,7 +1,7 @@
 /// @file Defines the laws of `ordered_store`: what every model must do, checked against `std::map`.
 ///
 /// The laws get their store from a stage, so that one that keeps files can be checkpointed and opened again in between. They know
-/// of no framework for tests: tools/torture takes them for longer walks.
+/// of no framework for tests: tests/torture/program takes them for longer walks.
 #pragma once
 
 #include <phantomdb/storage/ordered_store.hpp>

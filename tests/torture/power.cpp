@@ -1,4 +1,4 @@
-/// @file The short form of the tortures; tools/torture is the long one.
+/// @file The short form of the tortures; tests/torture/program is the long one.
 #include "subjects.hpp"
 #include "tortures.hpp"
 

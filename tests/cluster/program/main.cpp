@@ -1,7 +1,7 @@
 /// @file simulate: groups of nodes with their disks, network and clients under every fault at once, seed after seed.
-#include "../../tests/cluster/balance_simulation.hpp"
-#include "../../tests/cluster/database_simulation.hpp"
-#include "../../tests/cluster/disk_storage.hpp"
+#include "cluster/balance_simulation.hpp"
+#include "cluster/database_simulation.hpp"
+#include "cluster/disk_storage.hpp"
 
 #include <phantomdb/base/error.ipp>  // all that it needs of the library
 

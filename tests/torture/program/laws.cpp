@@ -1,6 +1,6 @@
 #include "laws.hpp"
 
-#include "../../tests/torture/laws.hpp"
+#include "torture/laws.hpp"
 
 #include <chrono>
 #include <cstdio>

@@ -1,6 +1,6 @@
 #include "kill.hpp"
 
-#include "../../tests/phantomd/pgbench.hpp"
+#include "phantomd/pgbench.hpp"
 
 #include <cstdio>
 

@@ -1,9 +1,9 @@
 /// @file torture: everything that can go wrong under a database, at every place, for as long as there is time.
-#include "../../tests/torture/subjects.hpp"
-#include "../../tests/torture/tortures.hpp"
 #include "cluster.hpp"
 #include "kill.hpp"
 #include "laws.hpp"
+#include "torture/subjects.hpp"
+#include "torture/tortures.hpp"
 
 #include <CLI/CLI.hpp>
 

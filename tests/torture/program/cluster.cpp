@@ -5,7 +5,7 @@
 #include <exception>
 #include <string>
 
-#include "../../tests/cluster/by_chance.hpp"
+#include "cluster/by_chance.hpp"
 
 int break_clusters(int runs, int nodes, int faults, std::uint64_t seed, bool relayed, bool has_shards, bool quiet) {
     using clock = std::chrono::steady_clock;
