@@ -21,11 +21,11 @@ import toolchains  # noqa: E402
 # Files from before this check, which nobody rewrites for its sake.
 OLDER = {
     "benchmarks/cluster/measure.py",
+    "benchmarks/suite.py",
     "tests/docs/check.py",
     "tests/docs/extract.py",
     "tests/docs/pages.py",
     "tests/style/layers_bite.py",
-    "tools/bench",
     "tools/check_format",
     "tools/check_layers",
     "tools/count_tests",
