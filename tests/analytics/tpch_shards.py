@@ -10,7 +10,7 @@ import sys
 import tempfile
 import time
 
-sys.path[:0] = [str(pathlib.Path(__file__).resolve().parents[2] / folder) for folder in ("benchmarks", "tests/drivers")]
+sys.path[:0] = [str(pathlib.Path(__file__).resolve().parents[2] / folder) for folder in ("benchmarks", "tests/support")]
 
 import servers  # noqa: E402
 from analytics import packages  # noqa: E402

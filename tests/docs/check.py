@@ -24,6 +24,10 @@ import time
 
 import pages
 
+sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "support"))
+
+from servers import free_port  # noqa: E402
+
 PAGE, BINARIES, CMAKE = sys.argv[1], pathlib.Path(sys.argv[2]), sys.argv[3]
 PROGRAM = "docs_" + pathlib.Path(PAGE).stem.lower()
 SHELL = BINARIES / "phantomsql"
@@ -46,12 +50,6 @@ def sql(directory, text, *options):
 
 def rows(text, ordered):
     return text.splitlines() if ordered else sorted(text.splitlines())
-
-
-def free_port():
-    with socket.socket() as s:
-        s.bind(("127.0.0.1", 0))
-        return s.getsockname()[1]
 
 
 def outputs(printed):

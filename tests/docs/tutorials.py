@@ -17,7 +17,6 @@ import random
 import re
 import select
 import shutil
-import socket
 import subprocess
 import sys
 import tempfile
@@ -26,6 +25,10 @@ from collections.abc import Callable, Iterator
 
 import pages
 
+sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "support"))
+
+from servers import reserve  # noqa: E402
+
 TIMEOUT_S = 180  # for one command
 # A port without its last digit. That digit stays, because a page may compute it, as in 544$1.
 PORT_PREFIX = re.compile(r"\b[578]4[34](?=\d\b|\$)")
@@ -33,8 +36,6 @@ PORT_PREFIX = re.compile(r"\b[578]4[34](?=\d\b|\$)")
 SLOW_CLUSTER = "--set phantomdb.election_timeout=4000 --set phantomdb.cluster_timeout=120000"
 # Bash prints this at an unpredictable time after a background job is killed.
 KILL_NOTICE = re.compile(r"bash: line \d+: +\d+ Killed .*")
-
-reservations: list[socket.socket] = []
 
 
 class Failure(Exception):
@@ -58,18 +59,12 @@ class Step:
 
 
 def free_prefix() -> str:
-    """Returns the prefix of ten free ports. They are below the ephemeral range, so no client takes one meanwhile.
-
-    They stay bound, so no other test takes one either. A server can still listen there, because it sets SO_REUSEADDR.
-    """
+    """Reserves ten ports and returns their prefix. They are below the ephemeral range, so no client takes one meanwhile."""
     while True:
         prefix = str(random.randint(1000, 3199))
         with contextlib.suppress(OSError):
             for digit in range(10):
-                with socket.socket() as probe:
-                    probe.bind(("127.0.0.1", int(f"{prefix}{digit}")))
-                    probe.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
-                    reservations.append(probe.dup())
+                reserve(int(f"{prefix}{digit}"))
             return prefix
 
 

@@ -19,10 +19,12 @@ import subprocess
 import sys
 import tempfile
 
-import servers
 import toolchains
 
 HERE = pathlib.Path(__file__).resolve().parent
+sys.path.insert(0, str(HERE.parent / "support"))
+
+import servers  # noqa: E402
 
 
 def main():

@@ -26,7 +26,7 @@ def main() -> int:
     except toolchains.Missing as problem:
         print(f"skipped: {problem}")
         return 77
-    environment["PYTHONPATH"] += f"{os.pathsep}{DRIVERS}"
+    environment["PYTHONPATH"] += f"{os.pathsep}{HERE.parent / 'support'}"
     environment["PHANTOMD"] = str(build / "phantomd")
     return subprocess.run([sys.executable, "-B", "-m", "unittest", *sys.argv[2:]], cwd=HERE, env=os.environ | environment).returncode
 

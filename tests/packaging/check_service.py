@@ -8,9 +8,14 @@ import pathlib
 import signal
 import socket
 import subprocess
+import sys
 from collections.abc import Iterator, Sequence
 
-from commands import Folders, Word, attempt, child_of, free_port, refused, run, step, wait_until
+from commands import PROJECT, Folders, Word, attempt, child_of, refused, run, step, wait_until
+
+sys.path.insert(0, str(PROJECT / "tests" / "support"))
+
+from servers import free_port, peers  # noqa: E402
 
 
 @contextlib.contextmanager
@@ -78,7 +83,7 @@ def notifications(folders: Folders) -> None:
 def waiting_node(folders: Folders) -> None:
     step("a node that waits for its cluster says so, and is not ready")
     server, name = Server(folders, "node"), str(folders.work / "notify-node")
-    command = [*server.serve, "--node-id", "1", "--peers", ",".join(f"{node}=127.0.0.1:{free_port()}" for node in (1, 2, 3))]
+    command = [*server.serve, "--node-id", "1", "--peers", peers()]
     first_process = ["unshare", "--map-root-user", "--pid", "--fork", "--kill-child"]
     if attempt(*first_process, "true").returncode:
         print("skipped: signals to process 1: there are no user namespaces")

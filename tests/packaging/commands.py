@@ -7,7 +7,6 @@ import os
 import pathlib
 import shlex
 import shutil
-import socket
 import subprocess
 import time
 from collections.abc import Callable, Mapping
@@ -79,8 +78,3 @@ def child_of(parent: int) -> int | None:
         except OSError:  # it has ended meanwhile
             continue
     return None
-
-
-def free_port() -> int:
-    with socket.create_server(("127.0.0.1", 0)) as probe:
-        return int(probe.getsockname()[1])

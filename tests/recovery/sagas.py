@@ -21,7 +21,7 @@ import time
 import unittest
 
 PROJECT = pathlib.Path(__file__).resolve().parents[2]
-sys.path.insert(0, str(PROJECT / "tests" / "drivers"))
+sys.path.insert(0, str(PROJECT / "tests" / "support"))
 
 import servers  # noqa: E402
 

@@ -1,6 +1,6 @@
-"""Runs ruff over the project's Python, and mypy over tests/packaging and all that is not a test. The SDKs have their own checks.
+"""Runs ruff over the project's Python, and mypy over tests/packaging, tests/support and all that is not a test.
 
-Ends with 77 where the two cannot be installed.
+The SDKs have their own checks. Ends with 77 where the two cannot be installed.
 
 check.py BUILD_FOLDER      installs both into BUILD_FOLDER/style, where they stay for the next run
 """
@@ -32,6 +32,7 @@ OLDER = {
 }
 # These are older than the type check, and only ruff reads them.
 UNTYPED = {"deploy/conan/conanfile.py", "deploy/conan/test_package/conanfile.py"}
+TYPED_TESTS = ("tests/packaging/", "tests/support/")
 FOLDERS = ("benchmarks", "cmake", "deploy", "docs", "examples", "tests", "tools")
 
 
@@ -59,7 +60,7 @@ def main() -> int:
         print(f"skipped: {problem}")
         return 77
     files = checked_files()
-    sources = [name for name in files if name.startswith("tests/packaging/") or not (name.startswith("tests/") or name in UNTYPED)]
+    sources = [name for name in files if name.startswith(TYPED_TESTS) or not (name.startswith("tests/") or name in UNTYPED)]
     commands = [
         [str(work / "packages" / "bin" / "ruff"), "check", "--no-cache", *files],
         [sys.executable, "-m", "mypy", "--strict", "--scripts-are-modules", f"--cache-dir={work / 'mypy'}", *sources],
