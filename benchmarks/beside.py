@@ -22,8 +22,9 @@ import shutil
 import statistics
 import subprocess
 import tempfile
-import time
 from collections.abc import Iterator, Sequence
+
+import harness
 
 LIBRARY_FILTER = "--benchmark_filter=-raft|sqlite|loop"
 PGBENCH_RUNS = [
@@ -62,25 +63,15 @@ def library_speeds(build: pathlib.Path, scratch: str, seconds: float) -> dict[st
 @contextlib.contextmanager
 def server(build: pathlib.Path, folder: pathlib.Path, wrapper: Sequence[str] = ()) -> Iterator[tuple[int, int]]:
     """A phantomd of this build; gives its port and its process id."""
-    port_file = folder / "port"
-    with (folder / "log").open("w") as log:
-        process = subprocess.Popen(
-            [*wrapper, build / "phantomd", "--data", folder / "data", "--listen", "127.0.0.1:0", "--port-file", port_file],
-            stderr=log,
-        )
-        try:
-            while not port_file.exists():
-                if process.poll() is not None:
-                    raise SystemExit((folder / "log").read_text())
-                time.sleep(0.01)
-            yield int(port_file.read_text()), process.pid
-        finally:
-            process.terminate()
-            process.wait()
+    started = harness.Phantomd(build / "phantomd", folder, fsync=True, wrapper=wrapper)
+    try:
+        yield started.port, started.process.pid
+    finally:
+        started.stop()
 
 
 def pgbench(port: int, *arguments: str) -> str:
-    program = shutil.which("pgbench") or "/usr/lib/postgresql/15/bin/pgbench"
+    program = shutil.which("pgbench") or harness.POSTGRES_15 / "pgbench"
     where = ["-h", "127.0.0.1", "-p", str(port), "-U", "postgres"]
     done = subprocess.run([program, *where, *arguments, "postgres"], check=True, capture_output=True, text=True)
     return done.stdout

@@ -13,20 +13,15 @@ import argparse
 import contextlib
 import pathlib
 import re
-import socket
 import statistics
 import subprocess
 import tempfile
 import time
-from collections.abc import Iterator
+
+import harness
 
 ROWS = 100_000
 TABLES = "create table plain (id int primary key, n int, filler text); create table published (id int primary key, n int, filler text)"
-
-
-def free_port() -> int:
-    with socket.create_server(("127.0.0.1", 0)) as probe:
-        return int(probe.getsockname()[1])
 
 
 def sql(url: str, text: str) -> str:
@@ -41,16 +36,19 @@ def wait_for(url: str, question: str) -> None:
         time.sleep(0.02)
 
 
-@contextlib.contextmanager
-def server(phantomd: str, folder: pathlib.Path, *options: str) -> Iterator[str]:
-    """Gives its host and port."""
-    address = f"127.0.0.1:{free_port()}"
-    command = [phantomd, "--data", str(folder), "--listen", address, "--http", "", *options]
-    with subprocess.Popen(command, stderr=subprocess.DEVNULL) as process:
-        try:
-            yield address
-        finally:
-            process.kill()
+def start_server(stack: contextlib.ExitStack, program: str | pathlib.Path, folder: pathlib.Path) -> str:
+    """Returns its host and port. It may not be ready yet."""
+    server = harness.Phantomd(program, folder, "--http", "", fsync=True)
+    stack.callback(server.kill)
+    return f"127.0.0.1:{server.port}"
+
+
+def start_nodes(stack: contextlib.ExitStack, program: str | pathlib.Path, folder: pathlib.Path, *options: str) -> list[str]:
+    """Returns the host and port of each of three nodes."""
+    nodes = harness.cluster(program, folder, "--http", "", *options, fsync=True)
+    for node in nodes:
+        stack.callback(node.kill)
+    return [f"127.0.0.1:{node.port}" for node in nodes]
 
 
 def updates_a_second(url: str, table: str, seconds: int) -> float:
@@ -108,12 +106,8 @@ def main() -> None:
     options = parser.parse_args()
     with contextlib.ExitStack() as stack:
         folder = pathlib.Path(stack.enter_context(tempfile.TemporaryDirectory()))
-        peers = ",".join(f"{number}=127.0.0.1:{free_port()}" for number in (1, 2, 3))
-        nodes = [
-            stack.enter_context(server(options.phantomd, folder / f"node{number}", "--node-id", str(number), "--peers", peers))
-            for number in (1, 2, 3)
-        ]
-        subscriber = stack.enter_context(server(options.phantomd, folder / "subscriber"))
+        nodes = start_nodes(stack, options.phantomd, folder)
+        subscriber = start_server(stack, options.phantomd, folder / "subscriber")
         cluster = f"postgresql://postgres@{','.join(nodes)}/postgres?target_session_attrs=read-write"
         measure(cluster, f"postgresql://postgres@{subscriber}/postgres", options.rounds, options.seconds)
 

@@ -14,33 +14,14 @@ import contextlib
 import os
 import pathlib
 import re
-import shutil
 import statistics
 import subprocess
 import tempfile
-from collections.abc import Iterator
 
-from replication import free_port, server, sql, wait_for
+import harness
+from replication import sql, start_server, wait_for
 
-POSTGRES_PROGRAMS = pathlib.Path("/usr/lib/postgresql/15/bin")
 STOCK = 10**12
-
-
-@contextlib.contextmanager
-def postgres(folder: pathlib.Path) -> Iterator[str]:
-    """Gives its host and port."""
-    port = free_port()
-    folder.mkdir()
-    user = ["setpriv", "--reuid=postgres", "--regid=postgres", "--clear-groups"] if os.geteuid() == 0 else []
-    if user:
-        shutil.chown(folder, "postgres")
-    subprocess.run([*user, str(POSTGRES_PROGRAMS / "initdb"), "-U", "postgres", "-A", "trust", str(folder)], check=True, stdout=subprocess.DEVNULL, cwd="/")
-    command = [*user, str(POSTGRES_PROGRAMS / "postgres"), "-D", str(folder), "-h", "127.0.0.1", "-p", str(port), "-k", ""]
-    with subprocess.Popen(command, stderr=subprocess.DEVNULL, cwd="/") as process:
-        try:
-            yield f"127.0.0.1:{port}"
-        finally:
-            process.terminate()
 
 
 def commits_a_second(url: str, table: str, clients: int, open_ms: int, seconds: int) -> float:
@@ -65,10 +46,12 @@ def main() -> None:
     with contextlib.ExitStack() as stack:
         folder = pathlib.Path(stack.enter_context(tempfile.TemporaryDirectory(dir=program.parent)))  # not where files live in memory
         folder.chmod(0o755)  # for PostgreSQL's user
-        ours = f"postgresql://postgres@{stack.enter_context(server(str(program), folder / 'phantomd'))}/postgres"
+        ours = f"postgresql://postgres@{start_server(stack, program, folder / 'phantomd')}/postgres"
         tables = {"reservable": (ours, "reserved"), "without the option": (ours, "plain")}
-        if POSTGRES_PROGRAMS.exists():
-            tables["PostgreSQL 15"] = (f"postgresql://postgres@{stack.enter_context(postgres(folder / 'postgres'))}/postgres", "plain")
+        if harness.POSTGRES_15.exists():
+            postgres = harness.Postgres(folder / "postgres", fsync=True, programs=harness.POSTGRES_15, initdb=[])
+            stack.callback(postgres.stop)
+            tables["PostgreSQL 15"] = (f"postgresql://postgres@127.0.0.1:{postgres.port}/postgres", "plain")
         for url, table in tables.values():
             wait_for(url, "select true")
             sql(url, f"create table {table} (id int primary key, stock int8 not null check (stock >= 0)); insert into {table} values (1, 0)")

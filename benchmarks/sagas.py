@@ -16,17 +16,15 @@ import contextlib
 import importlib
 import json
 import multiprocessing
-import os
 import pathlib
-import shutil
 import statistics
-import subprocess
 import sys
 import tempfile
 import time
 from collections.abc import Callable, Iterator
 from typing import TYPE_CHECKING
 
+import harness
 from analytics import Missing, packages
 from analytics.report import machine, say, table
 
@@ -109,10 +107,8 @@ def measure(server: Server, client: Client, clients: int, seconds: float) -> tup
 def phantomd(program: pathlib.Path, folder: pathlib.Path, workers: int) -> Iterator[Server]:
     from analytics import servers
 
-    port = servers.free_port()
-    folder.mkdir()
-    command = [str(program), "--data", str(folder / "data"), "--listen", f"127.0.0.1:{port}", "--set", f"phantomdb.saga_workers={workers}"]
-    with servers.running(servers.PHANTOMD, command, port, folder) as server:
+    started = harness.Phantomd(program, folder, "--set", f"phantomdb.saga_workers={workers}", fsync=True)
+    with servers.connected(servers.PHANTOMD, started) as server:
         create_stock(server)
         update = "update stock set {0} = {0} {1} 1 where id = ($1->>'row')::int"
         steps = [{"name": name, "do": update.format(name, "+"), "undo": update.format(name, "-")} for name in STEPS]
@@ -124,15 +120,8 @@ def phantomd(program: pathlib.Path, folder: pathlib.Path, workers: int) -> Itera
 def postgres(folder: pathlib.Path) -> Iterator[Server]:
     from analytics import servers
 
-    port = servers.free_port()
-    folder.mkdir()
-    user = ["--reuid=postgres", "--regid=postgres", "--clear-groups"] if os.geteuid() == 0 else []
-    if user:
-        shutil.chown(folder, "postgres")
-    initdb = [str(servers.POSTGRES_PROGRAMS / "initdb"), "-U", "postgres", "-E", "UTF8", "--locale=C", "-A", "trust", str(folder / "data")]
-    subprocess.run(["setpriv", *user, *initdb], check=True, stdout=subprocess.DEVNULL, cwd="/")
-    command = [*user, str(servers.POSTGRES_PROGRAMS / "postgres"), "-D", str(folder / "data"), "-h", "127.0.0.1", "-p", str(port), "-k", ""]
-    with servers.running(servers.POSTGRES, [*command, "-N", "400"], port, folder) as server:
+    started = harness.Postgres(folder, "-N", "400", fsync=True, programs=harness.POSTGRES_15, initdb=servers.POSTGRES_LOCALE)
+    with servers.connected(servers.POSTGRES, started) as server:
         create_stock(server)
         measure(server, dbos_client, 1, 0.1)  # one process alone makes the tables of DBOS
         yield server

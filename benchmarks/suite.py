@@ -22,15 +22,14 @@ import json
 import os
 import pathlib
 import platform
-import pwd
 import re
 import shutil
-import socket
 import statistics
 import subprocess
 import sys
 import tempfile
-import time
+
+import harness
 
 ROOT = pathlib.Path(__file__).resolve().parent.parent
 SKIPPED = "not measured"
@@ -170,69 +169,11 @@ def endurance(counters, updates):
 # --- the server, against PostgreSQL -----------------------------------------------------------------------------------
 
 
-def free_port():
-    with socket.socket() as probe:
-        probe.bind(("127.0.0.1", 0))
-        return probe.getsockname()[1]
-
-
-def stop(process, how="terminate"):
-    getattr(process, how)()
-    try:
-        process.wait(30)
-    except subprocess.TimeoutExpired:
-        process.kill()
-        process.wait()
-
-
-@contextlib.contextmanager
-def phantomd(folder, scratch):
-    port_file, log = scratch / "port", scratch / "phantomd.log"
-    with open(log, "w") as errors:
-        server = subprocess.Popen([folder / "phantomd", "--data", scratch / "phantomd", "--listen", "127.0.0.1:0",
-                                   "--port-file", port_file], stderr=errors)
-    try:
-        deadline = time.monotonic() + 30
-        while not port_file.exists():
-            if server.poll() is not None or time.monotonic() > deadline:
-                sys.exit(f"{log.read_text()}\ntools/bench: phantomd did not start")
-            time.sleep(0.05)
-        yield int(port_file.read_text())
-    finally:
-        stop(server)
-
-
 def postgres_programs():
     """The folder with PostgreSQL 15's programs, or another version's, or None."""
     found = sorted(pathlib.Path("/usr/lib/postgresql").glob("*/bin/initdb"),
                    key=lambda path: (path.parts[-3] == "15", float(path.parts[-3])))
     return found[-1].parent if found else None
-
-
-@contextlib.contextmanager
-def postgres(programs, scratch):
-    """A cluster of its own with all settings as they come, reached as phantomd is: TCP over loopback."""
-    data, port = scratch / "postgres", free_port()
-    data.mkdir()
-    as_user = {}
-    if os.geteuid() == 0:  # PostgreSQL refuses to run as root
-        user = pwd.getpwnam("postgres")
-        os.chown(data, user.pw_uid, user.pw_gid)
-        as_user = {"user": user.pw_uid, "group": user.pw_gid, "extra_groups": []}
-    run([programs / "initdb", "-D", data, "-U", "postgres", "-A", "trust", "--no-instructions"], cwd="/", **as_user)
-    with open(scratch / "postgres.log", "w") as log:
-        server = subprocess.Popen([programs / "postgres", "-D", data, "-p", str(port), "-c", "listen_addresses=127.0.0.1",
-                                   "-c", "unix_socket_directories="], cwd="/", stdout=log, stderr=log, **as_user)
-    try:
-        for _ in range(600):
-            if subprocess.run([programs / "pg_isready", "-q", "-h", "127.0.0.1", "-p", str(port)]).returncode == 0:
-                break
-            time.sleep(0.05)
-        else:
-            sys.exit("tools/bench: PostgreSQL did not start")
-        yield port
-    finally:
-        stop(server, "terminate")
 
 
 def measure_server(folder, programs, rounds, seconds, scale):
@@ -242,8 +183,12 @@ def measure_server(folder, programs, rounds, seconds, scale):
         # Not below this checkout, whose folders PostgreSQL's user need not be allowed to enter. Only reads are measured.
         scratch = pathlib.Path(stack.enter_context(tempfile.TemporaryDirectory(prefix="phantomdb-bench-")))
         scratch.chmod(0o755)
-        ports = {"phantomd": stack.enter_context(phantomd(folder, scratch)),
-                 "postgres": stack.enter_context(postgres(programs, scratch))}
+        # Both have all settings as they come, and are reached by TCP over loopback.
+        ours = harness.Phantomd(folder / "phantomd", scratch / "phantomd", fsync=True)
+        stack.callback(ours.stop)
+        theirs = harness.Postgres(scratch / "postgres", fsync=True, programs=programs, initdb=[])
+        stack.callback(theirs.stop)
+        ports = {"phantomd": ours.port, "postgres": theirs.port}
 
         def pgbench(system, *options):
             return run([programs / "pgbench", "-h", "127.0.0.1", "-p", ports[system], "-U", "postgres", *options, "postgres"])
@@ -575,7 +520,7 @@ def measure_shards(folder, programs, made, rounds, quick):
 
 
 def measure_cluster(folder, made, quick, earlier):
-    sys.path[:0] = [str(ROOT / "benchmarks/cluster"), str(ROOT / "benchmarks")]
+    sys.path.insert(0, str(ROOT / "benchmarks/cluster"))
     import measure
 
     programs = postgres_programs()
@@ -627,7 +572,6 @@ def measure_cluster(folder, made, quick, earlier):
 
 def main():
     if sys.argv[1:2] in (["analytics"], ["joins"], ["plan"]):
-        sys.path.insert(0, str(ROOT / "benchmarks"))
         from analytics import command
 
         sys.exit(command.main(sys.argv[1:], build))

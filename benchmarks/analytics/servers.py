@@ -1,27 +1,24 @@
-"""A phantomd and a PostgreSQL 15 on free loopback ports. They end with this process, however that ends."""
+"""Connections to a phantomd and a PostgreSQL 15 that are loaded with the same rows."""
 
 from __future__ import annotations
 
 import contextlib
 import dataclasses
 import json
-import os
 import pathlib
 import shutil
-import signal
-import socket
-import subprocess
 import time
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from typing import Any
 
+import harness
 import psycopg
 
 from . import Missing
 from .report import say
 
 PHANTOMD, POSTGRES = "phantomd", "PostgreSQL"
-POSTGRES_PROGRAMS = pathlib.Path("/usr/lib/postgresql/15/bin")
+POSTGRES_LOCALE = ["-E", "UTF8", "--locale=C"]
 POSTGRES_SETTINGS = ["max_parallel_workers_per_gather=0", "work_mem=1GB", "jit=off", "random_page_cost=1.1", "autovacuum=off"]
 
 Rows = list[tuple[Any, ...]]
@@ -65,15 +62,10 @@ def nodes_of(plan: Plan) -> Iterator[Plan]:
         yield from nodes_of(child)
 
 
-def free_port() -> int:
-    with socket.socket() as probe:
-        probe.bind(("127.0.0.1", 0))
-        return int(probe.getsockname()[1])
-
-
 def prepare_folder(folder: pathlib.Path) -> bool:
     """Empties `folder` unless a load into it was finished. Returns true if it is empty."""
     if (folder / "loaded").exists():
+        (folder / "log").unlink(missing_ok=True)
         return False
     shutil.rmtree(folder, ignore_errors=True)
     folder.mkdir(parents=True)
@@ -81,38 +73,25 @@ def prepare_folder(folder: pathlib.Path) -> bool:
 
 
 @contextlib.contextmanager
-def running(name: str, command: list[str], port: int, folder: pathlib.Path) -> Iterator[Server]:
-    with (folder / "log").open("w") as log:
-        process = subprocess.Popen(["setpriv", "--pdeathsig", "KILL", *command], stdout=log, stderr=log, cwd="/")
-    address = f"host=127.0.0.1 port={port} user=postgres dbname=postgres sslmode=disable gssencmode=disable"
+def connected(name: str, started: harness.Server) -> Iterator[Server]:
+    """Waits for `started`, and stops it at the end."""
+    address = f"host=127.0.0.1 port={started.port} user=postgres dbname=postgres sslmode=disable gssencmode=disable"
     try:
-        while True:
-            with contextlib.suppress(psycopg.OperationalError):
-                connection = psycopg.connect(address, autocommit=True, prepare_threshold=None)
-                break
-            if process.poll() is not None:
-                raise SystemExit(f"{name} does not start: {(folder / 'log').read_text()}")
-            time.sleep(0.05)
-        with contextlib.closing(connection):
-            yield Server(name, connection, connection.info.backend_pid if name == POSTGRES else process.pid)
+        started.wait_until_ready()
+        with contextlib.closing(psycopg.connect(address, autocommit=True, prepare_threshold=None)) as connection:
+            yield Server(name, connection, connection.info.backend_pid if name == POSTGRES else started.process.pid)
     finally:
-        process.send_signal(signal.SIGINT if name == POSTGRES else signal.SIGTERM)
-        try:
-            process.wait(30)
-        except subprocess.TimeoutExpired:
-            process.kill()
-            process.wait()
-        if process.returncode:
-            say(f"{name} ended with {process.returncode}: {(folder / 'log').read_text()[-2000:]}")
+        started.stop()
+        if started.process.returncode:
+            say(f"{name} ended with {started.process.returncode}: {started.log()[-2000:]}")
 
 
 @contextlib.contextmanager
 def phantomd(program: pathlib.Path, parent: pathlib.Path, load: Callable[[Server], object], buffers_mb: int) -> Iterator[Server]:
     """An analysed database below `parent`. `load` fills it, unless an earlier run has."""
-    folder, port = parent / "phantomd", free_port()
+    folder = parent / "phantomd"
     is_empty = prepare_folder(folder)
-    command = [str(program), "--data", str(folder / "data"), "--listen", f"127.0.0.1:{port}"]
-    with running(PHANTOMD, [*command, "--set", "fsync=off", "--set", f"shared_buffers={buffers_mb}MB"], port, folder) as server:
+    with connected(PHANTOMD, harness.Phantomd(program, folder, "--set", f"shared_buffers={buffers_mb}MB", fsync=False)) as server:
         if is_empty:
             say(f"loading {parent.name} into {PHANTOMD}")
             load(server)
@@ -123,7 +102,7 @@ def phantomd(program: pathlib.Path, parent: pathlib.Path, load: Callable[[Server
 
 
 def require_postgres() -> None:
-    if not (POSTGRES_PROGRAMS / "initdb").exists():
+    if not (harness.POSTGRES_15 / "initdb").exists():
         raise Missing("PostgreSQL 15 is not installed")
 
 
@@ -131,16 +110,11 @@ def require_postgres() -> None:
 def postgres(parent: pathlib.Path, load: Callable[[Server], object], buffers_mb: int) -> Iterator[Server]:
     """As `phantomd`. Under root it runs as the user postgres, who must be able to reach `parent`. Raises Missing."""
     require_postgres()
-    folder, port = parent / "postgres", free_port()
-    user = ["--reuid=postgres", "--regid=postgres", "--clear-groups"] if os.geteuid() == 0 else []
-    if is_empty := prepare_folder(folder):
-        if user:
-            shutil.chown(folder, "postgres")
-        initdb = [str(POSTGRES_PROGRAMS / "initdb"), "-U", "postgres", "-E", "UTF8", "--locale=C", "-A", "trust", "-N"]
-        subprocess.run(["setpriv", *user, *initdb, folder / "data"], check=True, stdout=subprocess.DEVNULL, cwd="/")
-    command = [*user, str(POSTGRES_PROGRAMS / "postgres"), "-D", str(folder / "data"), "-h", "127.0.0.1", "-p", str(port), "-k", "", "-F"]
+    folder = parent / "postgres"
+    is_empty = prepare_folder(folder)
     settings = [f"--{setting}" for setting in (*POSTGRES_SETTINGS, f"shared_buffers={buffers_mb}MB")]
-    with running(POSTGRES, command + settings, port, folder) as server:
+    started = harness.Postgres(folder, *settings, fsync=False, programs=harness.POSTGRES_15, initdb=[*POSTGRES_LOCALE, "-N"])
+    with connected(POSTGRES, started) as server:
         if is_empty:
             say(f"loading {parent.name} into {POSTGRES}")
             load(server)

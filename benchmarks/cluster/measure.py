@@ -8,24 +8,20 @@ import pathlib
 import random
 import re
 import shutil
-import socket
 import statistics
 import subprocess
 import sys
 import threading
 import time
 
+from harness import Phantomd, free_port
+
 HERE = pathlib.Path(__file__).resolve().parent
 CLIENTS = (1, 8, 64)
+OPTIONS = "--max-connections", "200", "--log-level", "warning"
 WRITE = """\\set k random(1, 1000000)
 insert into kv values (:k, '{value}') on conflict (k) do update set v = excluded.v;
 """
-
-
-def free_port():
-    with socket.socket() as probe:
-        probe.bind(("127.0.0.1", 0))
-        return probe.getsockname()[1]
 
 
 class libpq:
@@ -77,36 +73,31 @@ class nodes:
 
     def __init__(self, program, scratch, count):
         self.program, self.scratch, self.count = program, scratch, count
-        self.ports = {number: free_port() for number in range(1, count + 1)}
         self.cluster_ports = {number: free_port() for number in range(1, count + 1)}
-        self.running = {}
-        for number in self.ports:
-            self.start(number, wait=False)
+        self.servers, self.ports, self.running = {}, {}, {}
+        for number in self.cluster_ports:
+            self.add(number)
         for number in self.ports:
             self.wait(number)
 
-    def start(self, number, wait=True, join=None):
+    def add(self, number, join=None):
         peers = ",".join(f"{one}=127.0.0.1:{port}" for one, port in self.cluster_ports.items() if one <= self.count)
         place = ["--peers", peers] if join is None else \
             ["--join", f"127.0.0.1:{self.cluster_ports[join]}", "--cluster-listen", f"127.0.0.1:{self.cluster_ports[number]}"]
-        log = open(self.scratch / f"log{number}", "a")
-        self.running[number] = subprocess.Popen(
-            [self.program, "--data", self.scratch / f"data{number}", "--listen", f"127.0.0.1:{self.ports[number]}",
-             "--max-connections", "200", "--log-level", "warning", "--node-id", str(number), *place], stderr=log)
-        if wait:
-            self.wait(number)
+        server = Phantomd(self.program, self.scratch / f"node{number}", *OPTIONS, "--node-id", str(number), *place, fsync=True)
+        self.servers[number], self.ports[number], self.running[number] = server, server.port, server.process
+
+    def start_again(self, number):
+        self.servers[number].launch()
+        self.running[number] = self.servers[number].process
+        self.wait(number)
 
     def wait(self, number):
-        deadline = time.monotonic() + 60
-        while True:
-            client = libpq(self.ports[number])
-            works = client.works
-            client.close()
-            if works:
-                return
-            if self.running[number].poll() is not None or time.monotonic() > deadline:
-                sys.exit(f"{(self.scratch / f'log{number}').read_text()}\ntools/bench: node {number} did not start")
-            time.sleep(0.02)
+        def accepts():
+            with contextlib.closing(libpq(self.ports[number])) as client:
+                return client.works
+
+        self.servers[number].wait(accepts, 60)
 
     def leader(self):
         while True:
@@ -191,19 +182,16 @@ def measure_writes(program, pgbench, loader, scratch, rounds, seconds, say, earl
     script = scratch / "write.sql"
     script.write_text(WRITE.format(value="x" * 100))
     samples = {}
-    (scratch / "alone").mkdir()
     with contextlib.ExitStack() as stack:
         cluster = nodes(program, scratch, 3)
         stack.callback(cluster.stop)
-        alone_port = free_port()
-        alone = subprocess.Popen([program, "--data", scratch / "alone/data", "--listen", f"127.0.0.1:{alone_port}", "--max-connections",
-                                  "200", "--log-level", "warning"])
-        stack.callback(lambda: (alone.terminate(), alone.wait()))
+        alone = Phantomd(program, scratch / "alone", *OPTIONS, fsync=True)
+        stack.callback(alone.stop)
         endpoints = stack.enter_context(etcd(scratch)) if loader else None
         time.sleep(1)
         leader = cluster.ports[cluster.leader()]
         follower = next(port for port in cluster.ports.values() if port != leader)
-        ports = {"cluster": leader, "alone": alone_port}
+        ports = {"cluster": leader, "alone": alone.port}
         for system, its_program in (("shards", program), ("earlier", earlier)):
             if its_program:
                 (scratch / system).mkdir()
@@ -260,7 +248,7 @@ def measure_failover(program, scratch, kills, say):
             while not acknowledged or acknowledged[-1][0] <= killed:
                 time.sleep(0.001)
             took.append(next(end for begun, end in acknowledged if begun > killed) - killed)
-            cluster.start(leader)
+            cluster.start_again(leader)
         stopping.set()
         writer.join()
         return took
@@ -285,9 +273,9 @@ def measure_catching_up(program, scratch, rows, say):
             else:
                 sys.exit("tools/bench: could not fill the cluster")
         ask(leader, "checkpoint")
-        cluster.ports[4], cluster.cluster_ports[4] = free_port(), free_port()
+        cluster.cluster_ports[4] = free_port()
         begun = time.monotonic()
-        cluster.start(4, wait=False, join=1)
+        cluster.add(4, join=1)
         while ask(leader, "select count(*) from phantom.cluster where node = 4 and role = 'follower' and lag = 0") != "1":
             time.sleep(0.02)
         took = time.monotonic() - begun

@@ -11,7 +11,6 @@ import dataclasses
 import os
 import pathlib
 import re
-import socket
 import statistics
 import subprocess
 import sys
@@ -19,6 +18,10 @@ import tempfile
 import threading
 import time
 from collections.abc import Iterator
+
+sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1]))
+
+import harness  # noqa: E402
 
 CLIENTS = (1, 8)
 WRITE = "\\set k random(1, 1000000)\ninsert into kv values (:k, repeat('v', 100)) on conflict (k) do update set v = excluded.v;\n"
@@ -37,11 +40,6 @@ LAYOUTS = (
     Layout("3 at home and 2 far, survive = zone", ("eu/a", "eu/b", "eu/c", "us/a", "ap/a"), "zone"),
     Layout("2 at home and 3 far, survive = region", ("eu/a", "eu/b", "us/a", "us/b", "ap/a"), "region"),
 )
-
-
-def free_ports(count: int) -> list[int]:
-    with contextlib.ExitStack() as open_ones:
-        return [open_ones.enter_context(socket.create_server(("127.0.0.1", 0))).getsockname()[1] for _ in range(count)]
 
 
 class Relays:
@@ -85,20 +83,26 @@ def await_answer(ports: list[int], text: str, wanted: str) -> None:
         time.sleep(0.1)
 
 
+def end(node: harness.Phantomd) -> None:
+    """Kills `node`, and shows the errors that it has logged."""
+    node.kill()
+    sys.stderr.write(node.log())
+
+
 @contextlib.contextmanager
 def running(phantomd: pathlib.Path, layout: Layout, relays: Relays, folder: pathlib.Path) -> Iterator[int]:
     """Gives the leader's port once the goals are met."""
     count, regions = len(layout.places), [place.partition("/")[0] for place in layout.places]
-    ports = free_ports(2 * count)
-    clients, direct = ports[:count], ports[count:]
+    clients, direct = [], [harness.free_port() for _ in range(count)]
     relayed = [relays.to(port) for port in direct]
     with contextlib.ExitStack() as nodes:
         for own, place in enumerate(layout.places):
             ways = (direct[other] if regions[other] == regions[own] else relayed[other] for other in range(count))
             peers = ",".join(f"{number}=127.0.0.1:{port}" for number, port in enumerate(ways, 1))
-            command = [str(phantomd), "--data", str(folder / f"node{own}"), "--listen", f"127.0.0.1:{clients[own]}", "--http", "", "--place", place,
-                       "--log-level", "error", "--node-id", str(own + 1), "--peers", peers, "--cluster-advertise", "none"]
-            nodes.callback(nodes.enter_context(subprocess.Popen(command)).kill)
+            options = ["--http", "", "--place", place, "--log-level", "error", "--node-id", str(own + 1), "--peers", peers]
+            node = harness.Phantomd(phantomd, folder / f"node{own}", *options, "--cluster-advertise", "none", fsync=True)
+            nodes.callback(end, node)
+            clients.append(node.port)
         goals = f"select from phantom.set_goal('home_region', 'eu'), phantom.set_goal('survive', '{layout.survive}') s;" if layout.survive else ""
         await_answer(clients, f"create table if not exists kv (k int primary key, v text); {goals} select 1", "1")
         learners = "2" if layout.survive == "zone" else "0"

@@ -4,17 +4,15 @@ from __future__ import annotations
 
 import contextlib
 import functools
-import os
 import pathlib
-import shutil
-import signal
 import statistics
 import subprocess
 import time
 from collections.abc import Callable
 
+import harness
 import shard_nodes
-from replication import free_port, sql, wait_for
+from replication import sql, wait_for
 from shard_nodes import SETTLED, Figure
 
 ROWS = 100_000  # of a shard
@@ -42,17 +40,9 @@ def start_cluster(stack: contextlib.ExitStack, program: pathlib.Path, folder: pa
 
 
 def start_postgres(stack: contextlib.ExitStack, programs: pathlib.Path, folder: pathlib.Path) -> str:
-    folder.mkdir()
-    user = ["setpriv", "--pdeathsig", "KILL"]
-    if os.geteuid() == 0:  # PostgreSQL refuses to run as root
-        user += ["--reuid=postgres", "--regid=postgres", "--clear-groups"]
-        shutil.chown(folder, "postgres")
-    port = free_port()
-    subprocess.run([*user, programs / "initdb", "-U", "postgres", "-A", "trust", "-N", folder], check=True, capture_output=True, cwd="/")
-    command = [*user, str(programs / "postgres"), "-D", str(folder), "-h", "127.0.0.1", "-p", str(port), "-k", "", "--max_prepared_transactions=16"]
-    stack.callback(stack.enter_context(subprocess.Popen(command, cwd="/", stderr=subprocess.DEVNULL)).send_signal, signal.SIGINT)
-    url = f"postgresql://postgres@127.0.0.1:{port}/postgres?sslmode=disable&gssencmode=disable"
-    wait_for(url, "select true")
+    server = harness.Postgres(folder, "--max_prepared_transactions=16", fsync=True, programs=programs, initdb=["-N"])
+    stack.callback(server.stop)
+    url = f"postgresql://postgres@127.0.0.1:{server.port}/postgres?sslmode=disable&gssencmode=disable"
     for statement in TABLE, "vacuum analyze", "checkpoint":
         sql(url, statement)
     return url

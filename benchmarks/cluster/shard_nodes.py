@@ -7,7 +7,7 @@ import dataclasses
 import pathlib
 from collections.abc import Sequence
 
-from replication import free_port, server, sql, wait_for
+from replication import sql, start_nodes, wait_for
 
 NODES = (1, 2, 3)
 SETTLED = "select bool_and(state = 'settled') from phantom.shards"
@@ -28,9 +28,8 @@ class Figure:
 def start(stack: contextlib.ExitStack, program: pathlib.Path, folder: pathlib.Path, *settings: str) -> list[str]:
     """Returns the nodes' URLs."""
     folder.mkdir()
-    peers = ",".join(f"{number}=127.0.0.1:{free_port()}" for number in NODES)
-    options = ["--peers", peers, *(word for setting in ("phantomdb.on_follower=serve", *settings) for word in ("--set", setting))]
-    addresses = [stack.enter_context(server(str(program), folder / str(number), "--node-id", str(number), *options)) for number in NODES]
+    options = [word for setting in ("phantomdb.on_follower=serve", *settings) for word in ("--set", setting)]
+    addresses = start_nodes(stack, program, folder, *options)
     urls = [f"postgresql://postgres@{address}/postgres?sslmode=disable&gssencmode=disable" for address in addresses]
     wait_for(urls[0], "select true")
     return urls
