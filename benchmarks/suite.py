@@ -417,7 +417,7 @@ Benchmarks that use the disk or the network report wall-clock time, and the othe
   header is precompiled, as it is for targets that link `phantomdb::phantomdb`. Each further query is of a different
   kind.
 
-The code is in `benchmarks/` and `tools/bench`.
+The code is in `benchmarks/`.
 """
 
 
@@ -455,7 +455,7 @@ row marked *time*. Debian builds RocksDB with assertions enabled, which makes it
   means checkpoints and compaction.
 - **Scan memory** is the growth of the process, with a 32 MiB cache and a 16 MiB write buffer.
 
-The code is in `benchmarks/storage` and `tools/bench`.
+The code is in `benchmarks/storage` and `benchmarks/suite.py`.
 """
 
 
@@ -502,7 +502,7 @@ it acknowledges a write.
 - **Core** runs three Raft cores in one thread, without disk or network, and counts messages processed per second. The
   numbers in the name are the commands per batch and the bytes per command (`benchmarks/raft_core.cpp`).
 
-The code is in `benchmarks/cluster` and `tools/bench`.
+The code is in `benchmarks/cluster` and `benchmarks/suite.py`.
 """
 
 

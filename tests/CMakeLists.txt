@@ -164,6 +164,12 @@ add_test(NAME style.layers COMMAND Python3::Interpreter "${PROJECT_SOURCE_DIR}/t
 add_test(NAME style.layers_bite COMMAND Python3::Interpreter "${CMAKE_CURRENT_SOURCE_DIR}/style/layers_bite.py")
 add_test(NAME style.skips_counted COMMAND Python3::Interpreter "${CMAKE_CURRENT_SOURCE_DIR}/style/skips_counted.py")
 add_test(NAME style.build_jobs COMMAND Python3::Interpreter "${CMAKE_CURRENT_SOURCE_DIR}/style/build_jobs.py")
+if(TARGET phantomdb_sql)
+    get_target_property(pg_query_headers PgQuery::PgQuery INTERFACE_INCLUDE_DIRECTORIES)
+    add_test(NAME style.parse_tree_names
+             COMMAND Python3::Interpreter "${CMAKE_CURRENT_SOURCE_DIR}/style/parse_tree_names.py" "${pg_query_headers}")
+    set_tests_properties(style.parse_tree_names PROPERTIES SKIP_RETURN_CODE 77)
+endif()
 add_test(NAME style.python COMMAND Python3::Interpreter "${CMAKE_CURRENT_SOURCE_DIR}/style/python/check.py" "${PROJECT_BINARY_DIR}")
 set_tests_properties(style.python PROPERTIES SKIP_RETURN_CODE 77)
 add_test(NAME style.cpp COMMAND nice -n 19 ${Python3_EXECUTABLE} "${CMAKE_CURRENT_SOURCE_DIR}/style/cpp/check.py" "${PROJECT_BINARY_DIR}")
