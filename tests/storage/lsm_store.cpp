@@ -72,6 +72,35 @@ TEST_CASE("lsm_store shows whole batches to other threads") {
     laws::readers_see_whole_batches<tiny_lawful_store>(1500);
 }
 
+// Under ThreadSanitizer, this also shows that the cursor reads the active memtable's last LSN without a data race.
+TEST_CASE("a cursor skips an erased span of the active memtable while the writer adds to it") {
+    memory_environment environment;
+    memory_lsm store(environment, "store", tiny(1 << 20, 32 * 1024));
+    auto const put = [&](std::uint64_t key, lsn_type lsn) {
+        write_batch batch;
+        batch.put(numbered_key(key), "value");
+        store.apply(batch, lsn);
+    };
+    put(1, 1);
+    put(9, 2);
+    write_batch erasure;
+    erasure.erase_span(numbered_key(0), numbered_key(5));
+    store.apply(erasure, 3);
+
+    auto const snapshot = store.snapshot();
+    std::atomic<bool> has_sought{false};  // Its relaxed accesses order the threads without synchronizing them.
+    std::thread writer([&] {
+        while (!has_sought.load(std::memory_order_relaxed)) std::this_thread::yield();
+        put(2, 4);
+    });
+    auto cursor = snapshot.cursor();
+    cursor.seek(numbered_key(0));
+    has_sought.store(true, std::memory_order_relaxed);
+    writer.join();
+    REQUIRE(cursor.valid());
+    CHECK(cursor.key() == numbered_key(9));
+}
+
 TEST_CASE("readers, a checkpoint thread and a maintenance thread beside the writer") {
     memory_environment environment;
     memory_lsm store(environment, "store", tiny(16 * 1024, 32 * 1024));

@@ -78,7 +78,7 @@ public:
     /// All of a reserved batch. `lsn` is not below any other.
     void apply(write_batch const& batch, lsn_type lsn) {
         if (first_lsn_ == 0) first_lsn_ = lsn;
-        last_lsn_ = lsn;
+        last_lsn_.store(lsn, std::memory_order_relaxed);
         std::string_view low, high;  // of the keys this batch has put: in the arena
         auto const widen = [&](std::string_view key) {
             if (low.data() == nullptr || key < low) low = key;
@@ -94,10 +94,10 @@ public:
     }
 
     /// Whether nothing was ever applied, not even an empty batch.
-    bool is_new() const { return last_lsn_ == 0; }
+    bool is_new() const { return last_lsn() == 0; }
     bool has_changes() const { return entries_.load(std::memory_order_relaxed) + span_count_ != 0; }
     lsn_type first_lsn() const { return first_lsn_; }
-    lsn_type last_lsn() const { return last_lsn_; }
+    lsn_type last_lsn() const { return last_lsn_.load(std::memory_order_relaxed); }
     std::uint64_t entries() const { return entries_.load(std::memory_order_relaxed); }
     std::uint64_t erasures() const { return erasures_.load(std::memory_order_relaxed); }
     std::uint64_t bytes() const { return bytes_.load(std::memory_order_relaxed); }
@@ -327,7 +327,8 @@ private:
     std::atomic<std::uint64_t> bytes_{0};
     std::atomic<span const*> spans_{nullptr};
     std::size_t span_count_ = 0;
-    lsn_type first_lsn_ = 0, last_lsn_ = 0;
+    lsn_type first_lsn_ = 0;
+    std::atomic<lsn_type> last_lsn_{0};  // Cursors read it while the writer applies a batch.
     span_set frozen_spans_;
 };
 
