@@ -66,4 +66,11 @@ endif()
 if(PHANTOMDB_SANITIZE)
     add_compile_options(-fsanitize=${PHANTOMDB_SANITIZE} -fno-sanitize-recover=all -fno-omit-frame-pointer)
     add_link_options(-fsanitize=${PHANTOMDB_SANITIZE})
+    # Tests ask for the macros that g++ defines.
+    if(CMAKE_CXX_COMPILER_ID MATCHES "Clang" AND PHANTOMDB_SANITIZE MATCHES "address")
+        add_compile_definitions(__SANITIZE_ADDRESS__=1)
+    elseif(CMAKE_CXX_COMPILER_ID MATCHES "Clang" AND PHANTOMDB_SANITIZE MATCHES "thread")
+        add_compile_definitions(__SANITIZE_THREAD__=1)
+        add_link_options(LINKER:--allow-multiple-definition)  # phantomd and the static runtime both define operator new.
+    endif()
 endif()

@@ -62,6 +62,8 @@ if(PHANTOMDB_SQL)
     target_link_libraries(session_fuzzing PUBLIC phantomdb_sql PRIVATE phantomdb_strict)
 endif()
 
+# These compile far longer than they run.
+set(slow_to_compile "^(database|chinook|phantomd|phantomsql|sql_|server|mvcc|codec|documents|subscriptions)")
 set(other_folders "^(support|compile_fail|two_units|headers|install_consume|style)$")
 if(NOT PHANTOMDB_SQL)
     set(other_folders "${other_folders}|^(sql|server|fuzz|cluster|compare|phantomd|phantomsql|subscriptions)")
@@ -80,10 +82,13 @@ foreach(folder IN LISTS folders)
     add_executable(${program} ${units})
     target_link_libraries(${program} PRIVATE test_support phantomdb_strict $<TARGET_NAME_IF_EXISTS:phantomdb_sql>
                           PkgConfig::libpq)
-    use_prelude(${program})
-    if(TARGET test_prelude AND CMAKE_CXX_COMPILER_ID STREQUAL "GNU"
-       AND folder MATCHES "^(database|chinook|phantomd|phantomsql|sql_|server|mvcc|codec|documents|subscriptions)")
-        target_compile_options(${program} PRIVATE -Og -Wno-maybe-uninitialized)  # these compile far longer than they run
+    if(PHANTOMDB_SANITIZE AND folder MATCHES "${slow_to_compile}")
+        target_compile_options(${program} PRIVATE -O0)
+    else()
+        use_prelude(${program})
+        if(TARGET test_prelude AND CMAKE_CXX_COMPILER_ID STREQUAL "GNU" AND folder MATCHES "${slow_to_compile}")
+            target_compile_options(${program} PRIVATE -Og -Wno-maybe-uninitialized)
+        endif()
     endif()
     if(folder STREQUAL "torture")
         target_link_libraries(${program} PRIVATE failing_new)
