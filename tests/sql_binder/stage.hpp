@@ -3,8 +3,8 @@
 
 #include <phantomdb/schema/catalog.hpp>
 #include <phantomdb/sql/bind/binder.hpp>
+#include <phantomdb/sql/bind/types.hpp>
 #include <phantomdb/sql/parse/parser.hpp>
-#include <phantomdb/sql/parse/types.hpp>
 
 #include <string>
 #include <string_view>

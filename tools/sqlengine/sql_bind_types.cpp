@@ -1,2 +1,2 @@
 // Instantiates the reading of type names.
-#include <phantomdb/sql/parse/types.ipp>
+#include <phantomdb/sql/bind/types.ipp>

@@ -1,2 +1,2 @@
+#include <phantomdb/sql/dispatch/error_disclosure.ipp>
 #include <phantomdb/sql/session/catalog_names.ipp>
-#include <phantomdb/sql/session/error_disclosure.ipp>

@@ -1,3 +1,3 @@
-#include <phantomdb/sql/system/definition_text.ipp>
-#include <phantomdb/sql/system/expression_spelling.ipp>
-#include <phantomdb/sql/system/expression_uses.ipp>
+#include <phantomdb/sql/define/definition_text.ipp>
+#include <phantomdb/sql/define/expression_spelling.ipp>
+#include <phantomdb/sql/define/expression_uses.ipp>

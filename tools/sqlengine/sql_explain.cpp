@@ -1,1 +1,1 @@
-#include <phantomdb/sql/session/explain.ipp>
+#include <phantomdb/sql/dispatch/explain.ipp>

@@ -1,3 +1,3 @@
-#include <phantomdb/sql/index/definition.ipp>
-#include <phantomdb/sql/index/implication.ipp>
+#include <phantomdb/sql/bind/implication.ipp>
+#include <phantomdb/sql/define/index_definition.ipp>
 #include <phantomdb/sql/index/planning.ipp>

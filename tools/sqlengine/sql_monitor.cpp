@@ -7,4 +7,4 @@
 #include <phantomdb/sql/monitor/session_audit.ipp>
 #include <phantomdb/sql/monitor/session_watch.ipp>
 #include <phantomdb/sql/monitor/statement_statistics.ipp>
-#include <phantomdb/sql/monitor/statement_text.ipp>
+#include <phantomdb/sql/session/statement_text.ipp>

@@ -1,1 +1,1 @@
-#include <phantomdb/sql/session/session.ipp>
+#include <phantomdb/sql/dispatch/session.ipp>

@@ -1,1 +1,1 @@
-#include <phantomdb/sql/session/compile.ipp>
+#include <phantomdb/sql/dispatch/compile.ipp>

@@ -1,3 +1,3 @@
-#include <phantomdb/sql/session/core.ipp>
-#include <phantomdb/sql/session/transaction.ipp>
-#include <phantomdb/sql/session/two_phase.ipp>
+#include <phantomdb/sql/dispatch/core.ipp>
+#include <phantomdb/sql/dispatch/transaction.ipp>
+#include <phantomdb/sql/dispatch/two_phase.ipp>

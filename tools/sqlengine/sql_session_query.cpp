@@ -1,2 +1,2 @@
-#include <phantomdb/sql/session/query.ipp>
+#include <phantomdb/sql/dispatch/query.ipp>
 #include <phantomdb/sql/session/reader_barriers.ipp>

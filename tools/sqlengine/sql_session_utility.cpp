@@ -1,1 +1,1 @@
-#include <phantomdb/sql/session/utility.ipp>
+#include <phantomdb/sql/dispatch/utility.ipp>

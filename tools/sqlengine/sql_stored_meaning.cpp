@@ -1,3 +1,3 @@
 // Instantiates what keeps stored SQL meaning the same across DDL statements.
-#include <phantomdb/sql/routine/bound_body.ipp>
-#include <phantomdb/sql/routine/stored_meaning.ipp>
+#include <phantomdb/sql/define/bound_body.ipp>
+#include <phantomdb/sql/define/stored_meaning.ipp>

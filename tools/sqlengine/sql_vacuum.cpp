@@ -1,1 +1,1 @@
-#include <phantomdb/sql/session/vacuum.ipp>
+#include <phantomdb/sql/define/vacuum.ipp>

@@ -20,7 +20,7 @@ inline constexpr object_id transaction_outcomes_id = 5;
 inline constexpr object_id unfinished_indexes_id = 6;
 // 7: mvcc/notice_keys.hpp
 // 8: mvcc/held_records.hpp
-/// The goals of a cluster (sql/system/cluster_goals.hpp).
+/// The goals of a cluster (sql/shards/cluster_goals.hpp).
 inline constexpr object_id cluster_goals_id = 9;
 /// Sagas, their definitions and their queue (instance/sagas/records.hpp).
 inline constexpr object_id sagas_id = 10;

@@ -6,7 +6,7 @@
 #include <phantomdb/server/scram.hpp>
 #include <phantomdb/server/socket_transport.hpp>
 #include <phantomdb/sql/follower_sessions.hpp>
-#include <phantomdb/sql/monitor/session_audit.hpp>
+#include <phantomdb/sql/session/session_audit.hpp>
 #include <phantomdb/value/letter_case.hpp>
 
 #include <cstring>

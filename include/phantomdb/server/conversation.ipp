@@ -4,7 +4,7 @@
 #include <phantomdb/server/conversation.hpp>
 #include <phantomdb/server/statement_log.hpp>
 #include <phantomdb/sql/copy/recoding.hpp>
-#include <phantomdb/sql/monitor/statement_text.hpp>
+#include <phantomdb/sql/session/statement_text.hpp>
 #include <phantomdb/value/binary_io.hpp>
 #include <phantomdb/value/text_io.hpp>
 #include <phantomdb/value/utf8.hpp>

@@ -4,8 +4,8 @@
 ///     time=2024-05-01T10:00:00.123456Z level=info event=ready address=127.0.0.1:5432
 #pragma once
 
-#include <phantomdb/sql/monitor/log_subject.hpp>
 #include <phantomdb/sql/monitor/recent.hpp>
+#include <phantomdb/sql/session/log_subject.hpp>
 
 #include <cstdint>
 #include <initializer_list>

@@ -2,7 +2,7 @@
 
 #include <phantomdb/server/event_log.hpp>
 #include <phantomdb/sql/monitor/moments.hpp>
-#include <phantomdb/sql/monitor/statement_text.hpp>
+#include <phantomdb/sql/session/statement_text.hpp>
 
 #include <spdlog/logger.h>
 #include <spdlog/pattern_formatter.h>

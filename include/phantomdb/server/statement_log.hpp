@@ -2,7 +2,7 @@
 #pragma once
 
 #include <phantomdb/server/conversation.hpp>
-#include <phantomdb/sql/monitor/statement_text.hpp>
+#include <phantomdb/sql/session/statement_text.hpp>
 
 namespace phantomdb::server {
 

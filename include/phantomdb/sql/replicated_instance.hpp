@@ -11,8 +11,8 @@
 #include <phantomdb/instance/sagas/board.hpp>
 #include <phantomdb/sql/leader_duties.hpp>
 #include <phantomdb/sql/shards/balancer.hpp>
+#include <phantomdb/sql/shards/cluster_goals.hpp>
 #include <phantomdb/sql/spread/holder.hpp>
-#include <phantomdb/sql/system/cluster_goals.hpp>
 
 #include <algorithm>
 #include <atomic>

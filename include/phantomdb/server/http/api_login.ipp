@@ -4,7 +4,7 @@
 #include <phantomdb/server/http/api.hpp>
 #include <phantomdb/server/http/json.hpp>
 #include <phantomdb/server/socket_transport.hpp>
-#include <phantomdb/sql/monitor/session_audit.hpp>
+#include <phantomdb/sql/session/session_audit.hpp>
 
 #include <thread>
 

@@ -10,8 +10,8 @@
 #include <phantomdb/catalog/object_rights.hpp>
 #include <phantomdb/query/ir.hpp>
 #include <phantomdb/schema/catalog.hpp>
+#include <phantomdb/sql/bind/document_request.hpp>
 #include <phantomdb/sql/bind/variables.hpp>
-#include <phantomdb/sql/documents/request.hpp>
 #include <phantomdb/sql/parse/ast.hpp>
 #include <phantomdb/sql/result_column.hpp>
 #include <phantomdb/value/format_settings.hpp>

@@ -4,9 +4,9 @@
 #include <phantomdb/query/packed_resolution.hpp>
 #include <phantomdb/sql/bind/binding.hpp>
 #include <phantomdb/sql/bind/lineage.hpp>
+#include <phantomdb/sql/bind/types.hpp>
 #include <phantomdb/sql/define/enumeration.hpp>
 #include <phantomdb/sql/define/extensions.hpp>
-#include <phantomdb/sql/parse/types.hpp>
 
 #include <algorithm>
 #include <tuple>

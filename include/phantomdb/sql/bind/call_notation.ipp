@@ -3,7 +3,7 @@
 
 #include <phantomdb/functions/records.hpp>
 #include <phantomdb/sql/bind/binding.hpp>
-#include <phantomdb/sql/routine/overloads.hpp>
+#include <phantomdb/sql/bind/overloads.hpp>
 
 #include <algorithm>
 #include <cstdint>

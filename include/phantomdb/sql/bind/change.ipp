@@ -6,7 +6,7 @@
 
 #include <phantomdb/schema/materialized.hpp>
 #include <phantomdb/sql/bind/binding.hpp>
-#include <phantomdb/sql/parse/types.hpp>
+#include <phantomdb/sql/bind/types.hpp>
 
 #include <algorithm>
 

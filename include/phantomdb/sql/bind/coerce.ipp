@@ -4,7 +4,7 @@
 #include <phantomdb/base/arena.hpp>
 #include <phantomdb/sql/bind/binding.hpp>
 #include <phantomdb/sql/bind/collations.hpp>
-#include <phantomdb/sql/parse/types.hpp>
+#include <phantomdb/sql/bind/types.hpp>
 #include <phantomdb/value/cast.hpp>
 #include <phantomdb/value/text_io.hpp>
 

@@ -9,7 +9,7 @@
 #include <phantomdb/schema/implied_types.hpp>
 #include <phantomdb/sql/bind/binding.hpp>
 #include <phantomdb/sql/bind/lineage.hpp>
-#include <phantomdb/sql/parse/types.hpp>
+#include <phantomdb/sql/bind/types.hpp>
 
 #include <algorithm>
 

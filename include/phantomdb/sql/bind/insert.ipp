@@ -2,8 +2,8 @@
 #pragma once
 
 #include <phantomdb/sql/bind/binding.hpp>
-#include <phantomdb/sql/index/definition.hpp>
-#include <phantomdb/sql/parse/types.hpp>
+#include <phantomdb/sql/bind/types.hpp>
+#include <phantomdb/sql/define/index_definition.hpp>
 
 #include <algorithm>
 

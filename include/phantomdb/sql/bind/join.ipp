@@ -4,8 +4,8 @@
 #include <phantomdb/catalog/quoting.hpp>
 #include <phantomdb/sql/bind/binding.hpp>
 #include <phantomdb/sql/bind/lineage.hpp>
+#include <phantomdb/sql/bind/types.hpp>
 #include <phantomdb/sql/parse/ast_walk.hpp>
-#include <phantomdb/sql/parse/types.hpp>
 
 #include <algorithm>
 

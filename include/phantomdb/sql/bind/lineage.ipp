@@ -5,8 +5,8 @@
 #include <phantomdb/query/function.hpp>
 #include <phantomdb/query/packed_resolution.hpp>
 #include <phantomdb/schema/implied_types.hpp>
+#include <phantomdb/sql/bind/call_site.hpp>
 #include <phantomdb/sql/bind/lineage.hpp>
-#include <phantomdb/sql/routine/call_site.hpp>
 #include <phantomdb/value/record.hpp>
 
 #include <algorithm>

@@ -8,7 +8,7 @@
 #include <phantomdb/plan/expression_facts.hpp>
 #include <phantomdb/query/packed_resolution.hpp>
 #include <phantomdb/sql/bind/binding.hpp>
-#include <phantomdb/sql/routine/overloads.hpp>
+#include <phantomdb/sql/bind/overloads.hpp>
 
 #include <algorithm>
 #include <optional>

@@ -6,9 +6,9 @@
 #include <phantomdb/query/packed_resolution.hpp>
 #include <phantomdb/sql/bind/binding.hpp>
 #include <phantomdb/sql/bind/lineage.hpp>
-#include <phantomdb/sql/parse/types.hpp>
-#include <phantomdb/sql/routine/overloads.hpp>
-#include <phantomdb/sql/routine/whole_record.hpp>
+#include <phantomdb/sql/bind/overloads.hpp>
+#include <phantomdb/sql/bind/types.hpp>
+#include <phantomdb/sql/bind/whole_record.hpp>
 
 #include <algorithm>
 #include <optional>

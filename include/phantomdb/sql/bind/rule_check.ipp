@@ -3,10 +3,10 @@
 #include <phantomdb/sql/bind/binder.hpp>
 #include <phantomdb/sql/bind/immutability.hpp>
 #include <phantomdb/sql/bind/rule_check.hpp>
+#include <phantomdb/sql/bind/types.hpp>
 #include <phantomdb/sql/define/enumeration.hpp>
 #include <phantomdb/sql/parse/parser.hpp>
 #include <phantomdb/sql/parse/source_text.hpp>
-#include <phantomdb/sql/parse/types.hpp>
 #include <phantomdb/table/constraints/row_errors.hpp>
 #include <phantomdb/table/writer.hpp>
 

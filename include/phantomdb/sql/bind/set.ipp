@@ -2,7 +2,7 @@
 #pragma once
 
 #include <phantomdb/sql/bind/binding.hpp>
-#include <phantomdb/sql/parse/types.hpp>
+#include <phantomdb/sql/bind/types.hpp>
 
 #include <algorithm>
 

@@ -2,7 +2,7 @@
 #pragma once
 
 #include <phantomdb/sql/bind/binding.hpp>
-#include <phantomdb/sql/routine/whole_record.hpp>
+#include <phantomdb/sql/bind/whole_record.hpp>
 
 #include <algorithm>
 #include <optional>

@@ -7,7 +7,7 @@
 
 #include <phantomdb/plan/side_effects.hpp>
 #include <phantomdb/sql/bind/binding.hpp>
-#include <phantomdb/sql/parse/types.hpp>
+#include <phantomdb/sql/bind/types.hpp>
 
 #include <algorithm>
 #include <ranges>

@@ -15,8 +15,8 @@
 
 #include <phantomdb/functions/collation_key.hpp>
 #include <phantomdb/functions/collation_library.hpp>
+#include <phantomdb/sql/bind/call_site.hpp>
 #include <phantomdb/sql/collation/derivation.hpp>
-#include <phantomdb/sql/routine/call_site.hpp>
 
 #include <algorithm>
 #include <map>

@@ -2,15 +2,15 @@
 #include <phantomdb/schema/target_index.hpp>
 #include <phantomdb/sql/bind/collations.hpp>
 #include <phantomdb/sql/bind/immutability.hpp>
+#include <phantomdb/sql/bind/types.hpp>
 #include <phantomdb/sql/define/composite.hpp>
 #include <phantomdb/sql/define/ddl.hpp>
 #include <phantomdb/sql/define/domain.hpp>
 #include <phantomdb/sql/define/drop.hpp>
+#include <phantomdb/sql/define/index_definition.hpp>
 #include <phantomdb/sql/define/rows.hpp>
 #include <phantomdb/sql/define/statistics.hpp>
-#include <phantomdb/sql/index/definition.hpp>
 #include <phantomdb/sql/parse/source_text.hpp>
-#include <phantomdb/sql/parse/types.hpp>
 
 #include <algorithm>
 #include <optional>

@@ -4,14 +4,14 @@
 #include <phantomdb/catalog/object_rights.hpp>
 #include <phantomdb/catalog/role_rights.hpp>
 #include <phantomdb/sql/bind/collations.hpp>
+#include <phantomdb/sql/bind/types.hpp>
 #include <phantomdb/sql/define/composite.hpp>
 #include <phantomdb/sql/define/ddl.hpp>
 #include <phantomdb/sql/define/domain.hpp>
 #include <phantomdb/sql/define/enumeration.hpp>
 #include <phantomdb/sql/define/nested_values.hpp>
+#include <phantomdb/sql/define/routine.hpp>
 #include <phantomdb/sql/define/rows.hpp>
-#include <phantomdb/sql/parse/types.hpp>
-#include <phantomdb/sql/routine/define.hpp>
 
 #include <algorithm>
 

@@ -7,8 +7,8 @@
 #include <phantomdb/sql/define/database.hpp>
 #include <phantomdb/sql/define/ddl.hpp>
 #include <phantomdb/sql/define/drop.hpp>
+#include <phantomdb/sql/define/replication.hpp>
 #include <phantomdb/sql/parse/statement_option.hpp>
-#include <phantomdb/sql/replication/define.hpp>
 #include <phantomdb/sql/sagas/service.hpp>
 
 #include <algorithm>

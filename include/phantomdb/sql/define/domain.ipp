@@ -2,6 +2,7 @@
 #pragma once
 
 #include <phantomdb/sql/bind/collations.hpp>
+#include <phantomdb/sql/bind/types.hpp>
 #include <phantomdb/sql/define/composite.hpp>
 #include <phantomdb/sql/define/ddl.hpp>
 #include <phantomdb/sql/define/domain.hpp>
@@ -10,7 +11,6 @@
 #include <phantomdb/sql/define/rows.hpp>
 #include <phantomdb/sql/parse/ast_walk.hpp>
 #include <phantomdb/sql/parse/source_text.hpp>
-#include <phantomdb/sql/parse/types.hpp>
 
 #include <algorithm>
 #include <utility>

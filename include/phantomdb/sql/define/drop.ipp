@@ -6,20 +6,20 @@
 #include <phantomdb/schema/object_head.hpp>
 #include <phantomdb/schema/statistics_objects.hpp>
 #include <phantomdb/schema/target_index.hpp>
+#include <phantomdb/sql/bind/types.hpp>
 #include <phantomdb/sql/define/composite.hpp>
 #include <phantomdb/sql/define/ddl.hpp>
 #include <phantomdb/sql/define/domain.hpp>
 #include <phantomdb/sql/define/drop.hpp>
 #include <phantomdb/sql/define/enumeration.hpp>
+#include <phantomdb/sql/define/expression_uses.hpp>
 #include <phantomdb/sql/define/extensions.hpp>
 #include <phantomdb/sql/define/inheritance.hpp>
+#include <phantomdb/sql/define/routine.hpp>
 #include <phantomdb/sql/define/rows.hpp>
 #include <phantomdb/sql/define/statistics.hpp>
 #include <phantomdb/sql/parse/ast_walk.hpp>
 #include <phantomdb/sql/parse/parser.hpp>
-#include <phantomdb/sql/parse/types.hpp>
-#include <phantomdb/sql/routine/define.hpp>
-#include <phantomdb/sql/system/expression_uses.hpp>
 
 #include <algorithm>
 

@@ -4,14 +4,14 @@
 #include <phantomdb/catalog/quoting.hpp>
 #include <phantomdb/catalog/role_rights.hpp>
 #include <phantomdb/sql/bind/settled_text.hpp>
+#include <phantomdb/sql/bind/types.hpp>
 #include <phantomdb/sql/define/ddl.hpp>
 #include <phantomdb/sql/define/domain.hpp>
 #include <phantomdb/sql/define/enumeration.hpp>
+#include <phantomdb/sql/define/index_definition.hpp>
 #include <phantomdb/sql/define/range_type.hpp>
-#include <phantomdb/sql/index/definition.hpp>
 #include <phantomdb/sql/parse/ast_walk.hpp>
 #include <phantomdb/sql/parse/source_text.hpp>
-#include <phantomdb/sql/parse/types.hpp>
 #include <phantomdb/sql/session/core.hpp>
 
 #include <algorithm>

@@ -1,12 +1,12 @@
 #include <phantomdb/catalog/catalog_text.hpp>
 #include <phantomdb/sql/bind/collations.hpp>
 #include <phantomdb/sql/bind/settled_text.hpp>
+#include <phantomdb/sql/bind/types.hpp>
 #include <phantomdb/sql/define/ddl.hpp>
 #include <phantomdb/sql/define/enumeration.hpp>
 #include <phantomdb/sql/define/range_type.hpp>
 #include <phantomdb/sql/parse/ast_walk.hpp>
 #include <phantomdb/sql/parse/source_text.hpp>
-#include <phantomdb/sql/parse/types.hpp>
 #include <phantomdb/sql/session/catalog_names.hpp>
 
 #include <algorithm>

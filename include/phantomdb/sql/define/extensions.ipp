@@ -3,8 +3,8 @@
 
 #include <phantomdb/sql/define/ddl.hpp>
 #include <phantomdb/sql/define/drop.hpp>
+#include <phantomdb/sql/define/expression_uses.hpp>
 #include <phantomdb/sql/define/extensions.hpp>
-#include <phantomdb/sql/system/expression_uses.hpp>
 
 #include <algorithm>
 

@@ -3,10 +3,10 @@
 
 #include <phantomdb/base/stack_left.hpp>
 #include <phantomdb/schema/temporary_schema.hpp>
+#include <phantomdb/sql/define/definition_text.hpp>
 #include <phantomdb/sql/define/inheritance.hpp>
 #include <phantomdb/sql/define/rows.hpp>
 #include <phantomdb/sql/define/temporary.hpp>
-#include <phantomdb/sql/system/definition_text.hpp>
 
 #include <algorithm>
 

@@ -1,9 +1,9 @@
 /// @file Defines the part of `table_builder` that takes columns and checks from parents, and merges them with the table's own.
 #pragma once
 
+#include <phantomdb/sql/bind/types.hpp>
 #include <phantomdb/sql/define/composite.hpp>
 #include <phantomdb/sql/define/inheritance.hpp>
-#include <phantomdb/sql/parse/types.hpp>
 
 #include <algorithm>
 

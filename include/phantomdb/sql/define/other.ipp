@@ -1,9 +1,9 @@
+#include <phantomdb/sql/bind/types.hpp>
 #include <phantomdb/sql/define/constraint_comments.hpp>
 #include <phantomdb/sql/define/ddl.hpp>
 #include <phantomdb/sql/define/drop.hpp>
 #include <phantomdb/sql/define/enumeration.hpp>
 #include <phantomdb/sql/parse/statement_option.hpp>
-#include <phantomdb/sql/parse/types.hpp>
 
 #include <algorithm>
 #include <charconv>

@@ -3,7 +3,7 @@
 #include <phantomdb/sql/define/ddl.hpp>
 #include <phantomdb/sql/define/domain.hpp>
 #include <phantomdb/sql/define/enumeration.hpp>
-#include <phantomdb/sql/routine/define.hpp>
+#include <phantomdb/sql/define/routine.hpp>
 
 #include <algorithm>
 #include <bit>

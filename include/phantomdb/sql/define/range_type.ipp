@@ -4,12 +4,12 @@
 #include <phantomdb/catalog/object_rights.hpp>
 #include <phantomdb/query/function_resolution.hpp>
 #include <phantomdb/sql/bind/collations.hpp>
+#include <phantomdb/sql/bind/types.hpp>
 #include <phantomdb/sql/define/ddl.hpp>
 #include <phantomdb/sql/define/domain.hpp>
 #include <phantomdb/sql/define/enumeration.hpp>
 #include <phantomdb/sql/define/range_type.hpp>
 #include <phantomdb/sql/parse/statement_option.hpp>
-#include <phantomdb/sql/parse/types.hpp>
 #include <phantomdb/sql/session/core.hpp>
 #include <phantomdb/value/compare.hpp>
 #include <phantomdb/value/modifier.hpp>

@@ -2,10 +2,10 @@
 #include <phantomdb/sql/define/ddl.hpp>
 #include <phantomdb/sql/define/domain.hpp>
 #include <phantomdb/sql/define/enumeration.hpp>
+#include <phantomdb/sql/define/index_definition.hpp>
 #include <phantomdb/sql/define/inheritance.hpp>
-#include <phantomdb/sql/index/definition.hpp>
+#include <phantomdb/sql/define/routine.hpp>
 #include <phantomdb/sql/parse/source_text.hpp>
-#include <phantomdb/sql/routine/define.hpp>
 
 #include <algorithm>
 #include <optional>

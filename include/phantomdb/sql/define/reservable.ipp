@@ -3,8 +3,8 @@
 
 #include <phantomdb/schema/reservable.hpp>
 #include <phantomdb/sql/define/ddl.hpp>
+#include <phantomdb/sql/define/index_definition.hpp>
 #include <phantomdb/sql/define/reservable.hpp>
-#include <phantomdb/sql/index/definition.hpp>
 #include <phantomdb/sql/parse/parser.hpp>
 #include <phantomdb/sql/parse/statement_option.hpp>
 #include <phantomdb/sql/session/core.hpp>

@@ -1,7 +1,7 @@
 #include <phantomdb/mvcc/row_history.hpp>
 #include <phantomdb/sql/define/index_build.hpp>
+#include <phantomdb/sql/define/index_definition.hpp>
 #include <phantomdb/sql/define/rows.hpp>
-#include <phantomdb/sql/index/definition.hpp>
 #include <phantomdb/sql/parse/source_text.hpp>
 #include <phantomdb/sql/routine/triggers.hpp>
 #include <phantomdb/sql/session/maintenance_work.hpp>

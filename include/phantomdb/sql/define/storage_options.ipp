@@ -1,6 +1,6 @@
+#include <phantomdb/sql/bind/types.hpp>
 #include <phantomdb/sql/define/ddl.hpp>
 #include <phantomdb/sql/parse/statement_option.hpp>
-#include <phantomdb/sql/parse/types.hpp>
 #include <phantomdb/sql/session/core.hpp>
 
 #include <algorithm>
@@ -44,7 +44,7 @@ void check_storage_parameters(session_core& session, ast_list options, bool of_i
                 throw error(errc::feature_not_supported, "tables declared WITH OIDS are not supported");
             continue;
         }
-        if (!of_index && name == "keep_changes" && space.empty()) continue;  // sql/replication/define.hpp
+        if (!of_index && name == "keep_changes" && space.empty()) continue;  // sql/define/replication.hpp
         if (!of_index && (name == "shard_by" || name == "place") && space.empty())
             continue;  // sql/shards/table_places.hpp
         if (std::ranges::count(placement_parameters, name) > 0) {

@@ -2,16 +2,16 @@
 #include <phantomdb/schema/access_methods.hpp>
 #include <phantomdb/schema/inheritance.hpp>
 #include <phantomdb/sql/bind/lineage.hpp>
+#include <phantomdb/sql/bind/types.hpp>
 #include <phantomdb/sql/define/composite.hpp>
 #include <phantomdb/sql/define/ddl.hpp>
 #include <phantomdb/sql/define/domain.hpp>
+#include <phantomdb/sql/define/index_definition.hpp>
+#include <phantomdb/sql/define/replication.hpp>
 #include <phantomdb/sql/define/rows.hpp>
 #include <phantomdb/sql/define/temporary.hpp>
-#include <phantomdb/sql/index/definition.hpp>
 #include <phantomdb/sql/parse/source_text.hpp>
 #include <phantomdb/sql/parse/statement_option.hpp>
-#include <phantomdb/sql/parse/types.hpp>
-#include <phantomdb/sql/replication/define.hpp>
 #include <phantomdb/sql/routine/triggers.hpp>
 #include <phantomdb/sql/shards/table_places.hpp>
 

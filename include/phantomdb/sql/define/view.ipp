@@ -1,12 +1,12 @@
 #include <phantomdb/sql/bind/lineage.hpp>
 #include <phantomdb/sql/bind/settled_text.hpp>
+#include <phantomdb/sql/bind/types.hpp>
 #include <phantomdb/sql/define/composite.hpp>
 #include <phantomdb/sql/define/ddl.hpp>
 #include <phantomdb/sql/define/temporary.hpp>
 #include <phantomdb/sql/parse/ast_walk.hpp>
 #include <phantomdb/sql/parse/source_text.hpp>
 #include <phantomdb/sql/parse/statement_option.hpp>
-#include <phantomdb/sql/parse/types.hpp>
 
 #include <algorithm>
 #include <map>

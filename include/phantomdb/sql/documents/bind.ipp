@@ -5,7 +5,7 @@
 #include <phantomdb/plan/expression_facts.hpp>
 #include <phantomdb/schema/name_parts.hpp>
 #include <phantomdb/sql/bind/binding.hpp>
-#include <phantomdb/sql/documents/request.hpp>
+#include <phantomdb/sql/bind/document_request.hpp>
 
 #include <algorithm>
 

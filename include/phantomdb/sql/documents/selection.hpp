@@ -2,7 +2,7 @@
 #pragma once
 
 #include <phantomdb/functions/documents/path.hpp>
-#include <phantomdb/sql/documents/request.hpp>
+#include <phantomdb/sql/bind/document_request.hpp>
 
 #include <string>
 #include <string_view>

@@ -1,4 +1,4 @@
-/// @file Defines how a prepared statement keeps a plan for each shape of its JSON parameters (sql/documents/request.hpp).
+/// @file Defines how a prepared statement keeps a plan for each shape of its JSON parameters (sql/bind/document_request.hpp).
 #pragma once
 
 #include <phantomdb/sql/session/compiled_query.hpp>

@@ -4,7 +4,7 @@
 #include <phantomdb/mvcc/lock_table.hpp>
 #include <phantomdb/schema/catalog.hpp>
 #include <phantomdb/sql/instance.hpp>
-#include <phantomdb/sql/monitor/session_watch.hpp>
+#include <phantomdb/sql/session/session_watch.hpp>
 
 #include <array>
 #include <map>

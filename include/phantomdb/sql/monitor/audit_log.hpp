@@ -8,7 +8,7 @@
 
 #include <phantomdb/env/posix.hpp>
 #include <phantomdb/instance/configuration.hpp>
-#include <phantomdb/sql/monitor/session_audit.hpp>
+#include <phantomdb/sql/session/session_audit.hpp>
 
 #include <atomic>
 #include <functional>

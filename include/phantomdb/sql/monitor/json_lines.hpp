@@ -2,7 +2,7 @@
 #pragma once
 
 #include <phantomdb/sql/monitor/moments.hpp>
-#include <phantomdb/sql/monitor/statement_text.hpp>
+#include <phantomdb/sql/session/statement_text.hpp>
 
 #include <boost/json/parse.hpp>
 #include <boost/json/value.hpp>

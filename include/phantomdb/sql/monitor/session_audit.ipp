@@ -1,4 +1,4 @@
-/// @file Defines what sql/monitor/session_audit.hpp declares.
+/// @file Defines what sql/session/session_audit.hpp declares.
 #pragma once
 
 #include <phantomdb/catalog/token_reader.hpp>

@@ -2,7 +2,7 @@
 #pragma once
 
 #include <phantomdb/sql/monitor/duration_histogram.hpp>
-#include <phantomdb/sql/monitor/session_watch.hpp>
+#include <phantomdb/sql/session/session_watch.hpp>
 
 #include <compare>
 #include <map>

@@ -2,7 +2,7 @@
 #pragma once
 
 #include <phantomdb/sql/monitor/records.hpp>
-#include <phantomdb/sql/system/rows.hpp>
+#include <phantomdb/sql/session/system_rows.hpp>
 #include <phantomdb/value/text_io.hpp>
 
 namespace phantomdb::sql::monitor {

@@ -4,8 +4,8 @@
 #include <phantomdb/catalog/quoting.hpp>
 #include <phantomdb/codec/hash64.hpp>
 #include <phantomdb/instance/feed_rules.hpp>
+#include <phantomdb/sql/define/replication.hpp>
 #include <phantomdb/sql/replication/change_applier.hpp>
-#include <phantomdb/sql/replication/define.hpp>
 #include <phantomdb/sql/routine/triggers.hpp>
 #include <phantomdb/storage/hybrid/routes.hpp>
 

@@ -3,9 +3,9 @@
 
 #include <phantomdb/base/cancellation.hpp>
 #include <phantomdb/cluster/replica.hpp>
-#include <phantomdb/sql/monitor/statement_text.hpp>
 #include <phantomdb/sql/replication/change_applier.hpp>
 #include <phantomdb/sql/replication/subscriber.hpp>
+#include <phantomdb/sql/session/statement_text.hpp>
 
 #include <algorithm>
 #include <deque>

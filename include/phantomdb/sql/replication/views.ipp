@@ -2,10 +2,10 @@
 #pragma once
 
 #include <phantomdb/instance/feed_rules.hpp>
-#include <phantomdb/sql/monitor/statement_text.hpp>
 #include <phantomdb/sql/replication/functions.hpp>
 #include <phantomdb/sql/replication/subscription_records.hpp>
-#include <phantomdb/sql/system/rows.hpp>
+#include <phantomdb/sql/session/statement_text.hpp>
+#include <phantomdb/sql/session/system_rows.hpp>
 #include <phantomdb/value/document_builder.hpp>
 
 #include <algorithm>

@@ -3,9 +3,9 @@
 /// SQL in it is parsed at once, and bound when it first runs. A body in SQL is a list of such steps, too.
 #pragma once
 
-#include <phantomdb/sql/routine/call_site.hpp>
+#include <phantomdb/sql/bind/call_site.hpp>
+#include <phantomdb/sql/bind/whole_record.hpp>
 #include <phantomdb/sql/routine/conditions.hpp>
-#include <phantomdb/sql/routine/whole_record.hpp>
 #include <phantomdb/sql/session/core.hpp>
 
 #include <cstdint>

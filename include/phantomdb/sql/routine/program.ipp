@@ -5,9 +5,9 @@
 #include <phantomdb/catalog/routine_text.hpp>
 #include <phantomdb/catalog/token_reader.hpp>
 #include <phantomdb/sql/bind/collations.hpp>
+#include <phantomdb/sql/bind/types.hpp>
 #include <phantomdb/sql/define/domain.hpp>
 #include <phantomdb/sql/parse/escaped_strings.hpp>
-#include <phantomdb/sql/parse/types.hpp>
 #include <phantomdb/sql/routine/program.hpp>
 
 #include <algorithm>

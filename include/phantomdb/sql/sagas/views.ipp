@@ -5,7 +5,7 @@
 #include <phantomdb/instance/sagas/board.hpp>
 #include <phantomdb/sql/sagas/json_forms.hpp>
 #include <phantomdb/sql/sagas/rights.hpp>
-#include <phantomdb/sql/system/rows.hpp>
+#include <phantomdb/sql/session/system_rows.hpp>
 
 namespace phantomdb::sql {
 

@@ -13,14 +13,14 @@
 #include <phantomdb/schema/catalog.hpp>
 #include <phantomdb/sql/bind/binder.hpp>
 #include <phantomdb/sql/instance_state.hpp>
-#include <phantomdb/sql/monitor/session_audit.hpp>
-#include <phantomdb/sql/monitor/session_watch.hpp>
 #include <phantomdb/sql/parse/literal_scan.hpp>
 #include <phantomdb/sql/parse/parser.hpp>
-#include <phantomdb/sql/routine/session_state.hpp>
 #include <phantomdb/sql/session.hpp>
 #include <phantomdb/sql/session/catalog_names.hpp>
 #include <phantomdb/sql/session/notifications.hpp>
+#include <phantomdb/sql/session/routine_state.hpp>
+#include <phantomdb/sql/session/session_audit.hpp>
+#include <phantomdb/sql/session/session_watch.hpp>
 #include <phantomdb/sql/session/statement_cache.hpp>
 #include <phantomdb/sql/session/temporary_objects.hpp>
 #include <phantomdb/table/definition_locks.hpp>

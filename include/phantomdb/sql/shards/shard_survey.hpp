@@ -6,8 +6,8 @@
 #include <phantomdb/cluster/shards/shard_sizes.hpp>
 #include <phantomdb/cluster/shards/shard_verdicts.hpp>
 #include <phantomdb/sql/replicated_instance.hpp>
+#include <phantomdb/sql/session/system_rows.hpp>
 #include <phantomdb/sql/shards/stored_objects.hpp>
-#include <phantomdb/sql/system/rows.hpp>
 #include <phantomdb/value/array.hpp>
 #include <phantomdb/value/text_io.hpp>
 

@@ -3,9 +3,9 @@
 
 #include <phantomdb/catalog/extension_list.hpp>
 #include <phantomdb/sql/monitor/activity.hpp>
+#include <phantomdb/sql/session/system_rows.hpp>
 #include <phantomdb/sql/system/information_sources.hpp>
 #include <phantomdb/sql/system/operators.hpp>
-#include <phantomdb/sql/system/rows.hpp>
 #include <phantomdb/value/castable.hpp>
 
 #include <chrono>

@@ -11,7 +11,7 @@
 #include <phantomdb/schema/inheritance.hpp>
 #include <phantomdb/schema/reservable.hpp>
 #include <phantomdb/schema/target_index.hpp>
-#include <phantomdb/sql/routine/system_rows.hpp>
+#include <phantomdb/sql/session/system_rows.hpp>
 #include <phantomdb/sql/shards/table_places.hpp>
 #include <phantomdb/sql/system/composite_types.hpp>
 #include <phantomdb/sql/system/dependencies.hpp>
@@ -19,7 +19,7 @@
 #include <phantomdb/sql/system/operators.hpp>
 #include <phantomdb/sql/system/packed_types.hpp>
 #include <phantomdb/sql/system/planner_statistics.hpp>
-#include <phantomdb/sql/system/rows.hpp>
+#include <phantomdb/sql/system/routine_rows.hpp>
 #include <phantomdb/sql/system/session_tables.hpp>
 #include <phantomdb/value/array.hpp>
 

@@ -1,7 +1,7 @@
 #include <phantomdb/cluster/replica.hpp>
 #include <phantomdb/sql/session/core.hpp>
+#include <phantomdb/sql/session/system_rows.hpp>
 #include <phantomdb/sql/shards/shard_survey.hpp>
-#include <phantomdb/sql/system/rows.hpp>
 
 namespace phantomdb::sql {
 

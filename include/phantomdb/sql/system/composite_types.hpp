@@ -4,7 +4,7 @@
 #include <phantomdb/catalog/array_type_names.hpp>
 #include <phantomdb/catalog/value_functions.hpp>
 #include <phantomdb/schema/implied_types.hpp>
-#include <phantomdb/sql/system/rows.hpp>
+#include <phantomdb/sql/session/system_rows.hpp>
 
 namespace phantomdb::sql {
 

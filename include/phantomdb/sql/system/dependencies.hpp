@@ -8,11 +8,11 @@
 #include <phantomdb/catalog/extension_types.hpp>
 #include <phantomdb/schema/object_head.hpp>
 #include <phantomdb/schema/target_index.hpp>
-#include <phantomdb/sql/index/definition.hpp>
-#include <phantomdb/sql/system/expression_uses.hpp>
+#include <phantomdb/sql/define/expression_uses.hpp>
+#include <phantomdb/sql/define/index_definition.hpp>
+#include <phantomdb/sql/define/standard_body.hpp>
+#include <phantomdb/sql/session/system_rows.hpp>
 #include <phantomdb/sql/system/packed_types.hpp>
-#include <phantomdb/sql/system/rows.hpp>
-#include <phantomdb/sql/system/standard_body.hpp>
 
 #include <cstddef>
 #include <set>
@@ -73,7 +73,7 @@ private:
         if (collations_.contains(collation.id)) add(user, {table_of_collations, collation.id}, normal);
     }
 
-    /// Without routines: sql/routine/system_rows.hpp adds the very overloads that are called.
+    /// Without routines: sql/system/routine_rows.hpp adds the very overloads that are called.
     void add_uses(address user, expression_uses const& uses) {
         for (auto const& [system_table, id] : uses.objects) {
             if (system_table != schema::pg_proc_id) add(user, {system_table, id}, normal);

@@ -3,6 +3,8 @@
 #include <phantomdb/cluster/replica.hpp>
 #include <phantomdb/instance/system/call.hpp>
 #include <phantomdb/sql/debug/commands.hpp>
+#include <phantomdb/sql/define/definition_text.hpp>
+#include <phantomdb/sql/define/standard_body.hpp>
 #include <phantomdb/sql/maintenance.hpp>
 #include <phantomdb/sql/monitor/activity.hpp>
 #include <phantomdb/sql/replication/functions.hpp>
@@ -10,11 +12,9 @@
 #include <phantomdb/sql/sagas/service.hpp>
 #include <phantomdb/sql/session/core.hpp>
 #include <phantomdb/sql/session/transaction_outcome.hpp>
+#include <phantomdb/sql/shards/cluster_goals.hpp>
 #include <phantomdb/sql/shards/commands.hpp>
-#include <phantomdb/sql/system/cluster_goals.hpp>
-#include <phantomdb/sql/system/definition_text.hpp>
 #include <phantomdb/sql/system/password_hashes.hpp>
-#include <phantomdb/sql/system/standard_body.hpp>
 
 namespace phantomdb::sql {
 

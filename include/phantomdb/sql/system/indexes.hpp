@@ -4,10 +4,10 @@
 #include <phantomdb/catalog/index_text.hpp>
 #include <phantomdb/schema/access_methods.hpp>
 #include <phantomdb/sql/bind/collations.hpp>
-#include <phantomdb/sql/index/definition.hpp>
-#include <phantomdb/sql/system/definition_text.hpp>
+#include <phantomdb/sql/define/definition_text.hpp>
+#include <phantomdb/sql/define/index_definition.hpp>
+#include <phantomdb/sql/session/system_rows.hpp>
 #include <phantomdb/sql/system/range_types.hpp>
-#include <phantomdb/sql/system/rows.hpp>
 #include <phantomdb/value/array.hpp>
 
 #include <optional>

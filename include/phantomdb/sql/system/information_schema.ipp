@@ -1,6 +1,6 @@
 /// @file Fills the tables of information_schema about privileges. catalog/information_views.hpp has the others.
 #include <phantomdb/catalog/role_rights.hpp>
-#include <phantomdb/sql/system/rows.hpp>
+#include <phantomdb/sql/session/system_rows.hpp>
 
 namespace phantomdb::sql {
 

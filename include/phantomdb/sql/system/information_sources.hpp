@@ -1,8 +1,8 @@
 /// @file Fills the tables with what information_schema shows and pg_catalog lacks. Private to the library.
 #pragma once
 
-#include <phantomdb/sql/system/definition_text.hpp>
-#include <phantomdb/sql/system/rows.hpp>
+#include <phantomdb/sql/define/definition_text.hpp>
+#include <phantomdb/sql/session/system_rows.hpp>
 
 #include <string>
 

@@ -2,7 +2,7 @@
 #pragma once
 
 #include <phantomdb/catalog/operator_text.hpp>
-#include <phantomdb/sql/system/rows.hpp>
+#include <phantomdb/sql/session/system_rows.hpp>
 
 #include <set>
 #include <vector>

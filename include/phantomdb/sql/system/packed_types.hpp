@@ -2,8 +2,8 @@
 #pragma once
 
 #include <phantomdb/catalog/function_ids.hpp>
+#include <phantomdb/sql/session/system_rows.hpp>
 #include <phantomdb/sql/system/range_types.hpp>
-#include <phantomdb/sql/system/rows.hpp>
 
 #include <utility>
 

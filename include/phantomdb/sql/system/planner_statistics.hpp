@@ -3,7 +3,7 @@
 /// They show the samples that there are, and take none. Lists of values are arrays of text.
 #pragma once
 
-#include <phantomdb/sql/system/rows.hpp>
+#include <phantomdb/sql/session/system_rows.hpp>
 
 namespace phantomdb::sql {
 

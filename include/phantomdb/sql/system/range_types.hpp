@@ -2,7 +2,7 @@
 #pragma once
 
 #include <phantomdb/catalog/catalog_text.hpp>
-#include <phantomdb/sql/system/rows.hpp>
+#include <phantomdb/sql/session/system_rows.hpp>
 
 namespace phantomdb::sql {
 

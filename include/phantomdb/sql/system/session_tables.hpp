@@ -2,7 +2,7 @@
 #pragma once
 
 #include <phantomdb/schema/temporary_schema.hpp>
-#include <phantomdb/sql/system/rows.hpp>
+#include <phantomdb/sql/session/system_rows.hpp>
 #include <phantomdb/value/array.hpp>
 
 #include <optional>

@@ -1,7 +1,7 @@
 #include <phantomdb/mvcc/store_services.hpp>
 #include <phantomdb/sql/monitor/records.hpp>
+#include <phantomdb/sql/session/system_rows.hpp>
 #include <phantomdb/sql/system/planner_statistics.hpp>
-#include <phantomdb/sql/system/rows.hpp>
 
 namespace phantomdb::sql {
 

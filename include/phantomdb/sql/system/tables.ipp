@@ -1,5 +1,5 @@
 #include <phantomdb/sql/monitor/view_rows.hpp>
-#include <phantomdb/sql/system/rows.hpp>
+#include <phantomdb/sql/session/system_rows.hpp>
 #include <phantomdb/sql/system/tables.hpp>
 
 namespace phantomdb::sql {

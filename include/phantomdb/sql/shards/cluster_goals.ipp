@@ -1,10 +1,10 @@
-/// @file Defines what sql/system/cluster_goals.hpp declares.
+/// @file Defines what sql/shards/cluster_goals.hpp declares.
 #pragma once
 
 #include <phantomdb/cluster/replica.hpp>
 #include <phantomdb/cluster/shards/shard_verdicts.hpp>
 #include <phantomdb/sql/session/core.hpp>
-#include <phantomdb/sql/system/cluster_goals.hpp>
+#include <phantomdb/sql/shards/cluster_goals.hpp>
 
 #include <algorithm>
 #include <charconv>

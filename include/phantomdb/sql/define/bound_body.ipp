@@ -8,10 +8,10 @@
 #include <phantomdb/schema/name_parts.hpp>
 #include <phantomdb/schema/object_head.hpp>
 #include <phantomdb/sql/define/ddl.hpp>
+#include <phantomdb/sql/define/stored_meaning.hpp>
 #include <phantomdb/sql/parse/ast_walk.hpp>
 #include <phantomdb/sql/parse/source_text.hpp>
 #include <phantomdb/sql/routine/bound_text.hpp>
-#include <phantomdb/sql/routine/stored_meaning.hpp>
 
 #include <algorithm>
 #include <map>

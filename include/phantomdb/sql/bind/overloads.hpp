@@ -2,8 +2,8 @@
 #pragma once
 
 #include <phantomdb/query/function_resolution.hpp>
+#include <phantomdb/sql/bind/call_site.hpp>
 #include <phantomdb/sql/parse/parser.hpp>
-#include <phantomdb/sql/routine/call_site.hpp>
 
 #include <algorithm>
 #include <memory>

@@ -3,10 +3,10 @@
 
 #include <phantomdb/catalog/routine_text.hpp>
 #include <phantomdb/sql/bind/settled_text.hpp>
+#include <phantomdb/sql/define/routine.hpp>
 #include <phantomdb/sql/parse/ast_walk.hpp>
 #include <phantomdb/sql/parse/source_text.hpp>
 #include <phantomdb/sql/routine/bound_text.hpp>
-#include <phantomdb/sql/routine/define.hpp>
 
 #include <algorithm>
 #include <bit>

@@ -8,7 +8,7 @@
 
 #include <phantomdb/base/error.hpp>
 #include <phantomdb/exec/vector/any_operator.hpp>
-#include <phantomdb/sql/monitor/statement_text.hpp>
+#include <phantomdb/sql/session/statement_text.hpp>
 
 #include <atomic>
 #include <cstdint>

@@ -8,11 +8,11 @@
 #include <phantomdb/schema/object_uses.hpp>
 #include <phantomdb/sql/bind/settled_text.hpp>
 #include <phantomdb/sql/define/domain.hpp>
+#include <phantomdb/sql/define/routine.hpp>
+#include <phantomdb/sql/define/stored_meaning.hpp>
 #include <phantomdb/sql/parse/ast_walk.hpp>
 #include <phantomdb/sql/parse/source_text.hpp>
-#include <phantomdb/sql/routine/define.hpp>
 #include <phantomdb/sql/routine/program.hpp>
-#include <phantomdb/sql/routine/stored_meaning.hpp>
 
 #include <functional>
 #include <map>

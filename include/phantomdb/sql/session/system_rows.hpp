@@ -7,7 +7,7 @@
 #include <phantomdb/exec/vector/chunk.hpp>
 #include <phantomdb/query/function.hpp>
 #include <phantomdb/schema/catalog.hpp>
-#include <phantomdb/sql/parse/types.hpp>
+#include <phantomdb/sql/bind/types.hpp>
 #include <phantomdb/sql/session/core.hpp>
 
 #include <algorithm>

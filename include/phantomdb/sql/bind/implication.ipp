@@ -1,4 +1,4 @@
-/// @file Defines what sql/index/implication.hpp declares.
+/// @file Defines what sql/bind/implication.hpp declares.
 ///
 /// AND and OR are taken apart on both sides. Then one test implies another if
 ///   1. they are the same, with `b = true`, `b IS TRUE` and `b` as one;
@@ -7,7 +7,7 @@
 #pragma once
 
 #include <phantomdb/query/ir.hpp>
-#include <phantomdb/sql/index/implication.hpp>
+#include <phantomdb/sql/bind/implication.hpp>
 #include <phantomdb/table/index/index_rows.hpp>
 
 #include <algorithm>

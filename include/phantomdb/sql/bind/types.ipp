@@ -4,9 +4,9 @@
 #include <phantomdb/base/error.hpp>
 #include <phantomdb/catalog/extension_types.hpp>
 #include <phantomdb/sql/bind/binder.hpp>
+#include <phantomdb/sql/bind/types.hpp>
 #include <phantomdb/sql/define/enumeration.hpp>
 #include <phantomdb/sql/parse/parser.hpp>
-#include <phantomdb/sql/parse/types.hpp>
 #include <phantomdb/value/modifier.hpp>
 
 #include <vector>

@@ -7,7 +7,7 @@
 #include <phantomdb/sql/define/rows.hpp>
 #include <phantomdb/sql/parse/source_text.hpp>
 #include <phantomdb/sql/parse/statement_option.hpp>
-#include <phantomdb/sql/system/rows.hpp>
+#include <phantomdb/sql/session/system_rows.hpp>
 
 #include <algorithm>
 #include <map>

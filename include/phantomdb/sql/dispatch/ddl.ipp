@@ -7,11 +7,11 @@
 #include <phantomdb/sql/define/extensions.hpp>
 #include <phantomdb/sql/define/materialized_view.hpp>
 #include <phantomdb/sql/define/range_type.hpp>
+#include <phantomdb/sql/define/replication.hpp>
+#include <phantomdb/sql/define/routine.hpp>
 #include <phantomdb/sql/define/statistics.hpp>
+#include <phantomdb/sql/define/stored_meaning.hpp>
 #include <phantomdb/sql/define/vain_statements.hpp>
-#include <phantomdb/sql/replication/define.hpp>
-#include <phantomdb/sql/routine/define.hpp>
-#include <phantomdb/sql/routine/stored_meaning.hpp>
 
 namespace phantomdb::sql::ddl {
 

@@ -7,11 +7,11 @@
 #include <phantomdb/instance/setting_groups.hpp>
 #include <phantomdb/query/function_resolution.hpp>
 #include <phantomdb/schema/object_uses.hpp>
+#include <phantomdb/sql/define/routine.hpp>
+#include <phantomdb/sql/define/stored_meaning.hpp>
 #include <phantomdb/sql/parse/source_text.hpp>
-#include <phantomdb/sql/routine/define.hpp>
 #include <phantomdb/sql/routine/extra_checks.hpp>
 #include <phantomdb/sql/routine/frame.hpp>
-#include <phantomdb/sql/routine/stored_meaning.hpp>
 
 #include <algorithm>
 #include <cstdint>

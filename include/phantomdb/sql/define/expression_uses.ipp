@@ -1,10 +1,10 @@
-/// @file Defines what sql/system/expression_uses.hpp declares.
+/// @file Defines what sql/define/expression_uses.hpp declares.
 #pragma once
 
 #include <phantomdb/catalog/extension_list.hpp>
 #include <phantomdb/sql/define/ddl.hpp>
+#include <phantomdb/sql/define/expression_uses.hpp>
 #include <phantomdb/sql/parse/ast_walk.hpp>
-#include <phantomdb/sql/system/expression_uses.hpp>
 
 #include <algorithm>
 #include <charconv>

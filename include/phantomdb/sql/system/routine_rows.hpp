@@ -3,9 +3,9 @@
 
 #include <phantomdb/catalog/catalog_text.hpp>
 #include <phantomdb/catalog/function_ids.hpp>
-#include <phantomdb/sql/routine/define.hpp>
+#include <phantomdb/sql/define/routine.hpp>
+#include <phantomdb/sql/session/system_rows.hpp>
 #include <phantomdb/sql/system/dependencies.hpp>
-#include <phantomdb/sql/system/rows.hpp>
 #include <phantomdb/value/array.hpp>
 
 #include <cstdint>

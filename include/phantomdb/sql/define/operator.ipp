@@ -7,9 +7,9 @@
 #include <phantomdb/catalog/routine_text.hpp>
 #include <phantomdb/query/packed_resolution.hpp>
 #include <phantomdb/schema/object_uses.hpp>
+#include <phantomdb/sql/define/routine.hpp>
 #include <phantomdb/sql/parse/statement_option.hpp>
 #include <phantomdb/sql/routine/conditions.hpp>
-#include <phantomdb/sql/routine/define.hpp>
 #include <phantomdb/sql/routine/program.hpp>
 
 #include <algorithm>

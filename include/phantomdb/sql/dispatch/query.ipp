@@ -2,10 +2,10 @@
 #include <phantomdb/cluster/replica.hpp>
 #include <phantomdb/cluster/shards/placed_rows.hpp>
 #include <phantomdb/exec/vector/executable.hpp>
+#include <phantomdb/sql/bind/types.hpp>
 #include <phantomdb/sql/define/descriptions.hpp>
 #include <phantomdb/sql/documents/shapes.hpp>
 #include <phantomdb/sql/parse/source_text.hpp>
-#include <phantomdb/sql/parse/types.hpp>
 #include <phantomdb/sql/routine/triggers.hpp>
 #include <phantomdb/sql/session/compiled_query.hpp>
 #include <phantomdb/sql/session/core.hpp>

@@ -1,10 +1,10 @@
-/// @file Defines what sql/monitor/statement_text.hpp declares.
+/// @file Defines what sql/session/statement_text.hpp declares.
 #pragma once
 
 #include <phantomdb/base/error.hpp>
 #include <phantomdb/catalog/token_reader.hpp>
-#include <phantomdb/sql/monitor/statement_text.hpp>
 #include <phantomdb/sql/parse/literal_scan.hpp>
+#include <phantomdb/sql/session/statement_text.hpp>
 #include <phantomdb/value/utf8.hpp>
 
 #include <algorithm>

@@ -12,10 +12,10 @@
 #include <phantomdb/schema/object_head.hpp>
 #include <phantomdb/sql/bind/settled_text.hpp>
 #include <phantomdb/sql/define/ddl.hpp>
+#include <phantomdb/sql/define/definition_text.hpp>
+#include <phantomdb/sql/define/expression_uses.hpp>
 #include <phantomdb/sql/parse/ast_walk.hpp>
 #include <phantomdb/sql/parse/source_text.hpp>
-#include <phantomdb/sql/system/definition_text.hpp>
-#include <phantomdb/sql/system/expression_uses.hpp>
 
 #include <algorithm>
 #include <set>

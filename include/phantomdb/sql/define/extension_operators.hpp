@@ -6,9 +6,9 @@
 #include <phantomdb/catalog/extension_types.hpp>
 #include <phantomdb/catalog/token_reader.hpp>
 #include <phantomdb/sql/bind/settled_text.hpp>
+#include <phantomdb/sql/define/definition_text.hpp>
 #include <phantomdb/sql/parse/ast_walk.hpp>
 #include <phantomdb/sql/parse/parser.hpp>
-#include <phantomdb/sql/system/definition_text.hpp>
 
 #include <cctype>
 #include <map>

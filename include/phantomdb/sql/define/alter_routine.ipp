@@ -4,7 +4,7 @@
 #include <phantomdb/catalog/quoting.hpp>
 #include <phantomdb/catalog/routine_text.hpp>
 #include <phantomdb/schema/object_uses.hpp>
-#include <phantomdb/sql/routine/define.hpp>
+#include <phantomdb/sql/define/routine.hpp>
 #include <phantomdb/sql/routine/program.hpp>
 
 #include <algorithm>

@@ -1,4 +1,4 @@
-/// @file Defines what sql/index/definition.hpp declares.
+/// @file Defines what sql/define/index_definition.hpp declares.
 #pragma once
 
 #include <phantomdb/catalog/extension_list.hpp>
@@ -11,7 +11,7 @@
 #include <phantomdb/sql/collation/declared.hpp>
 #include <phantomdb/sql/define/ddl.hpp>
 #include <phantomdb/sql/define/expression_code.hpp>
-#include <phantomdb/sql/index/definition.hpp>
+#include <phantomdb/sql/define/index_definition.hpp>
 #include <phantomdb/sql/parse/source_text.hpp>
 #include <phantomdb/table/row_program.hpp>
 

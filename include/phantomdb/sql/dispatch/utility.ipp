@@ -1,13 +1,13 @@
 #include <phantomdb/catalog/role_rights.hpp>
 #include <phantomdb/instance/setting_groups.hpp>
 #include <phantomdb/schema/inheritance.hpp>
+#include <phantomdb/sql/bind/types.hpp>
 #include <phantomdb/sql/define/ddl.hpp>
 #include <phantomdb/sql/define/domain.hpp>
 #include <phantomdb/sql/define/enumeration.hpp>
 #include <phantomdb/sql/define/stored_settings.hpp>
+#include <phantomdb/sql/dispatch/statement_words.hpp>
 #include <phantomdb/sql/parse/source_text.hpp>
-#include <phantomdb/sql/parse/statement_words.hpp>
-#include <phantomdb/sql/parse/types.hpp>
 #include <phantomdb/sql/routine/invoke.hpp>
 #include <phantomdb/sql/routine/triggers.hpp>
 #include <phantomdb/sql/session/compiled_query.hpp>

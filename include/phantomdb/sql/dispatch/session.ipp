@@ -1,9 +1,9 @@
 #include <phantomdb/base/cancellation.hpp>
 #include <phantomdb/sql/define/expression_code.hpp>
+#include <phantomdb/sql/dispatch/coming_lookups.hpp>
+#include <phantomdb/sql/dispatch/lent_triggers.hpp>
 #include <phantomdb/sql/parse/escaped_strings.hpp>
 #include <phantomdb/sql/parse/statement_option.hpp>
-#include <phantomdb/sql/routine/lent_triggers.hpp>
-#include <phantomdb/sql/session/coming_lookups.hpp>
 #include <phantomdb/sql/session/compiled_query.hpp>
 #include <phantomdb/sql/session/core.hpp>
 #include <phantomdb/sql/session/portal_rows.hpp>

@@ -7,7 +7,7 @@
 #include <phantomdb/catalog/quoting.hpp>
 #include <phantomdb/catalog/routine_text.hpp>
 #include <phantomdb/catalog/token_reader.hpp>
-#include <phantomdb/sql/routine/define.hpp>
+#include <phantomdb/sql/define/routine.hpp>
 #include <phantomdb/sql/routine/frame.hpp>
 #include <phantomdb/value/text_io.hpp>
 

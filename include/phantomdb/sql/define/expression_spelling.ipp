@@ -1,4 +1,4 @@
-/// @file Defines `spelled_expressions` of sql/system/definition_text.hpp.
+/// @file Defines `spelled_expressions` of sql/define/definition_text.hpp.
 ///
 /// 1. The parse tree is written bottom up. The bound form will not do: it has folded constants, and lost what was a keyword.
 /// 2. The signature that an operator or call resolves to says which casts to show on its arguments.
@@ -12,11 +12,11 @@
 #include <phantomdb/catalog/quoting.hpp>
 #include <phantomdb/query/packed_resolution.hpp>
 #include <phantomdb/sql/bind/collations.hpp>
-#include <phantomdb/sql/parse/types.hpp>
+#include <phantomdb/sql/bind/types.hpp>
+#include <phantomdb/sql/define/definition_text.hpp>
+#include <phantomdb/sql/define/expression_uses.hpp>
+#include <phantomdb/sql/define/extension_operators.hpp>
 #include <phantomdb/sql/session/core.hpp>
-#include <phantomdb/sql/system/definition_text.hpp>
-#include <phantomdb/sql/system/expression_uses.hpp>
-#include <phantomdb/sql/system/extension_operators.hpp>
 #include <phantomdb/value/text_io.hpp>
 
 #include <algorithm>

@@ -1,4 +1,4 @@
-/// @file Defines what sql/replication/define.hpp declares.
+/// @file Defines what sql/define/replication.hpp declares.
 #pragma once
 
 #include <phantomdb/catalog/quoting.hpp>
@@ -6,8 +6,8 @@
 #include <phantomdb/instance/feed_rules.hpp>
 #include <phantomdb/schema/inheritance.hpp>
 #include <phantomdb/sql/define/ddl.hpp>
+#include <phantomdb/sql/define/replication.hpp>
 #include <phantomdb/sql/parse/statement_option.hpp>
-#include <phantomdb/sql/replication/define.hpp>
 #include <phantomdb/sql/replication/subscription_records.hpp>
 
 #include <boost/algorithm/string/classification.hpp>

@@ -7,10 +7,10 @@
 #include <phantomdb/instance/settings.hpp>
 #include <phantomdb/schema/implied_types.hpp>
 #include <phantomdb/schema/object_head.hpp>
+#include <phantomdb/sql/define/routine.hpp>
+#include <phantomdb/sql/define/stored_meaning.hpp>
 #include <phantomdb/sql/parse/ast_walk.hpp>
-#include <phantomdb/sql/routine/define.hpp>
 #include <phantomdb/sql/routine/program.hpp>
-#include <phantomdb/sql/routine/stored_meaning.hpp>
 
 #include <algorithm>
 #include <map>

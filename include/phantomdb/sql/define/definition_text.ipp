@@ -1,14 +1,14 @@
-/// @file Defines `shown_definition` of sql/system/definition_text.hpp.
+/// @file Defines `shown_definition` of sql/define/definition_text.hpp.
 #pragma once
 
 #include <phantomdb/catalog/catalog_text.hpp>
 #include <phantomdb/catalog/extension_list.hpp>
 #include <phantomdb/catalog/index_text.hpp>
 #include <phantomdb/sql/bind/settled_text.hpp>
+#include <phantomdb/sql/define/definition_text.hpp>
+#include <phantomdb/sql/define/extension_operators.hpp>
 #include <phantomdb/sql/parse/ast_walk.hpp>
 #include <phantomdb/sql/session/core.hpp>
-#include <phantomdb/sql/system/definition_text.hpp>
-#include <phantomdb/sql/system/extension_operators.hpp>
 #include <phantomdb/value/text_io.hpp>
 
 #include <algorithm>
