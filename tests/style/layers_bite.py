@@ -17,6 +17,9 @@ TREE = {
     "exec/unknown/x.hpp": "\n",
     "exec/vector/chunk.hpp": "#include <phantomdb/exec/gone.ipp>\n",
     "manager/x.hpp": "\n",
+    "sql/parse/ast.hpp": "#include <phantomdb/sql/shared.hpp>\n",
+    "sql/session/core.hpp": "#include <phantomdb/sql/shared.hpp>\n",
+    "sql/shared.hpp": "#include <phantomdb/sql/session/core.hpp>\n",
     "phantomdb.hpp": "#include <phantomdb/query/ir.hpp>\n",
 }
 EXPECTED = [
@@ -29,7 +32,9 @@ EXPECTED = [
     "include/phantomdb/manager/x.hpp:1: 'manager/x.hpp' is in a folder that no layer names",
     "include/phantomdb/query/ir.hpp:1: 'query/ir.hpp' includes \"phantomdb/base/config.hpp\"; say <phantomdb/layer/file.hpp>",
     "include/phantomdb/query/ir.hpp:2: 'query/ir.hpp' includes the umbrella 'phantomdb.hpp'",
-    "9 include(s) against the layers",
+    "include/phantomdb/sql/parse/ast.hpp:1: 'sql/parse/ast.hpp' (subfolder rank 0) includes 'sql/session/core.hpp' (subfolder rank 3)"
+    " through 'sql/shared.hpp'",
+    "10 include(s) against the layers",
 ]
 
 checker = pathlib.Path(__file__).resolve().parents[2] / "tools" / "check_layers"

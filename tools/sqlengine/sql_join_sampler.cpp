@@ -1,1 +1,1 @@
-#include <phantomdb/sql/statistics/join_sampler.ipp>
+#include <phantomdb/sql/estimation/join_sampler.ipp>

@@ -1,12 +1,11 @@
 /// @file Implements calls of functions and aggregates.
 #pragma once
 
+#include <phantomdb/catalog/extension_list.hpp>
 #include <phantomdb/query/packed_resolution.hpp>
 #include <phantomdb/sql/bind/binding.hpp>
 #include <phantomdb/sql/bind/lineage.hpp>
 #include <phantomdb/sql/bind/types.hpp>
-#include <phantomdb/sql/define/enumeration.hpp>
-#include <phantomdb/sql/define/extensions.hpp>
 
 #include <algorithm>
 #include <tuple>

@@ -2,8 +2,8 @@
 #pragma once
 
 #include <phantomdb/sql/bind/binding.hpp>
+#include <phantomdb/sql/bind/code_writer.hpp>
 #include <phantomdb/sql/bind/implication.hpp>
-#include <phantomdb/sql/define/expression_code.hpp>
 
 #include <algorithm>
 

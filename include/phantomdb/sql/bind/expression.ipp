@@ -4,8 +4,8 @@
 #include <phantomdb/sql/bind/binding.hpp>
 #include <phantomdb/sql/bind/collations.hpp>
 #include <phantomdb/sql/bind/lineage.hpp>
+#include <phantomdb/sql/bind/type_lookup.hpp>
 #include <phantomdb/sql/bind/types.hpp>
-#include <phantomdb/sql/define/domain.hpp>
 
 #include <charconv>
 #include <unordered_map>

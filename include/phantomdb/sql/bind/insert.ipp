@@ -3,7 +3,7 @@
 
 #include <phantomdb/sql/bind/binding.hpp>
 #include <phantomdb/sql/bind/types.hpp>
-#include <phantomdb/sql/define/index_definition.hpp>
+#include <phantomdb/sql/parse/column_references.hpp>
 
 #include <algorithm>
 
@@ -200,7 +200,7 @@ void binding::on_conflict(ast clause_node, node change, shared_table const& tabl
     node const use = source_uses_[static_cast<std::size_t>(rel(change).source)];
     if (index != none) {  // to look for rows in its way is to read them
         made_.uses[static_cast<std::size_t>(use)].rights |= schema::rights::select;
-        for (std::int16_t column : ddl::columns_used(*table, table->indexes[static_cast<std::size_t>(index)]))
+        for (std::int16_t column : columns_used(*table, table->indexes[static_cast<std::size_t>(index)]))
             made_.uses[static_cast<std::size_t>(use)].read.push_back(column);
     }
     rel(change).conflict = nothing ? query::conflict_action::nothing : query::conflict_action::update;

@@ -4,7 +4,7 @@
 #include <phantomdb/catalog/object_rights.hpp>
 #include <phantomdb/query/packed_resolution.hpp>
 #include <phantomdb/sql/bind/binding.hpp>
-#include <phantomdb/sql/define/range_type.hpp>
+#include <phantomdb/sql/bind/type_lookup.hpp>
 
 #include <algorithm>
 

@@ -2,8 +2,8 @@
 #pragma once
 
 #include <phantomdb/sql/bind/binding.hpp>
+#include <phantomdb/sql/bind/type_lookup.hpp>
 #include <phantomdb/sql/bind/types.hpp>
-#include <phantomdb/sql/define/domain.hpp>
 
 #include <algorithm>
 

@@ -1,10 +1,10 @@
 #include <phantomdb/exec/vector/executable.hpp>
 #include <phantomdb/plan/planner.hpp>
+#include <phantomdb/schema/catalog_enums.hpp>
 #include <phantomdb/sql/bind/binder.hpp>
 #include <phantomdb/sql/bind/immutability.hpp>
 #include <phantomdb/sql/bind/rule_check.hpp>
 #include <phantomdb/sql/bind/types.hpp>
-#include <phantomdb/sql/define/enumeration.hpp>
 #include <phantomdb/sql/parse/parser.hpp>
 #include <phantomdb/sql/parse/source_text.hpp>
 #include <phantomdb/table/constraints/row_errors.hpp>
@@ -56,7 +56,7 @@ void rule_check::run(schema::table_descriptor const& table, std::function<void(s
                      std::function<void(std::string)> const& found) {
     auto const home = catalog_.schema(table.schema);
     if (!home) return;
-    catalog_enums const enums(catalog_);
+    schema::catalog_enums const enums(catalog_);
     format_settings settings;
     settings.names = &enums;
     bind_context context;

@@ -3,9 +3,9 @@
 
 #include <phantomdb/base/error.hpp>
 #include <phantomdb/catalog/extension_types.hpp>
+#include <phantomdb/schema/catalog.hpp>
 #include <phantomdb/sql/bind/binder.hpp>
 #include <phantomdb/sql/bind/types.hpp>
-#include <phantomdb/sql/define/enumeration.hpp>
 #include <phantomdb/sql/parse/parser.hpp>
 #include <phantomdb/value/modifier.hpp>
 

@@ -38,7 +38,7 @@ copy_condition::copy_condition(session_core& session, prepared_statement const& 
 }
 
 void copy_condition::add_named_columns(ast condition, schema::table_descriptor const& table) {
-    for (std::string const& name : ddl::referenced_columns(condition)) {
+    for (std::string const& name : referenced_columns(condition)) {
         int const ordinal = table.find_column(name);
         if (ordinal < 0 || std::ranges::count(columns_, ordinal) != 0) continue;
         if (table.columns[static_cast<std::size_t>(ordinal)].generated == schema::generation::always_stored) {

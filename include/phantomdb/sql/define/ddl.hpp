@@ -4,7 +4,9 @@
 #include <phantomdb/schema/catalog.hpp>
 #include <phantomdb/sql/bind/settled_text.hpp>
 #include <phantomdb/sql/parse/ast.hpp>
+#include <phantomdb/sql/parse/column_references.hpp>
 #include <phantomdb/sql/session/core.hpp>
+#include <phantomdb/sql/session/ddl_retry.hpp>
 
 #include <algorithm>
 #include <functional>
@@ -65,10 +67,6 @@ void refuse_tablespace(std::string_view name);
 
 /// Where a node's text begins.
 inline std::size_t place_of(ast node) { return static_cast<std::size_t>(std::max<std::int64_t>(node.location(), 0)); }
-
-/// Runs what changes the catalog, and runs it again where others have changed what it rests on before it had the locks for it.
-std::optional<std::string> until_settled(session_core& session,
-                                         std::function<std::optional<std::string>()> const& define);
 
 // --- tables (table.ipp)
 
@@ -177,8 +175,6 @@ void check_operator_class(ast_list names, type_id type, schema::engine method);
 
 // --- stored expressions (expressions.ipp)
 
-/// Names of the columns a parse tree refers to, each once.
-std::vector<std::string> referenced_columns(ast tree);
 /// NULL, with or without a type. As a default that is none.
 bool is_null_constant(ast expression);
 /// An expression as the catalog keeps it, with a meaning that no setting, time or name of a table changes (settled_text.hpp). `before`

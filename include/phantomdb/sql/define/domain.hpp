@@ -6,6 +6,7 @@
 
 #include <phantomdb/schema/catalog.hpp>
 #include <phantomdb/sql/bind/binder.hpp>
+#include <phantomdb/sql/bind/type_lookup.hpp>
 #include <phantomdb/sql/parse/ast.hpp>
 
 #include <cstddef>
@@ -17,19 +18,6 @@
 namespace phantomdb::sql {
 
 class session_core;
-
-/// The domain that a `TypeName` node means; null where it means another type.
-std::shared_ptr<schema::type_descriptor const> domain_of(ast type_name, name_space const& names);
-
-/// A condition that values of a domain keep. `expression` calls the value VALUE.
-struct domain_rule {
-    std::string name;  ///< empty: NOT NULL
-    std::string expression;
-    schema::object_id domain = 0;  ///< which says so
-    bool validated = true;
-};
-/// Those of the domains that it is made over come first.
-std::vector<domain_rule> rules_of(schema::catalog const& catalog, schema::type_descriptor const& domain);
 
 namespace ddl {
 

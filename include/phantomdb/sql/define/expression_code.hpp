@@ -3,6 +3,7 @@
 
 #include <phantomdb/query/ir.hpp>
 #include <phantomdb/schema/descriptor.hpp>
+#include <phantomdb/sql/bind/code_writer.hpp>
 
 #include <optional>
 #include <string>
@@ -17,12 +18,6 @@ bool lacks_codes(schema::table_descriptor const& table);
 /// The table with its defaults, generated columns and CHECK conditions as code; nothing where there is nothing to write. The table is
 /// that of the session's edit.
 std::optional<schema::table_descriptor> with_codes(session_core& session, schema::table_descriptor const& table);
-
-/// An expression over the columns of `source`. Other columns, parameters, subqueries and the rest of a huge expression become `beyond`.
-schema::expression_code code_over_source(query::query_view const& q, query::node expression, query::node source);
-
-/// The one column of a SELECT without FROM; the columns of the code are its parameters.
-schema::expression_code code_over_parameters(query::query_view const& bound);
 
 /// The condition of a domain; column 0 of the code is the value. Throws what is wrong with it.
 schema::expression_code code_over_value(session_core& session, std::string const& condition, sql_type type);

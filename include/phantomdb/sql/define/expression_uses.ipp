@@ -68,7 +68,7 @@ expression_uses uses_of_expression(name_space const& names, std::string const& e
 std::vector<std::int16_t> columns_read_by(schema::table_descriptor const& table, std::string const& expression) {
     std::vector<std::int16_t> ordinals;
     parsed_expression const parsed = parse_expression(expression);
-    for (std::string const& name : ddl::referenced_columns(parsed.root)) {
+    for (std::string const& name : referenced_columns(parsed.root)) {
         if (int const ordinal = table.find_column(name); ordinal >= 0)
             ordinals.push_back(static_cast<std::int16_t>(ordinal));
     }

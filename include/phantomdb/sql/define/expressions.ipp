@@ -19,17 +19,6 @@ bool is_null_constant(ast expression) {
     return expression.is("A_Const") && expression.flag("isnull");
 }
 
-std::vector<std::string> referenced_columns(ast tree) {
-    std::vector<std::string> names;
-    walk(tree, [&](std::string_view kind, boost::json::value const& fields) {
-        if (kind != "ColumnRef") return;
-        auto parts = ast(&fields).names("fields");
-        if (parts.empty() || parts.back().empty()) return;
-        if (std::find(names.begin(), names.end(), parts.back()) == names.end()) names.emplace_back(parts.back());
-    });
-    return names;
-}
-
 std::vector<schema::object_id> referenced_relations(session_core& session, ast query) {
     std::vector<schema::object_id> ids;
     auto add = [&](schema::object_id id) {

@@ -3,6 +3,7 @@
 
 #include <phantomdb/schema/descriptor.hpp>
 #include <phantomdb/sql/parse/ast.hpp>
+#include <phantomdb/sql/parse/column_references.hpp>
 
 #include <string>
 #include <string_view>
@@ -34,7 +35,5 @@ void settle_primary_key(schema::table_descriptor const& table, schema::index_des
 
 /// The predicates and expressions of a table's indexes, for who renames what they name.
 std::vector<std::string*> index_texts(schema::table_descriptor& table);
-/// The columns in keys, expressions, INCLUDE and the predicate, rising.
-std::vector<std::int16_t> columns_used(schema::table_descriptor const& table, schema::index_descriptor const& index);
 
 }  // namespace phantomdb::sql::ddl

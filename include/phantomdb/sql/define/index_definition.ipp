@@ -412,19 +412,4 @@ std::vector<std::string*> index_texts(schema::table_descriptor& table) {
     return texts;
 }
 
-std::vector<std::int16_t> columns_used(schema::table_descriptor const& table, schema::index_descriptor const& index) {
-    std::set<std::int16_t> columns(index.included.begin(), index.included.end());
-    auto const add = [&](std::string const& text) {
-        if (text.empty()) return;
-        for (std::string const& name : referenced_columns(parse_expression(text).root))
-            columns.insert(static_cast<std::int16_t>(table.find_column(name)));
-    };
-    add(index.predicate);
-    for (auto const& key : index.keys) {
-        columns.insert(key.column);
-        add(key.expression);
-    }
-    return {columns.lower_bound(0), columns.end()};
-}
-
 }  // namespace phantomdb::sql::ddl

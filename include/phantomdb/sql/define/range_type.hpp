@@ -1,7 +1,8 @@
-/// @file Declares CREATE TYPE … AS RANGE, and how calls find the constructors of such types.
+/// @file Declares CREATE TYPE … AS RANGE.
 #pragma once
 
 #include <phantomdb/catalog/name_space.hpp>
+#include <phantomdb/sql/bind/type_lookup.hpp>
 #include <phantomdb/sql/parse/ast.hpp>
 
 #include <memory>
@@ -12,10 +13,6 @@
 namespace phantomdb::sql {
 
 class session_core;
-
-/// The range or multirange type that a call of this name constructs; null for other names. A constructor has its type's name.
-std::shared_ptr<schema::type_descriptor const> find_constructed_range(name_space const& names,
-                                                                      std::vector<std::string_view> const& parts);
 
 namespace ddl {
 

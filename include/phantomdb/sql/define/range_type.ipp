@@ -19,16 +19,6 @@
 
 namespace phantomdb::sql {
 
-std::shared_ptr<schema::type_descriptor const> find_constructed_range(name_space const& names,
-                                                                      std::vector<std::string_view> const& parts) {
-    std::string_view const name = parts.back(), home = parts.size() > 1 ? parts[parts.size() - 2] : "";
-    if (home.empty() && (!query::detail::functions_named(name).empty() || !packed_functions_named(name).empty() ||
-                         !query::detail::aggregates_named(name).empty()))
-        return nullptr;
-    auto const type = find_made_type(names, home, name);
-    return type && type->range ? type : nullptr;
-}
-
 namespace ddl {
 namespace {
 

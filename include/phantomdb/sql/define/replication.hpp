@@ -17,8 +17,6 @@ void begin_feed(session_core& session, schema::table_descriptor& table, ast_list
 /// Takes `keep_changes` from ALTER TABLE … SET (…) or RESET (…).
 void alter_feed(session_core& session, schema::object_id table, ast_list options, bool resets);
 
-/// Has a table keep the versions of its rows, as one that a subscription writes must. Locks it.
-void keep_versions(session_core& session, schema::object_id table);
 /// 55006 for a database with subscriptions.
 void require_no_subscriptions(schema::database_descriptor const& database);
 

@@ -371,19 +371,6 @@ void alter_feed(session_core& session, schema::object_id id, ast_list options, b
     if (table.feed != before) session.edit().put(std::move(table));
 }
 
-void keep_versions(session_core& session, schema::object_id id) {
-    until_settled(session, [&]() -> std::optional<std::string> {
-        session.edit();
-        session.lock_for_definition(id);
-        if (auto const stored = session.edit().now().table(id)) {
-            schema::table_descriptor table = *stored;
-            table.feed.keeps_versions = true;
-            session.edit().put(std::move(table));
-        }
-        return std::nullopt;
-    });
-}
-
 void require_no_subscriptions(schema::database_descriptor const& database) {
     if (database.replication.subscriptions.empty()) return;
     throw error(errc::object_in_use,

@@ -8,11 +8,11 @@
 #include <phantomdb/sql/collation/declared.hpp>
 #include <phantomdb/sql/define/temporary.hpp>
 #include <phantomdb/sql/documents/shapes.hpp>
+#include <phantomdb/sql/estimation/join_sampler.hpp>
+#include <phantomdb/sql/estimation/table_estimator.hpp>
 #include <phantomdb/sql/index/planning.hpp>
 #include <phantomdb/sql/session/compiled_query.hpp>
 #include <phantomdb/sql/session/core.hpp>
-#include <phantomdb/sql/statistics/join_sampler.hpp>
-#include <phantomdb/sql/statistics/table_estimator.hpp>
 #include <phantomdb/sql/system/tables.hpp>
 
 #include <algorithm>

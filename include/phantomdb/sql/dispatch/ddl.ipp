@@ -69,25 +69,6 @@ std::optional<std::string> define(session_core& session, prepared_statement cons
     return std::nullopt;
 }
 
-/// Keeps what a statement has to say until it is certain that it is not run again.
-class said_once {
-public:
-    explicit said_once(session_core& session) : session_(session) { session.kept_notices = &notices_; }
-    ~said_once() {
-        session_.kept_notices = nullptr;
-        if (session_.sink == nullptr) return;
-        for (notice const& one : notices_) session_.sink->on_notice(one);
-    }
-    said_once(said_once const&) = delete;
-    said_once& operator=(said_once const&) = delete;
-
-    void take_back() { notices_.clear(); }
-
-private:
-    session_core& session_;
-    std::vector<notice> notices_;
-};
-
 }  // namespace
 
 std::optional<std::string> run(session_core& session, prepared_statement const& prepared,
@@ -99,27 +80,6 @@ std::optional<std::string> run(session_core& session, prepared_statement const& 
         if (tag && !is_element) preserve_stored_meanings(session, before, prepared.node());
         return tag;
     });
-}
-
-std::optional<std::string> until_settled(session_core& session,
-                                         std::function<std::optional<std::string>()> const& define) {
-    // An element of CREATE SCHEMA: all of it begins again.
-    if (session.kept_notices != nullptr) return define();
-    savepoint const before = session.now({});
-    said_once said(session);
-    for (;;) {
-        try {
-            auto tag = define();
-            session.finish_edit();
-            session.transaction->release(before.mark);
-            return tag;
-        } catch (exec::definitions_moved const&) {
-            if (session.level != mvcc::isolation::read_committed) throw;
-            said.take_back();
-            session.undo_to(before);
-            session.start_statement();
-        }
-    }
 }
 
 std::string_view object_word(std::string_view type) {

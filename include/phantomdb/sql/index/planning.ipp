@@ -2,8 +2,8 @@
 #pragma once
 
 #include <phantomdb/plan/expression_facts.hpp>
+#include <phantomdb/sql/bind/code_writer.hpp>
 #include <phantomdb/sql/bind/implication.hpp>
-#include <phantomdb/sql/define/expression_code.hpp>
 #include <phantomdb/sql/index/planning.hpp>
 #include <phantomdb/table/index/index_rows.hpp>
 #include <phantomdb/value/compare.hpp>

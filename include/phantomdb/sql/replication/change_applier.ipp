@@ -4,15 +4,33 @@
 #include <phantomdb/catalog/quoting.hpp>
 #include <phantomdb/codec/hash64.hpp>
 #include <phantomdb/instance/feed_rules.hpp>
-#include <phantomdb/sql/define/replication.hpp>
 #include <phantomdb/sql/replication/change_applier.hpp>
 #include <phantomdb/sql/routine/triggers.hpp>
+#include <phantomdb/sql/session/ddl_retry.hpp>
 #include <phantomdb/storage/hybrid/routes.hpp>
 
 #include <algorithm>
 #include <tuple>
 
 namespace phantomdb::sql::replication {
+
+namespace {
+
+/// Makes a table keep the versions of its rows, as a table that a subscription writes must. Locks the table.
+void keep_versions(session_core& session, schema::object_id id) {
+    ddl::until_settled(session, [&]() -> std::optional<std::string> {
+        session.edit();
+        session.lock_for_definition(id);
+        if (auto const stored = session.edit().now().table(id)) {
+            schema::table_descriptor table = *stored;
+            table.feed.keeps_versions = true;
+            session.edit().put(std::move(table));
+        }
+        return std::nullopt;
+    });
+}
+
+}  // namespace
 
 acting_role::acting_role(session_core& session, schema::object_id role)
     : session_(session),
@@ -97,7 +115,7 @@ void change_applier::find_table() {
                 .with_hint("Give it the primary key that it has on the publisher.");
         }
         if (!table_->feed.keeps_versions) {
-            ddl::keep_versions(session_, table_->id);
+            keep_versions(session_, table_->id);
             continue;
         }
         session_.lock_for_writing(table_->id);

@@ -3,8 +3,8 @@
 
 #include <phantomdb/catalog/routine_text.hpp>
 #include <phantomdb/exec/vector/chunk_flow.hpp>
+#include <phantomdb/sql/bind/code_writer.hpp>
 #include <phantomdb/sql/bind/lineage.hpp>
-#include <phantomdb/sql/define/expression_code.hpp>
 #include <phantomdb/sql/instance_state.hpp>
 #include <phantomdb/sql/parse/escaped_strings.hpp>
 #include <phantomdb/sql/routine/extra_checks.hpp>

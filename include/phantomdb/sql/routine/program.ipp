@@ -5,8 +5,8 @@
 #include <phantomdb/catalog/routine_text.hpp>
 #include <phantomdb/catalog/token_reader.hpp>
 #include <phantomdb/sql/bind/collations.hpp>
+#include <phantomdb/sql/bind/type_lookup.hpp>
 #include <phantomdb/sql/bind/types.hpp>
-#include <phantomdb/sql/define/domain.hpp>
 #include <phantomdb/sql/parse/escaped_strings.hpp>
 #include <phantomdb/sql/routine/program.hpp>
 

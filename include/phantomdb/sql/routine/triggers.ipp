@@ -1,8 +1,8 @@
 /// @file Defines what sql/routine/triggers.hpp declares.
 #pragma once
 
-#include <phantomdb/sql/define/ddl.hpp>
 #include <phantomdb/sql/instance_state.hpp>
+#include <phantomdb/sql/parse/column_references.hpp>
 #include <phantomdb/sql/routine/frame.hpp>
 #include <phantomdb/sql/routine/transition_table.hpp>
 #include <phantomdb/sql/routine/triggers.hpp>
@@ -169,7 +169,7 @@ bool is_updated_column(schema::table_descriptor const& table, std::int16_t ordin
     schema::column_descriptor const& column = table.columns[static_cast<std::size_t>(ordinal)];
     if (column.generated != schema::generation::always_stored) return std::ranges::count(assigned, ordinal) > 0;
     return std::ranges::any_of(
-        ddl::referenced_columns(parse_expression(column.default_expression).root),
+        referenced_columns(parse_expression(column.default_expression).root),
         [&](std::string const& name) { return std::ranges::count(assigned, table.find_column(name)) > 0; });
 }
 

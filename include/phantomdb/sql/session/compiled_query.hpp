@@ -7,7 +7,7 @@
 #include <phantomdb/sql/bind/binder.hpp>
 #include <phantomdb/sql/bind/literal_slots.hpp>
 #include <phantomdb/sql/session.hpp>
-#include <phantomdb/sql/statistics/table_estimator.hpp>
+#include <phantomdb/sql/statistics/plan_assumptions.hpp>
 
 #include <cstdint>
 #include <optional>

@@ -169,8 +169,7 @@ private:
                 add_uses(user, uses_of_expression(names_, key.expression));
                 add_collation_use(user, key.collation);
             }
-            for (std::int16_t column : ddl::columns_used(table, index))
-                add(user, relation_at(table.id, column), automatic);
+            for (std::int16_t column : columns_used(table, index)) add(user, relation_at(table.id, column), automatic);
         }
         for (auto const& check : table.checks) {
             if (check.origin) continue;

@@ -1,6 +1,6 @@
 #include <phantomdb/plan/expression_facts.hpp>
+#include <phantomdb/sql/estimation/table_estimator.hpp>
 #include <phantomdb/sql/session/core.hpp>
-#include <phantomdb/sql/statistics/table_estimator.hpp>
 #include <phantomdb/value/compare.hpp>
 
 #include <algorithm>

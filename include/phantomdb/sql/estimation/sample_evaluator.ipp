@@ -1,6 +1,6 @@
 #include <phantomdb/exec/vector/plan_compiler.hpp>
+#include <phantomdb/sql/estimation/sample_evaluator.hpp>
 #include <phantomdb/sql/session/core.hpp>
-#include <phantomdb/sql/statistics/sample_evaluator.hpp>
 
 #include <algorithm>
 #include <ctime>

@@ -1,10 +1,10 @@
-/// @file Defines what sql/statistics/join_sampler.hpp declares.
+/// @file Defines what sql/estimation/join_sampler.hpp declares.
 #pragma once
 
 #include <phantomdb/plan/rewrite/properties.hpp>
+#include <phantomdb/sql/estimation/join_sampler.hpp>
+#include <phantomdb/sql/estimation/sampled_leaf.hpp>
 #include <phantomdb/sql/session/core.hpp>
-#include <phantomdb/sql/statistics/join_sampler.hpp>
-#include <phantomdb/sql/statistics/sampled_leaf.hpp>
 
 #include <cmath>
 #include <random>

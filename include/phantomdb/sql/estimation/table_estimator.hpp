@@ -9,8 +9,9 @@
 #pragma once
 
 #include <phantomdb/plan/facts.hpp>
+#include <phantomdb/sql/estimation/sample_evaluator.hpp>
 #include <phantomdb/sql/statistics/column_condition.hpp>
-#include <phantomdb/sql/statistics/sample_evaluator.hpp>
+#include <phantomdb/sql/statistics/plan_assumptions.hpp>
 #include <phantomdb/sql/statistics/table_statistics.hpp>
 
 #include <map>
@@ -19,16 +20,6 @@
 #include <vector>
 
 namespace phantomdb::sql {
-
-/// What the estimates of a plan rest on.
-struct plan_assumptions {
-    std::vector<assumed_share> shares;
-    std::vector<std::pair<schema::table_layout const*, std::weak_ptr<table_sample const>>> samples;
-    bool uses_parameters = false;  ///< the planner asked for the share of a condition with parameters
-    bool is_provisional = false;   ///< a share was not given, for lack of their values or of a transaction
-
-    bool depend_on_execution() const { return uses_parameters || is_provisional; }
-};
 
 /// What the estimators of one planning share. `parameters` is empty while their values are not known.
 struct estimation {

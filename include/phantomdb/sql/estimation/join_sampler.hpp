@@ -10,7 +10,7 @@
 
 #include <phantomdb/exec/vector/executable.hpp>
 #include <phantomdb/plan/join_probe.hpp>
-#include <phantomdb/sql/statistics/table_estimator.hpp>
+#include <phantomdb/sql/estimation/table_estimator.hpp>
 
 #include <vector>
 
