@@ -29,6 +29,7 @@
 #include <phantomdb/database/untyped_feed.ipp>
 #include <phantomdb/database/untyped_saga.ipp>
 #include <phantomdb/database/untyped_work.ipp>
+#include <phantomdb/database/work_engine.ipp>
 #include <phantomdb/exec/group_slots.ipp>
 #include <phantomdb/exec/row_chains.ipp>
 #include <phantomdb/exec/sorted_keys.ipp>
@@ -94,6 +95,7 @@
 #include <phantomdb/instance/settings.ipp>
 #include <phantomdb/instance/system/call.ipp>
 #include <phantomdb/instance/system/outcome_records.ipp>
+#include <phantomdb/instance/transaction_context.ipp>
 #include <phantomdb/query/function_resolution.ipp>
 #include <phantomdb/query/owned_text.ipp>
 #include <phantomdb/query/to_sql.ipp>

@@ -5,8 +5,9 @@
 #include <phantomdb/base/per_thread.hpp>
 #include <phantomdb/database/migration.hpp>
 #include <phantomdb/database/schema_binding.hpp>
+#include <phantomdb/database/typed_reads.hpp>
 #include <phantomdb/database/untyped_database.hpp>
-#include <phantomdb/database/untyped_work.ipp>
+#include <phantomdb/database/work_engine.hpp>
 
 #include <algorithm>
 #include <atomic>

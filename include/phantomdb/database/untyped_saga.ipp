@@ -5,7 +5,7 @@
 #pragma once
 
 #include <phantomdb/database/untyped_saga.hpp>
-#include <phantomdb/database/untyped_work.ipp>
+#include <phantomdb/database/work_engine.hpp>
 #include <phantomdb/instance/sagas/control.hpp>
 #include <phantomdb/instance/sagas/worker_pool.hpp>
 #include <phantomdb/value/document.hpp>

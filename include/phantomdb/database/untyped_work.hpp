@@ -15,10 +15,6 @@
 #include <span>
 #include <string_view>
 
-namespace phantomdb::exec {
-struct lent_transaction;
-}  // namespace phantomdb::exec
-
 namespace phantomdb {
 
 class data_directory;
@@ -36,7 +32,7 @@ using statement_sink = function_ref<void(exec::statement_view const&, exec::call
 /// the primary key, in its order. Tables must be among those the database was opened with.
 class untyped_work {
 public:
-    struct engine;  // database/untyped_work.ipp
+    struct engine;  // database/work_engine.hpp
 
     explicit untyped_work(std::unique_ptr<engine> begun) noexcept;
     untyped_work(untyped_work&&) noexcept;
@@ -101,9 +97,8 @@ public:
 
     std::shared_ptr<data_directory> const& directory() const;
     database_place const& place() const;
-    /// The transaction itself, which has to come back before anything else is asked for.
-    void lend(exec::lent_transaction& to);
-    void take_back(exec::lent_transaction& from);
+    /// Calls `work` while the companion is attached to this transaction. Typed calls are refused meanwhile.
+    void with_companion(function_ref<void()> work);
     /// Who runs its SQL and has to end it; null as long as there was none.
     std::shared_ptr<transaction_companion>& companion();
 

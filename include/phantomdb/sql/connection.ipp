@@ -110,25 +110,27 @@ public:
         }
     }
 
-    void commit(exec::lent_transaction& whole) override { session_->end(whole, true); }
-    void rollback(exec::lent_transaction& whole) override { session_->end(whole, false); }
+    void attach(transaction_context& context) override { session_->attach(context); }
+    void detach() noexcept override { session_->detach(); }
+    void commit() override { session_->end_attached(true); }
+    void rollback() override { session_->end_attached(false); }
     void terminate() noexcept override {
         is_terminated_ = true;
         session_->terminate();
     }
-    value default_of(exec::lent_transaction& whole, schema::table_descriptor const& table,
-                     std::size_t column) override {
+    value default_of(schema::table_descriptor const& table, std::size_t column) override {
         note_calls(table.columns[column].code);
-        return session_->default_of(whole, table, column);
+        return session_->default_of(table, column);
     }
-    void apply_rules(exec::lent_transaction& whole, schema::table_layout const& layout, std::vector<datum>& values,
-                     std::vector<std::uint8_t>& nulls, arena& memory) override {
+    void apply_rules(schema::table_layout const& layout, std::vector<datum>& values, std::vector<std::uint8_t>& nulls,
+                     arena& memory) override {
         for (auto const& check : layout.table->checks) note_calls(check.code);
-        session_->apply_rules(whole, layout, values, nulls, memory);
+        session_->apply_rules(layout, values, nulls, memory);
     }
-    std::unique_ptr<exec::program_triggers> triggers(schema::object_id table, lender lend) override {
+    std::unique_ptr<exec::program_triggers> triggers(
+        schema::object_id table, std::function<void(function_ref<void()>)> while_attached) override {
         rules_left_state_ = true;  // a routine can do anything
-        return session_->triggers(table, std::move(lend));
+        return session_->triggers(table, std::move(while_attached));
     }
 
     sql::session& session() { return *session_; }
@@ -205,19 +207,8 @@ struct connection::state {
     /// Has the session work on the program's transaction for the length of a call.
     template <class Work>
     void in_transaction(Work work) {
-        if (!within) return work();
-        exec::lent_transaction lent;
-        within->lend(lent);
-        client().take_over(lent);
-        struct giving_back {
-            state& of;
-            exec::lent_transaction& what;
-            ~giving_back() {
-                of.client().give_back(what);
-                of.within->take_back(what);
-            }
-        } const at_the_end{*this, lent};
-        work();
+        if (within) within->with_companion(work);
+        else work();
     }
 
     std::shared_ptr<sql::prepared_statement const> prepare(std::string_view text) {

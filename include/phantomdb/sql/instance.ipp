@@ -427,8 +427,8 @@ instance::statistics instance::counters() const {
     made.cache_hits = state_->cache_hits;
     made.cache_misses = state_->cache_misses;
     for (auto const& [number, one] : state_->sessions) {
-        made.cache_hits += one.core->cache_hits.load(std::memory_order_relaxed);
-        made.cache_misses += one.core->cache_misses.load(std::memory_order_relaxed);
+        made.cache_hits += one.core->client.cache_hits.load(std::memory_order_relaxed);
+        made.cache_misses += one.core->client.cache_misses.load(std::memory_order_relaxed);
     }
     return made;
 }

@@ -34,10 +34,10 @@
 
 namespace phantomdb {
 class arena;
+class transaction_context;
 }  // namespace phantomdb
 
 namespace phantomdb::exec {
-struct lent_transaction;
 class program_triggers;
 }  // namespace phantomdb::exec
 
@@ -207,18 +207,19 @@ public:
 
     // ---- within a transaction of the typed API (sql/connection.hpp) ----
 
-    /// Until `give_back`, statements run in `whole`. One that fails undoes itself alone; COMMIT and ROLLBACK raise 2D000.
-    void take_over(exec::lent_transaction& whole);
-    void give_back(exec::lent_transaction& whole) noexcept;
-    /// Commits `whole`, or rolls it back, with what its statements in SQL need. Throws what a commit throws; then it is rolled back.
-    void end(exec::lent_transaction& whole, bool commits);
-    /// What SQL declared for rows that the program writes in `whole`: the default of a column, and generated columns with CHECK conditions.
-    value default_of(exec::lent_transaction& whole, schema::table_descriptor const& table, std::size_t column);
-    void apply_rules(exec::lent_transaction& whole, schema::table_layout const& layout, std::vector<datum>& values,
-                     std::vector<std::uint8_t>& nulls, arena& memory);
-    /// The triggers of one write of the program to a table. `lend` calls its argument with the transaction.
-    std::unique_ptr<exec::program_triggers> triggers(
-        std::uint32_t table, std::function<void(function_ref<void(exec::lent_transaction&)>)> lend);
+    /// Until `detach`, statements run in `context`. One that fails undoes itself alone; COMMIT and ROLLBACK raise 2D000.
+    void attach(transaction_context& context);
+    void detach() noexcept;
+    /// Commits the attached transaction, or rolls it back. Throws what a commit throws; then it is rolled back.
+    void end_attached(bool commits);
+    /// Compute what SQL declared for rows that the program writes in the attached transaction: the default of a column,
+    /// and generated columns with CHECK conditions.
+    value default_of(schema::table_descriptor const& table, std::size_t column);
+    void apply_rules(schema::table_layout const& layout, std::vector<datum>& values, std::vector<std::uint8_t>& nulls,
+                     arena& memory);
+    /// Returns the triggers of one write of the program. `while_attached` calls its argument with the session attached.
+    std::unique_ptr<exec::program_triggers> triggers(std::uint32_t table,
+                                                     std::function<void(function_ref<void()>)> while_attached);
 
     /// Whether a LISTEN is in force.
     bool is_listening() const;

@@ -14,7 +14,7 @@
 
 namespace phantomdb::sql {
 
-class session_core;
+class session_context;
 class system_rows;
 
 // --- icu.ipp
@@ -36,12 +36,12 @@ void require_collatable(type_id type, int position);
 schema::collation_descriptor collation_named(name_space const& names, ast_list name, int position,
                                              bool is_stored = false);
 /// The collation of a new column or domain. `clause` may be empty, `domain` 0.
-schema::collation_descriptor column_collation(session_core& session, ast clause, type_id type, schema::object_id domain,
-                                              std::string_view text);
+schema::collation_descriptor column_collation(session_context& session, ast clause, type_id type,
+                                              schema::object_id domain, std::string_view text);
 /// What the options of CREATE DATABASE say.
-schema::collation_descriptor database_collation(session_core& session, ast_list options);
+schema::collation_descriptor database_collation(session_context& session, ast_list options);
 /// Runs CREATE, ALTER or DROP COLLATION and gives its tag; nothing for other statements.
-std::optional<std::string> define_collation(session_core& session, ast node, std::string_view text);
+std::optional<std::string> define_collation(session_context& session, ast node, std::string_view text);
 void fill_collation(system_rows& rows);
 
 // --- apply.ipp

@@ -310,8 +310,8 @@ public:
         }
         if (!plain) prepare_insert();
         triggers_.begin_rows(*layout_, schema::trigger_event::insert, {});
-        if (table_->triggers.empty() && exec::takes_locks_in_batches(*session.transaction))
-            key_locks_.emplace(*session.transaction, *layout_);
+        if (table_->triggers.empty() && exec::takes_locks_in_batches(*session.transaction()))
+            key_locks_.emplace(*session.transaction(), *layout_);
     }
 
     /// `current_column` says which one a failure is about. False: WHERE leaves the row out.
@@ -580,7 +580,7 @@ std::string run_copy_in(session_core& session, prepared_statement const& prepare
     }
     temporary_writes const permit(session);
     auto table =
-        ddl::lock_table(session, ddl::name_of(node["relation"]), prepared.text(), &session_core::lock_for_writing);
+        ddl::lock_table(session, ddl::name_of(node["relation"]), prepared.text(), &session_context::lock_for_writing);
     schema::refuse_materialized(*table, "copy to");
     std::vector<std::int16_t> const ordinals = copied_columns(*table, node.list("attlist"));
     relation_use use;

@@ -9,7 +9,7 @@ namespace phantomdb::sql::debug {
 namespace {
 
 void start_debugger(session_core& session, std::string text) {
-    if (session.transaction->has_writes() || session.defined) {
+    if (session.transaction()->has_writes() || session.context().defined) {
         throw error(errc::active_sql_transaction, "the debugger would not see what this transaction has changed")
             .with_detail("It runs the statement in a session of its own.")
             .with_hint("Commit or roll back first.");
@@ -31,7 +31,7 @@ std::string answer(session_core& session, function_id which, std::span<nullable_
     if (session.is_debugged || (session.debugger && session.debugger->is_busy()))
         throw error(errc::feature_not_supported, "the debugger cannot be called from a statement or condition in it");
     // The caller could read the rows afterwards.
-    if (session.routines.acts_as_definer)
+    if (session.acts_as_definer)
         throw error(errc::insufficient_privilege, "the debugger cannot be used within a security-definer function");
     if (which == function_id::debug_start) start_debugger(session, std::string(arguments[0].value.t));
     if (!session.debugger) {

@@ -3,6 +3,7 @@
 
 #include <phantomdb/sql/debug/debugger.hpp>
 #include <phantomdb/sql/monitor/view_rows.hpp>
+#include <phantomdb/sql/session/core.hpp>
 #include <phantomdb/sql/session/explain.hpp>
 
 #include <boost/json/array.hpp>
@@ -50,7 +51,7 @@ void keep_repeated_open(std::vector<std::string_view>& states, std::vector<Opera
 }
 
 /// Some values exist only within a plan, as certain ctids. One of them must not hide all other rows.
-std::string sample_text(session_core const& reader, sql_type type, datum const& value) {
+std::string sample_text(session_context const& reader, sql_type type, datum const& value) {
     std::string text;
     try {
         append_text(text, type, value, reader.settings.active().formats);
@@ -73,7 +74,7 @@ void fill_running_plans(system_rows& rows) {
     {
         std::lock_guard const hold(rows.session.shared.sessions_mutex);
         for (auto const& [pid, entry] : rows.session.shared.sessions) {
-            if (entry.core == &rows.session || !sees_role(rows.session, entry.role)) continue;
+            if (entry.core == &rows.session.core() || !sees_role(rows.session, entry.role)) continue;
             session_status const before = entry.core->watch.status();
             plan_progress progress = entry.core->watch.progress();
             if (!progress.query) continue;
@@ -87,7 +88,7 @@ void fill_running_plans(system_rows& rows) {
     for (auto const& [pid, progress, text_hides_strings] : seen) {
         std::vector<plan::listed_operator> list;
         try {
-            list = debug::operators_of(rows.session, *progress.query);
+            list = debug::operators_of(rows.session.core(), *progress.query);
         } catch (error const& wrong) {  // a constant of a type that only the other session knows yet
             if (wrong.code == errc::query_canceled) throw;
         }
@@ -108,17 +109,17 @@ void fill_running_plans(system_rows& rows) {
 }
 
 void fill_debug_state(system_rows& rows) {
-    if (!rows.session.debugger) return;
-    debug::debugger const& debugger = *rows.session.debugger;
+    if (!rows.session.core().debugger) return;
+    debug::debugger const& debugger = *rows.session.core().debugger;
     debug::debug_status const now = debugger.status();
     rows.add(debugger.pid(), debugger.text(), debug::debug_phase_names[static_cast<std::size_t>(now.phase)],
              or_null(now.operator_number), now.message, or_null(now.sqlstate), or_null(now.ends_at));
 }
 
 void fill_debug_operators(system_rows& rows) {
-    if (!rows.session.debugger) return;
-    debug::debug_status const now = rows.session.debugger->status();
-    auto const& list = rows.session.debugger->operators().all();
+    if (!rows.session.core().debugger) return;
+    debug::debug_status const now = rows.session.core().debugger->status();
+    auto const& list = rows.session.core().debugger->operators().all();
     auto states = operator_states(list, now.counters);
     for (std::string_view& state : states) {
         if (state == "working") state = "under way";
@@ -144,8 +145,8 @@ void fill_debug_operators(system_rows& rows) {
 }
 
 void fill_debug_rows(system_rows& rows) {
-    if (!rows.session.debugger) return;
-    auto const& list = rows.session.debugger->operators().all();
+    if (!rows.session.core().debugger) return;
+    auto const& list = rows.session.core().debugger->operators().all();
     for (std::size_t i = 0; i < list.size(); ++i) {
         debug::debugged_operator const& entry = list[i];
         for (std::size_t r = 0; r < entry.sample_numbers.size(); ++r) {

@@ -30,7 +30,7 @@ schema::object_id polymorphic_domain(call_site const& site, schema::routine_para
 /// The body. Its variables: `inputs`, the array; `state`; the arguments `a1`, `a2`, …; and `null1`, `null2`, …, which have
 /// the arguments' types and are never assigned. An argument with a domain is first read into `base1`, `base2`, …, because
 /// the NULL of an outer join must not be checked.
-std::string aggregate_loop(session_core& session, schema::routine_descriptor const& entry, call_site const& site,
+std::string aggregate_loop(session_context& session, schema::routine_descriptor const& entry, call_site const& site,
                            bool has_records) {
     schema::aggregate_definition const& aggregate = entry.aggregate;
     auto const name_of_function = [&](schema::aggregate_definition::function const& function) {
@@ -69,7 +69,7 @@ std::string aggregate_loop(session_core& session, schema::routine_descriptor con
 
 }  // namespace
 
-std::shared_ptr<program> compile_aggregate(session_core& session, schema::routine_descriptor const& entry,
+std::shared_ptr<program> compile_aggregate(session_context& session, schema::routine_descriptor const& entry,
                                            call_site const& site) {
     auto const input = [&](std::size_t i) { return site.resolved(entry.parameters[i].declared).value_type(); };
     bool const has_records = entry.parameters.size() != 1 || is_array(input(0).id);
@@ -104,7 +104,7 @@ namespace phantomdb::sql::ddl {
 namespace {
 
 /// Finds the function that `written` names for these types, and returns the type of its result. 42883.
-schema::declared_type find_aggregate_part(session_core& session, ast written,
+schema::declared_type find_aggregate_part(session_context& session, ast written,
                                           std::vector<schema::declared_type> const& types,
                                           schema::aggregate_definition::function& into) {
     // Polymorphic types are tried with a type that has ranges, and is seldom a result by itself.
@@ -156,7 +156,7 @@ schema::declared_type find_aggregate_part(session_core& session, ast written,
     return {result};
 }
 
-void add_aggregate_inputs(session_core& session, schema::routine_descriptor& entry, ast node, ast base_type,
+void add_aggregate_inputs(session_context& session, schema::routine_descriptor& entry, ast node, ast base_type,
                           std::string_view text) {
     if (node.flag("oldstyle")) {
         if (!base_type) throw error(pl::invalid_function_definition, "aggregate input type must be specified");
@@ -183,7 +183,7 @@ std::string aggregate_initial_text(ast option, std::string_view text) {
     return number;
 }
 
-void set_aggregate_functions(session_core& session, schema::routine_descriptor& entry, ast transition, ast finish) {
+void set_aggregate_functions(session_context& session, schema::routine_descriptor& entry, ast transition, ast finish) {
     schema::aggregate_definition& aggregate = entry.aggregate;
     std::vector<schema::declared_type> types{aggregate.state};
     bool is_decided = !aggregate.state.is_generic();
@@ -210,7 +210,7 @@ void set_aggregate_functions(session_core& session, schema::routine_descriptor& 
 
 }  // namespace
 
-std::string create_aggregate(session_core& session, prepared_statement const& prepared) {
+std::string create_aggregate(session_context& session, prepared_statement const& prepared) {
     ast const node = prepared.node();
     std::string_view const text = prepared.text();
     session.edit();

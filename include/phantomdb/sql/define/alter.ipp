@@ -18,6 +18,7 @@
 #include <phantomdb/sql/define/rows.hpp>
 #include <phantomdb/sql/parse/source_text.hpp>
 #include <phantomdb/sql/parse/statement_option.hpp>
+#include <phantomdb/sql/session/core.hpp>
 #include <phantomdb/sql/session/maintenance_work.hpp>
 #include <phantomdb/sql/shards/table_places.hpp>
 #include <phantomdb/value/castable.hpp>
@@ -38,7 +39,7 @@ namespace {
 class table_alteration {
 public:
     /// `only`: the statement says ONLY.
-    table_alteration(session_core& session, std::string_view text, schema::object_id table, bool only = false)
+    table_alteration(session_context& session, std::string_view text, schema::object_id table, bool only = false)
         : session_(session), text_(text), id_(table), only_(only) {}
 
     void run(ast_list commands) {
@@ -225,8 +226,8 @@ private:
 
     bool has_rows() {
         bool any = false;
-        session_.query("SELECT 1 FROM ONLY " + written() + " LIMIT 1",
-                       [&](std::span<nullable_datum const>) { any = true; });
+        session_.core().query("SELECT 1 FROM ONLY " + written() + " LIMIT 1",
+                              [&](std::span<nullable_datum const>) { any = true; });
         return any;
     }
 
@@ -336,7 +337,8 @@ private:
         bool needs_rewrite = false;
         if (filled && !expression.empty()) {
             needs_rewrite = computed || is_volatile(expression);
-            if (!needs_rewrite) column.missing = session_.default_of(builder.table, builder.table.columns.size() - 1);
+            if (!needs_rewrite)
+                column.missing = session_.core().default_of(builder.table, builder.table.columns.size() - 1);
         }
         bool is_null = !needs_rewrite && (!column.missing || column.missing->is_null());
         if (filled && column.not_null && is_null) {
@@ -923,7 +925,7 @@ private:
         write_again(session_, id_, report.progress());
     }
 
-    session_core& session_;
+    session_context& session_;
     std::string_view text_;
     schema::object_id id_;
     bool only_;
@@ -940,7 +942,7 @@ private:
 
 /// Where the store moves objects online, it does so before anything is locked: readers and writers go on. The catalog
 /// follows in the transaction; if that is undone, the rows stay where they are now, which nobody sees.
-void move_before_locking(session_core& session, ast node, schema::table_descriptor const& table) {
+void move_before_locking(session_context& session, ast node, schema::table_descriptor const& table) {
     bool found = false;
     for (ast command : node.list("cmds")) {
         if (command.text("subtype") != "AT_SetAccessMethod") continue;
@@ -955,7 +957,7 @@ void move_before_locking(session_core& session, ast node, schema::table_descript
 
 /// ALTER INDEX … SET ACCESS METHOD, which PostgreSQL does not have: the entries go to another engine as they are, as the rows of
 /// a table do. A primary key is the table itself. Entries of a hash index have other keys than those of the others.
-void set_index_access_method(session_core& session, schema::relation_reference found, std::string const& name) {
+void set_index_access_method(session_context& session, schema::relation_reference found, std::string const& name) {
     schema::engine const to = index_engine_named(name);
     auto const index_of = [&](schema::table_descriptor const& table) {
         return static_cast<std::size_t>(std::ranges::find(table.indexes, found.id, &schema::index_descriptor::id) -
@@ -992,7 +994,7 @@ void set_index_access_method(session_core& session, schema::relation_reference f
     else write_again(session, index.id, report.progress());
 }
 
-void set_view_options(session_core& session, schema::object_id id, ast_list options, bool sets) {
+void set_view_options(session_context& session, schema::object_id id, ast_list options, bool sets) {
     schema::view_descriptor view = *session.edit().now().view(id);
     check_view_options(options);
     for (ast option : options) {
@@ -1014,14 +1016,14 @@ std::string_view plural_of(schema::relation_type type) {
 
 }  // namespace
 
-void remove_column(session_core& session, schema::object_id table, std::string const& name) {
+void remove_column(session_context& session, schema::object_id table, std::string const& name) {
     auto const before = session.edit().now().table(table);
     if (!before || before->find_column(name) < 0) return;  // went with something else
     session.lock_for_definition(table);
     table_alteration(session, {}, table).remove(name);
 }
 
-std::string alter_table(session_core& session, ast node, std::string_view text) {
+std::string alter_table(session_context& session, ast node, std::string_view text) {
     std::string tag = "ALTER " + std::string(object_word(node.text("objtype")));
     auto name = name_of(node["relation"]);
     auto found = find(session, name);

@@ -28,13 +28,13 @@ bool is_of_routine_type(schema::routine_descriptor const& entry, std::string_vie
     return type == "OBJECT_ROUTINE" || entry.word() == routine_word(type);
 }
 
-schema::object_id schema_of_routines(session_core& session, std::string_view name) {
+schema::object_id schema_of_routines(session_context& session, std::string_view name) {
     auto const* const home = session.names().find_schema(name);  // knows pg_temp
     return home ? home->id : session.creation_schema(name).id;
 }
 
 /// The routine that an `ObjectWithArgs` names. 42883, 42725, 42809.
-shared_routine named_routine(session_core& session, ast object, std::string_view type) {
+shared_routine named_routine(session_context& session, ast object, std::string_view type) {
     name_space const names = session.names();
     written_name const name = name_of(object.list("objname"));
     if (!name.schema.empty()) schema_of_routines(session, name.schema);
@@ -86,7 +86,7 @@ error not_for_aggregate(schema::routine_descriptor const& entry) {
     return {errc::wrong_object_type, "\"" + entry.name + "\" is an aggregate function"};
 }
 
-void drop_routines(session_core& session, ast node, std::string_view type) {
+void drop_routines(session_context& session, ast node, std::string_view type) {
     dropping plan(session);
     schema::catalog const& now = session.edit().now();
     for (ast object : node.list("objects")) {
@@ -111,7 +111,7 @@ void drop_routines(session_core& session, ast node, std::string_view type) {
     plan.execute(node.text("behavior") == "DROP_CASCADE");
 }
 
-void move_routine(session_core& session, schema::routine_descriptor& entry, std::string const& home,
+void move_routine(session_context& session, schema::routine_descriptor& entry, std::string const& home,
                   std::string const& name) {
     entry.schema = schema_for(session, {home, name, -1, {}}, {}).id;
     refuse_system_objects(entry.schema, home);
@@ -124,7 +124,7 @@ void move_routine(session_core& session, schema::routine_descriptor& entry, std:
     rename_in_callers(session, entry.id, quote_name(home) + "." + quote_name(name));
 }
 
-void alter_routine(session_core& session, ast node, std::string_view type, std::string_view text) {
+void alter_routine(session_context& session, ast node, std::string_view type, std::string_view text) {
     schema::routine_descriptor entry =
         *named_routine(session, node[node.is("AlterFunctionStmt") ? "func" : "object"], type);
     require_routine_owner(session, entry);
@@ -148,13 +148,13 @@ bool is_routine_type(std::string_view type) {
            type == "OBJECT_ROUTINE";
 }
 
-void require_routine_owner(session_core& session, schema::routine_descriptor const& entry) {
+void require_routine_owner(session_context& session, schema::routine_descriptor const& entry) {
     schema::catalog const& now = session.edit().now();
     if (!owns(now, session.role, guarded_object_of(now, entry)))
         throw error(errc::insufficient_privilege, "must be owner of " + entry.word() + " " + entry.name);
 }
 
-void give_if_allowed(session_core& session, guarded_object const& object, schema::object_id owner) {
+void give_if_allowed(session_context& session, guarded_object const& object, schema::object_id owner) {
     if (object.owner == owner) return;
     schema::catalog const& now = session.edit().now();
     if (!session.is_superuser()) {
@@ -164,7 +164,7 @@ void give_if_allowed(session_core& session, guarded_object const& object, schema
     give_to(session, object, owner);
 }
 
-std::vector<guarded_object> granted_routines(session_core& session, ast grant) {
+std::vector<guarded_object> granted_routines(session_context& session, ast grant) {
     schema::catalog const& now = session.edit().now();
     std::string_view const type = grant.text("objtype");
     std::vector<guarded_object> objects;
@@ -185,7 +185,7 @@ std::vector<guarded_object> granted_routines(session_core& session, ast grant) {
     return objects;
 }
 
-std::optional<std::string> define_routine(session_core& session, prepared_statement const& prepared) {
+std::optional<std::string> define_routine(session_context& session, prepared_statement const& prepared) {
     ast const node = prepared.node();
     if (node.is("CreateFunctionStmt")) return create_routine(session, prepared);
     if (node.is("DefineStmt") && node.text("kind") == "OBJECT_AGGREGATE") return create_aggregate(session, prepared);

@@ -12,6 +12,7 @@
 #include <phantomdb/sql/parse/ast_walk.hpp>
 #include <phantomdb/sql/parse/source_text.hpp>
 #include <phantomdb/sql/routine/bound_text.hpp>
+#include <phantomdb/sql/session/core.hpp>
 
 #include <algorithm>
 #include <map>
@@ -56,9 +57,9 @@ std::string qualified_name_of(schema::catalog const& catalog, schema::object_id 
 /// A body that is bound against the session's current catalog. The constructor throws the errors of the binder.
 class bound_body {
 public:
-    bound_body(session_core& session, schema::routine_descriptor routine, std::vector<new_name> const& renames = {})
+    bound_body(session_context& session, schema::routine_descriptor routine, std::vector<new_name> const& renames = {})
         : routine_(std::make_shared<schema::routine_descriptor const>(std::move(routine))),
-          catalog_(session.current_catalog),
+          catalog_(session.context().catalog),
           script_(parse(script_of_body(routine_->body))) {
         bind_context context = session.binding();
         context.names.role = 0;
@@ -68,7 +69,7 @@ public:
         }
         context.notes_names = true;
         context.new_names = &renames;
-        auto const code = pl::compile_routine(session, routine_, {routine_->id, {}, {}}, 0);
+        auto const code = pl::compile_routine(session.core(), routine_, {routine_->id, {}, {}}, 0);
         std::vector<pl::row_shape> shapes;
         for (pl::variable const& variable : code->variables) shapes.push_back(variable.shape);
         for (statement const& part : script_.statements()) {
@@ -294,7 +295,7 @@ private:
 };
 
 /// Returns nothing if the body is invalid.
-std::optional<bound_body> try_to_bind(session_core& session, schema::routine_descriptor const& routine) {
+std::optional<bound_body> try_to_bind(session_context& session, schema::routine_descriptor const& routine) {
     try {
         return bound_body(session, routine);
     } catch (error const&) {
@@ -325,15 +326,15 @@ std::vector<new_name> renames_between(schema::catalog const& before, schema::cat
 
 }  // namespace
 
-std::string body_with_settled_times(session_core& session, schema::routine_descriptor const& routine) {
+std::string body_with_settled_times(session_context& session, schema::routine_descriptor const& routine) {
     auto const bound = try_to_bind(session, routine);
     return bound ? bound->edited(settle_times) : routine.body;
 }
 
-preserved_body preserve_body(session_core& session, shared_catalog const& before,
+preserved_body preserve_body(session_context& session, shared_catalog const& before,
                              schema::routine_descriptor const& routine, std::string const& path,
                              std::set<std::string> const& overloaded) {
-    shared_catalog const after = session.current_catalog;
+    shared_catalog const after = session.context().catalog;
     schema::routine_descriptor next = *after->get<schema::routine_descriptor>(routine.id);
     next.body_path = path;
     auto const as_written = try_to_bind(session, next);

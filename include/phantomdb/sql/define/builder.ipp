@@ -134,7 +134,7 @@ void table_builder::add_sequence(schema::column_descriptor& column, std::int16_t
     column.not_null = true;
     session_.edit().put(sequence);
     session_.sequences().create(sequence);
-    session_.new_sequences.push_back(sequence.id);
+    session_.context().new_sequences.push_back(sequence.id);
     if (first) session_.restart_sequence(sequence, *first);
 }
 
@@ -621,7 +621,7 @@ void table_builder::check_generated(bound_statement const& insert) const {
     }
 }
 
-void require_comparable_references(session_core& session, schema::table_descriptor const& table) {
+void require_comparable_references(session_context& session, schema::table_descriptor const& table) {
     auto require = [&](schema::table_descriptor const& child, schema::table_descriptor const& parent) {
         for (auto const& key : child.foreign_keys) {
             if (key.referenced_table != parent.id) continue;

@@ -91,7 +91,7 @@ collation_descriptor read_collation(name_space const& names, ast_list options) {
     return collation;
 }
 
-void create_collation(session_core& session, ast node, std::string_view text) {
+void create_collation(session_context& session, ast node, std::string_view text) {
     session.edit();
     auto const name = ddl::name_of(node.list("defnames"));
     schema::schema_descriptor home = ddl::schema_for(session, name, text);
@@ -109,7 +109,7 @@ void create_collation(session_core& session, ast node, std::string_view text) {
     session.edit().put(std::move(home));
 }
 
-collation_place owned_collation(session_core& session, ddl::written_name const& name) {
+collation_place owned_collation(session_context& session, ddl::written_name const& name) {
     auto const place = find_collation(session.names(), name);
     if (!place) throw no_such_collation(name);
     ddl::refuse_system_objects(place->home, name.name);
@@ -119,7 +119,7 @@ collation_place owned_collation(session_core& session, ddl::written_name const& 
     return *place;
 }
 
-void drop_collation(session_core& session, ddl::written_name const& name, ast node) {
+void drop_collation(session_context& session, ddl::written_name const& name, ast node) {
     session.edit();
     if (node.flag("missing_ok") && !find_collation(session.names(), name))
         return session.note(severity::notice, sqlstate{"00000"},
@@ -130,7 +130,7 @@ void drop_collation(session_core& session, ddl::written_name const& name, ast no
     plan.execute(node.text("behavior") == "DROP_CASCADE");
 }
 
-void change_collation_owner(session_core& session, ast node) {
+void change_collation_owner(session_context& session, ast node) {
     session.edit();
     collation_place const place = owned_collation(session, ddl::name_of(node["object"].list("items")));
     schema::object_id const owner = ddl::role_of(session, node["newowner"])->id;
@@ -153,7 +153,7 @@ collation_descriptor collation_named(name_space const& names, ast_list name, int
     throw no_such_collation(written).at(position);
 }
 
-collation_descriptor column_collation(session_core& session, ast written, type_id type, schema::object_id domain,
+collation_descriptor column_collation(session_context& session, ast written, type_id type, schema::object_id domain,
                                       std::string_view text) {
     if (!written) {
         auto const declared = session.edit().now().type(domain);  // null for an array of a domain, too
@@ -168,7 +168,7 @@ collation_descriptor column_collation(session_core& session, ast written, type_i
     return collation;
 }
 
-collation_descriptor database_collation(session_core& session, ast_list options) {
+collation_descriptor database_collation(session_context& session, ast_list options) {
     auto words = locale_options(options);
     collation_descriptor collation;
     collation.of_icu = words["locale_provider"] == "icu";
@@ -185,7 +185,7 @@ collation_descriptor database_collation(session_core& session, ast_list options)
     }
 }
 
-std::optional<std::string> define_collation(session_core& session, ast node, std::string_view text) {
+std::optional<std::string> define_collation(session_context& session, ast node, std::string_view text) {
     constexpr std::string_view kind = "OBJECT_COLLATION";
     if (node.is("DefineStmt") && node.text("kind") == kind) {
         create_collation(session, node, text);

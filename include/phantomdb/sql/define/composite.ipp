@@ -34,7 +34,7 @@ void refuse_taken_attribute(schema::type_descriptor& type, std::string_view name
         throw error(errc::duplicate_column, attribute_words(type, name) + " already exists");
 }
 
-void set_attribute_type(session_core& session, schema::object_id owner, schema::column_descriptor& attribute,
+void set_attribute_type(session_context& session, schema::object_id owner, schema::column_descriptor& attribute,
                         ast definition, std::string_view text) {
     name_space const names = session.names();
     attribute.type = type_of(definition["typeName"], text, &names);
@@ -49,14 +49,14 @@ void set_attribute_type(session_core& session, schema::object_id owner, schema::
     require_storable(session, attribute, owner);
 }
 
-void add_attribute(session_core& session, schema::type_descriptor& type, ast definition, std::string_view text) {
+void add_attribute(session_context& session, schema::type_descriptor& type, ast definition, std::string_view text) {
     if (type.attributes->size() >= 1600) throw error(errc::too_many_columns, "tables can have at most 1600 columns");
     schema::column_descriptor& attribute = type.attributes->emplace_back();
     attribute.name = definition.text("colname");
     set_attribute_type(session, type.id, attribute, definition, text);
 }
 
-void create_composite(session_core& session, ast node, std::string_view text) {
+void create_composite(session_context& session, ast node, std::string_view text) {
     written_name const name = name_of(node["typevar"]);
     session.edit();
     auto const& place = schema_for(session, name, text);
@@ -78,7 +78,7 @@ void create_composite(session_core& session, ast node, std::string_view text) {
 }
 
 /// The type that ALTER TYPE changes the attributes of. To PostgreSQL it is a relation, and the errors say so.
-schema::type_descriptor composite_named(session_core& session, ast relation) {
+schema::type_descriptor composite_named(session_context& session, ast relation) {
     written_name const name = name_of(relation);
     schema::catalog const& now = session.edit().now();
     auto const type = find_made_type(session.names(), name.schema, name.name);
@@ -91,7 +91,7 @@ schema::type_descriptor composite_named(session_core& session, ast relation) {
     return *type;
 }
 
-void mark_attribute_dropped(session_core& session, schema::object_id type, std::string const& name) {
+void mark_attribute_dropped(session_context& session, schema::object_id type, std::string const& name) {
     schema::type_descriptor next = *session.edit().now().type(type);
     schema::column_descriptor* const attribute = find_attribute(next, name);
     *attribute = {};
@@ -102,7 +102,7 @@ void mark_attribute_dropped(session_core& session, schema::object_id type, std::
 }
 
 /// Stored records know their fields by place, so the tables that hold any are written again.
-void drop_stored_attribute(session_core& session, schema::object_id type, std::string const& name) {
+void drop_stored_attribute(session_context& session, schema::object_id type, std::string const& name) {
     auto const tables = lock_tables_with_fields(session, type);
     auto const fields = schema::describe_record(session.edit().now(), type)->fields;
     auto const place = std::ranges::find(fields, name, &record_type::field::name) - fields.begin();
@@ -111,7 +111,7 @@ void drop_stored_attribute(session_core& session, schema::object_id type, std::s
         rewrite(session, *session.edit().now().table(id), field_removal{type, static_cast<std::size_t>(place)});
 }
 
-void alter_attribute(session_core& session, schema::type_descriptor type, ast command, std::string_view text) {
+void alter_attribute(session_context& session, schema::type_descriptor type, ast command, std::string_view text) {
     std::string_view const action = command.text("subtype");
     std::string const name(command.text("name"));
     schema::column_descriptor* const attribute = find_attribute(type, name);
@@ -132,7 +132,7 @@ void alter_attribute(session_core& session, schema::type_descriptor type, ast co
     check_uses_of_fields(session, type.id);
 }
 
-void rename_attribute(session_core& session, ast node) {
+void rename_attribute(session_context& session, ast node) {
     schema::type_descriptor type = composite_named(session, node["relation"]);
     std::string const name(node.text("subname"));
     schema::column_descriptor* const attribute = find_attribute(type, name);
@@ -146,12 +146,12 @@ void rename_attribute(session_core& session, ast node) {
 
 }  // namespace
 
-void remove_attribute(session_core& session, schema::object_id type, std::string const& name) {
+void remove_attribute(session_context& session, schema::object_id type, std::string const& name) {
     require_movable_fields(session, type);
     mark_attribute_dropped(session, type, name);
 }
 
-std::optional<std::string> define_composite(session_core& session, ast node, std::string_view text) {
+std::optional<std::string> define_composite(session_context& session, ast node, std::string_view text) {
     if (node.is("CompositeTypeStmt")) {
         create_composite(session, node, text);
         return "CREATE TYPE";

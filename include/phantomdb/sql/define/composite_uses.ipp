@@ -47,7 +47,7 @@ public:
         schema::object_id table = 0;                          ///< whose rule it is
     };
 
-    field_users(session_core& session, schema::object_id type)
+    field_users(session_context& session, schema::object_id type)
         : names_(session.names()), catalog_(*names_.catalog), type_(type) {
         names_.role = 0;
         list_holders();
@@ -142,7 +142,7 @@ private:
     std::vector<std::string> holders_;  ///< names of types that may hold it: text without them need not be parsed
 };
 
-error type_in_use(session_core& session, schema::object_id type, std::string const& user) {
+error type_in_use(session_context& session, schema::object_id type, std::string const& user) {
     std::string const name = schema::describe_type(session.edit().now(), type)->labels.name;
     return {errc::feature_not_supported,
             schema::is_row_type(type) ? "cannot alter table \"" + name + "\" because " + user + " uses its row type"
@@ -151,7 +151,7 @@ error type_in_use(session_core& session, schema::object_id type, std::string con
 
 }  // namespace
 
-void require_storable(session_core& session, schema::column_descriptor const& column, schema::object_id owner) {
+void require_storable(session_context& session, schema::column_descriptor const& column, schema::object_id owner) {
     if (!holds_records(column.type.id) && column.type.id != type_id::void_) return;
     if (column.type.modifier < 0) {
         throw error(errc::invalid_table_definition,
@@ -163,7 +163,7 @@ void require_storable(session_core& session, schema::column_descriptor const& co
                     " cannot be made a member of itself");
 }
 
-void require_not_nested(session_core& session, schema::object_id type) {
+void require_not_nested(session_context& session, schema::object_id type) {
     schema::catalog const& now = session.edit().now();
     for (auto const& [id, table] : now.tables()) {
         for (auto const& column : table->columns) {
@@ -173,7 +173,7 @@ void require_not_nested(session_core& session, schema::object_id type) {
     }
 }
 
-void require_movable_fields(session_core& session, schema::object_id type) {
+void require_movable_fields(session_context& session, schema::object_id type) {
     require_not_nested(session, type);
     field_users const search(session, type);
     for (auto const& user : search.users) {
@@ -182,7 +182,7 @@ void require_movable_fields(session_core& session, schema::object_id type) {
     }
 }
 
-std::vector<schema::object_id> lock_tables_with_fields(session_core& session, schema::object_id type) {
+std::vector<schema::object_id> lock_tables_with_fields(session_context& session, schema::object_id type) {
     schema::catalog const& now = session.edit().now();
     std::set<schema::object_id> tables;
     field_users const search(session, type);
@@ -198,7 +198,7 @@ std::vector<schema::object_id> lock_tables_with_fields(session_core& session, sc
     return {tables.begin(), tables.end()};
 }
 
-void check_uses_of_fields(session_core& session, schema::object_id type) {
+void check_uses_of_fields(session_context& session, schema::object_id type) {
     schema::catalog const& now = session.edit().now();
     field_users const search(session, type);
     for (auto const& user : search.users) {
@@ -220,7 +220,7 @@ void check_uses_of_fields(session_core& session, schema::object_id type) {
     }
 }
 
-void rename_row_type(session_core& session, schema::object_id relation, std::string const& qualified_name) {
+void rename_row_type(session_context& session, schema::object_id relation, std::string const& qualified_name) {
     auto const before = schema::describe_type(session.edit().now(), schema::row_type_id(relation));
     if (!before) return;
     schema::type_descriptor after = *before;

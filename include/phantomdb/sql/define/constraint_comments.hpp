@@ -28,7 +28,7 @@ inline void set_constraint_comment(schema::table_descriptor& table, std::string_
 }
 
 /// `parts` are the domain and the constraint's name.
-inline std::string comment_on_domain_constraint(session_core& session, ast_list parts, std::string const& comment) {
+inline std::string comment_on_domain_constraint(session_context& session, ast_list parts, std::string const& comment) {
     schema::type_descriptor type = *type_named(session, parts.front().list("names"));
     std::string const name(parts.back().text("sval"));
     for (std::size_t i = 0; type.domain && i < type.domain->checks.size(); ++i) {

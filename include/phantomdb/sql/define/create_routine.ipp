@@ -12,6 +12,7 @@
 #include <phantomdb/sql/parse/source_text.hpp>
 #include <phantomdb/sql/routine/extra_checks.hpp>
 #include <phantomdb/sql/routine/frame.hpp>
+#include <phantomdb/sql/session/core.hpp>
 
 #include <algorithm>
 #include <cstdint>
@@ -30,7 +31,7 @@ namespace {
     throw error(pl::invalid_function_definition, std::move(message));
 }
 
-std::string parameter_default(session_core& session, ast written, schema::declared_type const& declared,
+std::string parameter_default(session_context& session, ast written, schema::declared_type const& declared,
                               std::string_view text) {
     refuse_subqueries(written["defexpr"], text, "DEFAULT expression", false);
     token_reader reader(text, place_of(written["argType"]));
@@ -62,7 +63,7 @@ std::string parameter_default(session_core& session, ast written, schema::declar
     return settled_expression(session, "SELECT (", expression, ")");
 }
 
-void add_routine_parameter(session_core& session, schema::routine_descriptor& entry, ast written,
+void add_routine_parameter(session_context& session, schema::routine_descriptor& entry, ast written,
                            std::string_view text) {
     std::string_view const mode = written.text("mode");
     schema::routine_parameter added;
@@ -99,7 +100,8 @@ void add_routine_parameter(session_core& session, schema::routine_descriptor& en
     entry.parameters.push_back(std::move(added));
 }
 
-void set_routine_result(session_core& session, schema::routine_descriptor& entry, ast written, std::string_view text) {
+void set_routine_result(session_context& session, schema::routine_descriptor& entry, ast written,
+                        std::string_view text) {
     std::vector<schema::declared_type> outputs;
     for (schema::routine_parameter const& parameter : entry.parameters) {
         if (parameter.is_output()) outputs.push_back(parameter.declared);
@@ -131,7 +133,7 @@ void set_routine_result(session_core& session, schema::routine_descriptor& entry
     if (!entry.parameters.empty()) refuse_routine("trigger functions cannot have declared arguments");
 }
 
-void set_routine_body(session_core& session, schema::routine_descriptor& entry, prepared_statement const& prepared) {
+void set_routine_body(session_context& session, schema::routine_descriptor& entry, prepared_statement const& prepared) {
     ast const node = prepared.node();
     bool const is_quoted =
         std::ranges::any_of(node.list("options"), [](ast option) { return option.text("defname") == "as"; });
@@ -165,7 +167,7 @@ void set_routine_body(session_core& session, schema::routine_descriptor& entry, 
 }
 
 /// Callers that are stored rely on all of this.
-void require_same_signature(session_core& session, schema::routine_descriptor const& before,
+void require_same_signature(session_context& session, schema::routine_descriptor const& before,
                             schema::routine_descriptor const& next) {
     if (before.is_procedure != next.is_procedure || before.is_aggregate() != next.is_aggregate())
         throw error(errc::wrong_object_type, "cannot change routine kind")
@@ -200,7 +202,7 @@ void require_same_signature(session_core& session, schema::routine_descriptor co
 }
 
 /// LANGUAGE internal gives a built-in function another name. Returns false for one that is listed but cannot be called.
-bool check_internal_function(session_core& session, schema::routine_descriptor const& entry) {
+bool check_internal_function(session_context& session, schema::routine_descriptor const& entry) {
     std::string const& name = entry.body;
     if (entry.result.pseudo == schema::pseudo_type::trigger)
         throw error(errc::feature_not_supported, "trigger functions in language \"internal\" are not supported");
@@ -214,20 +216,21 @@ bool check_internal_function(session_core& session, schema::routine_descriptor c
     return false;
 }
 
-void check_routine_body(session_core& session, shared_routine const& entry) {
+void check_routine_body(session_context& session, shared_routine const& entry) {
     if (entry->language == "internal" && !check_internal_function(session, *entry)) return;
     bool const is_generic =
         std::ranges::any_of(entry->parameters, [](auto const& parameter) { return parameter.declared.is_generic(); });
     if (is_generic && !entry->body_path.empty())
         refuse_routine("SQL function with unquoted function body cannot have polymorphic arguments");
     if (session.settings.raw("check_function_bodies") != "on" && entry->body_path.empty()) return;
-    pl::routine_surroundings const inside(session, *entry);
-    auto const code = pl::compile_routine(session, entry, {entry->id, {type_id::int4}, {type_id::int4}}, 0);
-    if (!code->is_sql) pl::report_shadowed_variables(session, *code);
-    if (code->is_sql && !is_generic) pl::frame(session, *code).check_sql_body();
+    pl::routine_surroundings const inside(session.core(), *entry);
+    auto const code = pl::compile_routine(session.core(), entry, {entry->id, {type_id::int4}, {type_id::int4}}, 0);
+    if (!code->is_sql) pl::report_shadowed_variables(session.core(), *code);
+    if (code->is_sql && !is_generic) pl::frame(session.core(), *code).check_sql_body();
 }
 
-void apply_routine_setting(session_core& session, schema::routine_descriptor& entry, ast set, std::string_view text) {
+void apply_routine_setting(session_context& session, schema::routine_descriptor& entry, ast set,
+                           std::string_view text) {
     std::string_view const kind = set.text("kind");
     if (kind == "VAR_RESET_ALL") return entry.settings.clear();
     auto const* const definition = find_setting(set.text("name"));
@@ -255,14 +258,14 @@ std::string routine_estimate(ast option) {
 
 }  // namespace
 
-schema::declared_type type_in_signature(session_core& session, ast type_name, std::string_view text) {
+schema::declared_type type_in_signature(session_context& session, ast type_name, std::string_view text) {
     schema::declared_type declared = pl::declared_type_of(type_name, text, session.names());
     if (declared.domain == 0 && oid_of(declared.type) < schema::first_user_id) declared.type.modifier = -1;
     require_type_usage(session, declared.type, declared.domain);
     return declared;
 }
 
-void apply_routine_options(session_core& session, schema::routine_descriptor& entry, ast_list options,
+void apply_routine_options(session_context& session, schema::routine_descriptor& entry, ast_list options,
                            std::string_view text) {
     std::set<std::string> said;
     for (ast option : options) {
@@ -296,7 +299,7 @@ void apply_routine_options(session_core& session, schema::routine_descriptor& en
         throw error(errc::insufficient_privilege, "only superuser can define a leakproof function");
 }
 
-std::string create_routine(session_core& session, prepared_statement const& prepared) {
+std::string create_routine(session_context& session, prepared_statement const& prepared) {
     constexpr std::size_t inputs_max = 100;
     ast const node = prepared.node();
     std::string_view const text = prepared.text();
@@ -324,7 +327,7 @@ std::string create_routine(session_core& session, prepared_statement const& prep
     return entry.is_procedure ? "CREATE PROCEDURE" : "CREATE FUNCTION";
 }
 
-void store_routine(session_core& session, schema::routine_descriptor& entry, bool may_replace) {
+void store_routine(session_context& session, schema::routine_descriptor& entry, bool may_replace) {
     schema::catalog const& now = session.edit().now();
     if (auto const before =
             now.get<schema::routine_descriptor>(schema::holder_of(now, *schema::names_of(entry).begin()))) {

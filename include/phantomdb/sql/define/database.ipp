@@ -19,7 +19,7 @@ namespace phantomdb::sql::ddl {
 
 namespace {
 
-void refuse_block(session_core& session, std::string_view what) {
+void refuse_block(session_context& session, std::string_view what) {
     if (session.block != block_state::block) return;
     throw error(errc::active_sql_transaction, std::string(what) + " cannot run inside a transaction block");
 }
@@ -32,7 +32,7 @@ std::string text_of(ast argument) {
 
 /// Waits for the sessions of a database to end, but not for ever; `force` ends them. One whose client has just left may still be
 /// dropping its temporary tables.
-void await_sessions_of(session_core& session, std::string const& database, bool force) {
+void await_sessions_of(session_context& session, std::string const& database, bool force) {
     constexpr auto pause = std::chrono::milliseconds(5);
     int const most_pauses = force ? 1000 : 200;
     for (int i = 0; i < most_pauses; ++i) {
@@ -80,7 +80,7 @@ error unknown_database_option(ast option, std::string_view text) {
 }
 
 /// Null for template0, which has no record.
-std::shared_ptr<schema::database_descriptor const> template_named(session_core& session, std::string const& name) {
+std::shared_ptr<schema::database_descriptor const> template_named(session_context& session, std::string const& name) {
     schema::catalog const& now = session.catalog();
     auto const* const model = now.find_database(name);
     if (name == "template0") return nullptr;  // even if a database has taken the name: restores trust it to be empty
@@ -104,7 +104,7 @@ void require_template_collation(schema::catalog const& now, schema::database_des
         .with_hint("Use the same collation as in the template database, or use template0 as template.");
 }
 
-void add_empty_database(session_core& session, schema::database_descriptor database) {
+void add_empty_database(session_context& session, schema::database_descriptor database) {
     schema::schema_descriptor home;
     home.id = session.new_id();
     home.database = database.id;
@@ -117,7 +117,7 @@ void add_empty_database(session_core& session, schema::database_descriptor datab
 
 }  // namespace
 
-std::string create_database(session_core& session, ast node, std::string_view text) {
+std::string create_database(session_context& session, ast node, std::string_view text) {
     refuse_block(session, "CREATE DATABASE");
     std::string name(node.text("dbname"));
     schema::database_descriptor database;
@@ -184,7 +184,7 @@ std::string create_database(session_core& session, ast node, std::string_view te
     return "CREATE DATABASE";
 }
 
-std::string alter_database(session_core& session, ast node, std::string_view text) {
+std::string alter_database(session_context& session, ast node, std::string_view text) {
     std::string const name(node.text("dbname"));
     auto const* const found = session.edit().now().find_database(name);
     if (!found) throw error(errc::invalid_catalog_name, "database \"" + name + "\" does not exist");
@@ -199,7 +199,7 @@ std::string alter_database(session_core& session, ast node, std::string_view tex
     return "ALTER DATABASE";
 }
 
-std::string drop_database(session_core& session, ast node) {
+std::string drop_database(session_context& session, ast node) {
     refuse_block(session, "DROP DATABASE");
     std::string name(node.text("dbname"));
     schema::catalog_edit& edit = session.edit();

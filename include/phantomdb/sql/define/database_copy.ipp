@@ -20,8 +20,8 @@ namespace {
 
 class database_copy {
 public:
-    explicit database_copy(session_core& session)
-        : session_(session), catalog_(session.current_catalog), rows_(session.transaction->view()) {}
+    explicit database_copy(session_context& session)
+        : session_(session), catalog_(session.context().catalog), rows_(session.transaction()->view()) {}
 
     void run(schema::database_descriptor const& model, schema::database_descriptor database) {
         ids_.add(model.id, database.id);
@@ -121,7 +121,7 @@ private:
 
     /// The state is newer than the snapshot, so it is behind every number in the copied rows.
     void copy_state(schema::sequence_descriptor const& sequence) {
-        exec::sequence_states::begin_with(*session_.transaction, ids_.of(sequence.id),
+        exec::sequence_states::begin_with(*session_.transaction(), ids_.of(sequence.id),
                                           session_.sequences().now(sequence));
     }
 
@@ -229,7 +229,7 @@ private:
         build.finish();
     }
 
-    session_core& session_;
+    session_context& session_;
     std::shared_ptr<schema::catalog const> catalog_;  ///< of the same moment as `rows_`
     exec::sql_view rows_;
     renumbering ids_;
@@ -237,7 +237,7 @@ private:
 
 }  // namespace
 
-void copy_database(session_core& session, schema::database_descriptor const& model,
+void copy_database(session_context& session, schema::database_descriptor const& model,
                    schema::database_descriptor database) {
     database_copy(session).run(model, std::move(database));
 }

@@ -5,8 +5,9 @@
 #include <phantomdb/sql/bind/settled_text.hpp>
 #include <phantomdb/sql/parse/ast.hpp>
 #include <phantomdb/sql/parse/column_references.hpp>
-#include <phantomdb/sql/session/core.hpp>
 #include <phantomdb/sql/session/ddl_retry.hpp>
+#include <phantomdb/sql/session/prepared_statement.hpp>
+#include <phantomdb/sql/session/session_context.hpp>
 
 #include <algorithm>
 #include <functional>
@@ -20,7 +21,7 @@
 namespace phantomdb::sql::ddl {
 
 /// Runs a definition statement and gives its command tag; nothing if the statement is none.
-std::optional<std::string> run(session_core& session, prepared_statement const& prepared,
+std::optional<std::string> run(session_context& session, prepared_statement const& prepared,
                                std::span<nullable_datum const> parameters);
 
 /// OBJECT_TABLE → TABLE, as it stands in command tags.
@@ -39,25 +40,26 @@ struct written_name {
 written_name name_of(ast range_variable);
 written_name name_of(ast_list parts);
 
-std::optional<schema::relation_reference> find(session_core& session, written_name const& name);
+std::optional<schema::relation_reference> find(session_context& session, written_name const& name);
 /// 42809 for ALTER VIEW or COMMENT ON VIEW of what is no view, and so on. `object_type` is libpg_query's word. ALTER TABLE may say
 /// it of all.
 void require_said_type(written_name const& name, schema::relation_reference found, std::string_view object_type,
                        bool table_means_all = true);
 /// 42P01, or 42809 '"x" is not a table'.
-std::shared_ptr<schema::table_descriptor const> table_named(session_core& session, written_name const& name,
+std::shared_ptr<schema::table_descriptor const> table_named(session_context& session, written_name const& name,
                                                             std::string_view text);
 /// The same, locked by one of the session's ways to lock a table: as it is once the lock is there.
-std::shared_ptr<schema::table_descriptor const> lock_table(session_core& session, written_name const& name,
+std::shared_ptr<schema::table_descriptor const> lock_table(session_context& session, written_name const& name,
                                                            std::string_view text,
-                                                           void (session_core::*lock)(schema::object_id));
+                                                           void (session_context::*lock)(schema::object_id));
 /// The schema a new object goes to. 3F000 at the name's place.
-schema::schema_descriptor const& schema_for(session_core& session, written_name const& name, std::string_view text);
+schema::schema_descriptor const& schema_for(session_context& session, written_name const& name, std::string_view text);
 /// Where a new relation goes; 42P07 if the name is taken there.
-schema::schema_descriptor const& place_for(session_core& session, written_name const& name, std::string_view text = {});
+schema::schema_descriptor const& place_for(session_context& session, written_name const& name,
+                                           std::string_view text = {});
 /// PostgreSQL's way of making up names: `table_column_key`, cut to 63 bytes, numbered until free.
 std::string made_up_name(std::string_view first, std::string_view second, std::string_view label);
-std::string free_relation_name(session_core& session, schema::object_id schema, std::string_view first,
+std::string free_relation_name(session_context& session, schema::object_id schema, std::string_view first,
                                std::string_view second, std::string_view label);
 /// Ordinal of a column; 42703 'column "x" of relation "t" does not exist'.
 std::int16_t column_named(schema::table_descriptor const& table, std::string_view name);
@@ -70,21 +72,21 @@ inline std::size_t place_of(ast node) { return static_cast<std::size_t>(std::max
 
 // --- tables (table.ipp)
 
-std::string create_table(session_core& session, ast node, std::string_view text);
-std::string create_table_as(session_core& session, prepared_statement const& prepared,
+std::string create_table(session_context& session, ast node, std::string_view text);
+std::string create_table_as(session_context& session, prepared_statement const& prepared,
                             std::span<nullable_datum const> parameters);
-std::string alter_table(session_core& session, ast node, std::string_view text);
-std::string rename(session_core& session, ast node, std::string_view text);
-std::string create_index(session_core& session, ast node, std::string_view text);
-std::string reindex(session_core& session, ast node, std::string_view text);
-std::string change_schema(session_core& session, ast node, std::string_view text);
-std::string drop(session_core& session, ast node, std::string_view text);
-std::string truncate(session_core& session, ast node, std::string_view text);
+std::string alter_table(session_context& session, ast node, std::string_view text);
+std::string rename(session_context& session, ast node, std::string_view text);
+std::string create_index(session_context& session, ast node, std::string_view text);
+std::string reindex(session_context& session, ast node, std::string_view text);
+std::string change_schema(session_context& session, ast node, std::string_view text);
+std::string drop(session_context& session, ast node, std::string_view text);
+std::string truncate(session_context& session, ast node, std::string_view text);
 
 /// A definition of columns and constraints under way; knits them into a table. One per CREATE or ALTER TABLE.
 class table_builder {
 public:
-    table_builder(session_core& session, std::string_view text, schema::table_descriptor start, bool is_new)
+    table_builder(session_context& session, std::string_view text, schema::table_descriptor start, bool is_new)
         : session_(session), text_(text), table(std::move(start)), is_new_(is_new) {}
 
     /// Adds a column with its constraints.
@@ -131,7 +133,7 @@ private:
     std::string constraint_name(ast constraint, std::string_view second, std::string_view label, bool is_relation);
     bool is_constraint_name(std::string_view name) const;
 
-    session_core& session_;
+    session_context& session_;
     std::string_view text_;
 
 public:
@@ -149,12 +151,12 @@ private:
 };
 
 /// 42804 if a foreign key of `table`, or one to it, joins columns whose types do not fit (any more).
-void require_comparable_references(session_core& session, schema::table_descriptor const& table);
+void require_comparable_references(session_context& session, schema::table_descriptor const& table);
 /// The options of CREATE SEQUENCE, or of an identity column. Gives what RESTART says: the first number, if not START's.
-std::optional<std::int64_t> apply_sequence_options(session_core& session, schema::sequence_descriptor& sequence,
+std::optional<std::int64_t> apply_sequence_options(session_context& session, schema::sequence_descriptor& sequence,
                                                    ast_list options, std::string_view text);
 /// Those of ALTER SEQUENCE: changes the descriptor and, with RESTART, the next value.
-void change_sequence(session_core& session, schema::sequence_descriptor& sequence, ast_list options,
+void change_sequence(session_context& session, schema::sequence_descriptor& sequence, ast_list options,
                      std::string_view text);
 /// Another integer type, with its bounds where the sequence had those of the old one. `what` stands in the error, 22023.
 void change_sequence_type(schema::sequence_descriptor& sequence, type_id type, std::string_view what);
@@ -162,14 +164,14 @@ void change_sequence_type(schema::sequence_descriptor& sequence, type_id type, s
 // --- clauses without an effect (storage_options.ipp)
 
 /// WITH (fillfactor = …) of a table or index: 22023 for a name that PostgreSQL does not have.
-void check_storage_parameters(session_core& session, ast_list options, bool of_index);
-void check_compression(session_core& session, std::string_view method, type_id type);
+void check_storage_parameters(session_context& session, ast_list options, bool of_index);
+void check_compression(session_context& session, std::string_view method, type_id type);
 /// A WARNING for who asked for `what`.
-void note_no_effect(session_core& session, std::string const& what);
+void note_no_effect(session_context& session, std::string const& what);
 /// The WARNING for UNLOGGED; `what` is "table" or "sequence".
-void note_logged(session_core& session, std::string const& what, std::string const& name);
+void note_logged(session_context& session, std::string const& what, std::string const& name);
 /// The WARNING for who asks for the LSM store where there is none: in a database that was opened in memory.
-void note_engine(session_core& session, schema::engine wanted);
+void note_engine(session_context& session, schema::engine wanted);
 /// 42704 where there is none of the name, 42804 where it is for other types.
 void check_operator_class(ast_list names, type_id type, schema::engine method);
 
@@ -179,19 +181,19 @@ void check_operator_class(ast_list names, type_id type, schema::engine method);
 bool is_null_constant(ast expression);
 /// An expression as the catalog keeps it, with a meaning that no setting, time or name of a table changes (settled_text.hpp). `before`
 /// and `behind` make a query of it.
-std::string settled_expression(session_core& session, std::string_view before, std::string const& expression,
+std::string settled_expression(session_context& session, std::string_view before, std::string const& expression,
                                std::string_view behind);
 /// Sequences that the text names by constants are named by their ids instead. 42P01.
-void settle_sequences(session_core& session, ast tree, std::string_view text, text_edits& edits);
+void settle_sequences(session_context& session, ast tree, std::string_view text, text_edits& edits);
 /// The types of CREATE TYPE that it names get their schemas: whoever reads the text next has another search path.
-void settle_types(session_core& session, ast tree, std::string_view text, text_edits& edits);
+void settle_types(session_context& session, ast tree, std::string_view text, text_edits& edits);
 /// Sets the default of a column, which has its type; `text` is `expression` as it was written.
-void set_default_expression(session_core& session, schema::column_descriptor& column, ast expression,
+void set_default_expression(session_context& session, schema::column_descriptor& column, ast expression,
                             std::string const& text);
 /// Defaults that older versions kept as `nextval('name')` count with that sequence from now on, whatever becomes of its name.
-void adopt_older_defaults(session_core& session);
+void adopt_older_defaults(session_context& session);
 /// Relations a query names, resolved now.
-std::vector<schema::object_id> referenced_relations(session_core& session, ast query);
+std::vector<schema::object_id> referenced_relations(session_context& session, ast query);
 /// 0A000 "cannot use subquery in DEFAULT expression" (`where`), or "column reference" where there must be none.
 void refuse_subqueries(ast expression, std::string_view text, std::string_view where, bool may_name_columns = true);
 /// The text of an expression after a column was renamed.
@@ -201,70 +203,71 @@ std::string with_column_written(std::string const& expression, std::string_view 
 
 // --- the rest (other.ipp, view.ipp, role.ipp)
 
-std::string create_schema(session_core& session, prepared_statement const& prepared);
-std::string create_sequence(session_core& session, ast node, std::string_view text);
-std::string alter_sequence(session_core& session, ast node, std::string_view text);
-std::string create_view(session_core& session, prepared_statement const& prepared);
+std::string create_schema(session_context& session, prepared_statement const& prepared);
+std::string create_sequence(session_context& session, ast node, std::string_view text);
+std::string alter_sequence(session_context& session, ast node, std::string_view text);
+std::string create_view(session_context& session, prepared_statement const& prepared);
 /// Returns the columns of a view with their domains, which older versions did not store.
-std::vector<schema::column_descriptor> columns_with_domains(session_core& session, schema::view_descriptor const& view);
+std::vector<schema::column_descriptor> columns_with_domains(session_context& session,
+                                                            schema::view_descriptor const& view);
 /// Returns the stored query of a view with USING in place of each NATURAL.
-std::string without_natural_joins(session_core& session, std::string const& query);
+std::string without_natural_joins(session_context& session, std::string const& query);
 /// WITH (…) of a view: 22023 for a name that PostgreSQL does not have, 0A000 for what is not there.
 void check_view_options(ast_list options);
-std::string comment_on(session_core& session, ast node, std::string_view text);
-std::string create_role(session_core& session, ast node, std::string_view text);
-std::string alter_role(session_core& session, ast node, std::string_view text);
-std::string drop_role(session_core& session, ast node);
-std::string rename_role(session_core& session, std::string const& from, std::string const& to);
-void comment_on_role(session_core& session, std::string const& name, std::string comment);
+std::string comment_on(session_context& session, ast node, std::string_view text);
+std::string create_role(session_context& session, ast node, std::string_view text);
+std::string alter_role(session_context& session, ast node, std::string_view text);
+std::string drop_role(session_context& session, ast node);
+std::string rename_role(session_context& session, std::string const& from, std::string const& to);
+void comment_on_role(session_context& session, std::string const& name, std::string comment);
 /// GRANT and REVOKE of memberships.
-std::string grant_role(session_core& session, ast node);
+std::string grant_role(session_context& session, ast node);
 /// The role that a RoleSpec names: by its name, or as CURRENT_USER and its like. 42704.
-std::shared_ptr<schema::role_descriptor const> role_of(session_core& session, ast specification);
+std::shared_ptr<schema::role_descriptor const> role_of(session_context& session, ast specification);
 /// 42501 unless the session's role is `role` or belongs to it.
-void require_membership(session_core& session, schema::object_id role);
+void require_membership(session_context& session, schema::object_id role);
 
 // --- privileges and owners (privileges.ipp)
 
 /// GRANT and REVOKE of privileges.
-std::string grant_privileges(session_core& session, ast node, std::string_view text);
-std::string alter_default_privileges(session_core& session, ast node);
+std::string grant_privileges(session_context& session, ast node, std::string_view text);
+std::string alter_default_privileges(session_context& session, ast node);
 /// ALTER SCHEMA and ALTER DATABASE … OWNER TO.
-std::string alter_owner(session_core& session, ast node);
+std::string alter_owner(session_context& session, ast node);
 /// ALTER TABLE … OWNER TO, of a view or sequence, too.
-void change_owner(session_core& session, schema::object_id relation, ast new_owner);
+void change_owner(session_context& session, schema::object_id relation, ast new_owner);
 /// Makes a role the owner, and of a table's sequences, without asking who may.
-void give_to(session_core& session, guarded_object const& object, schema::object_id owner);
+void give_to(session_context& session, guarded_object const& object, schema::object_id owner);
 /// 42501 unless the session's role may act for the owner; of an index, for that of its table. `word` names it in place of its kind.
-void require_relation_owner(session_core& session, schema::relation_reference found, std::string_view word = {});
-void require_schema_owner(session_core& session, schema::schema_descriptor const& place);
-void require_database_owner(session_core& session, schema::database_descriptor const& database);
+void require_relation_owner(session_context& session, schema::relation_reference found, std::string_view word = {});
+void require_schema_owner(session_context& session, schema::schema_descriptor const& place);
+void require_database_owner(session_context& session, schema::database_descriptor const& database);
 /// 42501 unless the session's role may make columns and domains of `domain` or, where that is 0, of `type`.
-void require_type_usage(session_core& session, sql_type type, schema::object_id domain);
+void require_type_usage(session_context& session, sql_type type, schema::object_id domain);
 /// Owner and privileges of what the session's role makes now; `kind` as in pg_default_acl.
-schema::object_access new_access(session_core& session, char kind, schema::object_id place);
+schema::object_access new_access(session_context& session, char kind, schema::object_id place);
 
 // --- what belongs to a role (owned.ipp)
 
-std::string reassign_owned(session_core& session, ast node);
-std::string drop_owned(session_core& session, ast node);
+std::string reassign_owned(session_context& session, ast node);
+std::string drop_owned(session_context& session, ast node);
 /// 2BP01 while the role owns something or has rights on something.
-void require_no_dependents(session_core& session, schema::role_descriptor const& role);
+void require_no_dependents(session_context& session, schema::role_descriptor const& role);
 /// Forgets what ALTER DEFAULT PRIVILEGES said of a schema or database that goes.
-void forget_default_privileges(session_core& session, schema::object_id place);
+void forget_default_privileges(session_context& session, schema::object_id place);
 
 /// 42501 with this message unless the session's role has CREATEDB.
-void require_creating_databases(session_core& session, std::string message);
+void require_creating_databases(session_context& session, std::string message);
 /// Views that name this relation, directly.
 std::vector<schema::object_id> views_over(schema::catalog const& catalog, schema::object_id relation);
 /// What to do with views whose names cannot be changed one by one: their queries with aliases that have the old names, the better one first.
 using renamed_views = std::map<schema::object_id, std::vector<std::string>>;
 /// Binds the views over a relation against the edited catalog; 2BP01 or 0A000 if one of them no longer means the same.
-void check_views_over(session_core& session, schema::object_id relation, std::string_view action,
+void check_views_over(session_context& session, schema::object_id relation, std::string_view action,
                       renamed_views const& otherwise = {});
 /// Before relations or columns get other names: writes these into the views that use them.
-renamed_views rename_in_views(session_core& session, std::vector<new_name> const& names);
+renamed_views rename_in_views(session_context& session, std::vector<new_name> const& names);
 /// Before a column is dropped: takes its name out of the lists by which views name the table's columns.
-void forget_column_in_views(session_core& session, schema::table_descriptor const& table, std::int16_t ordinal);
+void forget_column_in_views(session_context& session, schema::table_descriptor const& table, std::int16_t ordinal);
 
 }  // namespace phantomdb::sql::ddl

@@ -8,7 +8,7 @@
 #include <phantomdb/sql/define/definition_text.hpp>
 #include <phantomdb/sql/define/extension_operators.hpp>
 #include <phantomdb/sql/parse/ast_walk.hpp>
-#include <phantomdb/sql/session/core.hpp>
+#include <phantomdb/sql/session/session_context.hpp>
 #include <phantomdb/value/text_io.hpp>
 
 #include <algorithm>
@@ -33,7 +33,7 @@ std::string with_extension_schemas(name_space const& names, parsed_script const&
     return edits.apply(script.text(), begin, end);
 }
 
-std::string expression_as_written(session_core const& session, std::string const& text) {
+std::string expression_as_written(session_context const& session, std::string const& text) {
     std::string const select = "SELECT ";
     return with_extension_schemas(session.names(), parse(select + text), select.size());
 }
@@ -51,7 +51,7 @@ expression_row row_of_check(schema::catalog const& catalog, schema::object_id co
     return {};
 }
 
-std::string shown_constraint(session_core const& session, schema::object_id id, std::string const& stored,
+std::string shown_constraint(session_context const& session, schema::object_id id, std::string const& stored,
                              bool pretty) {
     std::string const head = "CHECK (";
     if (!stored.starts_with(head)) return stored;
@@ -69,7 +69,7 @@ expression_row row_of_index(schema::catalog const& catalog, schema::object_id in
 }
 
 /// Spells the expressions in what pg_get_indexdef gives: a whole CREATE INDEX, or one of its keys.
-std::string spelled_index(session_core const& session, expression_row row, std::string const& stored, bool pretty) {
+std::string spelled_index(session_context const& session, expression_row row, std::string const& stored, bool pretty) {
     text_edits edits;
     auto const spell = [&](std::size_t begin, std::size_t end, bool is_key) {
         auto const spelled = spelled_expressions(session, stored.substr(begin, end - begin), row, pretty);
@@ -106,7 +106,7 @@ std::string spelled_index(session_core const& session, expression_row row, std::
 }
 
 /// pg_dump writes no list of columns, so the query has to give them their names.
-std::string shown_view_query(session_core const& session, schema::view_descriptor const& view,
+std::string shown_view_query(session_context const& session, schema::view_descriptor const& view,
                              std::string const& stored) {
     parsed_script const script = parse(stored);
     bind_context context = session.binding();
@@ -139,7 +139,7 @@ std::string extension_prefix(name_space const& names, std::string_view member) {
     return {};
 }
 
-std::string shown_index(session_core const& session, schema::table_descriptor const& table,
+std::string shown_index(session_context const& session, schema::table_descriptor const& table,
                         schema::index_descriptor const& index) {
     auto const is_visible = [&](schema::object_id home) {
         return std::ranges::count(session.names().search_path, home) > 0;
@@ -148,8 +148,8 @@ std::string shown_index(session_core const& session, schema::table_descriptor co
                          index_writer(session.catalog(), table, index, is_visible).definition(), false);
 }
 
-std::string shown_definition(session_core const& session, function_id which, std::span<nullable_datum const> arguments,
-                             std::string const& stored) {
+std::string shown_definition(session_context const& session, function_id which,
+                             std::span<nullable_datum const> arguments, std::string const& stored) {
     function_signature const& called = signature_of(which);
     auto const id_at = [&](std::size_t i) { return static_cast<schema::object_id>(arguments[i].value.i); };
     if (which == function_id::format_type) {

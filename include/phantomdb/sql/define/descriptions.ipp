@@ -110,7 +110,7 @@ std::string change_descriptions(session_core& session, bound_statement const& bo
             }))
             throw error(errc::serialization_failure, "could not serialize access due to concurrent update");
         description_changes changes(bound.tag == "UPDATE");
-        row_forwarder rows(changes, columns, session.spare_block);
+        row_forwarder rows(changes, columns, session.running.spare_block);
         run(rows);
         if (!changes.removed.empty()) {
             store_comments(session, comments_after(session, changes));

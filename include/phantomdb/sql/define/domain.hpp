@@ -17,7 +17,7 @@
 
 namespace phantomdb::sql {
 
-class session_core;
+class session_context;
 
 namespace ddl {
 
@@ -33,13 +33,13 @@ inline std::string over_value(std::string const& type) {
     return ") FROM (SELECT CAST(NULL AS " + type + ") AS value) AS domain";
 }
 
-std::string create_domain(session_core& session, ast node, std::string_view text);
-std::string alter_domain(session_core& session, ast node, std::string_view text);
-std::string rename_domain_constraint(session_core& session, ast node);
+std::string create_domain(session_context& session, ast node, std::string_view text);
+std::string alter_domain(session_context& session, ast node, std::string_view text);
+std::string rename_domain_constraint(session_context& session, ast node);
 /// After a domain has another name.
-void copy_domain_to_tables(session_core& session, schema::object_id domain);
+void copy_domain_to_tables(session_context& session, schema::object_id domain);
 /// 42809 for a type that is no domain.
-std::shared_ptr<schema::type_descriptor const> domain_named(session_core& session, ast_list parts);
+std::shared_ptr<schema::type_descriptor const> domain_named(session_context& session, ast_list parts);
 
 }  // namespace ddl
 }  // namespace phantomdb::sql

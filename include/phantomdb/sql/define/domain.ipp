@@ -29,7 +29,7 @@ bool is_made_over(schema::catalog const& catalog, schema::object_id domain, sche
 namespace {
 
 /// Gives a check the condition that is written, as the catalog keeps it.
-void set_condition(session_core& session, schema::check_descriptor& check, sql_type type, ast tree,
+void set_condition(session_context& session, schema::check_descriptor& check, sql_type type, ast tree,
                    std::string const& written, std::string_view text) {
     refuse_subqueries(tree, text, "check constraint");
     walk(tree, [&](std::string_view kind, boost::json::value const& fields) {
@@ -51,7 +51,7 @@ void set_condition(session_core& session, schema::check_descriptor& check, sql_t
 }
 
 /// Throws unless the default is a value of the domain's type.
-void require_default(session_core& session, schema::column_descriptor const& value) {
+void require_default(session_context& session, schema::column_descriptor const& value) {
     if (value.default_expression.empty() || value.sequence != 0) return;
     bind_context context = session.binding();
     context.names.catalog = &session.edit().now();
@@ -66,7 +66,7 @@ void require_default(session_core& session, schema::column_descriptor const& val
 }
 
 /// Adds a CHECK to a domain.
-schema::check_descriptor add_check(session_core& session, schema::type_descriptor& domain, ast constraint,
+schema::check_descriptor add_check(session_context& session, schema::type_descriptor& domain, ast constraint,
                                    std::string_view text) {
     auto const is_taken = [&](std::string const& name) {
         return std::ranges::any_of(domain.domain->checks, [&](auto const& one) { return one.name == name; });
@@ -100,7 +100,7 @@ std::string_view words_for(std::string_view constraint) {
 }
 
 /// The same of every table that has columns of the domain. Each copy that `is_new` finds has to hold for the rows that are there.
-void copy_to_tables(session_core& session, schema::object_id domain,
+void copy_to_tables(session_context& session, schema::object_id domain,
                     std::function<bool(schema::check_descriptor const&)> const& is_new) {
     auto const has_it = [&](schema::catalog const& catalog, schema::column_descriptor const& column) {
         return !column.dropped && column.domain != 0 && is_made_over(catalog, column.domain, domain);
@@ -182,13 +182,13 @@ void copy_domain(schema::catalog const& catalog, schema::table_descriptor& table
     }
 }
 
-std::shared_ptr<schema::type_descriptor const> domain_named(session_core& session, ast_list parts) {
+std::shared_ptr<schema::type_descriptor const> domain_named(session_context& session, ast_list parts) {
     auto found = type_named(session, parts);
     if (found->domain) return found;
     throw error(errc::wrong_object_type, shown_name(session.names(), *found) + " is not a domain");
 }
 
-std::string create_domain(session_core& session, ast node, std::string_view text) {
+std::string create_domain(session_context& session, ast node, std::string_view text) {
     written_name const name = name_of(node.list("domainname"));
     session.edit();
     auto const& place = schema_for(session, name, text);
@@ -249,7 +249,7 @@ std::string create_domain(session_core& session, ast node, std::string_view text
     return "CREATE DOMAIN";
 }
 
-std::string alter_domain(session_core& session, ast node, std::string_view text) {
+std::string alter_domain(session_context& session, ast node, std::string_view text) {
     schema::type_descriptor next = *domain_named(session, node.list("typeName"));
     schema::domain_descriptor& domain = *next.domain;
     schema::object_id const id = next.id;
@@ -302,7 +302,7 @@ std::string alter_domain(session_core& session, ast node, std::string_view text)
     return "ALTER DOMAIN";
 }
 
-std::string rename_domain_constraint(session_core& session, ast node) {
+std::string rename_domain_constraint(session_context& session, ast node) {
     schema::type_descriptor next = *domain_named(session, node["object"].list("items"));
     schema::object_id const id = next.id;
     std::string const to(node.text("newname"));
@@ -317,7 +317,7 @@ std::string rename_domain_constraint(session_core& session, ast node) {
     return "ALTER DOMAIN";
 }
 
-void copy_domain_to_tables(session_core& session, schema::object_id domain) {
+void copy_domain_to_tables(session_context& session, schema::object_id domain) {
     copy_to_tables(session, domain, [](schema::check_descriptor const&) { return false; });
 }
 

@@ -50,7 +50,7 @@ schema::object_id id_of_statistics(dropped_object const& object) {
     return static_cast<schema::object_id>(std::stoul(object.name));
 }
 
-void drop_index(session_core& session, schema::relation_reference found);
+void drop_index(session_context& session, schema::relation_reference found);
 
 }  // namespace
 
@@ -334,11 +334,11 @@ void dropping::remove_table(schema::object_id id) {
     edit.erase(schema::record_kind::table, id);
 }
 
-void remove_foreign_key(session_core& session, schema::object_id table_id, std::string_view name) {
+void remove_foreign_key(session_context& session, schema::object_id table_id, std::string_view name) {
     schema::catalog_edit& edit = session.edit();
     if (!edit.now().table(table_id)) return;
     session.lock_for_definition(table_id);
-    session.checks->drop_constraint(table_id, std::string(name));
+    session.context().checks->drop_constraint(table_id, std::string(name));
     schema::table_descriptor table = *edit.now().table(table_id);
     std::vector<schema::object_id> targets;
     std::erase_if(table.foreign_keys, [&](schema::foreign_key_descriptor const& key) {
@@ -353,7 +353,7 @@ void remove_foreign_key(session_core& session, schema::object_id table_id, std::
     for (schema::object_id target : targets) forget_reference(session, target, table_id);
 }
 
-void forget_reference(session_core& session, schema::object_id target, schema::object_id from) {
+void forget_reference(session_context& session, schema::object_id target, schema::object_id from) {
     schema::catalog_edit& edit = session.edit();
     auto table = edit.now().table(target);
     if (!table) return;
@@ -388,7 +388,7 @@ std::string_view word_of(schema::catalog const& now, schema::relation_reference 
 }
 
 /// Who owns a schema may drop what is in it.
-void require_right_to_drop(session_core& session, schema::relation_reference found) {
+void require_right_to_drop(session_context& session, schema::relation_reference found) {
     schema::catalog const& now = session.edit().now();
     auto const object = guarded_relation(now, found);
     bool const is_in_own_schema =
@@ -396,7 +396,7 @@ void require_right_to_drop(session_core& session, schema::relation_reference fou
     if (!is_in_own_schema) require_relation_owner(session, found);
 }
 
-void drop_index(session_core& session, schema::relation_reference found) {
+void drop_index(session_context& session, schema::relation_reference found) {
     session.lock_for_definition(found.table);
     schema::table_descriptor table = *session.edit().now().table(found.table);
     auto index =
@@ -422,7 +422,7 @@ bool is_behind(schema::index_descriptor const& index, schema::table_descriptor c
     return behind != nullptr && behind->id == index.id;
 }
 
-void require_no_reference(session_core& session, schema::table_descriptor const& table,
+void require_no_reference(session_context& session, schema::table_descriptor const& table,
                           schema::index_descriptor const& index, std::string const& what) {
     for (schema::object_id id : table.referenced_by) {
         auto child = session.edit().now().table(id);
@@ -437,7 +437,7 @@ void require_no_reference(session_core& session, schema::table_descriptor const&
     }
 }
 
-std::string drop(session_core& session, ast node, std::string_view) {
+std::string drop(session_context& session, ast node, std::string_view) {
     std::string_view type = node.text("removeType");
     bool missing_ok = node.flag("missing_ok"), cascade = node.text("behavior") == "DROP_CASCADE";
     if (node.flag("concurrent") && session.block == block_state::block)

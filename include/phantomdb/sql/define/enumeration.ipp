@@ -12,7 +12,7 @@
 #include <phantomdb/sql/define/range_type.hpp>
 #include <phantomdb/sql/parse/ast_walk.hpp>
 #include <phantomdb/sql/parse/source_text.hpp>
-#include <phantomdb/sql/session/core.hpp>
+#include <phantomdb/sql/session/session_context.hpp>
 
 #include <algorithm>
 #include <limits>
@@ -54,7 +54,7 @@ private:
 };
 
 /// Writes the labels that `next`, a type before it changes, has from then on into rules of tables and queries of views.
-void rename_in_texts(session_core& session, schema::type_descriptor const& next) {
+void rename_in_texts(session_context& session, schema::type_descriptor const& next) {
     schema::catalog const before = session.edit().now();
     catalog_enums const old_names(before);
     newer_labels const new_names(before, next.id, next.labels);
@@ -172,13 +172,13 @@ std::int32_t number_between(std::vector<enum_type::label> const& labels, std::si
 
 }  // namespace
 
-void refuse_taken_type(session_core& session, schema::object_id schema, std::string const& name) {
+void refuse_taken_type(session_context& session, schema::object_id schema, std::string const& name) {
     schema::catalog const& now = session.edit().now();
     if (!now.find_type(schema, name) && !now.find_relation(schema, name)) return;
     throw error(errc::duplicate_object, "type \"" + name + "\" already exists");
 }
 
-std::shared_ptr<schema::type_descriptor const> made_type_named(session_core& session, ast_list parts) {
+std::shared_ptr<schema::type_descriptor const> made_type_named(session_context& session, ast_list parts) {
     written_name const name = name_of(parts);
     session.edit();
     name_space const names = session.names();
@@ -193,7 +193,7 @@ std::shared_ptr<schema::type_descriptor const> made_type_named(session_core& ses
     throw error(errc::undefined_object, "type \"" + name.text() + "\" does not exist");
 }
 
-std::shared_ptr<schema::type_descriptor const> type_named(session_core& session, ast_list parts, bool to_drop) {
+std::shared_ptr<schema::type_descriptor const> type_named(session_context& session, ast_list parts, bool to_drop) {
     auto found = made_type_named(session, parts);
     if (!found) throw error(errc::insufficient_privilege, "must be owner of type " + name_of(parts).name);
     name_space const names = session.names();
@@ -203,7 +203,7 @@ std::shared_ptr<schema::type_descriptor const> type_named(session_core& session,
     throw error(errc::insufficient_privilege, "must be owner of type " + shown_name(names, *found));
 }
 
-std::string create_enum(session_core& session, ast node, std::string_view text) {
+std::string create_enum(session_context& session, ast node, std::string_view text) {
     written_name const name = name_of(node.list("typeName"));
     session.edit();
     auto const& place = schema_for(session, name, text);
@@ -233,7 +233,7 @@ std::string create_enum(session_core& session, ast node, std::string_view text) 
     return "CREATE TYPE";
 }
 
-std::string alter_enum(session_core& session, ast node) {
+std::string alter_enum(session_context& session, ast node) {
     schema::type_descriptor next = *type_named(session, node.list("typeName"));
     if (next.domain || next.attributes || next.range)
         throw error(errc::wrong_object_type, "\"" + next.labels.name + "\" is not an enum");
@@ -297,7 +297,7 @@ std::string with_type_renamed(name_space const& names, schema::type_descriptor c
 
 }  // namespace
 
-void rename_type_in_texts(session_core& session, schema::type_descriptor const& from,
+void rename_type_in_texts(session_context& session, schema::type_descriptor const& from,
                           schema::type_descriptor const& to) {
     schema::catalog const before = session.edit().now();
     name_space const names = session.names_in(before);
@@ -338,7 +338,7 @@ void rename_type_in_texts(session_core& session, schema::type_descriptor const& 
     }
 }
 
-std::string rename_type(session_core& session, ast_list parts, std::string to) {
+std::string rename_type(session_context& session, ast_list parts, std::string to) {
     schema::type_descriptor next = *type_named(session, parts);
     refuse_taken_type(session, next.schema, to);
     schema::type_descriptor const before = next;
@@ -349,7 +349,7 @@ std::string rename_type(session_core& session, ast_list parts, std::string to) {
     return "ALTER TYPE";
 }
 
-std::string move_type(session_core& session, ast_list parts, std::string_view schema) {
+std::string move_type(session_context& session, ast_list parts, std::string_view schema) {
     schema::type_descriptor next = *type_named(session, parts);
     auto const* const place = session.names().find_schema(schema);
     if (!place) throw error(errc::invalid_schema_name, "schema \"" + std::string(schema) + "\" does not exist");
@@ -365,7 +365,7 @@ std::string move_type(session_core& session, ast_list parts, std::string_view sc
     return "ALTER TYPE";
 }
 
-void comment_on_type(session_core& session, ast_list parts, std::string comment) {
+void comment_on_type(session_context& session, ast_list parts, std::string comment) {
     schema::type_descriptor next = *type_named(session, parts);
     next.comment = std::move(comment);
     session.edit().put(std::move(next));

@@ -3,7 +3,7 @@
 #include <phantomdb/sql/define/ddl.hpp>
 #include <phantomdb/sql/define/expression_code.hpp>
 #include <phantomdb/sql/parse/parser.hpp>
-#include <phantomdb/sql/session/core.hpp>
+#include <phantomdb/sql/session/session_context.hpp>
 #include <phantomdb/table/constraints/plain_default.hpp>
 
 #include <algorithm>
@@ -30,7 +30,7 @@ bool lacks_codes(schema::table_descriptor const& table) {
            std::ranges::any_of(table.columns, [](auto const& one) { return needs_code(one) && one.code.empty(); });
 }
 
-schema::expression_code code_over_value(session_core& session, std::string const& condition, sql_type type) {
+schema::expression_code code_over_value(session_context& session, std::string const& condition, sql_type type) {
     bind_context context = session.binding();
     context.is_definition = true;
     context.names.catalog = &session.edit().now();
@@ -46,7 +46,7 @@ schema::expression_code code_over_value(session_core& session, std::string const
     return code_over_parameters(bound("SELECT " + expression).query.view());
 }
 
-std::optional<schema::table_descriptor> with_codes(session_core& session, schema::table_descriptor const& table) {
+std::optional<schema::table_descriptor> with_codes(session_context& session, schema::table_descriptor const& table) {
     if (table.checks.empty() && std::ranges::none_of(table.columns, needs_code)) return std::nullopt;
     // Names mean something else in another database. The copy of a template comes with its codes.
     auto const home = session.edit().now().schema(table.schema);

@@ -16,7 +16,7 @@
 #include <phantomdb/sql/define/definition_text.hpp>
 #include <phantomdb/sql/define/expression_uses.hpp>
 #include <phantomdb/sql/define/extension_operators.hpp>
-#include <phantomdb/sql/session/core.hpp>
+#include <phantomdb/sql/session/session_context.hpp>
 #include <phantomdb/value/text_io.hpp>
 
 #include <algorithm>
@@ -28,7 +28,7 @@ namespace {
 
 class expression_speller {
 public:
-    expression_speller(session_core const& session, std::string_view text, expression_row row, bool pretty)
+    expression_speller(session_context const& session, std::string_view text, expression_row row, bool pretty)
         : context_(session.binding()), text_(text), row_(row), pretty_(pretty) {
         context_.names.role = 0;
         context_.names.warn = nullptr;
@@ -455,8 +455,8 @@ private:
 
 }  // namespace
 
-std::optional<std::string> spelled_expressions(session_core const& session, std::string const& text, expression_row row,
-                                               bool pretty) {
+std::optional<std::string> spelled_expressions(session_context const& session, std::string const& text,
+                                               expression_row row, bool pretty) {
     try {
         parsed_script const script = parse("SELECT " + text);
         return expression_speller(session, script.text(), row, pretty)

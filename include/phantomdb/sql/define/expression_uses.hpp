@@ -11,7 +11,7 @@
 
 namespace phantomdb::sql {
 
-class session_core;
+class session_context;
 
 struct expression_uses {
     /// Types, functions (all of a name), and what constants of regclass and its kin name: their system table and their id.
@@ -31,6 +31,6 @@ struct view_reads {
     std::vector<schema::object_id> keyed_tables;          ///< whose primary keys its GROUP BY relies on
 };
 /// Binds the view: once, and once more for each table if it has a GROUP BY.
-view_reads reads_of_view(session_core const& session, schema::view_descriptor const& view);
+view_reads reads_of_view(session_context const& session, schema::view_descriptor const& view);
 
 }  // namespace phantomdb::sql

@@ -75,7 +75,7 @@ std::vector<std::int16_t> columns_read_by(schema::table_descriptor const& table,
     return ordinals;
 }
 
-view_reads reads_of_view(session_core const& session, schema::view_descriptor const& view) {
+view_reads reads_of_view(session_context const& session, schema::view_descriptor const& view) {
     parsed_script const script = parse(view.query);
     ast const query = script.statements().front().node;
     auto const bound_in = [&](schema::catalog const& catalog) -> std::optional<bound_statement> {

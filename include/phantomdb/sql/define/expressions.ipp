@@ -19,7 +19,7 @@ bool is_null_constant(ast expression) {
     return expression.is("A_Const") && expression.flag("isnull");
 }
 
-std::vector<schema::object_id> referenced_relations(session_core& session, ast query) {
+std::vector<schema::object_id> referenced_relations(session_context& session, ast query) {
     std::vector<schema::object_id> ids;
     auto add = [&](schema::object_id id) {
         if (id >= schema::first_user_id && std::find(ids.begin(), ids.end(), id) == ids.end()) ids.push_back(id);
@@ -94,14 +94,14 @@ ast name_of_sequence(ast call) {
     return is_id ? ast() : name;
 }
 
-std::shared_ptr<schema::sequence_descriptor const> find_sequence(session_core& session, ast constant) {
+std::shared_ptr<schema::sequence_descriptor const> find_sequence(session_context& session, ast constant) {
     auto const parts = split_name(constant["sval"].text("sval"));
     auto const found = session.names().find(parts.size() > 1 ? parts[parts.size() - 2] : std::string(), parts.back());
     if (!found || found->type != schema::relation_type::sequence) return nullptr;
     return session.edit().now().sequence(found->id);
 }
 
-std::shared_ptr<schema::sequence_descriptor const> sequence_called(session_core& session, ast constant) {
+std::shared_ptr<schema::sequence_descriptor const> sequence_called(session_context& session, ast constant) {
     if (auto found = find_sequence(session, constant)) return found;
     throw error(errc::undefined_table,
                 "relation \"" + std::string(constant["sval"].text("sval")) + "\" does not exist");
@@ -114,7 +114,7 @@ void count_with(schema::column_descriptor& column, schema::sequence_descriptor c
 
 }  // namespace
 
-void settle_sequences(session_core& session, ast tree, std::string_view text, text_edits& edits) {
+void settle_sequences(session_context& session, ast tree, std::string_view text, text_edits& edits) {
     walk(tree, [&](std::string_view kind, boost::json::value const& fields) {
         if (kind != "FuncCall") return;
         ast const name = name_of_sequence(ast(&fields));
@@ -141,7 +141,7 @@ void settle_collation(name_space const& names, ast written, std::string_view tex
 
 }  // namespace
 
-void settle_types(session_core& session, ast tree, std::string_view text, text_edits& edits) {
+void settle_types(session_context& session, ast tree, std::string_view text, text_edits& edits) {
     name_space names = session.names();
     names.catalog = &session.edit().now();
     walk(tree, [&](std::string_view kind, boost::json::value const& fields) {
@@ -159,7 +159,7 @@ void settle_types(session_core& session, ast tree, std::string_view text, text_e
     });
 }
 
-std::string settled_expression(session_core& session, std::string_view before, std::string const& expression,
+std::string settled_expression(session_context& session, std::string_view before, std::string const& expression,
                                std::string_view behind) {
     std::string const text = std::string(before) + expression + std::string(behind);
     parsed_script const script = parse(text);
@@ -186,7 +186,7 @@ std::string settled_expression(session_core& session, std::string_view before, s
     return edits.apply(text, before.size(), before.size() + expression.size());
 }
 
-void set_default_expression(session_core& session, schema::column_descriptor& column, ast expression,
+void set_default_expression(session_context& session, schema::column_descriptor& column, ast expression,
                             std::string const& text) {
     column.sequence = 0;
     column.default_expression.clear();
@@ -201,7 +201,7 @@ void set_default_expression(session_core& session, schema::column_descriptor& co
         settled_expression(session, "SELECT CAST((", text, ") AS " + format_type(session.names(), column.type) + ")");
 }
 
-void adopt_older_defaults(session_core& session) {
+void adopt_older_defaults(session_context& session) {
     schema::catalog const before = session.edit().now();
     for (auto const& [id, table] : before.tables()) {
         auto const home = before.schema(table->schema);

@@ -10,7 +10,7 @@
 
 namespace phantomdb::sql {
 
-class session_core;
+class session_context;
 
 namespace ddl {
 
@@ -18,9 +18,9 @@ struct dropped_object;
 
 /// Runs CREATE, ALTER, DROP or COMMENT ON EXTENSION and gives its tag; nothing for any other statement. An extension belongs to the owner
 /// of its database.
-std::optional<std::string> define_extension(session_core& session, ast node);
+std::optional<std::string> define_extension(session_context& session, ast node);
 
-void remove_extension(session_core& session, dropped_object const& extension);
+void remove_extension(session_context& session, dropped_object const& extension);
 
 }  // namespace ddl
 }  // namespace phantomdb::sql

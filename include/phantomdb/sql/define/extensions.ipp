@@ -15,7 +15,7 @@ namespace {
 /// The extensions of the session's database while a statement changes them.
 class extension_edit {
 public:
-    explicit extension_edit(session_core& session)
+    explicit extension_edit(session_context& session)
         : session_(session), database_(*session.edit().now().database(session.database)) {
         database_.extensions = extensions_of(session.edit().now(), database_.id);
     }
@@ -124,13 +124,13 @@ private:
         return tag;
     }
 
-    session_core& session_;
+    session_context& session_;
     schema::database_descriptor database_;
 };
 
 }  // namespace
 
-std::optional<std::string> define_extension(session_core& session, ast node) {
+std::optional<std::string> define_extension(session_context& session, ast node) {
     auto const is_about_one = [&](std::string_view kind, std::string_view field) {
         return node.is(kind) && node.text(field) == "OBJECT_EXTENSION";
     };
@@ -142,7 +142,7 @@ std::optional<std::string> define_extension(session_core& session, ast node) {
     return std::nullopt;
 }
 
-void remove_extension(session_core& session, dropped_object const& extension) {
+void remove_extension(session_context& session, dropped_object const& extension) {
     schema::database_descriptor database = *session.edit().now().database(extension.id);
     std::erase_if(database.extensions, [&](auto const& one) { return one.name == extension.name; });
     session.edit().put(std::move(database));

@@ -10,7 +10,7 @@
 
 #include <phantomdb/cluster/shards/shard_map.hpp>
 #include <phantomdb/codec/engine.hpp>
-#include <phantomdb/sql/session/core.hpp>
+#include <phantomdb/sql/session/session_context.hpp>
 #include <phantomdb/table/index/unfinished_indexes.hpp>
 
 #include <algorithm>
@@ -41,24 +41,24 @@ inline void erase_unfinished(exec::sql_transaction transaction, std::vector<sche
 class index_build {
 public:
     /// `rows`: about how many entries there will be. `is_new`: this transaction has written nothing under the index's id.
-    index_build(session_core& session, schema::index_descriptor const& index, std::uint64_t rows, bool is_new)
+    index_build(session_context& session, schema::index_descriptor const& index, std::uint64_t rows, bool is_new)
         : index_build(session, index.id, index.method, is_new && rows >= many) {}
     /// For the keys of any new object, those of a table too.
-    index_build(session_core& session, schema::object_id object, schema::engine method, bool commits_ahead)
+    index_build(session_context& session, schema::object_id object, schema::engine method, bool commits_ahead)
         : session_(session) {
         // At the higher levels the transaction itself would not see what was committed since its snapshot.
         if (!commits_ahead || session.level != mvcc::isolation::read_committed) {
-            writer_.emplace(session.writing(*session.transaction));
+            writer_.emplace(session.writing(*session.transaction()));
             return;
         }
         if (session.unfinished.empty()) erase_unfinished(session.begin_apart());
         session.unfinished.push_back(object);
-        session.transaction->lock(exec::unfinished_index_key(object));
-        session.transaction->erase(exec::unfinished_index_key(object));
+        session.transaction()->lock(exec::unfinished_index_key(object));
+        session.transaction()->erase(exec::unfinished_index_key(object));
         begin_part();
         part_->put(exec::unfinished_index_key(object), {});
         // Nodes keep or drop the entries as they are committed, so the map has to say now where they belong.
-        if (auto const root = session.transaction->latest(cluster::place_key(object)))
+        if (auto const root = session.transaction()->latest(cluster::place_key(object)))
             part_->put(cluster::place_key(object), *root);
         if (method != schema::engine::btree)
             part_->put(codec::engine_record_key(object), codec::engine_record_value(method));
@@ -70,13 +70,13 @@ public:
     }
     /// Adds an entry as it is, without a check for duplicates.
     void put(std::string_view key, std::string_view bytes) {
-        (part_ ? *part_ : *session_.transaction).put(key, bytes);
+        (part_ ? *part_ : *session_.transaction()).put(key, bytes);
         count(key.size() + bytes.size());
     }
     void finish() {
         if (!part_) return;
         end_part();
-        session_.transaction->refresh_snapshot();
+        session_.transaction()->refresh_snapshot();
     }
 
 private:
@@ -93,7 +93,7 @@ private:
         mvcc::transaction_options how;
         how.synchronous = false;  // the log is in order: the commit that names the index makes all of it durable
         part_.emplace(session_.begin_apart(how));
-        if (part_->leader_epoch() != session_.transaction->leader_epoch())
+        if (part_->leader_epoch() != session_.transaction()->leader_epoch())
             throw error(errc::serialization_failure, "leadership of the cluster has moved while the index was built")
                 .with_hint("Run the transaction again on the new leader.");
         writer_.emplace(session_.writing(*part_));
@@ -105,7 +105,7 @@ private:
         else part_->commit();
     }
 
-    session_core& session_;
+    session_context& session_;
     std::optional<exec::sql_transaction> part_;
     std::optional<exec::table_writer> writer_;
     std::size_t bytes_ = 0;

@@ -10,23 +10,23 @@
 #include <vector>
 
 namespace phantomdb::sql {
-class session_core;
+class session_context;
 }
 
 namespace phantomdb::sql::ddl {
 
 /// What CREATE INDEX says, bound; without id and name.
-schema::index_descriptor read_index(session_core& session, schema::table_descriptor const& table, ast node,
+schema::index_descriptor read_index(session_context& session, schema::table_descriptor const& table, ast node,
                                     std::string_view text);
 /// The names of keys and included columns, all different.
 std::vector<std::string> index_column_names(schema::table_descriptor const& table,
                                             schema::index_descriptor const& index);
 /// Binds an index of an edited table anew, or all if `only` is 0. Their entries have to be made afterwards. 42P17 for what is not immutable.
-void bind_indexes(session_core& session, schema::object_id table, schema::object_id only = 0);
+void bind_indexes(session_context& session, schema::object_id table, schema::object_id only = 0);
 
 /// WITH (…) and SET (…); RESET (…) unless `sets`. 22023.
-void set_index_options(session_core& session, schema::index_descriptor& index, ast_list options, bool sets = true);
-void alter_index_options(session_core& session, schema::object_id table, schema::object_id index, ast_list options,
+void set_index_options(session_context& session, schema::index_descriptor& index, ast_list options, bool sets = true);
+void alter_index_options(session_context& session, schema::object_id table, schema::object_id index, ast_list options,
                          bool sets);
 /// Takes the index that ADD CONSTRAINT … USING INDEX names out of the table. 42704, 42809, 55000.
 schema::index_descriptor take_index(schema::table_descriptor& table, std::string const& name);

@@ -54,7 +54,7 @@ bool calls_the_session(query::expression const& e) {
 /// Gives an index its codes and collations. The table is in the session's edit.
 class index_binder {
 public:
-    index_binder(session_core& session, schema::table_descriptor const& table, schema::index_descriptor& index)
+    index_binder(session_context& session, schema::table_descriptor const& table, schema::index_descriptor& index)
         : session_(session), table_(table), index_(index) {}
 
     void run() {
@@ -150,7 +150,7 @@ private:
         key.sort_version = has_sort_key ? exec::collations().version(key.collation.locale) : "";
     }
 
-    session_core& session_;
+    session_context& session_;
     schema::table_descriptor const& table_;
     schema::index_descriptor& index_;
 };
@@ -176,7 +176,8 @@ std::int16_t indexed_column(schema::table_descriptor const& table, std::string_v
     return static_cast<std::int16_t>(ordinal);
 }
 
-std::string settled_for_index(session_core& session, schema::table_descriptor const& table, std::string_view written) {
+std::string settled_for_index(session_context& session, schema::table_descriptor const& table,
+                              std::string_view written) {
     // `clause` ends at the last token, so that no comment swallows what is put behind.
     std::string_view const bare = clause_text(without_parentheses(written), 0);
     return settled_expression(session, "SELECT (", std::string(bare), ")" + from_indexed(table));
@@ -210,7 +211,7 @@ std::string_view without_collation(std::string_view written, ast expression) {
     return written.substr(begin, end - begin);
 }
 
-schema::index_key read_index_key(session_core& session, schema::table_descriptor const& table, ast element,
+schema::index_key read_index_key(session_context& session, schema::table_descriptor const& table, ast element,
                                  std::string_view written) {
     schema::index_key key;
     ast expression = element["expr"];
@@ -265,7 +266,7 @@ std::string index_option_value(ast given) {
 
 }  // namespace
 
-schema::index_descriptor read_index(session_core& session, schema::table_descriptor const& table, ast node,
+schema::index_descriptor read_index(session_context& session, schema::table_descriptor const& table, ast node,
                                     std::string_view text) {
     schema::index_descriptor index;
     std::string const method(node.text("accessMethod"));
@@ -333,7 +334,7 @@ std::vector<std::string> index_column_names(schema::table_descriptor const& tabl
     return names;
 }
 
-void bind_indexes(session_core& session, schema::object_id table, schema::object_id only) {
+void bind_indexes(session_context& session, schema::object_id table, schema::object_id only) {
     schema::table_descriptor next = *session.edit().now().table(table);
     for (schema::index_descriptor& index : next.indexes) {
         if (only != 0 && index.id != only) continue;
@@ -343,7 +344,7 @@ void bind_indexes(session_core& session, schema::object_id table, schema::object
     session.edit().put(std::move(next));
 }
 
-void set_index_options(session_core& session, schema::index_descriptor& index, ast_list options, bool sets) {
+void set_index_options(session_context& session, schema::index_descriptor& index, ast_list options, bool sets) {
     for (ast option : options) {
         std::string const name(option.text("defname"));
         std::erase_if(index.options, [&](std::string const& one) { return one.starts_with(name + "="); });
@@ -355,7 +356,7 @@ void set_index_options(session_core& session, schema::index_descriptor& index, a
     }
 }
 
-void alter_index_options(session_core& session, schema::object_id table, schema::object_id index, ast_list options,
+void alter_index_options(session_context& session, schema::object_id table, schema::object_id index, ast_list options,
                          bool sets) {
     session.edit();
     session.lock_for_definition(table);

@@ -14,7 +14,7 @@ namespace phantomdb::sql::ddl {
 
 namespace {
 
-void require_same_persistence(session_core& session, schema::table_descriptor const& parent,
+void require_same_persistence(session_context& session, schema::table_descriptor const& parent,
                               schema::table_descriptor const& child) {
     if (schema::is_temporary(parent) && !schema::is_temporary(child))
         throw error(errc::wrong_object_type, "cannot inherit from temporary relation \"" + parent.name + "\"");
@@ -26,7 +26,7 @@ void require_same_persistence(session_core& session, schema::table_descriptor co
     refuse_other_sessions_table(session, parent);
 }
 
-void require_columns_of_parent(session_core const& session, schema::table_descriptor const& child,
+void require_columns_of_parent(session_context const& session, schema::table_descriptor const& child,
                                schema::table_descriptor const& parent) {
     for (schema::column_descriptor const& wanted : parent.columns) {
         if (wanted.dropped) continue;
@@ -54,7 +54,7 @@ void require_as_strict(schema::table_descriptor const& child, schema::check_desc
                                                      " constraint on " + kind + " \"" + child.name + "\"");
 }
 
-void require_checks_of_parent(session_core const& session, schema::table_descriptor const& child,
+void require_checks_of_parent(session_context const& session, schema::table_descriptor const& child,
                               schema::table_descriptor const& parent) {
     for (schema::check_descriptor const& wanted : parent.checks) {
         if (!schema::is_inheritable(wanted)) continue;
@@ -70,7 +70,7 @@ void require_checks_of_parent(session_core const& session, schema::table_descrip
     }
 }
 
-std::vector<schema::object_id> locked_for_owner(session_core& session, std::vector<schema::object_id> tables) {
+std::vector<schema::object_id> locked_for_owner(session_context& session, std::vector<schema::object_id> tables) {
     for (schema::object_id const id : tables) {
         session.cancel.check();
         require_relation_owner(session, {schema::relation_type::table, id, 0});
@@ -80,7 +80,7 @@ std::vector<schema::object_id> locked_for_owner(session_core& session, std::vect
 }
 
 /// Returns false where the child has had the check, and so its own children have it.
-bool give_check(session_core& session, schema::object_id id, schema::check_descriptor const& of_parent) {
+bool give_check(session_context& session, schema::object_id id, schema::check_descriptor const& of_parent) {
     schema::table_descriptor child = *session.edit().now().table(id);
     std::string const& name = of_parent.name;
     auto const* const own = schema::find_check(child, name);
@@ -105,7 +105,7 @@ bool give_check(session_core& session, schema::object_id id, schema::check_descr
 
 }  // namespace
 
-std::shared_ptr<schema::table_descriptor const> parent_named(session_core& session, ast range,
+std::shared_ptr<schema::table_descriptor const> parent_named(session_context& session, ast range,
                                                              schema::table_descriptor const& child) {
     written_name const name = name_of(range);
     schema::catalog const& now = session.edit().now();
@@ -124,13 +124,13 @@ std::shared_ptr<schema::table_descriptor const> parent_named(session_core& sessi
     return parent;
 }
 
-void add_child(session_core& session, schema::object_id parent, schema::object_id child) {
+void add_child(session_context& session, schema::object_id parent, schema::object_id child) {
     schema::table_descriptor next = *session.edit().now().table(parent);
     next.children.insert(std::ranges::lower_bound(next.children, child), child);
     session.edit().put(std::move(next));
 }
 
-void remove_child(session_core& session, schema::object_id parent, schema::object_id child) {
+void remove_child(session_context& session, schema::object_id parent, schema::object_id child) {
     if (!session.edit().now().table(parent)) return;  // dropped by the same statement
     session.lock_for_definition(parent);
     schema::table_descriptor next = *session.edit().now().table(parent);
@@ -138,7 +138,7 @@ void remove_child(session_core& session, schema::object_id parent, schema::objec
     session.edit().put(std::move(next));
 }
 
-void attach_to_parent(session_core& session, schema::object_id id, ast range) {
+void attach_to_parent(session_context& session, schema::object_id id, ast range) {
     schema::table_descriptor child = *session.edit().now().table(id);
     auto const parent = parent_named(session, range, child);
     auto const descendants = schema::descendants_of(session.edit().now(), child);
@@ -155,7 +155,7 @@ void attach_to_parent(session_core& session, schema::object_id id, ast range) {
     add_child(session, parent->id, id);
 }
 
-void detach_from_parent(session_core& session, schema::object_id id, ast range) {
+void detach_from_parent(session_context& session, schema::object_id id, ast range) {
     schema::table_descriptor child = *session.edit().now().table(id);
     auto const parent = table_named(session, name_of(range), {});
     if (std::erase(child.parents, parent->id) == 0) {
@@ -167,7 +167,7 @@ void detach_from_parent(session_core& session, schema::object_id id, ast range) 
     adopt_orphans(session, id);
 }
 
-void adopt_orphans(session_core& session, schema::object_id id) {
+void adopt_orphans(session_context& session, schema::object_id id) {
     schema::catalog const& now = session.edit().now();
     schema::table_descriptor table = *now.table(id);
     for (auto& column : table.columns) column.is_local |= schema::parents_with_column(now, table, column.name) == 0;
@@ -175,12 +175,12 @@ void adopt_orphans(session_core& session, schema::object_id id) {
     session.edit().put(std::move(table));
 }
 
-std::vector<schema::object_id> lock_children(session_core& session, schema::object_id table) {
+std::vector<schema::object_id> lock_children(session_context& session, schema::object_id table) {
     if (!session.edit().now().table(table)->children.empty()) require_stack_for_children();
     return locked_for_owner(session, session.edit().now().table(table)->children);
 }
 
-std::vector<schema::object_id> lock_descendants(session_core& session, schema::object_id table) {
+std::vector<schema::object_id> lock_descendants(session_context& session, schema::object_id table) {
     schema::catalog const& now = session.edit().now();
     std::vector<schema::object_id> ids;
     for (auto const& descendant : schema::descendants_of(now, *now.table(table))) ids.push_back(descendant->id);
@@ -210,7 +210,7 @@ void require_stack_for_children() {
     }
 }
 
-void refuse_breaking_inheritance(session_core& session, schema::object_id id, ast command, bool only) {
+void refuse_breaking_inheritance(session_context& session, schema::object_id id, ast command, bool only) {
     schema::catalog const& now = session.edit().now();
     auto const table = now.table(id);
     if (table->parents.empty() && table->children.empty()) return;
@@ -275,7 +275,7 @@ void require_matching_column(schema::table_descriptor const& child, schema::colu
                     " for column \"" + own.name + "\"");
 }
 
-bool is_same_stored_text(session_core const& session, schema::table_descriptor const* table, std::string const& a,
+bool is_same_stored_text(session_context const& session, schema::table_descriptor const* table, std::string const& a,
                          std::string const& b) {
     if (a == b) return true;
     auto const spelled = spelled_expressions(session, a, {table, nullptr}, false);
@@ -288,7 +288,7 @@ schema::check_descriptor inherited_check(schema::check_descriptor check) {
     return check;
 }
 
-void pass_check_down(session_core& session, schema::object_id table, std::string const& name) {
+void pass_check_down(session_context& session, schema::object_id table, std::string const& name) {
     schema::check_descriptor const check = *schema::find_check(*session.edit().now().table(table), name);
     std::vector<schema::object_id> givers{table};
     for (std::size_t i = 0; i < givers.size(); ++i) {

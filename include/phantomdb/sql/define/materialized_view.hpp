@@ -5,9 +5,9 @@
 
 namespace phantomdb::sql::ddl {
 
-std::string create_materialized_view(session_core& session, prepared_statement const& prepared);
-std::string refresh_materialized_view(session_core& session, ast node, std::string_view text);
+std::string create_materialized_view(session_context& session, prepared_statement const& prepared);
+std::string refresh_materialized_view(session_context& session, ast node, std::string_view text);
 /// 42809 where a definition takes a materialized view for a table, or another relation for a materialized view.
-void check_materialized_targets(session_core& session, ast statement);
+void check_materialized_targets(session_context& session, ast statement);
 
 }  // namespace phantomdb::sql::ddl

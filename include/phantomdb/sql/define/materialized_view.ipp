@@ -4,6 +4,7 @@
 #include <phantomdb/sql/define/rows.hpp>
 #include <phantomdb/sql/parse/source_text.hpp>
 #include <phantomdb/sql/routine/frame.hpp>
+#include <phantomdb/sql/session/core.hpp>
 
 namespace phantomdb::sql::ddl {
 
@@ -23,7 +24,7 @@ std::string materialized_query_text(prepared_statement const& prepared) {
 }
 
 /// The view that CREATE VIEW makes of the same query. It is not left in the catalog.
-schema::view_descriptor materialized_definition(session_core& session, prepared_statement const& prepared,
+schema::view_descriptor materialized_definition(session_context& session, prepared_statement const& prepared,
                                                 schema::schema_descriptor const& place, std::string const& name) {
     bind_context context = session.binding();
     context.infer_parameters = true;
@@ -59,7 +60,7 @@ void check_concurrent_refresh(schema::table_descriptor const& table, bool emptie
         .with_hint("Create a unique index with no WHERE clause on one or more columns of the materialized view.");
 }
 
-void empty_materialized(session_core& session, schema::table_descriptor const& table) {
+void empty_materialized(session_context& session, schema::table_descriptor const& table) {
     erase_all(session, table.id);
     for (auto const& index : table.indexes) erase_all(session, index.id);
     session.changed[table.id] = {.truncated = true};
@@ -69,12 +70,12 @@ void empty_materialized(session_core& session, schema::table_descriptor const& t
 
 /// Replaces the rows by those of the query, which runs with the owner's privileges. A function that the query calls
 /// still sees the old rows.
-void fill_materialized(session_core& session, schema::table_descriptor const& table) {
+void fill_materialized(session_context& session, schema::table_descriptor const& table) {
     schema::routine_descriptor definer;  // as a SECURITY DEFINER function of the same owner would
     definer.security_definer = true;
     definer.access = table.access;
     definer.schema = table.schema;
-    pl::routine_surroundings const as_owner(session, definer);
+    pl::routine_surroundings const as_owner(session.core(), definer);
     prepared_statement source;
     source.script = parse(session.catalog().view(table.filled_by)->query);
     source.parsed = source.script.statements().front();
@@ -116,7 +117,7 @@ void fill_materialized(session_core& session, schema::table_descriptor const& ta
 
 }  // namespace
 
-std::string create_materialized_view(session_core& session, prepared_statement const& prepared) {
+std::string create_materialized_view(session_context& session, prepared_statement const& prepared) {
     std::string const tag = "CREATE MATERIALIZED VIEW";
     ast const into = prepared.node()["into"];
     if (into["rel"].text("relpersistence") == "u")
@@ -144,7 +145,7 @@ std::string create_materialized_view(session_core& session, prepared_statement c
     return into.flag("skipData") ? tag : count;
 }
 
-std::string refresh_materialized_view(session_core& session, ast node, std::string_view text) {
+std::string refresh_materialized_view(session_context& session, ast node, std::string_view text) {
     session.edit();
     auto const before = table_named(session, name_of(node["relation"]), text);
     require_relation_owner(session, {schema::relation_type::table, before->id, 0});
@@ -160,7 +161,7 @@ std::string refresh_materialized_view(session_core& session, ast node, std::stri
     return "REFRESH MATERIALIZED VIEW";
 }
 
-void check_materialized_targets(session_core& session, ast statement) {
+void check_materialized_targets(session_context& session, ast statement) {
     // Returns whether the relation is a materialized view.
     auto const check = [&](written_name const& name, std::string_view said) {
         auto const found = find(session, name);

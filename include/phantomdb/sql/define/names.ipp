@@ -26,7 +26,7 @@ written_name name_of(ast_list parts) {
 
 namespace {
 
-void refuse_other_database(session_core& session, written_name const& name) {
+void refuse_other_database(session_context& session, written_name const& name) {
     if (name.database.empty() || name.database == session.options.database) return;
     throw error(errc::feature_not_supported,
                 "cross-database references are not implemented: \"" + name.database + "." + name.text() + "\"");
@@ -34,7 +34,7 @@ void refuse_other_database(session_core& session, written_name const& name) {
 
 }  // namespace
 
-std::optional<schema::relation_reference> find(session_core& session, written_name const& name) {
+std::optional<schema::relation_reference> find(session_context& session, written_name const& name) {
     refuse_other_database(session, name);
     return session.names().find(name.schema, name.name);
 }
@@ -51,7 +51,7 @@ void require_said_type(written_name const& name, schema::relation_reference foun
     if (object_type == "OBJECT_TABLE" && found.type != table && !table_means_all) refuse("a table");
 }
 
-std::shared_ptr<schema::table_descriptor const> table_named(session_core& session, written_name const& name,
+std::shared_ptr<schema::table_descriptor const> table_named(session_context& session, written_name const& name,
                                                             std::string_view text) {
     auto found = find(session, name);
     if (!found) {
@@ -67,9 +67,9 @@ std::shared_ptr<schema::table_descriptor const> table_named(session_core& sessio
     return table;
 }
 
-std::shared_ptr<schema::table_descriptor const> lock_table(session_core& session, written_name const& name,
+std::shared_ptr<schema::table_descriptor const> lock_table(session_context& session, written_name const& name,
                                                            std::string_view text,
-                                                           void (session_core::*lock)(schema::object_id)) {
+                                                           void (session_context::*lock)(schema::object_id)) {
     for (;;) {
         auto table = table_named(session, name, text);
         (session.*lock)(table->id);
@@ -90,7 +90,7 @@ void refuse_tablespace(std::string_view name) {
     throw error(errc::undefined_object, "tablespace \"" + std::string(name) + "\" does not exist");
 }
 
-schema::schema_descriptor const& schema_for(session_core& session, written_name const& name, std::string_view text) {
+schema::schema_descriptor const& schema_for(session_context& session, written_name const& name, std::string_view text) {
     refuse_other_database(session, name);
     try {
         if (auto const* const own = temporary_place(session, name)) return *own;
@@ -106,7 +106,7 @@ schema::schema_descriptor const& schema_for(session_core& session, written_name 
     }
 }
 
-schema::schema_descriptor const& place_for(session_core& session, written_name const& name, std::string_view text) {
+schema::schema_descriptor const& place_for(session_context& session, written_name const& name, std::string_view text) {
     schema::schema_descriptor const& place = schema_for(session, name, text);
     if (place.id == schema::pg_catalog_id || place.id == schema::information_schema_id ||
         place.id == schema::phantom_id) {
@@ -125,7 +125,7 @@ std::string made_up_name(std::string_view first, std::string_view second, std::s
     return schema::conventional_name(first, second, label);
 }
 
-std::string free_relation_name(session_core& session, schema::object_id schema, std::string_view first,
+std::string free_relation_name(session_context& session, schema::object_id schema, std::string_view first,
                                std::string_view second, std::string_view label) {
     return schema::free_name(first, second, label, [&](std::string const& name) {
         return session.edit().now().find_relation(schema, name).has_value();

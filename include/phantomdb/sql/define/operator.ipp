@@ -41,19 +41,19 @@ written_name name_in_option(ast option) {
 
 bool may_be_built_in(written_name const& name) { return name.schema.empty() || name.schema == "pg_catalog"; }
 
-void require_operator_owner(session_core& session, operator_descriptor const& entry) {
+void require_operator_owner(session_context& session, operator_descriptor const& entry) {
     require_owner(session.edit().now(), session.role, guarded_object_of(session.edit().now(), entry));
 }
 
 /// With the operators that this statement has made.
-name_space names_in_edit(session_core& session) {
+name_space names_in_edit(session_context& session) {
     name_space names = session.names();
     names.catalog = &session.edit().now();
     return names;
 }
 
 /// The operator of the catalog with the operands of `model`; null where there is none.
-shared_operator operator_like(session_core& session, written_name const& name, operator_descriptor const& model) {
+shared_operator operator_like(session_context& session, written_name const& name, operator_descriptor const& model) {
     for (shared_operator const& entry : operators_named(names_in_edit(session), name.schema, name.name)) {
         if (entry->operand_ids() == model.operand_ids()) return entry;
     }
@@ -61,12 +61,12 @@ shared_operator operator_like(session_core& session, written_name const& name, o
 }
 
 /// The one that has the schema, symbol and operands of `model`; null where there is none.
-shared_operator operator_in_place_of(session_core& session, operator_descriptor const& model) {
+shared_operator operator_in_place_of(session_context& session, operator_descriptor const& model) {
     schema::catalog const& now = session.edit().now();
     return now.get<operator_descriptor>(schema::holder_of(now, *schema::names_of(model).begin()));
 }
 
-void place_operator(session_core& session, operator_descriptor& entry, written_name const& name) {
+void place_operator(session_context& session, operator_descriptor& entry, written_name const& name) {
     auto const& home = schema_for(session, name, {});
     refuse_system_objects(home.id, home.name);
     entry.schema = home.id;
@@ -75,14 +75,14 @@ void place_operator(session_core& session, operator_descriptor& entry, written_n
 
 // ---- CREATE ----
 
-schema::declared_type operand_type(session_core& session, ast option, std::string_view text) {
+schema::declared_type operand_type(session_context& session, ast option, std::string_view text) {
     if (!option["arg"].has("names"))
         throw error(errc::feature_not_supported, "the type of an operand must be written as a name");
     if (option["arg"].flag("setof")) refuse_operator("SETOF type not allowed for operator argument");
     return type_in_signature(session, option["arg"], text);
 }
 
-void set_operator_function(session_core& session, operator_descriptor& entry, written_name const& name) {
+void set_operator_function(session_context& session, operator_descriptor& entry, written_name const& name) {
     auto const built_in = may_be_built_in(name) ? find_built_in(name.name, entry.operand_ids()) : std::nullopt;
     if (built_in && !signature_of(*built_in).is_operator()) {
         type_id const result = signature_of(*built_in).result;
@@ -158,7 +158,7 @@ void refuse_hidden_domain_operator(operator_descriptor const& entry) {
 }
 
 /// Finds the commutator or negator, makes a shell of it where it is not there yet, and has it point back unless it has one of its own.
-schema::callable_reference link_operator(session_core& session, operator_descriptor const& entry,
+schema::callable_reference link_operator(session_context& session, operator_descriptor const& entry,
                                          written_name const& name,
                                          schema::callable_reference operator_descriptor::* link) {
     bool const is_commutator = link == &operator_descriptor::commutator;
@@ -189,7 +189,7 @@ schema::callable_reference link_operator(session_core& session, operator_descrip
     return {other.id};
 }
 
-void create_operator(session_core& session, ast node, std::string_view text) {
+void create_operator(session_context& session, ast node, std::string_view text) {
     operator_descriptor entry;
     place_operator(session, entry, name_of(node.list("defnames")));
     std::map<std::string_view, ast> options;
@@ -246,7 +246,7 @@ void create_operator(session_core& session, ast node, std::string_view text) {
 // ---- ALTER, DROP, COMMENT ----
 
 /// The operator that an `ObjectWithArgs` names. 42883; 0A000 or, for who drops it, 2BP01 where it is built in.
-shared_operator named_operator(session_core& session, ast object, bool is_dropped = false) {
+shared_operator named_operator(session_context& session, ast object, bool is_dropped = false) {
     name_space const names = session.names();
     written_name const name = name_of(object.list("objname"));
     if (!name.schema.empty() && !names.find_schema(name.schema))
@@ -269,7 +269,7 @@ shared_operator named_operator(session_core& session, ast object, bool is_droppe
                                                          ") because it is required by the database system");
 }
 
-void drop_operators(session_core& session, ast node) {
+void drop_operators(session_context& session, ast node) {
     dropping plan(session);
     schema::catalog const& now = session.edit().now();
     for (ast object : node.list("objects")) {
@@ -306,7 +306,7 @@ void set_operator_options(operator_descriptor& entry, ast_list options) {
     check_operator_clauses(entry, false, false);
 }
 
-void move_operator(session_core& session, operator_descriptor& entry, std::string const& home) {
+void move_operator(session_context& session, operator_descriptor& entry, std::string const& home) {
     schema::object_id const before = entry.schema;
     place_operator(session, entry, {home, entry.name, -1, {}});
     if (entry.schema == before) return;
@@ -315,7 +315,7 @@ void move_operator(session_core& session, operator_descriptor& entry, std::strin
     move_in_operator_users(session, entry.id, home);
 }
 
-void alter_operator(session_core& session, ast node) {
+void alter_operator(session_context& session, ast node) {
     operator_descriptor entry = *named_operator(session, node[node.is("AlterOperatorStmt") ? "opername" : "object"]);
     require_operator_owner(session, entry);
     if (node.is("AlterOwnerStmt"))
@@ -329,7 +329,7 @@ void alter_operator(session_core& session, ast node) {
 
 }  // namespace
 
-std::optional<std::string> define_operator(session_core& session, ast node, std::string_view text) {
+std::optional<std::string> define_operator(session_context& session, ast node, std::string_view text) {
     std::string_view const type = node.text(node.is("DefineStmt")    ? "kind"
                                             : node.is("DropStmt")    ? "removeType"
                                             : node.is("CommentStmt") ? "objtype"

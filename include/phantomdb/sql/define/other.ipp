@@ -110,7 +110,7 @@ std::optional<std::int64_t> apply_options(schema::sequence_descriptor& sequence,
     return restart;
 }
 
-void warn_of_cache(session_core& session, ast_list options, std::string_view text) {
+void warn_of_cache(session_context& session, ast_list options, std::string_view text) {
     for (ast option : options) {
         if (option.text("defname") == "cache" && number_of(option, text) > 1) note_no_effect(session, "CACHE");
     }
@@ -128,7 +128,7 @@ void change_sequence_type(schema::sequence_descriptor& sequence, type_id type, s
     sequence.type = type;
 }
 
-std::optional<std::int64_t> apply_sequence_options(session_core& session, schema::sequence_descriptor& sequence,
+std::optional<std::int64_t> apply_sequence_options(session_context& session, schema::sequence_descriptor& sequence,
                                                    ast_list options, std::string_view text) {
     auto const restart = apply_options(sequence, options, text, true);
     if (restart) require_within(sequence, "RESTART", *restart);
@@ -136,7 +136,7 @@ std::optional<std::int64_t> apply_sequence_options(session_core& session, schema
     return restart;
 }
 
-void change_sequence(session_core& session, schema::sequence_descriptor& sequence, ast_list options,
+void change_sequence(session_context& session, schema::sequence_descriptor& sequence, ast_list options,
                      std::string_view text) {
     auto const restart = apply_options(sequence, options, text, false);
     require_within(sequence, "RESTART", restart ? *restart : session.sequences().now(sequence).last_value);
@@ -147,7 +147,7 @@ void change_sequence(session_core& session, schema::sequence_descriptor& sequenc
 namespace {
 
 /// OWNED BY; `owner` is the role that the sequence belongs to.
-void apply_owner(session_core& session, schema::sequence_descriptor& sequence, ast_list options,
+void apply_owner(session_context& session, schema::sequence_descriptor& sequence, ast_list options,
                  schema::object_id owner) {
     for (ast option : options) {
         if (option.text("defname") != "owned_by") continue;
@@ -176,7 +176,7 @@ void apply_owner(session_core& session, schema::sequence_descriptor& sequence, a
 
 }  // namespace
 
-std::string create_sequence(session_core& session, ast node, std::string_view text) {
+std::string create_sequence(session_context& session, ast node, std::string_view text) {
     auto name = name_of(node["sequence"]);
     schema::catalog_edit& edit = session.edit();
     auto const& place = schema_for(session, name, text);
@@ -198,13 +198,13 @@ std::string create_sequence(session_core& session, ast node, std::string_view te
     sequence.id = session.new_id();
     sequence.access = new_access(session, 'S', place.id);
     session.sequences().create(sequence);
-    session.new_sequences.push_back(sequence.id);
+    session.context().new_sequences.push_back(sequence.id);
     if (first) session.restart_sequence(sequence, *first);
     edit.put(std::move(sequence));
     return "CREATE SEQUENCE";
 }
 
-std::string alter_sequence(session_core& session, ast node, std::string_view text) {
+std::string alter_sequence(session_context& session, ast node, std::string_view text) {
     auto name = name_of(node["sequence"]);
     auto found = find(session, name);
     if (!found) {
@@ -227,7 +227,7 @@ std::string alter_sequence(session_core& session, ast node, std::string_view tex
 
 // ---- comments ----
 
-std::string comment_on(session_core& session, ast node, std::string_view text) {
+std::string comment_on(session_context& session, ast node, std::string_view text) {
     std::string_view type = node.text("objtype");
     std::string comment(node.text("comment"));
     schema::catalog_edit& edit = session.edit();

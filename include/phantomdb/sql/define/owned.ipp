@@ -27,7 +27,7 @@ std::string_view words_for_new(char kind) {
 /// Lines about what keeps a role from being dropped, in PostgreSQL's order: by the objects' ids; then what is in other databases.
 class role_dependents {
 public:
-    role_dependents(session_core& session, schema::object_id role) : session_(session), role_(role) {
+    role_dependents(session_context& session, schema::object_id role) : session_(session), role_(role) {
         schema::catalog const& now = session.edit().now();
         for (guarded_object const& object : guarded_objects(now, std::nullopt)) look_at(now, object);
         for (auto const& [database, name] : sagas_owned_by(session, role))
@@ -93,14 +93,14 @@ private:
         else ++elsewhere_[database];
     }
 
-    session_core& session_;
+    session_context& session_;
     schema::object_id role_;
     std::multimap<schema::object_id, std::string> here_;
     std::map<schema::object_id, int> elsewhere_;
 };
 
 /// The roles that a statement names, each of which the session has to act for.
-std::vector<schema::object_id> owners_of(session_core& session, ast_list roles, std::string_view what) {
+std::vector<schema::object_id> owners_of(session_context& session, ast_list roles, std::string_view what) {
     std::vector<schema::object_id> made;
     for (ast one : roles) {
         auto const role = role_of(session, one);
@@ -128,7 +128,7 @@ void forget_role(privilege_list& list, schema::object_id role, schema::object_id
 }
 
 /// Takes from a role what others have granted to it on an object.
-void revoke_everything(session_core& session, guarded_object const& object, schema::object_id role) {
+void revoke_everything(session_context& session, guarded_object const& object, schema::object_id role) {
     schema::catalog const& now = session.edit().now();
     if (!object.is_default && !object.is_open && is_named_in(object.privileges, role)) {
         schema::object_access access = access_of(now, object);
@@ -150,7 +150,7 @@ void revoke_everything(session_core& session, guarded_object const& object, sche
 
 }  // namespace
 
-void require_no_dependents(session_core& session, schema::role_descriptor const& role) {
+void require_no_dependents(session_context& session, schema::role_descriptor const& role) {
     std::string const lines = role_dependents(session, role.id).text();
     if (lines.empty()) return;
     throw error(errc::dependent_objects_still_exist,
@@ -158,7 +158,7 @@ void require_no_dependents(session_core& session, schema::role_descriptor const&
         .with_detail(lines);
 }
 
-void forget_default_privileges(session_core& session, schema::object_id place) {
+void forget_default_privileges(session_context& session, schema::object_id place) {
     auto const everybody = session.edit().now().roles();
     for (auto const& [id, role] : everybody) {
         schema::role_descriptor next = *role;
@@ -168,7 +168,7 @@ void forget_default_privileges(session_core& session, schema::object_id place) {
     }
 }
 
-std::string reassign_owned(session_core& session, ast node) {
+std::string reassign_owned(session_context& session, ast node) {
     session.edit();
     auto const owners = owners_of(session, node.list("roles"), "reassign");
     auto const next = role_of(session, node["newrole"])->id;
@@ -185,7 +185,7 @@ std::string reassign_owned(session_core& session, ast node) {
     return "REASSIGN OWNED";
 }
 
-std::string drop_owned(session_core& session, ast node) {
+std::string drop_owned(session_context& session, ast node) {
     session.edit();
     auto const owners = owners_of(session, node.list("roles"), "drop");
     dropping plan(session);

@@ -12,13 +12,13 @@ namespace phantomdb::sql::ddl {
 
 namespace {
 
-schema::schema_descriptor const& schema_named(session_core& session, std::string const& name) {
+schema::schema_descriptor const& schema_named(session_context& session, std::string const& name) {
     auto const* const found = session.edit().now().find_schema(session.database, name);
     if (!found) throw error(errc::invalid_schema_name, "schema \"" + name + "\" does not exist");
     return *found;
 }
 
-schema::database_descriptor const& database_named(session_core& session, std::string const& name) {
+schema::database_descriptor const& database_named(session_context& session, std::string const& name) {
     auto const* const found = session.edit().now().find_database(name);
     if (!found) throw error(errc::invalid_catalog_name, "database \"" + name + "\" does not exist");
     return *found;
@@ -51,7 +51,7 @@ struct privilege_change {
 };
 
 /// Accepts the privilege MAINTAIN, which dumps of PostgreSQL 17 list among the others. It is not stored.
-void accept_maintain(session_core& session, ast statement, ast privilege) {
+void accept_maintain(session_context& session, ast statement, ast privilege) {
     if (statement.text("objtype") != "OBJECT_TABLE" || !privilege.list("cols").empty())
         throw error(errc::invalid_grant_operation, "privilege type MAINTAIN is only valid for tables");
     if (!statement.flag("is_grant")) return;
@@ -59,7 +59,7 @@ void accept_maintain(session_core& session, ast statement, ast privilege) {
                  "Maintenance commands need the privileges that they need in PostgreSQL 15.");
 }
 
-privilege_change change_of(session_core& session, ast node) {
+privilege_change change_of(session_context& session, ast node) {
     privilege_change made;
     made.grants = node.flag("is_grant");
     made.with_option = node.flag("grant_option");
@@ -97,7 +97,7 @@ struct grantor {
     schema::right_set options = 0;
 };
 
-grantor best_grantor(session_core& session, guarded_object const& object, privilege_list const& list,
+grantor best_grantor(session_context& session, guarded_object const& object, privilege_list const& list,
                      schema::right_set wanted) {
     schema::catalog const& now = session.edit().now();
     if (owns(now, session.role, object)) return {object.owner, wanted};
@@ -117,7 +117,7 @@ grantor best_grantor(session_core& session, guarded_object const& object, privil
 }
 
 /// Changes one list as far as the session may; says so where it may only in part. 42501 where it has no rights at all.
-void change_list(session_core& session, privilege_change const& change, guarded_object const& object,
+void change_list(session_context& session, privilege_change const& change, guarded_object const& object,
                  privilege_list& list, schema::right_set rights, grantor const& by, std::string const& shown) {
     schema::catalog const& now = session.edit().now();
     bool const has_any = rights_in(now, session.role, list, object.database_owner) != 0 ||
@@ -140,7 +140,7 @@ void change_list(session_core& session, privilege_change const& change, guarded_
 }
 
 /// Ends that everybody may do everything with an object of an older version, where the session may say so.
-void close_to_public(session_core& session, guarded_object const& object) {
+void close_to_public(session_context& session, guarded_object const& object) {
     schema::catalog const& now = session.edit().now();
     if (!owns(now, session.role, object)) refuse_access(object);
     schema::object_access access = access_of(now, object);
@@ -151,7 +151,7 @@ void close_to_public(session_core& session, guarded_object const& object) {
                      "\", which is from an older version; from now on only its privileges count");
 }
 
-void change_privileges(session_core& session, privilege_change const& change, guarded_object const& object,
+void change_privileges(session_context& session, privilege_change const& change, guarded_object const& object,
                        schema::right_set rights) {
     if (object.is_open) close_to_public(session, object);
     schema::object_access access = access_of(session.edit().now(), object);
@@ -166,7 +166,7 @@ void change_privileges(session_core& session, privilege_change const& change, gu
 
 /// Changes what is granted on columns of a table or view.
 template <class Descriptor>
-void change_column_privileges(session_core& session, privilege_change const& change, Descriptor relation,
+void change_column_privileges(session_context& session, privilege_change const& change, Descriptor relation,
                               schema::right_set whole) {
     guarded_object object = guarded_object_of(session.edit().now(), relation);
     auto const change_column = [&](schema::column_descriptor& column, schema::right_set rights) {
@@ -197,7 +197,7 @@ void change_column_privileges(session_core& session, privilege_change const& cha
     session.edit().put(std::move(relation));
 }
 
-void change_relation(session_core& session, privilege_change const& change, guarded_object const& object,
+void change_relation(session_context& session, privilege_change const& change, guarded_object const& object,
                      bool said_sequence) {
     schema::right_set rights = change.all ? all_rights_of(object.letter()) : change.rights;
     if (object.kind == guarded_kind::sequence) {
@@ -221,7 +221,7 @@ void change_relation(session_core& session, privilege_change const& change, guar
 }
 
 /// The tables and views, or the sequences, of schemas.
-std::vector<guarded_object> relations_in(session_core& session, ast_list schemas, bool wants_sequences) {
+std::vector<guarded_object> relations_in(session_context& session, ast_list schemas, bool wants_sequences) {
     std::vector<guarded_object> found;
     for (ast one : schemas) {
         schema::object_id const place = schema_named(session, std::string(one.text("sval"))).id;
@@ -233,7 +233,7 @@ std::vector<guarded_object> relations_in(session_core& session, ast_list schemas
     return found;
 }
 
-guarded_object granted_relation(session_core& session, ast object, bool wants_sequence) {
+guarded_object granted_relation(session_context& session, ast object, bool wants_sequence) {
     written_name const name = name_of(object);
     auto const found = find(session, name);
     if (!found) throw error(errc::undefined_table, "relation \"" + name.text() + "\" does not exist");
@@ -246,7 +246,7 @@ guarded_object granted_relation(session_core& session, ast object, bool wants_se
     return made;
 }
 
-guarded_object granted_type(session_core& session, ast object, bool wants_domain) {
+guarded_object granted_type(session_context& session, ast object, bool wants_domain) {
     auto const found = made_type_named(session, object.list("items"));
     if (!found) throw error(errc::feature_not_supported, "privileges on built-in types are not supported");
     if (wants_domain && !found->domain)
@@ -256,7 +256,7 @@ guarded_object granted_type(session_core& session, ast object, bool wants_domain
 
 }  // namespace
 
-std::string grant_privileges(session_core& session, ast node, std::string_view) {
+std::string grant_privileges(session_context& session, ast node, std::string_view) {
     session.edit();
     std::string const tag = node.flag("is_grant") ? "GRANT" : "REVOKE";
     std::string_view const type = node.text("objtype");
@@ -335,7 +335,7 @@ std::string_view default_word(char kind) {
 }
 
 /// Changes what new objects of one role get, everywhere or in one schema.
-void change_defaults(session_core& session, privilege_change const& change, schema::object_id owner, char kind,
+void change_defaults(session_context& session, privilege_change const& change, schema::object_id owner, char kind,
                      schema::object_id place) {
     schema::role_descriptor role = *session.edit().now().role(owner);
     auto const known = std::ranges::find_if(role.defaults, [&](schema::default_privileges const& one) {
@@ -360,7 +360,7 @@ void change_defaults(session_core& session, privilege_change const& change, sche
 
 }  // namespace
 
-std::string alter_default_privileges(session_core& session, ast node) {
+std::string alter_default_privileges(session_context& session, ast node) {
     session.edit();
     std::vector<schema::object_id> owners, places;
     for (ast option : node.list("options")) {
@@ -390,7 +390,7 @@ std::string alter_default_privileges(session_core& session, ast node) {
 
 // ---- owners ----
 
-void give_to(session_core& session, guarded_object const& object, schema::object_id owner) {
+void give_to(session_context& session, guarded_object const& object, schema::object_id owner) {
     schema::object_access access = access_of(session.edit().now(), object);
     access.owner = owner;
     replace_role(access.grants, object.owner, owner);
@@ -421,7 +421,7 @@ void give_to(session_core& session, guarded_object const& object, schema::object
     for (schema::object_id id : sequences) give_to(session, *guarded_relation(session.edit().now(), id), owner);
 }
 
-void change_owner(session_core& session, schema::object_id relation, ast new_owner) {
+void change_owner(session_context& session, schema::object_id relation, ast new_owner) {
     auto const owner = role_of(session, new_owner);
     schema::catalog const& now = session.edit().now();
     guarded_object const object = *guarded_relation(now, relation);
@@ -442,7 +442,7 @@ void change_owner(session_core& session, schema::object_id relation, ast new_own
 
 namespace {
 
-std::string own_database(session_core& session, std::string const& name, ast new_owner) {
+std::string own_database(session_context& session, std::string const& name, ast new_owner) {
     schema::database_descriptor const database = database_named(session, name);
     auto const owner = role_of(session, new_owner);
     if (database.owner == owner->name) return "ALTER DATABASE";
@@ -453,7 +453,7 @@ std::string own_database(session_core& session, std::string const& name, ast new
     return "ALTER DATABASE";
 }
 
-std::string own_schema(session_core& session, std::string const& name, ast new_owner) {
+std::string own_schema(session_context& session, std::string const& name, ast new_owner) {
     schema::schema_descriptor const& place = schema_named(session, name);
     refuse_system_objects(place.id, name);
     auto const owner = role_of(session, new_owner);
@@ -468,7 +468,7 @@ std::string own_schema(session_core& session, std::string const& name, ast new_o
     return "ALTER SCHEMA";
 }
 
-std::string own_type(session_core& session, ast_list name, ast new_owner, bool is_domain) {
+std::string own_type(session_context& session, ast_list name, ast new_owner, bool is_domain) {
     schema::object_id const owner = role_of(session, new_owner)->id;
     schema::type_descriptor const type = *(is_domain ? domain_named(session, name) : type_named(session, name));
     schema::catalog const& now = session.edit().now();
@@ -482,7 +482,7 @@ std::string own_type(session_core& session, ast_list name, ast new_owner, bool i
 
 }  // namespace
 
-std::string alter_owner(session_core& session, ast node) {
+std::string alter_owner(session_context& session, ast node) {
     session.edit();
     std::string_view const type = node.text("objectType");
     if (type == "OBJECT_TYPE" || type == "OBJECT_DOMAIN")
@@ -494,12 +494,12 @@ std::string alter_owner(session_core& session, ast node) {
         .with_detail(std::string(type));
 }
 
-void require_database_owner(session_core& session, schema::database_descriptor const& database) {
+void require_database_owner(session_context& session, schema::database_descriptor const& database) {
     schema::catalog const& now = session.edit().now();
     require_owner(now, session.role, guarded_object_of(now, database));
 }
 
-void require_relation_owner(session_core& session, schema::relation_reference found, std::string_view word) {
+void require_relation_owner(session_context& session, schema::relation_reference found, std::string_view word) {
     // Without the lock for definitions: rows are moved online before that is taken.
     schema::catalog const& now = *session.names().catalog;
     auto const object = guarded_relation(now, found);
@@ -510,12 +510,12 @@ void require_relation_owner(session_core& session, schema::relation_reference fo
     require_owner(now, session.role, *object);
 }
 
-void require_schema_owner(session_core& session, schema::schema_descriptor const& place) {
+void require_schema_owner(session_context& session, schema::schema_descriptor const& place) {
     schema::catalog const& now = session.edit().now();
     require_owner(now, session.role, guarded_object_of(now, place));
 }
 
-void require_type_usage(session_core& session, sql_type type, schema::object_id domain) {
+void require_type_usage(session_context& session, sql_type type, schema::object_id domain) {
     if (domain == 0 && !is_catalog_type(type.id)) return;
     name_space const names = session.names();
     schema::catalog const& now = *names.catalog;
@@ -524,14 +524,14 @@ void require_type_usage(session_core& session, sql_type type, schema::object_id 
         refuse_access("type", sql::shown_name(names, *used));
 }
 
-void require_creating_databases(session_core& session, std::string message) {
+void require_creating_databases(session_context& session, std::string message) {
     auto const own = session.own_role();
     if (!own || !(own->superuser || own->creates_databases)) {
         throw error(errc::insufficient_privilege, std::move(message));
     }
 }
 
-schema::object_access new_access(session_core& session, char kind, schema::object_id place) {
+schema::object_access new_access(session_context& session, char kind, schema::object_id place) {
     return access_of_new(session.edit().now(), session.role, kind, session.database, place);
 }
 

@@ -12,11 +12,11 @@
 
 namespace phantomdb::sql {
 
-class session_core;
+class session_context;
 
 namespace ddl {
 
-std::string create_range(session_core& session, ast node, std::string_view text);
+std::string create_range(session_context& session, ast node, std::string_view text);
 
 /// The name in a node of `walk`, if the node could name `type`: as a type, or as its constructor.
 std::vector<std::string_view> possible_type_name(schema::type_descriptor const& type, std::string_view kind, ast node);

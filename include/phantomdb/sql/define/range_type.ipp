@@ -10,7 +10,7 @@
 #include <phantomdb/sql/define/enumeration.hpp>
 #include <phantomdb/sql/define/range_type.hpp>
 #include <phantomdb/sql/parse/statement_option.hpp>
-#include <phantomdb/sql/session/core.hpp>
+#include <phantomdb/sql/session/session_context.hpp>
 #include <phantomdb/value/compare.hpp>
 #include <phantomdb/value/modifier.hpp>
 
@@ -77,7 +77,7 @@ std::string default_multirange_name(std::string name) {
     return name.substr(0, end) + "_multirange";
 }
 
-void add_range_entry(session_core& session, written_name const& name, schema::range_descriptor range,
+void add_range_entry(session_context& session, written_name const& name, schema::range_descriptor range,
                      std::string_view text, schema::object_id id) {
     auto const& place = schema_for(session, name, text);
     refuse_system_objects(place.id, name.name);
@@ -94,7 +94,7 @@ void add_range_entry(session_core& session, written_name const& name, schema::ra
 
 }  // namespace
 
-std::string create_range(session_core& session, ast node, std::string_view text) {
+std::string create_range(session_context& session, ast node, std::string_view text) {
     session.edit();
     range_attributes said = read_range_attributes(node);
     schema::range_descriptor range;

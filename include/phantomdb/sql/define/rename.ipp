@@ -14,13 +14,13 @@ namespace phantomdb::sql::ddl {
 
 namespace {
 
-void refuse_taken(session_core& session, schema::object_id schema, std::string const& name) {
+void refuse_taken(session_context& session, schema::object_id schema, std::string const& name) {
     if (session.edit().now().find_relation(schema, name)) {
         throw error(errc::duplicate_table, "relation \"" + name + "\" already exists");
     }
 }
 
-void rename_column(session_core& session, schema::relation_reference found, std::string const& from,
+void rename_column(session_context& session, schema::relation_reference found, std::string const& from,
                    std::string const& to) {
     if (found.type == schema::relation_type::view) {
         schema::view_descriptor view = *session.edit().now().view(found.id);
@@ -66,7 +66,7 @@ void rename_column(session_core& session, schema::relation_reference found, std:
 
 /// Gives a view or sequence its new schema.
 template <class Descriptor>
-void move_to(session_core& session, Descriptor object, schema::schema_descriptor const& place) {
+void move_to(session_context& session, Descriptor object, schema::schema_descriptor const& place) {
     refuse_system_objects(object.schema, object.name);
     refuse_taken(session, place.id, object.name);
     object.schema = place.id;
@@ -75,7 +75,7 @@ void move_to(session_core& session, Descriptor object, schema::schema_descriptor
 }
 
 /// The table and the descendants whose column or check gets the new name with it. `range` names the table.
-std::vector<schema::object_id> renamed_together(session_core& session, ast range, schema::object_id id,
+std::vector<schema::object_id> renamed_together(session_context& session, ast range, schema::object_id id,
                                                 std::string const& name, bool is_check) {
     auto const table = session.edit().now().table(id);
     if (!table) return {id};
@@ -93,7 +93,7 @@ std::vector<schema::object_id> renamed_together(session_core& session, ast range
     return tables;
 }
 
-void rename_constraint(session_core& session, schema::object_id id, std::string const& from, std::string const& to) {
+void rename_constraint(session_context& session, schema::object_id id, std::string const& from, std::string const& to) {
     session.lock_for_definition(id);
     schema::table_descriptor table = *session.edit().now().table(id);
     if (schema::find_check(table, to) != nullptr ||
@@ -118,13 +118,13 @@ void rename_constraint(session_core& session, schema::object_id id, std::string 
         throw error(errc::undefined_object,
                     "constraint \"" + from + "\" for table \"" + table.name + "\" does not exist");
     }
-    session.checks->rename_constraint(id, from, to);
+    session.context().checks->rename_constraint(id, from, to);
     session.edit().put(std::move(table));
 }
 
 }  // namespace
 
-std::string rename(session_core& session, ast node, std::string_view text) {
+std::string rename(session_context& session, ast node, std::string_view text) {
     std::string_view type = node.text("renameType");
     std::string to(node.text("newname")), from(node.text("subname"));
     session.edit();
@@ -278,7 +278,7 @@ std::string rename(session_core& session, ast node, std::string_view text) {
     return tag;
 }
 
-std::string change_schema(session_core& session, ast node, std::string_view text) {
+std::string change_schema(session_context& session, ast node, std::string_view text) {
     std::string tag = "ALTER " + std::string(object_word(node.text("objectType")));
     if (tag == "ALTER DOMAIN") domain_named(session, node["object"].list("items"));
     if (tag == "ALTER TYPE" || tag == "ALTER DOMAIN") {

@@ -31,7 +31,7 @@ std::string replication_option_text(ast option) {
     return name;
 }
 
-void set_feed_options(session_core& session, schema::table_descriptor& table, ast_list options, bool resets) {
+void set_feed_options(session_context& session, schema::table_descriptor& table, ast_list options, bool resets) {
     for (ast option : options) {
         if (option.text("defname") != "keep_changes") continue;
         std::int64_t seconds = 0;
@@ -47,7 +47,7 @@ void set_feed_options(session_core& session, schema::table_descriptor& table, as
 /// One statement about publications or subscriptions: changes a copy of the database's descriptor, and stores it in the end.
 class replication_statement {
 public:
-    replication_statement(session_core& session, ast node, std::string_view text)
+    replication_statement(session_context& session, ast node, std::string_view text)
         : session_(session), node_(node), text_(text), database_(*session.edit().now().database(session.database)) {}
 
     void create_publication() {
@@ -125,7 +125,7 @@ public:
         std::string const name(node_.text("subname"));
         if (is_skipped(subscriptions(), "subscription", name)) return;
         std::uint32_t const id = own_subscription(name).id;
-        replication::erase_subscription_records(*session_.transaction, id);
+        replication::erase_subscription_records(*session_.transaction(), id);
         std::erase_if(subscriptions(), [&](auto const& subscription) { return subscription.id == id; });
     }
 
@@ -156,7 +156,7 @@ public:
     void finish() {
         std::uint64_t& origin = database_.replication.origin;
         if (publications().empty() && subscriptions().empty()) origin = 0;
-        else if (origin == 0) origin = session_.transaction->random_number() | 1;
+        else if (origin == 0) origin = session_.transaction()->random_number() | 1;
         schema::catalog_edit& edit = session_.edit();
         edit.put(database_);
         for (auto const& [id, table] : session_.catalog().tables()) {
@@ -328,7 +328,7 @@ private:
             .with_hint("Specify 'newest', or name a function that takes two rows of a table and returns one.");
     }
 
-    session_core& session_;
+    session_context& session_;
     ast node_;
     std::string_view text_;
     schema::database_descriptor database_;
@@ -336,7 +336,7 @@ private:
 
 }  // namespace
 
-std::optional<std::string> define_replication(session_core& session, ast node, std::string_view text) {
+std::optional<std::string> define_replication(session_context& session, ast node, std::string_view text) {
     std::string_view const kind = node.kind();
     std::string_view const object = kind == "DropStmt"         ? node.text("removeType")
                                     : kind == "RenameStmt"     ? node.text("renameType")
@@ -358,12 +358,12 @@ std::optional<std::string> define_replication(session_core& session, ast node, s
     return verb + (is_publication ? " PUBLICATION" : " SUBSCRIPTION");
 }
 
-void begin_feed(session_core& session, schema::table_descriptor& table, ast_list options) {
+void begin_feed(session_context& session, schema::table_descriptor& table, ast_list options) {
     set_feed_options(session, table, options, false);
     heed_publications(session.edit().now(), table);
 }
 
-void alter_feed(session_core& session, schema::object_id id, ast_list options, bool resets) {
+void alter_feed(session_context& session, schema::object_id id, ast_list options, bool resets) {
     schema::table_descriptor table = *session.edit().now().table(id);
     schema::feed_descriptor const before = table.feed;
     set_feed_options(session, table, options, resets);

@@ -7,7 +7,7 @@
 #include <phantomdb/sql/define/reservable.hpp>
 #include <phantomdb/sql/parse/parser.hpp>
 #include <phantomdb/sql/parse/statement_option.hpp>
-#include <phantomdb/sql/session/core.hpp>
+#include <phantomdb/sql/session/session_context.hpp>
 #include <phantomdb/table/row_program.hpp>
 
 #include <algorithm>
@@ -82,7 +82,7 @@ private:
 
 }  // namespace
 
-bool set_reservable(session_core& session, schema::object_id id, std::string const& column, ast_list options,
+bool set_reservable(session_context& session, schema::object_id id, std::string const& column, ast_list options,
                     bool resets) {
     schema::table_descriptor table = *session.edit().now().table(id);
     std::int16_t const ordinal = column_named(table, column);

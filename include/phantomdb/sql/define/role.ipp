@@ -10,7 +10,7 @@ namespace phantomdb::sql::ddl {
 
 // ---- who is meant, and who may ----
 
-std::shared_ptr<schema::role_descriptor const> role_of(session_core& session, ast specification) {
+std::shared_ptr<schema::role_descriptor const> role_of(session_context& session, ast specification) {
     schema::catalog const& now = session.edit().now();
     std::string_view const type = specification.text("roletype");
     std::string const name(type == "ROLESPEC_PUBLIC" ? "public" : specification.text("rolename"));
@@ -21,7 +21,7 @@ std::shared_ptr<schema::role_descriptor const> role_of(session_core& session, as
     return role;
 }
 
-void require_membership(session_core& session, schema::object_id role) {
+void require_membership(session_context& session, schema::object_id role) {
     schema::catalog const& now = session.edit().now();
     if (session.is_superuser() || belongs_to(now, session.role, role)) return;
     throw error(errc::insufficient_privilege, "must be member of role \"" + now.role(role)->name + "\"");
@@ -31,7 +31,7 @@ namespace {
 
 [[noreturn]] void refuse_right(std::string message) { throw error(errc::insufficient_privilege, std::move(message)); }
 
-bool creates_roles(session_core const& session) {
+bool creates_roles(session_context const& session) {
     auto const own = session.own_role();
     return own && (own->superuser || own->creates_roles);
 }
@@ -65,7 +65,7 @@ public:
     /// Whether nothing but the password is named.
     bool only_password() const { return said_.size() == 1 && has("password"); }
 
-    void apply(session_core& session, schema::role_descriptor& role) const {
+    void apply(session_context& session, schema::role_descriptor& role) const {
         auto const take = [&](std::string_view name, bool& attribute) {
             if (has(name)) attribute = gives(name);
         };
@@ -89,7 +89,7 @@ private:
     ast value(std::string_view name) const { return said_.find(name)->second["arg"]; }
     std::int64_t connection_limit() const { return integer_constant(said_.find("connectionlimit")->second, text_); }
 
-    void set_password(session_core& session, schema::role_descriptor& role) const {
+    void set_password(session_context& session, schema::role_descriptor& role) const {
         std::string const password(value("password").text("sval"));
         bool const is_md5 = password.size() == 35 && password.starts_with("md5") &&
                             password.find_first_not_of("0123456789abcdef", 3) == std::string::npos;
@@ -117,7 +117,7 @@ private:
 };
 
 /// Call this once the edit has the role.
-void warn_of_open_superusers(session_core& session, role_options const& options, schema::object_id role) {
+void warn_of_open_superusers(session_context& session, role_options const& options, schema::object_id role) {
     schema::catalog const& now = session.edit().now();
     if (!options.has("password") || now.role(role)->password.empty() || has_superuser_password(now)) return;
     session.note(severity::warning, errc::warning, "no superuser has a password",
@@ -127,7 +127,7 @@ void warn_of_open_superusers(session_core& session, role_options const& options,
 
 // ---- memberships ----
 
-void require_admin_option(session_core& session, schema::object_id role) {
+void require_admin_option(session_context& session, schema::object_id role) {
     schema::catalog const& now = session.edit().now();
     if (is_superuser(now, role)) {
         if (!session.is_superuser()) refuse_right("must be superuser to alter superusers");
@@ -141,7 +141,7 @@ struct membership_change {
     bool admin = false;  ///< WITH ADMIN OPTION, or ADMIN OPTION FOR
 };
 
-void grant_membership(session_core& session, membership_change const& what, ast_list members) {
+void grant_membership(session_context& session, membership_change const& what, ast_list members) {
     if (members.empty()) return;
     require_admin_option(session, what.role);
     std::string const role = session.edit().now().role(what.role)->name;
@@ -170,7 +170,7 @@ void grant_membership(session_core& session, membership_change const& what, ast_
     }
 }
 
-void revoke_membership(session_core& session, membership_change const& what, ast_list members) {
+void revoke_membership(session_context& session, membership_change const& what, ast_list members) {
     if (members.empty()) return;
     require_admin_option(session, what.role);
     for (ast one : members) {
@@ -206,7 +206,7 @@ void check_membership_options(ast grant, schema::role_descriptor const& member) 
 
 // ---- the statements ----
 
-std::string create_role(session_core& session, ast node, std::string_view text) {
+std::string create_role(session_context& session, ast node, std::string_view text) {
     role_options const options(node.list("options"), text);
     auto const refuse_unless_superuser = [&](std::string_view what) {
         if (!session.is_superuser()) refuse_right("must be superuser to create " + std::string(what));
@@ -240,7 +240,7 @@ std::string create_role(session_core& session, ast node, std::string_view text) 
     return "CREATE ROLE";
 }
 
-std::string alter_role(session_core& session, ast node, std::string_view text) {
+std::string alter_role(session_context& session, ast node, std::string_view text) {
     refuse_reserved_name(std::string(node["role"].text("rolename")), "Cannot alter reserved roles.");
     role_options const options(node.list("options"), text);
     schema::role_descriptor role = *role_of(session, node["role"]);
@@ -270,7 +270,7 @@ std::string alter_role(session_core& session, ast node, std::string_view text) {
     return "ALTER ROLE";
 }
 
-std::string drop_role(session_core& session, ast node) {
+std::string drop_role(session_context& session, ast node) {
     session.edit();
     if (!creates_roles(session)) refuse_right("permission denied to drop role");
     for (ast one : node.list("roles")) {
@@ -303,7 +303,7 @@ std::string drop_role(session_core& session, ast node) {
     return "DROP ROLE";
 }
 
-std::string rename_role(session_core& session, std::string const& from, std::string const& to) {
+std::string rename_role(session_context& session, std::string const& from, std::string const& to) {
     auto const* const found = session.edit().now().find_role(from);
     if (!found) throw error(errc::undefined_object, "role \"" + from + "\" does not exist");
     if (found->id == session.role) throw error(errc::feature_not_supported, "session user cannot be renamed");
@@ -328,7 +328,7 @@ std::string rename_role(session_core& session, std::string const& from, std::str
     return "ALTER ROLE";
 }
 
-void comment_on_role(session_core& session, std::string const& name, std::string comment) {
+void comment_on_role(session_context& session, std::string const& name, std::string comment) {
     auto const* const found = session.edit().now().find_role(name);
     if (!found) throw error(errc::undefined_object, "role \"" + name + "\" does not exist");
     if (found->superuser && !session.is_superuser()) refuse_right("must be superuser");
@@ -338,7 +338,7 @@ void comment_on_role(session_core& session, std::string const& name, std::string
     session.edit().put(std::move(next));
 }
 
-std::string grant_role(session_core& session, ast node) {
+std::string grant_role(session_context& session, ast node) {
     schema::object_id grantor = session.role;
     if (node["grantor"]) grantor = role_of(session, node["grantor"])->id;
     for (ast member : node.list("grantee_roles")) check_membership_options(node, *role_of(session, member));

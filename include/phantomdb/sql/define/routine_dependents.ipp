@@ -78,7 +78,7 @@ void visit_calling_texts(name_space const&, schema::routine_descriptor& entry, c
 }
 
 /// Visits the stored SQL of the session's database. What `visit` changes is stored when all is visited: texts are bound through each other.
-void each_calling_text(session_core& session, calling_text_visitor const& visit) {
+void each_calling_text(session_context& session, calling_text_visitor const& visit) {
     name_space const names = session.names();
     std::vector<std::function<void()>> changes;
     auto const visit_all = [&](auto const& objects) {
@@ -115,7 +115,7 @@ std::vector<std::size_t> places_of_calls(parsed_script const& query, std::string
     return places;
 }
 
-bound_statement bind_calling_text(session_core& session, calling_text const& piece, parsed_script const& query) {
+bound_statement bind_calling_text(session_context& session, calling_text const& piece, parsed_script const& query) {
     if (piece.owner.kind == object_kind::trigger) return bind_over_trigger_rows(session, query, piece.owner.id, true);
     bind_context context = session.binding();
     context.names.role = 0;
@@ -123,7 +123,7 @@ bound_statement bind_calling_text(session_core& session, calling_text const& pie
     return sql::bind(query.statements().front().node, query.text(), context);
 }
 
-std::vector<std::size_t> places_of_calls(session_core& session, calling_text const& piece,
+std::vector<std::size_t> places_of_calls(session_context& session, calling_text const& piece,
                                          schema::routine_descriptor const& entry) {
     parsed_script const query = parse(piece.query());
     auto places = places_of_calls(query, session.names().catalog->schema(entry.schema)->name, entry.name);
@@ -141,7 +141,7 @@ std::vector<std::size_t> places_of_calls(session_core& session, calling_text con
 }
 
 /// Where the text itself, without `before`, uses an operator.
-std::vector<qualified_operator> places_of_operator(session_core& session, calling_text const& piece,
+std::vector<qualified_operator> places_of_operator(session_context& session, calling_text const& piece,
                                                    schema::operator_descriptor const& entry) {
     auto places = qualified_operators(piece.text);
     std::string const& home = session.catalog().schema(entry.schema)->name;
@@ -191,7 +191,7 @@ struct chosen_overloads {
 };
 
 /// Returns nothing if the text is invalid.
-std::optional<chosen_overloads> overloads_of(session_core& session, calling_text const& piece) {
+std::optional<chosen_overloads> overloads_of(session_context& session, calling_text const& piece) {
     try {
         bound_statement const bound = bind_calling_text(session, piece, parse(piece.query()));
         chosen_overloads chosen;
@@ -214,7 +214,7 @@ std::optional<chosen_overloads> overloads_of(session_core& session, calling_text
 constexpr std::string_view absent_field = "phantom: no such field";
 
 /// Whether the binder misses `absent_field` in the type.
-bool misses_field_of(session_core& session, calling_text const& piece, parsed_script const& trial,
+bool misses_field_of(session_context& session, calling_text const& piece, parsed_script const& trial,
                      schema::object_id type) {
     bind_context context = session.binding();
     context.names.role = 0;
@@ -245,7 +245,7 @@ std::size_t named_output(parsed_script const& trial) {
 
 }  // namespace
 
-void rename_field_in_texts(session_core& session, schema::object_id type, std::string const& from,
+void rename_field_in_texts(session_context& session, schema::object_id type, std::string const& from,
                            std::string const& to) {
     bool has_renamed = true;
     auto const rename_some = [&](calling_text const& piece) {
@@ -277,11 +277,11 @@ void rename_field_in_texts(session_core& session, schema::object_id type, std::s
     while (std::exchange(has_renamed, false)) each_calling_text(session, rename_some);
 }
 
-std::string routine_description(session_core& session, schema::object_id id) {
+std::string routine_description(session_context& session, schema::object_id id) {
     return "function " + routine_signature(session.names(), *session.edit().now().get<schema::routine_descriptor>(id));
 }
 
-std::set<dropped_object> callers_of(session_core& session, schema::object_id id) {
+std::set<dropped_object> callers_of(session_context& session, schema::object_id id) {
     schema::catalog const& now = session.edit().now();
     std::set<dropped_object> callers;
     auto const called = now.get<schema::routine_descriptor>(id);
@@ -297,7 +297,7 @@ std::set<dropped_object> callers_of(session_core& session, schema::object_id id)
     return callers;
 }
 
-std::vector<std::pair<dropped_object, schema::object_id>> stored_calls(session_core& session) {
+std::vector<std::pair<dropped_object, schema::object_id>> stored_calls(session_context& session) {
     std::vector<std::pair<dropped_object, schema::object_id>> calls;
     auto const& all = session.catalog().all<schema::routine_descriptor>();
     auto const& operators = session.catalog().all<schema::operator_descriptor>();
@@ -320,7 +320,7 @@ std::vector<std::pair<dropped_object, schema::object_id>> stored_calls(session_c
     return calls;
 }
 
-void preserve_overloads(session_core& session, shared_catalog const& before, std::set<std::string> const& names) {
+void preserve_overloads(session_context& session, shared_catalog const& before, std::set<std::string> const& names) {
     using text_key = std::pair<dropped_object, int>;  // An object can have several texts.
     auto const each_mention = [&](auto const& visit) {
         std::map<dropped_object, int> counts;
@@ -363,21 +363,21 @@ void preserve_overloads(session_core& session, shared_catalog const& before, std
     session.finish_edit();
 }
 
-void rename_in_callers(session_core& session, schema::object_id id, std::string const& to) {
+void rename_in_callers(session_context& session, schema::object_id id, std::string const& to) {
     auto const called = session.edit().now().get<schema::routine_descriptor>(id);
     each_calling_text(session, [&](calling_text const& piece) {
         rewrite_calls(piece, places_of_calls(session, piece, *called), to, false);
     });
 }
 
-void move_in_operator_users(session_core& session, schema::object_id id, std::string const& home) {
+void move_in_operator_users(session_context& session, schema::object_id id, std::string const& home) {
     auto const used = session.edit().now().get<schema::operator_descriptor>(id);
     each_calling_text(session, [&](calling_text const& piece) {
         rewrite_operators(piece, places_of_operator(session, piece, *used), home);
     });
 }
 
-void rename_schema_in_callers(session_core& session, std::string const& from, std::string const& to) {
+void rename_schema_in_callers(session_context& session, std::string const& from, std::string const& to) {
     each_calling_text(session, [&](calling_text const& piece) {
         rewrite_calls(piece, places_of_calls(parse(piece.query()), from, {}), quote_name(to) + ".", true);
         auto places = qualified_operators(piece.text);

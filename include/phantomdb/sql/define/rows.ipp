@@ -4,6 +4,7 @@
 #include <phantomdb/sql/define/rows.hpp>
 #include <phantomdb/sql/parse/source_text.hpp>
 #include <phantomdb/sql/routine/triggers.hpp>
+#include <phantomdb/sql/session/core.hpp>
 #include <phantomdb/sql/session/maintenance_work.hpp>
 #include <phantomdb/table/lock_batches.hpp>
 
@@ -21,9 +22,9 @@ std::string table_begin(schema::object_id table) {
 
 /// Shows all rows of a table as this transaction sees them now, some at a time.
 template <class Visit>
-void each_stored_batch(session_core& session, schema::object_id table, Visit const& visit) {
+void each_stored_batch(session_context& session, schema::object_id table, Visit const& visit) {
     std::string const from = table_begin(table), to = table_begin(table + 1);
-    auto view = session.transaction->view();
+    auto view = session.transaction()->view();
     auto scan = view.scan(from, to);
     std::vector<storage::slice> rows(256);
     while (std::size_t n = scan.next_chunk(rows)) {
@@ -33,10 +34,10 @@ void each_stored_batch(session_core& session, schema::object_id table, Visit con
 }
 
 /// 40001 where the transaction keeps a snapshot from before the newest rows of a table: a definition has to hold for them, too.
-void require_newest_rows(session_core& session, schema::object_id table) {
+void require_newest_rows(session_context& session, schema::object_id table) {
     if (session.level == mvcc::isolation::read_committed) return;
     std::string const from = table_begin(table), to = table_begin(table + 1);
-    auto const seen = session.transaction->view(), newest = session.transaction->latest_view();
+    auto const seen = session.transaction()->view(), newest = session.transaction()->latest_view();
     auto a = seen.scan(from, to), b = newest.scan(from, to);
     storage::slice here, there;
     for (;;) {
@@ -58,7 +59,7 @@ std::string written(schema::table_descriptor const& table) {
 
 }  // namespace
 
-void fill_index(session_core& session, schema::table_descriptor const& table, std::size_t index, bool is_new) {
+void fill_index(session_context& session, schema::table_descriptor const& table, std::size_t index, bool is_new) {
     if (table.indexes[index].is_definition_only()) return;
     require_newest_rows(session, table.id);
     auto layout = session.layouts.of(session.catalog().table(table.id));
@@ -66,7 +67,7 @@ void fill_index(session_core& session, schema::table_descriptor const& table, st
     std::vector<std::uint8_t> nulls;
     work_report report(session, maintenance_work::kind::create_index, table.id, table.indexes[index].id);
     std::uint64_t done = 0,
-                  total = session.transaction->view().estimate(table_begin(table.id), table_begin(table.id + 1));
+                  total = session.transaction()->view().estimate(table_begin(table.id), table_begin(table.id + 1));
     report.at(0, total);
     index_build build(session, table.indexes[index], total, is_new);
     each_stored_batch(session, table.id, [&](std::span<storage::slice const> rows) {
@@ -79,9 +80,10 @@ void fill_index(session_core& session, schema::table_descriptor const& table, st
     build.finish();
 }
 
-void verify_check(session_core& session, schema::table_descriptor const& table, schema::check_descriptor const& check) {
+void verify_check(session_context& session, schema::table_descriptor const& table,
+                  schema::check_descriptor const& check) {
     require_newest_rows(session, table.id);
-    session.query(
+    session.core().query(
         "SELECT 1 FROM ONLY " + written(table) + " WHERE NOT (" + check.expression + ") LIMIT 1",
         [&](std::span<nullable_datum const>) {
             if (auto const& origin = check.origin) throw exec::outside_domain(origin.domain_name, origin.rule);
@@ -93,7 +95,7 @@ void verify_check(session_core& session, schema::table_descriptor const& table, 
         {}, true);
 }
 
-void verify_foreign_key(session_core& session, schema::table_descriptor const& table,
+void verify_foreign_key(session_context& session, schema::table_descriptor const& table,
                         schema::foreign_key_descriptor const& key) {
     require_newest_rows(session, table.id);
     auto layout = session.layouts.of(session.catalog().table(table.id));
@@ -105,7 +107,7 @@ void verify_foreign_key(session_core& session, schema::table_descriptor const& t
         return schema::row_reference{values.data(), nulls.data()};
     };
     each_stored_batch(session, table.id, [&](std::span<storage::slice const> rows) {
-        if (exec::takes_locks_in_batches(*session.transaction)) {
+        if (exec::takes_locks_in_batches(*session.transaction())) {
             exec::rehearse_changes(writer, *layout, rows.size(), [&](exec::table_writer& trial, std::size_t i) {
                 trial.has_reference(*layout, key, decoded(rows[i]));
             });
@@ -114,7 +116,7 @@ void verify_foreign_key(session_core& session, schema::table_descriptor const& t
     });
 }
 
-void verify_keys_over(session_core& session, schema::table_descriptor const& table, std::size_t column) {
+void verify_keys_over(session_context& session, schema::table_descriptor const& table, std::size_t column) {
     auto const is_among = [&](auto const& columns) {
         return std::ranges::count(columns, static_cast<std::int16_t>(column)) > 0;
     };
@@ -133,26 +135,27 @@ void verify_keys_over(session_core& session, schema::table_descriptor const& tab
     }
 }
 
-void verify_not_null(session_core& session, schema::table_descriptor const& table, std::size_t column) {
+void verify_not_null(session_context& session, schema::table_descriptor const& table, std::size_t column) {
     require_newest_rows(session, table.id);
-    session.query("SELECT 1 FROM ONLY " + written(table) + " WHERE num_nulls(" +
-                      quote_name(table.columns[column].name) + ") = 1 LIMIT 1",
-                  [&](std::span<nullable_datum const>) {
-                      throw error(errc::not_null_violation, "column \"" + table.columns[column].name +
-                                                                "\" of relation \"" + table.name +
-                                                                "\" contains null values")
-                          .on_table(table.schema_name, table.name)
-                          .on_column(table.columns[column].name);
-                  });
+    session.core().query("SELECT 1 FROM ONLY " + written(table) + " WHERE num_nulls(" +
+                             quote_name(table.columns[column].name) + ") = 1 LIMIT 1",
+                         [&](std::span<nullable_datum const>) {
+                             throw error(errc::not_null_violation, "column \"" + table.columns[column].name +
+                                                                       "\" of relation \"" + table.name +
+                                                                       "\" contains null values")
+                                 .on_table(table.schema_name, table.name)
+                                 .on_column(table.columns[column].name);
+                         });
 }
 
-void erase_all(session_core& session, schema::object_id id) {
-    session.transaction->erase_span(table_begin(id), table_begin(id + 1));
-    if (session.catalog().table(id)) session.transaction->erase(mvcc::row_history::truncation_notice(table_begin(id)));
+void erase_all(session_context& session, schema::object_id id) {
+    session.transaction()->erase_span(table_begin(id), table_begin(id + 1));
+    if (session.catalog().table(id))
+        session.transaction()->erase(mvcc::row_history::truncation_notice(table_begin(id)));
 }
 
-void run_pending_checks(session_core& session, schema::table_descriptor const& table) {
-    pl::refuse_table_in_use(session, "ALTER TABLE", [&](schema::object_id id) { return id == table.id; });
+void run_pending_checks(session_context& session, schema::table_descriptor const& table) {
+    pl::refuse_table_in_use(session.core(), "ALTER TABLE", [&](schema::object_id id) { return id == table.id; });
     auto const holds_row_of_table = [&](exec::pending_check const& check) {
         if (check.what != exec::pending_check::kind::parent_row) return check.table == table.id;
         auto const child = session.catalog().table(check.table);
@@ -170,23 +173,23 @@ void run_pending_checks(session_core& session, schema::table_descriptor const& t
     }
 }
 
-void write_again(session_core& session, schema::object_id id, mvcc::move_progress const& progress) {
+void write_again(session_context& session, schema::object_id id, mvcc::move_progress const& progress) {
     require_newest_rows(session, id);
     std::string const from = table_begin(id), to = table_begin(id + 1);
     // The newest rows, whatever the snapshot: what is not written again is gone.
-    auto view = session.transaction->latest_view();
+    auto view = session.transaction()->latest_view();
     std::uint64_t const total = view.estimate(from, to);
     std::uint64_t done = 0;
     auto scan = view.scan(from, to);
     std::vector<storage::slice> entries(256);
     while (std::size_t n = scan.next_chunk(entries)) {
         session.cancel.check();
-        for (std::size_t i = 0; i < n; ++i) session.transaction->put(entries[i].key, entries[i].value);
+        for (std::size_t i = 0; i < n; ++i) session.transaction()->put(entries[i].key, entries[i].value);
         progress(done += n, std::max(done, total));
     }
 }
 
-bool is_moved_online(session_core& session, schema::object_id table, schema::object_id object) {
+bool is_moved_online(session_context& session, schema::object_id table, schema::object_id object) {
     if (!mvcc::moves_online(*session.shared.shard)) return false;
     // To who keeps a snapshot, rows that others have moved would look changed.
     if (session.level != mvcc::isolation::read_committed) return false;
@@ -194,18 +197,18 @@ bool is_moved_online(session_core& session, schema::object_id table, schema::obj
     return committed && schema::engines_of(*committed).contains(object);
 }
 
-void ask_for_engine(session_core& session, schema::object_id object, schema::engine wanted) {
+void ask_for_engine(session_context& session, schema::object_id object, schema::engine wanted) {
     session.finish_edit();  // whose record would say that the object has been written anew
-    session.transaction->put(codec::engine_record_key(object), codec::engine_wish_value(wanted));
+    session.transaction()->put(codec::engine_record_key(object), codec::engine_wish_value(wanted));
 }
 
-void forget_engine(session_core& session, schema::object_id object) {
+void forget_engine(session_context& session, schema::object_id object) {
     auto transaction = session.begin_apart();
     transaction.erase(codec::engine_record_key(object));
     transaction.commit();
 }
 
-void each_row_of(session_core& session, prepared_statement const& source, std::span<nullable_datum const> parameters,
+void each_row_of(session_context& session, prepared_statement const& source, std::span<nullable_datum const> parameters,
                  std::function<void(schema::row_reference)> const& visit) {
     struct visiting_sink final : result_sink {
         std::function<void(schema::row_reference)> const& show;
@@ -227,10 +230,10 @@ void each_row_of(session_core& session, prepared_statement const& source, std::s
             return true;
         }
     } sink(visit);
-    run_query(session, source, parameters, sink);
+    run_query(session.core(), source, parameters, sink);
 }
 
-void rewrite(session_core& session, schema::table_descriptor const& before, schema::table_descriptor const& after,
+void rewrite(session_context& session, schema::table_descriptor const& before, schema::table_descriptor const& after,
              std::string const& query, value_change const& change, bool is_definition) {
     require_newest_rows(session, before.id);
     run_pending_checks(session, before);
@@ -248,7 +251,7 @@ void rewrite(session_core& session, schema::table_descriptor const& before, sche
     for (std::size_t i : living) types.push_back(after.columns[i].type);
     std::vector<nullable_datum> cells(after.columns.size());
     arena memory;
-    session.query(
+    session.core().query(
         query,
         [&](std::span<nullable_datum const> row) {
             for (std::size_t i = 0; i < living.size(); ++i)
@@ -270,7 +273,7 @@ void rewrite(session_core& session, schema::table_descriptor const& before, sche
     auto described = std::make_shared<schema::table_descriptor>(*session.catalog().table(after.id));
     described->foreign_keys.clear();
     described->triggers.clear();
-    exec::restart_feed(*session.transaction, *described);  // its rows have the old layout
+    exec::restart_feed(*session.transaction(), *described);  // its rows have the old layout
     described->feed = {};
     auto const layout = std::make_shared<schema::table_layout const>(std::move(described));
     exec::writer_surroundings around = session.writing();
@@ -300,7 +303,7 @@ void rewrite(session_core& session, schema::table_descriptor const& before, sche
     writer.finish();
 }
 
-void rewrite(session_core& session, schema::table_descriptor const& table, value_change const& change) {
+void rewrite(session_context& session, schema::table_descriptor const& table, value_change const& change) {
     std::string columns;
     for (auto const& column : table.columns) {
         if (!column.dropped) columns += (columns.empty() ? "" : ", ") + quote_name(column.name);

@@ -12,7 +12,7 @@ namespace {
 /// While it lives, names without a schema are looked for, and made, in one schema first.
 class first_on_path {
 public:
-    first_on_path(session_core& session, std::string const& schema)
+    first_on_path(session_context& session, std::string const& schema)
         : settings_(session.settings), before_(settings_.active().search_path) {
         std::vector<std::string> path{schema};
         path.insert(path.end(), before_.begin(), before_.end());
@@ -30,14 +30,14 @@ private:
 /// While it lives, the session acts as another role.
 class acting_role {
 public:
-    acting_role(session_core& session, schema::object_id role)
+    acting_role(session_context& session, schema::object_id role)
         : session_(session), before_(std::exchange(session.role, role)) {}
     ~acting_role() { session_.role = before_; }
     acting_role(acting_role const&) = delete;
     acting_role& operator=(acting_role const&) = delete;
 
 private:
-    session_core& session_;
+    session_context& session_;
     schema::object_id before_;
 };
 
@@ -67,7 +67,7 @@ std::vector<std::size_t> begins_of_elements(prepared_statement const& outer, ast
 }
 
 /// Creates what CREATE SCHEMA lists, in PostgreSQL's order: so a view may stand before its tables.
-void create_elements(session_core& session, prepared_statement const& outer, std::string const& schema) {
+void create_elements(session_context& session, prepared_statement const& outer, std::string const& schema) {
     session.finish_edit();
     ast_list const elements = outer.node().list("schemaElts");
     if (elements.empty()) return;
@@ -99,7 +99,7 @@ void create_elements(session_core& session, prepared_statement const& outer, std
 
 }  // namespace
 
-std::string create_schema(session_core& session, prepared_statement const& prepared) {
+std::string create_schema(session_context& session, prepared_statement const& prepared) {
     ast node = prepared.node();
     std::string name(node.text("schemaname"));
     schema::catalog_edit& edit = session.edit();

@@ -6,12 +6,12 @@
 namespace phantomdb::sql::ddl {
 
 /// Runs a statement about statistics objects and gives its command tag; nothing for any other statement.
-std::optional<std::string> define_statistics(session_core& session, ast node, std::string_view text);
+std::optional<std::string> define_statistics(session_context& session, ast node, std::string_view text);
 
 /// LIKE … INCLUDING STATISTICS: gives `table` a copy of an object, whose columns are ordinals of `table` already.
-void copy_statistics(session_core& session, schema::table_descriptor& table, schema::statistics_descriptor object);
+void copy_statistics(session_context& session, schema::table_descriptor& table, schema::statistics_descriptor object);
 
 /// Does nothing if the object has gone with its table or a column.
-void remove_statistics(session_core& session, schema::object_id id);
+void remove_statistics(session_context& session, schema::object_id id);
 
 }  // namespace phantomdb::sql::ddl

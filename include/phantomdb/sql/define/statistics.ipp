@@ -10,7 +10,7 @@ namespace {
 std::string statistics_called(std::string const& name) { return "statistics object \"" + name + "\""; }
 
 /// Throws the error, or under IF [NOT] EXISTS tells of it.
-void fail_or_skip(session_core& session, bool skips, sqlstate code, std::string const& message) {
+void fail_or_skip(session_context& session, bool skips, sqlstate code, std::string const& message) {
     if (!skips) throw error(code, message);
     session.note(severity::notice, code == errc::duplicate_object ? code : sqlstate{"00000"}, message + ", skipping");
 }
@@ -57,13 +57,13 @@ std::string statistics_letters(std::vector<std::string_view> const& words) {
 }
 
 /// The schema that a statistics object is to be in. 3F000, 42501.
-schema::object_id statistics_schema(session_core& session, written_name const& name) {
+schema::object_id statistics_schema(session_context& session, written_name const& name) {
     schema::object_id const id = schema_for(session, name, {}).id;
     refuse_system_objects(id, name.schema);
     return id;
 }
 
-void create_statistics(session_core& session, ast node, std::string_view text) {
+void create_statistics(session_context& session, ast node, std::string_view text) {
     ast_list const relations = node.list("relations");
     if (relations.size() != 1 || !relations.front().is("RangeVar"))
         throw error(errc::feature_not_supported, "only a single relation is allowed in CREATE STATISTICS");
@@ -84,7 +84,7 @@ void create_statistics(session_core& session, ast node, std::string_view text) {
 }
 
 /// The object of this name, whose table the session's role has to own. 42704 unless `missing_ok`; 42501.
-schema::statistics_reference own_statistics(session_core& session, written_name const& name, bool missing_ok) {
+schema::statistics_reference own_statistics(session_context& session, written_name const& name, bool missing_ok) {
     schema::catalog const& now = session.edit().now();
     std::vector<schema::object_id> path = session.names().search_path;
     if (!name.schema.empty()) {
@@ -108,7 +108,7 @@ schema::statistics_reference own_statistics(session_core& session, written_name 
     return {};
 }
 
-std::int32_t statistics_target(session_core& session, std::int64_t target) {
+std::int32_t statistics_target(session_context& session, std::int64_t target) {
     constexpr std::int64_t highest = 10'000;
     if (target < -1)
         throw error(errc::invalid_parameter_value, "statistics target " + std::to_string(target) + " is too low");
@@ -118,14 +118,15 @@ std::int32_t statistics_target(session_core& session, std::int64_t target) {
 }
 
 /// RENAME TO and SET SCHEMA.
-void move_statistics(session_core& session, schema::statistics_descriptor& object, std::string home, std::string name) {
+void move_statistics(session_context& session, schema::statistics_descriptor& object, std::string home,
+                     std::string name) {
     object.schema = statistics_schema(session, {home, name, -1, {}});
     if (schema::find_statistics(session.edit().now(), object.schema, name))
         throw error(errc::duplicate_object, statistics_called(name) + " already exists in schema \"" + home + "\"");
     object.name = std::move(name);
 }
 
-void alter_statistics(session_core& session, ast node) {
+void alter_statistics(session_context& session, ast node) {
     ast_list const name = node.is("AlterStatsStmt") ? node.list("defnames") : node["object"].list("items");
     auto const reference = own_statistics(session, name_of(name), node.flag("missing_ok"));
     if (!reference) return;
@@ -149,7 +150,7 @@ void alter_statistics(session_core& session, ast node) {
     session.edit().put(std::move(table));
 }
 
-void drop_statistics(session_core& session, ast node) {
+void drop_statistics(session_context& session, ast node) {
     std::vector<schema::object_id> ids;
     for (ast name : node.list("objects")) {
         if (auto const reference = own_statistics(session, name_of(name.list("items")), node.flag("missing_ok")))
@@ -160,7 +161,7 @@ void drop_statistics(session_core& session, ast node) {
 
 }  // namespace
 
-std::optional<std::string> define_statistics(session_core& session, ast node, std::string_view text) {
+std::optional<std::string> define_statistics(session_context& session, ast node, std::string_view text) {
     auto const names_statistics = [&](std::string_view field) { return node.text(field) == "OBJECT_STATISTIC_EXT"; };
     if (node.is("CreateStatsStmt")) return create_statistics(session, node, text), "CREATE STATISTICS";
     if (names_statistics("removeType")) return drop_statistics(session, node), "DROP STATISTICS";
@@ -170,7 +171,7 @@ std::optional<std::string> define_statistics(session_core& session, ast node, st
     return std::nullopt;
 }
 
-void copy_statistics(session_core& session, schema::table_descriptor& table, schema::statistics_descriptor object) {
+void copy_statistics(session_context& session, schema::table_descriptor& table, schema::statistics_descriptor object) {
     std::string columns;
     for (std::int16_t column : object.columns)
         columns.append(columns.empty() ? "" : "_").append(table.columns[static_cast<std::size_t>(column)].name);
@@ -184,7 +185,7 @@ void copy_statistics(session_core& session, schema::table_descriptor& table, sch
     table.statistics.push_back(std::move(object));
 }
 
-void remove_statistics(session_core& session, schema::object_id id) {
+void remove_statistics(session_context& session, schema::object_id id) {
     auto const reference = schema::find_statistics(session.edit().now(), id);
     if (!reference) return;
     schema::table_descriptor table = *reference.table;

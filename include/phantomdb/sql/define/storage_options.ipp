@@ -1,7 +1,7 @@
 #include <phantomdb/sql/bind/types.hpp>
 #include <phantomdb/sql/define/ddl.hpp>
 #include <phantomdb/sql/parse/statement_option.hpp>
-#include <phantomdb/sql/session/core.hpp>
+#include <phantomdb/sql/session/session_context.hpp>
 
 #include <algorithm>
 
@@ -20,15 +20,15 @@ constexpr std::string_view placement_parameters[] = {"survive", "home_region"};
 
 }  // namespace
 
-void note_no_effect(session_core& session, std::string const& what) {
+void note_no_effect(session_context& session, std::string const& what) {
     session.note(severity::warning, errc::warning, what + " has no effect");
 }
 
-void note_logged(session_core& session, std::string const& what, std::string const& name) {
+void note_logged(session_context& session, std::string const& what, std::string const& name) {
     session.note(severity::warning, errc::warning, what + " \"" + name + "\" is logged as any other");
 }
 
-void note_engine(session_core& session, schema::engine wanted) {
+void note_engine(session_context& session, schema::engine wanted) {
     bool const in_files_only = wanted == schema::engine::lsm || wanted == schema::engine::hybrid;
     if (!in_files_only || session.shared.shard->store().has_engines()) return;
     session.note(severity::warning, errc::warning,
@@ -36,7 +36,7 @@ void note_engine(session_core& session, schema::engine wanted) {
                      "\" has no effect: a database in memory is kept in B+trees");
 }
 
-void check_storage_parameters(session_core& session, ast_list options, bool of_index) {
+void check_storage_parameters(session_context& session, ast_list options, bool of_index) {
     for (ast option : options) {
         std::string_view const name = option.text("defname"), space = option.text("defnamespace");
         if (!of_index && name == "oids") {
@@ -65,7 +65,7 @@ void check_storage_parameters(session_core& session, ast_list options, bool of_i
     }
 }
 
-void check_compression(session_core& session, std::string_view method, type_id type) {
+void check_compression(session_context& session, std::string_view method, type_id type) {
     if (method.empty() || method == "default") return;
     if (method != "pglz" && method != "lz4") {
         throw error(errc::invalid_parameter_value, "invalid compression method \"" + std::string(method) + "\"");

@@ -9,7 +9,7 @@
 #include <phantomdb/schema/catalog.hpp>
 #include <phantomdb/sql/bind/settled_text.hpp>
 #include <phantomdb/sql/parse/ast.hpp>
-#include <phantomdb/sql/session/core.hpp>
+#include <phantomdb/sql/session/session_context.hpp>
 
 #include <memory>
 #include <optional>
@@ -25,20 +25,20 @@ using shared_catalog = std::shared_ptr<schema::catalog const>;
 /// Makes the session see an earlier catalog while this object lives. The session must have no unfinished edit.
 class earlier_catalog {
 public:
-    earlier_catalog(session_core& session, shared_catalog earlier)
-        : session_(session), later_(std::exchange(session.current_catalog, std::move(earlier))) {}
-    ~earlier_catalog() { session_.current_catalog = std::move(later_); }
+    earlier_catalog(session_context& session, shared_catalog earlier)
+        : session_(session), later_(std::exchange(session.context().catalog, std::move(earlier))) {}
+    ~earlier_catalog() { session_.context().catalog = std::move(later_); }
     earlier_catalog(earlier_catalog const&) = delete;
     earlier_catalog& operator=(earlier_catalog const&) = delete;
 
 private:
-    session_core& session_;
+    session_context& session_;
     shared_catalog later_;
 };
 
 /// Runs after a DDL statement that began with the catalog `before`. Throws `dependent_objects_still_exist` or
 /// `feature_not_supported`.
-void preserve_stored_meanings(session_core& session, shared_catalog const& before, ast statement);
+void preserve_stored_meanings(session_context& session, shared_catalog const& before, ast statement);
 
 /// Returns false only if the text certainly contains none of the names.
 bool mentions_any(std::string_view text, std::set<std::string> const& names);
@@ -53,12 +53,12 @@ void cast_arguments(schema::catalog const& catalog, schema::routine_descriptor c
 
 /// Keeps views, defaults, constraints, indexes and trigger conditions on their overloads after routines or operators
 /// with these names have appeared. Throws `feature_not_supported`.
-void preserve_overloads(session_core& session, shared_catalog const& before, std::set<std::string> const& names);
+void preserve_overloads(session_context& session, shared_catalog const& before, std::set<std::string> const& names);
 
 // --- bound_body.ipp
 
 /// Returns the SQL-standard body with its dates and times in a form that no setting and no clock changes.
-std::string body_with_settled_times(session_core& session, schema::routine_descriptor const& routine);
+std::string body_with_settled_times(session_context& session, schema::routine_descriptor const& routine);
 
 /// What a DDL statement leaves of a SQL-standard body.
 struct preserved_body {
@@ -67,7 +67,7 @@ struct preserved_body {
 };
 /// `routine` is from `before`, and `path` is its search path under the current names of the schemas. `overloaded` has
 /// the names under which routines have appeared.
-preserved_body preserve_body(session_core& session, shared_catalog const& before,
+preserved_body preserve_body(session_context& session, shared_catalog const& before,
                              schema::routine_descriptor const& routine, std::string const& path,
                              std::set<std::string> const& overloaded);
 

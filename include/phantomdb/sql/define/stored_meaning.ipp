@@ -74,8 +74,8 @@ struct name_changes {
     std::set<schema::object_id> reshaped;  ///< The tables and views whose columns were added, renamed or dropped.
     bool is_indirect = false;              ///< Columns, labels or schemas changed, which a text can use without a name.
 
-    name_changes(session_core const& session, schema::catalog const& before) {
-        for (auto const& object : session.defined.objects) {
+    name_changes(session_context const& session, schema::catalog const& before) {
+        for (auto const& object : session.context().defined.objects) {
             schema::with_descriptor(object.first, [&]<class Descriptor>(std::type_identity<Descriptor>) {
                 add(before.get<Descriptor>(object.second).get(),
                     session.catalog().get<Descriptor>(object.second).get());
@@ -110,13 +110,13 @@ private:
     }
 };
 
-bool is_in_own_database(session_core const& session, schema::object_id home) {
+bool is_in_own_database(session_context const& session, schema::object_id home) {
     auto const place = session.catalog().schema(home);
     return place && place->database == session.database;
 }
 
 /// Earlier releases stored NATURAL JOIN as it was written.
-void settle_older_natural_joins(session_core& session, shared_catalog const& before) {
+void settle_older_natural_joins(session_context& session, shared_catalog const& before) {
     std::vector<schema::view_descriptor> rewritten;
     for (auto const& [id, view] : before->views()) {
         auto const current = session.catalog().view(id);
@@ -136,7 +136,7 @@ void settle_older_natural_joins(session_core& session, shared_catalog const& bef
     session.finish_edit();
 }
 
-std::string path_after_renames(session_core const& session, schema::catalog const& before, std::string const& path) {
+std::string path_after_renames(session_context const& session, schema::catalog const& before, std::string const& path) {
     std::string next;
     for (std::string const& name : split_identifiers(path)) {
         auto const* const earlier = before.find_schema(session.database, name);
@@ -152,7 +152,7 @@ bool says_cascade(ast statement) {
 }
 
 /// Returns how many column names of the view lack their table, or nothing if the view is invalid.
-std::optional<std::ptrdiff_t> unqualified_columns(session_core& session, schema::view_descriptor const& view) {
+std::optional<std::ptrdiff_t> unqualified_columns(session_context& session, schema::view_descriptor const& view) {
     bind_context context = session.binding();
     context.names.role = 0;
     context.is_definition = context.notes_names = true;
@@ -168,7 +168,7 @@ std::optional<std::ptrdiff_t> unqualified_columns(session_core& session, schema:
 
 /// Whether a view stays valid, and no column captures a name that cannot be qualified: that of a whole row, or of a
 /// column that FULL JOIN merges.
-bool keeps_its_columns(session_core& session, shared_catalog const& before, schema::view_descriptor const& view) {
+bool keeps_its_columns(session_context& session, shared_catalog const& before, schema::view_descriptor const& view) {
     auto const later = unqualified_columns(session, view);
     if (later == 0) return true;
     earlier_catalog const earlier(session, before);
@@ -177,7 +177,7 @@ bool keeps_its_columns(session_core& session, shared_catalog const& before, sche
 }
 
 /// Views that read the changed columns through a function's result are not among the users of the table.
-void check_views(session_core& session, shared_catalog const& before, name_changes const& changes, ast statement) {
+void check_views(session_context& session, shared_catalog const& before, name_changes const& changes, ast statement) {
     std::set<std::string> sources;
     for (auto const& entry : before->all<schema::routine_descriptor>()) {
         if (changes.reshaped.contains(schema::object_of_type(entry.second->result.row_type())))
@@ -214,8 +214,8 @@ void check_views(session_core& session, shared_catalog const& before, name_chang
     session.finish_edit();
 }
 
-[[noreturn]] void refuse_breaking_body(session_core& session, schema::catalog const& before, schema::object_id routine,
-                                       schema::object_id missing) {
+[[noreturn]] void refuse_breaking_body(session_context& session, schema::catalog const& before,
+                                       schema::object_id routine, schema::object_id missing) {
     std::string const dependent = routine_description(session, routine);
     std::string object;
     schema::each_head(before, [&](schema::object_head const& head) {
@@ -238,7 +238,8 @@ void check_views(session_core& session, shared_catalog const& before, name_chang
 }
 
 /// Returns whether it dropped routines, on which further bodies may depend.
-bool preserve_bodies(session_core& session, shared_catalog const& before, name_changes const& changes, ast statement) {
+bool preserve_bodies(session_context& session, shared_catalog const& before, name_changes const& changes,
+                     ast statement) {
     std::vector<schema::routine_descriptor> rewritten;
     std::map<schema::object_id, schema::object_id> broken;  // The values are the missing objects.
     for (auto const& [id, routine] : before->all<schema::routine_descriptor>()) {
@@ -353,9 +354,9 @@ void cast_arguments(schema::catalog const& catalog, schema::routine_descriptor c
     }
 }
 
-void preserve_stored_meanings(session_core& session, shared_catalog const& before, ast statement) {
+void preserve_stored_meanings(session_context& session, shared_catalog const& before, ast statement) {
     session.finish_edit();
-    if (before == session.current_catalog) return;
+    if (before == session.context().catalog) return;
     name_changes changes(session, *before);
     if (changes.is_indirect || !changes.reshaped.empty()) settle_older_natural_joins(session, before);
     if (!changes.reshaped.empty()) check_views(session, before, changes, statement);

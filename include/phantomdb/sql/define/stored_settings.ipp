@@ -10,13 +10,13 @@ namespace phantomdb::sql::ddl {
 namespace {
 
 /// The meaning of a name that the server does not know is open, so it is left to superusers, as in PostgreSQL.
-bool may_store_setting(session_core const& session, std::string_view name) {
+bool may_store_setting(session_context const& session, std::string_view name) {
     auto const* const definition = find_setting(name);
     return session.is_superuser() || (definition && definition->context != setting_context::superuser);
 }
 
 /// Throws what SET or RESET would throw, without changing the session.
-void check_stored_setting(session_core& session, std::string const& name, std::optional<std::string> const& text) {
+void check_stored_setting(session_context& session, std::string const& name, std::optional<std::string> const& text) {
     if (name == "session_authorization")
         throw error(errc::feature_not_supported, "session_authorization cannot be set for a role or a database");
     if (text && (name == "phantomdb.home_region" || name == "phantomdb.survive")) {
@@ -34,7 +34,7 @@ void check_stored_setting(session_core& session, std::string const& name, std::o
         session.note(severity::warning, errc::feature_not_supported, "parameter \"" + name + "\" has no effect");
 }
 
-void change_stored_settings(session_core& session, std::vector<schema::stored_setting>& settings,
+void change_stored_settings(session_context& session, std::vector<schema::stored_setting>& settings,
                             schema::object_id database, ast set, std::string const& written) {
     std::string_view const kind = set.text("kind");
     if (kind == "VAR_SET_MULTI")
@@ -58,7 +58,7 @@ void change_stored_settings(session_core& session, std::vector<schema::stored_se
     else settings.push_back({database, name, *text});
 }
 
-void require_right_to_role_settings(session_core const& session, schema::role_descriptor const& role) {
+void require_right_to_role_settings(session_context const& session, schema::role_descriptor const& role) {
     if (session.is_superuser()) return;
     if (role.superuser) throw error(errc::insufficient_privilege, "must be superuser to alter superusers");
     auto const own = session.own_role();
@@ -66,7 +66,7 @@ void require_right_to_role_settings(session_core const& session, schema::role_de
         throw error(errc::insufficient_privilege, "permission denied");
 }
 
-void store_settings(session_core& session, ast node, std::string const& text) {
+void store_settings(session_context& session, ast node, std::string const& text) {
     schema::catalog_edit& edit = session.edit();
     auto const role = node["role"] ? role_of(session, node["role"]) : nullptr;
     if (role) require_right_to_role_settings(session, *role);
@@ -94,7 +94,7 @@ void store_settings(session_core& session, ast node, std::string const& text) {
 
 /// By rising priority.
 template <class Apply>
-void try_stored_settings(session_core& session, Apply const& apply) {
+void try_stored_settings(session_context& session, Apply const& apply) {
     auto const try_list = [&](auto const& settings, schema::object_id database, setting_source source) {
         for (schema::stored_setting const& one : settings) {
             try {
@@ -111,20 +111,20 @@ void try_stored_settings(session_core& session, Apply const& apply) {
 
 }  // namespace
 
-std::string alter_stored_settings(session_core& session, ast node, std::string const& text) {
+std::string alter_stored_settings(session_context& session, ast node, std::string const& text) {
     return *until_settled(session, [&]() -> std::optional<std::string> {
         store_settings(session, node, text);
         return node.is("AlterRoleSetStmt") ? "ALTER ROLE" : "ALTER DATABASE";
     });
 }
 
-void apply_stored_settings(session_core& session) {
+void apply_stored_settings(session_context& session) {
     try_stored_settings(session, [&](schema::stored_setting const& one, setting_source source) {
         if (one.name != "role") session.settings.set_initial(one.name, one.text, source);
     });
 }
 
-void apply_stored_role(session_core& session) {
+void apply_stored_role(session_context& session) {
     try_stored_settings(session, [&](schema::stored_setting const& one, setting_source) {
         if (one.name != "role") return;
         session.set_role("role", one.text, session_settings::scope::session);

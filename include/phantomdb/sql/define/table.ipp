@@ -13,6 +13,7 @@
 #include <phantomdb/sql/parse/source_text.hpp>
 #include <phantomdb/sql/parse/statement_option.hpp>
 #include <phantomdb/sql/routine/triggers.hpp>
+#include <phantomdb/sql/session/core.hpp>
 #include <phantomdb/sql/shards/table_places.hpp>
 
 #include <algorithm>
@@ -21,7 +22,7 @@ namespace phantomdb::sql::ddl {
 
 namespace {
 
-void refuse_unsupported_table(session_core& session, ast node) {
+void refuse_unsupported_table(session_context& session, ast node) {
     auto unsupported = [](std::string_view what) {
         return error(errc::feature_not_supported, std::string(what) + " are not supported");
     };
@@ -33,7 +34,7 @@ void refuse_unsupported_table(session_core& session, ast node) {
 }
 
 /// The place for a new table, or nothing if it is there and that is fine.
-std::optional<schema::schema_descriptor> place_unless_there(session_core& session, written_name const& name,
+std::optional<schema::schema_descriptor> place_unless_there(session_context& session, written_name const& name,
                                                             bool if_not_exists, std::string_view text) {
     auto const& place = schema_for(session, name, text);
     if (if_not_exists && session.catalog().find_relation(place.id, name.name)) {
@@ -45,7 +46,7 @@ std::optional<schema::schema_descriptor> place_unless_there(session_core& sessio
 }
 
 /// What USING says, or else the setting.
-schema::engine engine_of(session_core& session, ast node) {
+schema::engine engine_of(session_context& session, ast node) {
     std::string_view const said = node.text("accessMethod");
     schema::engine const method =
         table_engine_named(said.empty() ? session.settings.raw("default_table_access_method") : std::string(said));
@@ -57,7 +58,7 @@ schema::engine engine_of(session_core& session, ast node) {
 
 }  // namespace
 
-std::string create_table(session_core& session, ast node, std::string_view text) {
+std::string create_table(session_context& session, ast node, std::string_view text) {
     refuse_unsupported_table(session, node);
     auto name = name_of(node["relation"]);
     session.edit();
@@ -111,7 +112,7 @@ std::shared_ptr<prepared_statement const> without_into(prepared_statement const&
 
 /// An outer join can put NULL into a column whose domain forbids it. Every write of a row checks its domains, so such a row could never
 /// be updated. The column gets the domain's base type instead.
-void drop_violated_domain(session_core& session, schema::object_id id, std::size_t ordinal) {
+void drop_violated_domain(session_context& session, schema::object_id id, std::size_t ordinal) {
     schema::table_descriptor table = *session.catalog().table(id);
     try {
         for (schema::check_descriptor const& check : table.checks) {
@@ -133,7 +134,7 @@ void drop_violated_domain(session_core& session, schema::object_id id, std::size
 
 }  // namespace
 
-std::string create_table_as(session_core& session, prepared_statement const& prepared,
+std::string create_table_as(session_context& session, prepared_statement const& prepared,
                             std::span<nullable_datum const> parameters) {
     ast node = prepared.node();
     bool select_into = node.is("SelectStmt");
@@ -211,13 +212,13 @@ std::string create_table_as(session_core& session, prepared_statement const& pre
 
 namespace {
 
-void note_waiting_writers(session_core& session) {
+void note_waiting_writers(session_context& session) {
     session.note(severity::warning, errc::warning, "CONCURRENTLY is accepted, but writes to the table still block");
 }
 
 }  // namespace
 
-std::string create_index(session_core& session, ast node, std::string_view text) {
+std::string create_index(session_context& session, ast node, std::string_view text) {
     if (node.flag("concurrent") && session.block == block_state::block) {
         throw error(errc::active_sql_transaction, "CREATE INDEX CONCURRENTLY cannot run inside a transaction block");
     }
@@ -253,7 +254,7 @@ namespace {
 
 /// Makes the entries of a table's indexes anew from its rows; of one index, or of all where `only` is 0. A primary key is the
 /// table, which is written again only where its keys are in the older form.
-void rebuild_indexes(session_core& session, schema::table_descriptor const& given, schema::object_id only,
+void rebuild_indexes(session_context& session, schema::table_descriptor const& given, schema::object_id only,
                      bool verbose) {
     auto const is_meant = [&](schema::index_descriptor const& index) { return only == 0 || index.id == only; };
     auto const* primary = given.primary_key();
@@ -288,7 +289,7 @@ void rebuild_indexes(session_core& session, schema::table_descriptor const& give
 
 }  // namespace
 
-std::string reindex(session_core& session, ast node, std::string_view text) {
+std::string reindex(session_context& session, ast node, std::string_view text) {
     std::string_view kind = node.text("kind");
     if (session.read_only) throw session.refuse_writing("cannot execute REINDEX in a read-only transaction");
     bool concurrently = false, verbose = false;
@@ -305,7 +306,7 @@ std::string reindex(session_core& session, ast node, std::string_view text) {
     if (kind == "REINDEX_OBJECT_TABLE") {
         auto const target = table_named(session, name_of(node["relation"]), text);
         require_relation_owner(session, {schema::relation_type::table, target->id, 0});
-        auto const table = lock_table(session, name_of(node["relation"]), text, &session_core::lock_for_definition);
+        auto const table = lock_table(session, name_of(node["relation"]), text, &session_context::lock_for_definition);
         rebuild_indexes(session, *table, 0, verbose);
         return "REINDEX";
     }
@@ -358,7 +359,7 @@ struct truncation {
     std::size_t named = 0;
 };
 
-truncation truncated_tables(session_core& session, ast node, std::string_view text) {
+truncation truncated_tables(session_context& session, ast node, std::string_view text) {
     truncation all;
     auto& tables = all.tables;
     for (ast relation : node.list("relations")) {
@@ -394,15 +395,15 @@ truncation truncated_tables(session_core& session, ast node, std::string_view te
 
 }  // namespace
 
-std::string truncate(session_core& session, ast node, std::string_view text) {
+std::string truncate(session_context& session, ast node, std::string_view text) {
     truncation all;
     do {
         all = truncated_tables(session, node, text);
         for (auto const& table : all.tables) session.lock_for_definition(table->id);
     } while (session.catch_up_with_definitions(all.tables));
     for (auto const& table : all.tables)
-        pl::refuse_table_in_use(session, "TRUNCATE", [&](schema::object_id id) { return id == table->id; });
-    pl::running_statement triggers(session, {});
+        pl::refuse_table_in_use(session.core(), "TRUNCATE", [&](schema::object_id id) { return id == table->id; });
+    pl::running_statement triggers(session.core(), {});
     for (auto const& table : all.tables)
         triggers.begin_rows(*session.layouts.of(table), schema::trigger_event::truncate, {});
     for (std::size_t i = 0; i < all.tables.size(); ++i) {
@@ -413,7 +414,7 @@ std::string truncate(session_core& session, ast node, std::string_view text) {
         for (auto const& index : table->indexes) {
             if (!index.primary) erase_all(session, index.id);
         }
-        exec::record_truncation(*session.transaction, *table);
+        exec::record_truncation(*session.transaction(), *table);
         session.changed[table->id] = {.truncated = true};
         if (!node.flag("restart_seqs")) continue;
         for (auto const& [id, sequence] : session.catalog().sequences()) {

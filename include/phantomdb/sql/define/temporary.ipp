@@ -14,7 +14,7 @@ bool is_temporary_place(schema::catalog const& catalog, schema::object_id id) {
 }
 
 /// Whether pg_temp, which need not exist yet, stands before all schemas of the search path that do.
-bool path_begins_temporary(session_core const& session, schema::catalog const& now) {
+bool path_begins_temporary(session_context const& session, schema::catalog const& now) {
     for (std::string const& name : session.settings.active().search_path) {
         if (name == schema::temporary_alias) return true;
         auto const* const place = now.find_schema(session.database, name == "$user" ? session.facts.user : name);
@@ -23,7 +23,7 @@ bool path_begins_temporary(session_core const& session, schema::catalog const& n
     return false;
 }
 
-bool goes_to_temporary_schema(session_core& session, written_name const& name) {
+bool goes_to_temporary_schema(session_context& session, written_name const& name) {
     schema::catalog const& now = session.edit().now();
     if (name.schema == schema::temporary_alias) return true;
     if (name.schema.empty() && (name.is_temporary || path_begins_temporary(session, now))) return true;
@@ -70,7 +70,7 @@ void check_persistence(schema::catalog const& before, schema::catalog const& now
 
 }  // namespace
 
-schema::schema_descriptor const* temporary_place(session_core& session, written_name const& name) {
+schema::schema_descriptor const* temporary_place(session_context& session, written_name const& name) {
     if (!goes_to_temporary_schema(session, name)) return nullptr;
     if (name.is_unlogged)
         throw error(errc::invalid_table_definition, "only temporary relations may be created in temporary schemas");
@@ -83,7 +83,7 @@ schema::schema_descriptor const* temporary_place(session_core& session, written_
     return &session.temporary.ensure_schema();
 }
 
-void follow_temporary_relations(session_core& session, written_name& view, ast query) {
+void follow_temporary_relations(session_context& session, written_name& view, ast query) {
     if (view.is_temporary) return;
     view.is_temporary = std::ranges::any_of(referenced_relations(session, query), [&](schema::object_id id) {
         auto const relation = guarded_relation(session.catalog(), id);
@@ -93,7 +93,7 @@ void follow_temporary_relations(session_core& session, written_name& view, ast q
         session.note(severity::notice, sqlstate{"00000"}, "view \"" + view.name + "\" will be a temporary view");
 }
 
-void set_commit_action(session_core& session, schema::table_descriptor const& table, std::string_view action) {
+void set_commit_action(session_context& session, schema::table_descriptor const& table, std::string_view action) {
     using commit_action = temporary_objects::commit_action;
     if (action.empty() || action == "ONCOMMIT_NOOP") return;
     if (!schema::is_temporary(table))
@@ -110,7 +110,7 @@ void check_temporary_objects(schema::catalog const& before, schema::catalog_edit
     }
 }
 
-void refuse_other_sessions_table(session_core const& session, schema::table_descriptor const& table) {
+void refuse_other_sessions_table(session_context const& session, schema::table_descriptor const& table) {
     if (schema::is_temporary(table) && table.schema != session.temporary.schema_id())
         throw error(errc::feature_not_supported, "cannot access temporary tables of other sessions");
 }

@@ -40,7 +40,7 @@ private:
     void set(schema::object_id role, bool read_only) {
         session_.role = role;
         session_.read_only = read_only;
-        session_.transaction->set_read_only(read_only);
+        session_.transaction()->set_read_only(read_only);
     }
 
     session_core& session_;
@@ -105,7 +105,7 @@ void temporary_objects::require_emptied_referrers(schema::table_descriptor const
 void temporary_objects::delete_rows(schema::table_descriptor const& table) {
     require_emptied_referrers(table);
     // It was empty when the transaction began.
-    if (!session_.written.contains(table.id) && !session_.exclusive.contains(table.id)) return;
+    if (!session_.context().has_written(table.id) && !session_.context().exclusive.contains(table.id)) return;
     cleanup_rights const rights(session_);
     session_.lock_for_definition(table.id);
     ddl::erase_all(session_, table.id);
@@ -175,7 +175,7 @@ bool temporary_objects::is_abandoned(schema::schema_descriptor const& place) con
 
 void temporary_objects::drop_abandoned() noexcept {
     if (session_.follows) return;
-    auto const catalog = session_.current_catalog;
+    auto const catalog = session_.context().catalog;
     for (auto const& [id, place] : catalog->schemas()) {
         if (place->database == session_.database && schema::is_temporary_schema(id, place->name) &&
             is_abandoned(*place))

@@ -7,6 +7,7 @@
 #include <phantomdb/sql/parse/ast_walk.hpp>
 #include <phantomdb/sql/parse/source_text.hpp>
 #include <phantomdb/sql/routine/bound_text.hpp>
+#include <phantomdb/sql/session/core.hpp>
 
 #include <algorithm>
 #include <bit>
@@ -35,14 +36,14 @@ error trigger_exists(schema::table_descriptor const& table, std::string const& n
     return {errc::duplicate_object, "trigger \"" + name + "\" for relation \"" + table.name + "\" already exists"};
 }
 
-void put_triggers(session_core& session, schema::table_descriptor table) {
+void put_triggers(session_context& session, schema::table_descriptor table) {
     session.lock_for_definition(table.id);
     std::ranges::sort(table.triggers, {}, &schema::trigger_descriptor::name);
     session.edit().put(std::move(table));
 }
 
 /// The text of WHEN, as the catalog keeps it.
-std::string trigger_condition(session_core& session, schema::table_descriptor const& table,
+std::string trigger_condition(session_context& session, schema::table_descriptor const& table,
                               schema::trigger_descriptor const& trigger, ast node, std::string_view text) {
     refuse_subqueries(node["whenClause"], text, "trigger WHEN condition");
     walk(node["whenClause"], [&](std::string_view kind, boost::json::value const& fields) {
@@ -75,7 +76,7 @@ std::string trigger_condition(session_core& session, schema::table_descriptor co
     return edits.apply(query, before.size(), before.size() + condition.size());
 }
 
-schema::object_id trigger_function(session_core& session, written_name const& name) {
+schema::object_id trigger_function(session_context& session, written_name const& name) {
     schema::catalog const& now = session.edit().now();
     for (shared_routine const& entry : routines_named(session.names(), name.schema, name.name)) {
         if (std::ranges::any_of(entry->parameters, &schema::routine_parameter::is_input)) continue;
@@ -109,7 +110,7 @@ void add_transition_table(schema::trigger_descriptor& trigger, ast written, bool
     if (trigger.old_table == trigger.new_table) throw invalid("OLD TABLE name and NEW TABLE name cannot be the same");
 }
 
-void create_trigger(session_core& session, ast node, std::string_view text) {
+void create_trigger(session_context& session, ast node, std::string_view text) {
     constexpr std::int64_t before = 2, instead = 64;
     schema::catalog const& now = session.edit().now();
     written_name const name = name_of(node["relation"]);
@@ -155,7 +156,7 @@ void create_trigger(session_core& session, ast node, std::string_view text) {
 }
 
 /// DROP, COMMENT and RENAME.
-void change_trigger(session_core& session, ast node) {
+void change_trigger(session_context& session, ast node) {
     session.edit();
     written_name relation;
     std::string name(node.text("subname"));
@@ -196,9 +197,9 @@ bool trigger_names_column(schema::table_descriptor const& table, schema::trigger
 
 }  // namespace
 
-bound_statement bind_over_trigger_rows(session_core& session, parsed_script const& query, schema::object_id table,
+bound_statement bind_over_trigger_rows(session_context& session, parsed_script const& query, schema::object_id table,
                                        bool is_stored) {
-    auto const code = pl::compile_condition(session, "true", table);
+    auto const code = pl::compile_condition(session.core(), "true", table);
     code->is_definition = is_stored;
     pl::bound_text rows(*code, code->texts.front(),
                         std::vector(code->variables.size(), code->variables[pl::program::new_row].shape));
@@ -212,7 +213,7 @@ bound_statement bind_over_trigger_rows(session_core& session, parsed_script cons
     }
 }
 
-std::optional<std::string> define_trigger(session_core& session, ast node, std::string_view text) {
+std::optional<std::string> define_trigger(session_context& session, ast node, std::string_view text) {
     if (node.is("CreateTrigStmt")) return create_trigger(session, node, text), "CREATE TRIGGER";
     if (node.text(node.is("DropStmt")      ? "removeType"
                   : node.is("CommentStmt") ? "objtype"
@@ -222,7 +223,7 @@ std::optional<std::string> define_trigger(session_core& session, ast node, std::
     return node.is("DropStmt") ? "DROP TRIGGER" : node.is("CommentStmt") ? "COMMENT" : "ALTER TRIGGER";
 }
 
-bool switch_triggers(session_core& session, schema::object_id id, ast command) {
+bool switch_triggers(session_context& session, schema::object_id id, ast command) {
     std::string_view const what = command.text("subtype");
     if (what.find("Trig") == what.npos) return false;
     char const state = what.starts_with("AT_Disable")   ? 'D'
@@ -237,14 +238,14 @@ bool switch_triggers(session_core& session, schema::object_id id, ast command) {
     return true;
 }
 
-void remove_trigger(session_core& session, schema::object_id id, std::string const& name) {
+void remove_trigger(session_context& session, schema::object_id id, std::string const& name) {
     if (!session.edit().now().table(id)) return;  // the table went, too
     schema::table_descriptor table = *session.edit().now().table(id);
     std::erase_if(table.triggers, [&](auto const& trigger) { return trigger.name == name; });
     put_triggers(session, std::move(table));
 }
 
-void drop_triggers_on_column(session_core& session, schema::object_id id, std::string const& column, bool cascade) {
+void drop_triggers_on_column(session_context& session, schema::object_id id, std::string const& column, bool cascade) {
     auto const table = session.edit().now().table(id);
     dropping const plan(session);
     for (schema::trigger_descriptor const& trigger : table->triggers) {

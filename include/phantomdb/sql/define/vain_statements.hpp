@@ -11,7 +11,7 @@
 namespace phantomdb::sql::ddl {
 
 /// Rows are always kept in the order of their primary key. Any other index gets a WARNING.
-inline std::string cluster_table(session_core& session, ast node, std::string_view text) {
+inline std::string cluster_table(session_context& session, ast node, std::string_view text) {
     bool is_in_order = false;
     if (node.has("relation")) {
         auto const table = table_named(session, name_of(node["relation"]), text);
@@ -32,7 +32,7 @@ inline std::string cluster_table(session_core& session, ast node, std::string_vi
 }
 
 /// Gives the statement's tag; nothing for any other statement.
-inline std::optional<std::string> run_vain_statement(session_core& session, ast node, std::string_view text) {
+inline std::optional<std::string> run_vain_statement(session_context& session, ast node, std::string_view text) {
     if (node.is("ClusterStmt")) return cluster_table(session, node, text);
     if (!node.is("AlterOwnerStmt") || node.text("objectType") != "OBJECT_LANGUAGE") return std::nullopt;
     std::string const name(node["object"].text("sval")), owner(node["newowner"].text("rolename"));

@@ -48,7 +48,7 @@ void check_view_options(ast_list options) {
     }
 }
 
-std::vector<schema::column_descriptor> columns_with_domains(session_core& session,
+std::vector<schema::column_descriptor> columns_with_domains(session_context& session,
                                                             schema::view_descriptor const& view) {
     std::vector<schema::column_descriptor> columns = view.columns;
     if (view.id < schema::first_user_id) return columns;
@@ -62,7 +62,7 @@ std::vector<schema::column_descriptor> columns_with_domains(session_core& sessio
     return columns;
 }
 
-std::string without_natural_joins(session_core& session, std::string const& query) {
+std::string without_natural_joins(session_context& session, std::string const& query) {
     bind_context context = session.binding();
     context.names.role = 0;
     context.is_definition = context.notes_names = true;
@@ -72,7 +72,7 @@ std::string without_natural_joins(session_core& session, std::string const& quer
     return edits.apply(script.text(), 0, script.text().size());
 }
 
-std::string create_view(session_core& session, prepared_statement const& prepared) {
+std::string create_view(session_context& session, prepared_statement const& prepared) {
     ast node = prepared.node();
     std::string_view text = prepared.text();
     if (node.text("withCheckOption") != "NO_CHECK_OPTION" && node.has("withCheckOption")) {
@@ -225,7 +225,7 @@ mention mention_at(std::string_view text, ast range) {
 }
 
 /// Where the query of a view names a relation, and with `noted` what else binding says of it.
-std::vector<mention> mentions_of(session_core& session, parsed_script const& script, new_name const& relation,
+std::vector<mention> mentions_of(session_context& session, parsed_script const& script, new_name const& relation,
                                  std::vector<noted_name>& noted) {
     bind_context context = session.binding();
     context.names.role = 0;  // whoever asks, views may read what they read
@@ -260,7 +260,7 @@ std::string free_alias(ast query, std::string const& name) {
 
 /// The query of a view, where names cannot be changed one by one: each relation gets an alias that has its old columns. With `apart`
 /// that is a new one, for tables that would have the same.
-std::string query_around(session_core& session, schema::catalog const& before, std::vector<new_name> const& names,
+std::string query_around(session_context& session, schema::catalog const& before, std::vector<new_name> const& names,
                          parsed_script const& script, bool apart) {
     text_edits edits;
     std::set<schema::object_id> done;
@@ -306,7 +306,7 @@ std::string query_around(session_core& session, schema::catalog const& before, s
 
 }  // namespace
 
-renamed_views rename_in_views(session_core& session, std::vector<new_name> const& names) {
+renamed_views rename_in_views(session_context& session, std::vector<new_name> const& names) {
     schema::catalog const before = session.edit().now();
     std::set<schema::object_id> views;
     for (new_name const& one : names) {
@@ -346,7 +346,7 @@ renamed_views rename_in_views(session_core& session, std::vector<new_name> const
     return otherwise;
 }
 
-void forget_column_in_views(session_core& session, schema::table_descriptor const& table, std::int16_t ordinal) {
+void forget_column_in_views(session_context& session, schema::table_descriptor const& table, std::int16_t ordinal) {
     std::size_t place = 0;  // in a list of names for the table's columns
     for (std::int16_t i = 0; i < ordinal; ++i) place += table.columns[static_cast<std::size_t>(i)].dropped ? 0 : 1;
     std::vector<schema::view_descriptor> changed;
@@ -381,7 +381,7 @@ void forget_column_in_views(session_core& session, schema::table_descriptor cons
 namespace {
 
 /// Whether a view still gives what it gave.
-bool is_as_before(session_core& session, schema::view_descriptor const& view) {
+bool is_as_before(session_context& session, schema::view_descriptor const& view) {
     bind_context context = session.binding();
     context.names.role = 0;  // whoever asks, views may read what they read
     context.is_definition = true;
@@ -397,7 +397,7 @@ bool is_as_before(session_core& session, schema::view_descriptor const& view) {
 
 }  // namespace
 
-void check_views_over(session_core& session, schema::object_id relation, std::string_view action,
+void check_views_over(session_context& session, schema::object_id relation, std::string_view action,
                       renamed_views const& otherwise) {
     for (schema::object_id id : views_over(session.edit().now(), relation)) {
         schema::view_descriptor view = *session.edit().now().view(id);

@@ -96,8 +96,8 @@ bool still_serves(session_core const& session, compiled_query const& query) {
         query.statistics_version != session.shared.statistics.version(session.shared.shard->changes())) {
         return false;
     }
-    if (!session.transaction || ++query.uses % uses_between_counts != 0) return true;
-    if (is_stale(query, session.transaction->view())) return false;
+    if (!session.transaction() || ++query.uses % uses_between_counts != 0) return true;
+    if (is_stale(query, session.transaction()->view())) return false;
     return query.uses % uses_between_samples != 0 || !has_old_samples(session, query);
 }
 
@@ -157,7 +157,7 @@ double distance_of(schema::object_id table, exec::sql_view const& view) {
 
 /// Gives a bound statement its plan and its operators. `parameters` is empty if their values are not known.
 void add_plan(session_core& session, compiled_query& query, parameter_values parameters) {
-    exec::sql_view const view = session.transaction ? session.transaction->view() : session.shared.shard->view();
+    exec::sql_view const view = session.transaction() ? session.transaction()->view() : session.shared.shard->view();
     estimation planning{session, parameters, query.assumptions};
     std::deque<table_estimator> estimators;
     for (auto const& table : query.bound.tables) {
@@ -210,9 +210,9 @@ double deviation_of(compiled_query const& query, parameter_values parameters) {
 
 }  // namespace
 
-std::optional<exec::sql_view> committed_rows(session_core const& session, schema::object_id table) {
-    if (session.defined.objects.contains({schema::record_kind::table, table})) return std::nullopt;
-    if (session.transaction) return exec::sql_view(session.transaction->view().base(), {}, nullptr);
+std::optional<exec::sql_view> committed_rows(session_context const& session, schema::object_id table) {
+    if (session.context().defined.objects.contains({schema::record_kind::table, table})) return std::nullopt;
+    if (session.transaction()) return exec::sql_view(session.transaction()->view().base(), {}, nullptr);
     std::optional<exec::sql_view> rows;
     auto const take = [&] { rows = session.shared.shard->view(); };
     if (!session.shared.catalog.is_still(session.committed_catalog().version(), take)) rows.reset();
@@ -270,9 +270,9 @@ std::shared_ptr<compiled_query const> compile_anew(session_core& session, prepar
     std::vector<nullable_datum> constants;
     if (prepared.literals_apart && made->bound.cacheable) {
         keep_index_constants(made->bound);
-        made->literals = take_literals(made->bound, session.running_text);
+        made->literals = take_literals(made->bound, session.running.text);
         for (auto& request : made->bound.document_requests) request.read_arguments(made->bound.query.view());
-        if (!made->literals.fill(session.running_text, memory, session.settings.active().formats, constants))
+        if (!made->literals.fill(session.running.text, memory, session.settings.active().formats, constants))
             constants.clear();
     }
     made->is_cursor = prepared.is_cursor;

@@ -75,7 +75,7 @@ std::optional<std::string> run(session_core& session, prepared_statement const& 
                                std::span<nullable_datum const> parameters) {
     bool const is_element = session.kept_notices != nullptr;  // of CREATE SCHEMA
     return until_settled(session, [&] {
-        shared_catalog const before = session.current_catalog;
+        shared_catalog const before = session.context().catalog;
         auto tag = define(session, prepared, parameters);
         if (tag && !is_element) preserve_stored_meanings(session, before, prepared.node());
         return tag;

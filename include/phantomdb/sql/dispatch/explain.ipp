@@ -177,7 +177,7 @@ void add_fragment_lines(plan::explained_node& node, std::vector<plan::fragment> 
 
 void add_fragment_lines(plan::explained_node& root, session_core const& session, compiled_query const& query,
                         std::span<exec::operator_counters const> counters) {
-    exec::sql_view const view = session.transaction->view();
+    exec::sql_view const view = session.transaction()->view();
     if (auto const* const holders = holders_of(session, view))
         add_fragment_lines(root,
                            exec::fragments_to_run(query.bound.query.view(), query.plan.view(), query.tables, *holders),
@@ -257,8 +257,8 @@ std::string run_explain(session_core& session, prepared_statement const& prepare
     if (!summary_said) summary = analyze;
     auto inner = prepared.inner ? prepared.inner : inner_statement(prepared, node["query"]);
     if (node["query"].is("ExecuteStmt")) {
-        auto found = session.prepared.find(node["query"].text("name"));
-        if (found == session.prepared.end()) {
+        auto found = session.client.prepared.find(node["query"].text("name"));
+        if (found == session.client.prepared.end()) {
             throw error(errc::invalid_sql_statement_name,
                         "prepared statement \"" + std::string(node["query"].text("name")) + "\" does not exist");
         }
@@ -294,14 +294,14 @@ std::string run_explain(session_core& session, prepared_statement const& prepare
     if (analyze) {
         std::vector<exec::operator_counters> counters(query->plan.nodes.size());
         discarding_sink nowhere;
-        exec::relation_usage const before = session.usage.sum();
+        exec::relation_usage const before = session.running.usage.sum();
         begin = clock::now();
         std::optional<debug::profiler> profiler;
         debug::observer_scope const observed(session, profile ? &profiler.emplace() : nullptr);
         run_query(session, *inner, parameters, nowhere, &counters);
         if (profile) profiler->stopwatch.book();
         running = milliseconds(clock::now() - begin);
-        touched = session.usage.sum();
+        touched = session.running.usage.sum();
         touched.hits -= before.hits;
         touched.reads -= before.reads;
         actuals = actuals_of(counters);

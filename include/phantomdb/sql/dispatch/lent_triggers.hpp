@@ -7,10 +7,10 @@
 
 namespace phantomdb::sql::pl {
 
-/// The program's writer keeps the transaction, and lends it to the session for each event.
+/// The program's writer runs the statement, and attaches the session to its transaction for each event.
 class lent_triggers final : public exec::program_triggers {
 public:
-    /// `within` calls its argument while the session has the transaction.
+    /// `within` calls its argument while the session is attached.
     lent_triggers(session_core& session, schema::object_id table, std::function<void(function_ref<void()>)> within)
         : session_(session), table_(table), within_(std::move(within)) {}
     ~lent_triggers() override {

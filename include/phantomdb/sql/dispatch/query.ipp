@@ -115,9 +115,9 @@ std::uint64_t run_once(session_core& session, compiled_query const& query, std::
     exec::table_writer writer(std::move(around));
     exec::sql_view const* const fixed = session.routines.fixed_view;
     exec::statement_state state{
-        *session.transaction, fixed ? *fixed : session.transaction->view(), writer, parameters, {}, {}, {}};
+        *session.transaction(), fixed ? *fixed : session.transaction()->view(), writer, parameters, {}, {}, {}};
     state.counters = counters;
-    state.usage = &session.usage;
+    state.usage = &session.running.usage;
     state.reservations = &session.shared.reservations;
     auto sink = [&](exec::chunk& unit) {
         session.cancel.check();
@@ -125,7 +125,7 @@ std::uint64_t run_once(session_core& session, compiled_query const& query, std::
     };
     std::optional<exec::sql_view> for_routines;  // which may read any column
     if (query.ignores_amounts && !fixed)
-        for_routines = std::exchange(state.view, session.transaction->view_beside_additions());
+        for_routines = std::exchange(state.view, session.transaction()->view_beside_additions());
     state.holders = holders_of(session, state.view);
     state.cancel = &session.cancel;
     session.routines.caller_view = for_routines ? &*for_routines : &state.view;
@@ -187,7 +187,7 @@ std::shared_ptr<compiled_query const> compile_for_group(session_core& session, p
     if (!session.shared.replica) return compile(session, prepared);
     if (!session.serves && session.settings.active().reads_locally) return compile(session, prepared);
     // One row of a COPY, which has asked the group when it began.
-    if (session.transaction->is_remote() && session.transaction->has_collector()) return compile(session, prepared);
+    if (session.transaction()->is_remote() && session.transaction()->has_collector()) return compile(session, prepared);
     std::shared_ptr<compiled_query const> query;
     try {
         query = compile(session, prepared);
@@ -198,12 +198,12 @@ std::shared_ptr<compiled_query const> compile_for_group(session_core& session, p
     // Higher levels keep the snapshot of their first statement, whatever that reads: the group is asked for it, and never again.
     bool const keeps_snapshot = session.level != mvcc::isolation::read_committed;
     if (!query || (keeps_snapshot && session.statement_ran)) return query;
-    std::uint64_t const epoch = session.transaction->epoch();  // one that begins later is newer than the snapshot
+    std::uint64_t const epoch = session.transaction()->epoch();  // one that begins later is newer than the snapshot
     bool const writes_remotely = session.serves && (!query->bound.read_only || uses_sequences(*query)) &&
-                                 session.transaction->choose_leader() != nullptr;
+                                 session.transaction()->choose_leader() != nullptr;
     if (!keeps_snapshot && !writes_remotely && !reads_group(*query)) return query;
-    if (!keeps_snapshot && epoch != 0 && epoch == session.transaction->epoch() &&
-        (!query->bound.read_only || session.transaction->has_writes())) {
+    if (!keeps_snapshot && epoch != 0 && epoch == session.transaction()->epoch() &&
+        (!query->bound.read_only || session.transaction()->has_writes())) {
         how = assurance::by_commit;
         return query;
     }
@@ -217,29 +217,29 @@ std::shared_ptr<compiled_query const> compile_for_group(session_core& session, p
 /// A statement that has advanced the transaction's snapshot from `snapshot` has waited for newer rows itself, as one that writes does.
 bool has_read_everything(session_core& session, storage::lsn_type snapshot) {
     session.await_group();
-    if (session.transaction->snapshot_lsn() != snapshot)
-        return session.shared.shard->epoch() == session.transaction->epoch();
-    return session.shared.shard->newest().lsn() == session.transaction->snapshot_lsn();
+    if (session.transaction()->snapshot_lsn() != snapshot)
+        return session.shared.shard->epoch() == session.transaction()->epoch();
+    return session.shared.shard->newest().lsn() == session.transaction()->snapshot_lsn();
 }
 
 /// Takes a new snapshot under READ COMMITTED, for a statement that has just got a table lock. Returns true if the catalog has changed.
 bool renew_snapshot(session_core& session) {
     if (session.level != mvcc::isolation::read_committed || session.routines.fixed_view != nullptr) return false;
     std::uint64_t const version = session.catalog().version();
-    auto const started = session.statement_time;
+    auto const started = session.running.time;
     session.start_statement();
-    session.statement_time = started;
+    session.running.time = started;
     return session.catalog().version() != version;
 }
 
 /// Takes the locks of the tables that `query` writes. Returns true if the catalog has changed meanwhile.
 bool lock_written_tables(session_core& session, compiled_query const& query) {
-    std::size_t const held = session.written.size();
+    std::size_t const held = session.context().written().size();
     for (schema::object_id table : query.changed_tables) session.lock_for_writing(table);
     for (schema::object_id table : query.locked_tables) session.lock_for_writing(table);
     // The snapshot must not be older than a lock, or it would miss what the lock's previous holder has written.
-    bool const is_outdated =
-        session.written.size() != held && session.shared.shard->newest().lsn() != session.transaction->snapshot_lsn();
+    bool const is_outdated = session.context().written().size() != held &&
+                             session.shared.shard->newest().lsn() != session.transaction()->snapshot_lsn();
     return (is_outdated && renew_snapshot(session)) || session.catch_up_with_definitions(query.bound.tables);
 }
 
@@ -251,7 +251,7 @@ std::string run_compiled(session_core& session, prepared_statement const& prepar
 }  // namespace
 
 bool await_locked_tables(session_core& session, compiled_query const& query) {
-    if (!session.shared.barriers.may_exist() || session.transaction->has_collector()) return false;
+    if (!session.shared.barriers.may_exist() || session.transaction()->has_collector()) return false;
     auto const& replica = session.shared.replica;
     bool const cannot_ask_leader = replica && !replica->takes_writes() &&
                                    (session.settings.active().reads_locally || !replica->leader_takes_calls());
@@ -281,8 +281,8 @@ std::string run_compiled(session_core& session, prepared_statement const& prepar
     if (prepared.literals_apart) {
         if (!query) return run_query(session, *session.parse_again(prepared, true), {}, sink, counters);
         auto const& formats = session.settings.active().formats;
-        session.literal_memory.reset();
-        if (!query->literals.fill(session.running_text, session.literal_memory, formats, constants)) {
+        session.running.literal_memory.reset();
+        if (!query->literals.fill(session.running.text, session.running.literal_memory, formats, constants)) {
             return run_query(session, *session.parse_again(prepared, false), {}, sink, counters);
         }
         if (!has_shape_of(*query, constants))
@@ -313,7 +313,7 @@ std::string run_compiled(session_core& session, prepared_statement const& prepar
             session, query->bound, [&](row_forwarder& rows) { run_once(session, *query, parameters, rows, counters); });
     }
     if (query->bound.read_only) {
-        row_forwarder rows(sink, query->bound.columns, session.spare_block);
+        row_forwarder rows(sink, query->bound.columns, session.running.spare_block);
         try {
             run_once(session, *query, parameters, rows, counters, query);
         } catch (error const&) {
@@ -333,15 +333,15 @@ std::string run_compiled(session_core& session, prepared_statement const& prepar
             require_rights(session, *query);
             continue;
         }
-        auto mark = session.transaction->savepoint();
+        auto mark = session.transaction()->savepoint();
         std::uint64_t const trigger_clock = session.routines.trigger_clock;
         std::size_t const notified = session.notifications.mark();
         std::uint64_t const definitions_before = session.routines.nested_definitions;
         // Rows are kept until nothing can make the statement run again.
         keeping_sink kept(query->bound.columns);
-        row_forwarder rows(kept, query->bound.columns, session.spare_block);
+        row_forwarder rows(kept, query->bound.columns, session.running.spare_block);
         std::uint64_t changed = 0;
-        storage::lsn_type const snapshot = session.transaction->snapshot_lsn();
+        storage::lsn_type const snapshot = session.transaction()->snapshot_lsn();
         bool again = false;
         auto const is_outdated = [&] {
             return std::exchange(how, assurance::given) == assurance::by_commit &&
@@ -349,7 +349,7 @@ std::string run_compiled(session_core& session, prepared_statement const& prepar
         };
         try {
             changed = run_once(session, *query, parameters, rows, counters, query);
-            again = (!session.transaction->has_writes() && is_outdated()) ||
+            again = (!session.transaction()->has_writes() && is_outdated()) ||
                     (!query->bound.cacheable && has_missed_cursor_row(session, prepared, changed != 0));
         } catch (mvcc::statement_restart const&) {
             again = true;
@@ -363,8 +363,8 @@ std::string run_compiled(session_core& session, prepared_statement const& prepar
                 throw error(errc::serialization_failure, "could not serialize access due to concurrent update");
             session.routines.undo_triggers(trigger_clock);
             session.notifications.rollback_to(notified);
-            session.transaction->rollback_to(mark);
-            session.transaction->release(mark);
+            session.transaction()->rollback_to(mark);
+            session.transaction()->release(mark);
             session.start_statement();
             query = compile(session, prepared);
             if (!query) return run_query(session, *session.parse_again(prepared, true), {}, sink, counters);
@@ -372,7 +372,7 @@ std::string run_compiled(session_core& session, prepared_statement const& prepar
             require_rights(session, *query);
             continue;
         }
-        session.transaction->release(mark);
+        session.transaction()->release(mark);
         if (query->returns_rows()) {
             sink.begin_rows(query->bound.columns);
             kept.rows_kept.hand_over(0, kept.rows_kept.rows(), sink);
@@ -389,32 +389,15 @@ std::string run_compiled(session_core& session, prepared_statement const& prepar
 
 std::shared_ptr<prepared_statement const> session_core::parse_again(prepared_statement const& outdated, bool keep) {
     auto made = std::make_shared<prepared_statement>();
-    made->script = parse(running_text.text());
+    made->script = parse(running.text.text());
     made->parsed = made->script.statements().front();
     if (keep) {
         made->literals_apart = true;
-        statements.forget(running_text, outdated);
-        statements.add(running_text, made);
+        client.statements.forget(running.text, outdated);
+        client.statements.add(running.text, made);
     }
-    cache_misses.fetch_add(1, std::memory_order_relaxed);
+    client.cache_misses.fetch_add(1, std::memory_order_relaxed);
     return made;
-}
-
-bool session_core::catch_up_with_definitions(std::vector<std::shared_ptr<schema::table_descriptor const>> const& used) {
-    if (shared.catalog.settled_version() == committed_catalog().version()) return false;
-    if (level == mvcc::isolation::read_committed) {
-        start_statement();
-        return true;
-    }
-    auto newest = shared.catalog.current();
-    for (auto const& table : used) {
-        bool const is_own = defined.objects.contains({schema::record_kind::table, table->id});
-        if (is_own || table->id < schema::first_user_id || newest->table(table->id) == table) continue;
-        throw error(errc::serialization_failure, "could not serialize access due to concurrent schema changes")
-            .with_detail("Table \"" + table->name + "\" was changed after this transaction took its snapshot.")
-            .with_hint("Run the transaction again.");
-    }
-    return false;
 }
 
 void session_core::query(std::string const& text, row_visitor const& row, std::vector<sql_type> assigned_to,
@@ -447,7 +430,7 @@ void session_core::query(prepared_statement const& own, std::span<nullable_datum
     } visiting(row);
     auto compiled = compile(*this, own);
     if (!compiled->bound.document_requests.empty()) compiled = fit_plan(*this, own, compiled, parameters);
-    row_forwarder rows(visiting, compiled->bound.columns, spare_block);
+    row_forwarder rows(visiting, compiled->bound.columns, running.spare_block);
     run_once(*this, *compiled, parameters, rows, nullptr);
 }
 
@@ -456,7 +439,7 @@ bool gives_rows(session_core& session, compiled_query const& query, parameter_va
         void begin_rows(std::vector<result_column> const&) override {}
         bool rows(row_block const&) override { return true; }
     } nowhere;
-    row_forwarder rows(nowhere, query.bound.columns, session.spare_block);
+    row_forwarder rows(nowhere, query.bound.columns, session.running.spare_block);
     run_once(session, query, parameters, rows, nullptr);
     return rows.count() > 0;
 }

@@ -67,7 +67,7 @@ struct idle_afterwards {
 
 /// Names between two statements mean what the next statement will see.
 void look_at_catalog(session_core& session) {
-    if (!session.transaction) {
+    if (!session.transaction()) {
         if (session.shared.catalog.version() != session.catalog().version())
             session.adopt(session.shared.catalog.current());
     } else if (session.shared.catalog.settled_version() != session.committed_catalog().version())
@@ -78,7 +78,7 @@ void look_at_catalog(session_core& session) {
 template <class Work>
 auto with_newest_catalog(session_core& session, Work const& work) {
     look_at_catalog(session);
-    if (!session.shared.replica || session.transaction) return work();
+    if (!session.shared.replica || session.transaction()) return work();
     try {
         return work();
     } catch (error const&) {
@@ -103,18 +103,18 @@ bool may_be_cached(ast node, literal_scan const& scan) {
 /// The statements of a simple query; a single one is kept, or found where it was kept.
 std::vector<std::shared_ptr<prepared_statement const>> statements_of(session_core& core, std::string_view script) {
     bool const cached = core.settings.active().caches_statements && script.size() <= statement_cache::longest_text;
-    bool const understood = cached && core.running_text.read(script);
+    bool const understood = cached && core.running.text.read(script);
     if (cached) {
-        if (auto known = core.statements.find(core.running_text)) {
-            core.cache_hits.fetch_add(1, std::memory_order_relaxed);
+        if (auto known = core.client.statements.find(core.running.text)) {
+            core.client.cache_hits.fetch_add(1, std::memory_order_relaxed);
             return {std::move(known)};
         }
-        if (auto const* const known = core.statements.find_script(script)) {
-            core.cache_hits.fetch_add(1, std::memory_order_relaxed);
+        if (auto const* const known = core.client.statements.find_script(script)) {
+            core.client.cache_hits.fetch_add(1, std::memory_order_relaxed);
             return *known;
         }
     }
-    core.cache_misses.fetch_add(1, std::memory_order_relaxed);
+    core.client.cache_misses.fetch_add(1, std::memory_order_relaxed);
     std::vector<std::shared_ptr<prepared_statement const>> statements;
     auto const alarm = script.size() < long_script_bytes ? std::nullopt : core.limit_time();
     parsed_script parsed = parse(script);
@@ -123,13 +123,13 @@ std::vector<std::shared_ptr<prepared_statement const>> statements_of(session_cor
         auto made = std::make_shared<prepared_statement>();
         made->script = parsed;
         made->parsed = one;
-        made->literals_apart = alone && understood && !core.running_text.tokens().empty() && is_query(one.node);
+        made->literals_apart = alone && understood && !core.running.text.tokens().empty() && is_query(one.node);
         statements.push_back(std::move(made));
     }
-    if (cached && alone && may_be_cached(statements.front()->node(), core.running_text)) {
-        core.statements.add(core.running_text, statements.front());
+    if (cached && alone && may_be_cached(statements.front()->node(), core.running.text)) {
+        core.client.statements.add(core.running.text, statements.front());
     } else if (cached) {
-        core.statements.offer_script(script, statements);
+        core.client.statements.offer_script(script, statements);
     }
     return statements;
 }
@@ -159,7 +159,7 @@ std::string run_statement(session_core& session, prepared_statement const& prepa
                           std::span<nullable_datum const> parameters, result_sink& sink) {
     ast node = prepared.node();
     if (node.is("TransactionStmt")) return run_transaction_statement(session, node, prepared.text());
-    if (session.is_lent) return run_alone(session, prepared, parameters, sink);
+    if (session.is_attached()) return run_alone(session, prepared, parameters, sink);
     return run_in_transaction(session, prepared, parameters, sink);
 }
 
@@ -168,8 +168,8 @@ namespace {
 /// Publishes the statement's counts, and returns the sequence values that it has left unused on a follower.
 void finish_statement(session_core& session) {
     session.merge_usage();
-    exec::sql_transaction* const transaction = session.transaction.get();
-    if (transaction != nullptr && transaction->is_remote() && transaction->link()->attachment)
+    auto& transaction = session.transaction();
+    if (transaction && transaction->is_remote() && transaction->link()->attachment)
         exec::remote_counters::of(*transaction)->give_back_all();
 }
 
@@ -179,11 +179,11 @@ std::string run_alone(session_core& session, prepared_statement const& prepared,
     savepoint const before = session.now({});
     try {
         std::string tag = run_in_transaction(session, prepared, parameters, sink);
-        session.transaction->release(before.mark);
+        session.transaction()->release(before.mark);
         return tag;
     } catch (...) {
         session.rollback_to(before);
-        session.transaction->release(before.mark);
+        session.transaction()->release(before.mark);
         throw;
     }
 }
@@ -218,8 +218,8 @@ logged_statements logged_as(session_core const& session, ast node) {
     }
     if (kind == "PrepareStmt" || kind == "ExplainStmt") return logged_as(session, node["query"]);
     if (kind == "ExecuteStmt") {
-        auto const found = session.prepared.find(node.text("name"));
-        return found == session.prepared.end() ? all : logged_as(session, found->second->node());
+        auto const found = session.client.prepared.find(node.text("name"));
+        return found == session.client.prepared.end() ? all : logged_as(session, found->second->node());
     }
     if (kind == "CopyStmt") return node.flag("is_from") ? mod : all;
     if (kind == "SelectStmt") return node["intoClause"] ? ddl : all;
@@ -261,10 +261,10 @@ void session::run(std::string_view script, result_sink& sink) {
         if (std::ranges::any_of(statements, [&](auto const& one) { return is_logged(core, *one); }))
             core.options.on_logged_statement(script);
         if (statements.empty()) sink.complete({});
-        core.in_script = statements.size() > 1;
+        core.running.in_script = statements.size() > 1;
         struct leaving {
             session_core& of;
-            ~leaving() { of.in_script = false; }
+            ~leaving() { of.running.in_script = false; }
         } const at_the_end{core};
         for (std::size_t i = 0; i < statements.size(); ++i) {
             bool last = i + 1 == statements.size();
@@ -301,7 +301,7 @@ std::shared_ptr<prepared_statement const> session::prepare(std::string_view sent
                 std::to_string(core.catalog().version()) + ' ' + std::to_string(core.settings.binding_version());
             for (sql_type const& type : parameter_types)
                 key += ' ' + std::to_string(static_cast<int>(type.id)) + ',' + std::to_string(type.modifier);
-            return core.statements.parsed(key.append(";").append(text));
+            return core.client.statements.parsed(key.append(";").append(text));
         };
         if (caches) {
             look_at_catalog(core);
@@ -369,20 +369,21 @@ statement_description session::describe(prepared_statement const& statement) {
 
 void session::keep(std::string_view name, std::shared_ptr<prepared_statement const> statement) {
     statement->named_at = state_->clock();
-    if (!state_->prepared.try_emplace(std::string(name), std::move(statement)).second) {
+    if (!state_->client.prepared.try_emplace(std::string(name), std::move(statement)).second) {
         throw error(errc::duplicate_prepared_statement,
                     "prepared statement \"" + std::string(name) + "\" already exists");
     }
 }
 
 std::shared_ptr<prepared_statement const> const& session::find_kept(std::string_view name) const {
-    auto found = state_->prepared.find(name);
-    if (found != state_->prepared.end()) return found->second;
+    auto found = state_->client.prepared.find(name);
+    if (found != state_->client.prepared.end()) return found->second;
     throw error(errc::invalid_sql_statement_name, "prepared statement \"" + std::string(name) + "\" does not exist");
 }
 
 void session::forget(std::string_view name) {
-    if (auto found = state_->prepared.find(name); found != state_->prepared.end()) state_->prepared.erase(found);
+    if (auto found = state_->client.prepared.find(name); found != state_->client.prepared.end())
+        state_->client.prepared.erase(found);
 }
 
 bool session::lacks_rows() const {
@@ -476,7 +477,7 @@ bool session::returns_rows(portal const& bound) const { return bound.returns_row
 
 void session::keep_portal(std::string_view name, std::shared_ptr<portal> bound) {
     if (!name.empty()) bound->created_at = state_->clock();
-    auto const [place, is_new] = state_->portals.try_emplace(std::string(name), bound);
+    auto const [place, is_new] = state_->client.portals.try_emplace(std::string(name), bound);
     if (is_new) return;
     if (!name.empty()) {
         throw error(errc::duplicate_cursor, "cursor \"" + std::string(name) + "\" already exists");
@@ -485,23 +486,24 @@ void session::keep_portal(std::string_view name, std::shared_ptr<portal> bound) 
 }
 
 std::shared_ptr<portal> const& session::find_portal(std::string_view name) const {
-    auto const found = state_->portals.find(name);
-    if (found != state_->portals.end()) return found->second;
+    auto const found = state_->client.portals.find(name);
+    if (found != state_->client.portals.end()) return found->second;
     throw error(errc::invalid_cursor_name, "portal \"" + std::string(name) + "\" does not exist");
 }
 
 void session::close_portal(std::string_view name) {
-    if (auto const found = state_->portals.find(name); found != state_->portals.end()) state_->portals.erase(found);
+    if (auto const found = state_->client.portals.find(name); found != state_->client.portals.end())
+        state_->client.portals.erase(found);
 }
 
 namespace {
 
 /// What was bound before a statement that writes, and has not begun, shall not see what that writes.
 void begin_other_portals(session_core& core, portal const& running, result_sink& sink) {
-    if (core.portals.size() < 2) return;
+    if (core.client.portals.size() < 2) return;
     prepared_statement const& next = *running.statement;
     if (!is_query(next.node()) || compile(core, next)->bound.read_only) return;
-    for (auto const& [name, other] : core.portals) {
+    for (auto const& [name, other] : core.client.portals) {
         if (other.get() == &running || other->has_begun || !other->statement->parsed) continue;
         if (!is_query(other->statement->node()) || !compile(core, *other->statement)->bound.read_only) continue;
         begin_portal(core, *other, sink);
@@ -579,7 +581,7 @@ void session::adopt_older_tables() {
     guarded(core, nullptr, [&] {
         core.begin(block_state::implicit);
         core.start_statement();
-        auto const before = core.current_catalog;
+        auto const before = core.context().catalog;
         for (auto const& [id, table] : before->tables()) {
             auto const home = id >= schema::first_user_id ? before->schema(table->schema) : nullptr;
             if (home && home->database == core.database && lacks_codes(*table)) core.edit().put(*table);
@@ -589,52 +591,42 @@ void session::adopt_older_tables() {
     });
 }
 
-void session::take_over(exec::lent_transaction& whole) { state_->take_over(whole); }
-void session::give_back(exec::lent_transaction& whole) noexcept { state_->give_back(whole); }
+void session::attach(transaction_context& context) { state_->attach(context); }
+void session::detach() noexcept { state_->detach(); }
 
-void session::end(exec::lent_transaction& whole, bool commits) {
+void session::end_attached(bool commits) {
     session_core& core = *state_;
-    core.take_over(whole);
-    struct ending {
-        session_core& of;
-        ~ending() { of.is_lent = false; }
-    } const at_the_end{core};
     if (!commits) return core.rollback();
     guarded(core, nullptr, [&] { return core.commit(); });
 }
 
 namespace {
 
-/// Has a session compute something in a transaction that is lent to it for that.
+/// Runs a rule or a trigger for a typed write, as a statement of the attached transaction.
 template <class Work>
-auto compute_within(session_core& core, exec::lent_transaction& whole, Work work) {
-    core.take_over(whole);
-    struct giving_back {
-        session_core& of;
-        exec::lent_transaction& what;
-        ~giving_back() { of.give_back(what); }
-    } const at_the_end{core, whole};
-    core.statement_time = core.clock();
+auto compute_attached(session_core& core, Work work) {
+    core.running.time = core.clock();
     core.settings.active().formats.now = core.transaction_time;
     return guarded(core, nullptr, work);
 }
 
 }  // namespace
 
-value session::default_of(exec::lent_transaction& whole, schema::table_descriptor const& table, std::size_t column) {
-    return compute_within(*state_, whole, [&] { return state_->default_of(table, column); });
+value session::default_of(schema::table_descriptor const& table, std::size_t column) {
+    return compute_attached(*state_, [&] { return state_->default_of(table, column); });
 }
 
-void session::apply_rules(exec::lent_transaction& whole, schema::table_layout const& layout, std::vector<datum>& values,
+void session::apply_rules(schema::table_layout const& layout, std::vector<datum>& values,
                           std::vector<std::uint8_t>& nulls, arena& memory) {
-    compute_within(*state_, whole, [&] { state_->apply_rules(layout, values, nulls, memory); });
+    compute_attached(*state_, [&] { state_->apply_rules(layout, values, nulls, memory); });
 }
 
-std::unique_ptr<exec::program_triggers> session::triggers(
-    std::uint32_t table, std::function<void(function_ref<void(exec::lent_transaction&)>)> lend) {
-    return std::make_unique<pl::lent_triggers>(*state_, table, [this, lend](function_ref<void()> work) {
-        lend([&](exec::lent_transaction& whole) { compute_within(*state_, whole, work); });
-    });
+std::unique_ptr<exec::program_triggers> session::triggers(std::uint32_t table,
+                                                          std::function<void(function_ref<void()>)> while_attached) {
+    return std::make_unique<pl::lent_triggers>(*state_, table,
+                                               [this, within = std::move(while_attached)](function_ref<void()> work) {
+                                                   within([&] { compute_attached(*state_, work); });
+                                               });
 }
 
 void session::fail() { state_->fail(); }
@@ -733,7 +725,7 @@ std::vector<std::string> session::complete(std::string_view text) {
         }
     }
     session_core& core = *state_;
-    auto catalog = core.transaction ? core.current_catalog : core.shared.catalog.current();
+    auto catalog = core.transaction() ? core.context().catalog : core.shared.catalog.current();
     name_space names = core.names();
     auto visible = [&](schema::object_id id) {
         return id >= schema::first_user_id ||

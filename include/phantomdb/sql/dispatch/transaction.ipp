@@ -38,14 +38,6 @@ mvcc::isolation level_of(std::string_view name) {
                                        : mvcc::isolation::read_committed;
 }
 
-/// Undoes the creations and restarts of sequences after the first `mark` of the transaction.
-void undo_sequences(session_core& session, std::size_t mark) {
-    for (auto& ids = session.new_sequences; ids.size() > mark; ids.pop_back()) {
-        if (session.transaction->is_remote()) exec::remote_counters::of(*session.transaction)->forget_own(ids.back());
-        else session.shared.sequences.forget(ids.back());
-    }
-}
-
 }  // namespace
 
 void session_core::begin(block_state as) {
@@ -73,9 +65,9 @@ void session_core::see_group(bool to_write) {
 }
 
 void session_core::take_first_snapshot() {
-    if (statement_ran || transaction->has_writes()) return;  // the snapshot is that of the first statement
-    adopt(shared.catalog.pair_with_snapshot(current_catalog, [&] { transaction->take_first_snapshot(level); }));
-    for (savepoint& one : savepoints) one.catalog = current_catalog;
+    if (statement_ran || transaction()->has_writes()) return;  // the snapshot is that of the first statement
+    adopt(shared.catalog.pair_with_snapshot(context_->catalog, [&] { transaction()->take_first_snapshot(level); }));
+    for (savepoint& one : savepoints) one.catalog = context_->catalog;
 }
 
 void session_core::adopt(std::shared_ptr<schema::catalog const> newer) {
@@ -83,7 +75,7 @@ void session_core::adopt(std::shared_ptr<schema::catalog const> newer) {
         interrupt(mvcc::interrupt_reason::shutdown);
         throw error(errc::admin_shutdown, "terminating connection because its database was dropped");
     }
-    current_catalog = std::move(newer);
+    context_->catalog = std::move(newer);
 }
 
 void session_core::look_at_group() {
@@ -107,25 +99,8 @@ void session_core::await_group(bool to_write) const {
     if (level == mvcc::isolation::read_committed || !statement_ran) staleness = age;
 }
 
-namespace {
-
-/// 40001, as clients run a transaction again then.
-error stopped_leading() {
-    return error(errc::serialization_failure, "this node stopped leading its cluster and writes nothing any more")
-        .with_hint("Connect again, and run the transaction again.");
-}
-
-}  // namespace
-
-error session_core::refuse_writing(std::string message) const {
-    if (follows && has_led) return stopped_leading();
-    error made(errc::read_only_sql_transaction, std::move(message));
-    if (follows) made.hint = shared.replica->not_the_leader().hint;
-    return made;
-}
-
 void session_core::ensure_transaction() {
-    if (transaction) return;
+    if (transaction()) return;
     mvcc::transaction_options how;
     how.level = level;
     how.read_only = read_only;
@@ -134,47 +109,34 @@ void session_core::ensure_transaction() {
     how.cancel = &cancel;
     how.may_be_remote = serves;
     how.leader_timeout_ms = static_cast<std::uint32_t>(settings.active().cluster_timeout_ms);
-    auto const begin = [&] { transaction = std::make_unique<exec::sql_transaction>(shared.shard->begin(how)); };
-    if (!checks) checks = std::make_unique<exec::constraint_checks>();
+    auto const begin = [&] { transaction().emplace(shared.shard->begin(how)); };
+    context_->ensure_checks();
     // Copies of the pointer are counted in memory that all processors share.
-    if (!current_catalog || !shared.catalog.is_still(current_catalog->version(), begin))
-        adopt(shared.catalog.pair_with_snapshot(current_catalog, begin));
-    watch.show_transaction(transaction_time, transaction->id());
-}
-
-exec::sql_transaction session_core::begin_apart(mvcc::transaction_options how) const {
-    // A hand-over waits for a transaction that writes here, so that one must not wait for the hand-over.
-    bool const writes_here =
-        transaction && transaction->is_active() && !transaction->is_remote() && transaction->locks() > 0;
-    if (writes_here) transaction->require_own_epoch();
-    how.may_be_remote = serves && !writes_here;
-    how.leader_timeout_ms = static_cast<std::uint32_t>(settings.active().cluster_timeout_ms);
-    return shared.shard->begin(how);
+    if (!shared.catalog.is_still(context_->catalog->version(), begin))
+        adopt(shared.catalog.pair_with_snapshot(context_->catalog, begin));
+    watch.show_transaction(transaction_time, transaction()->id());
 }
 
 void session_core::start_statement(bool reads) {
     if (routines.innermost == nullptr) {
-        statement_time = clock();
-        if (block == block_state::implicit && !statement_ran) transaction_time = statement_time;
+        running.time = clock();
+        if (block == block_state::implicit && !statement_ran) transaction_time = running.time;
     }
     settings.active().formats.now = transaction_time;
-    if (!transaction) return ensure_transaction();
-    if (!is_lent) transaction->set_lock_timeout(std::chrono::milliseconds(settings.active().lock_timeout_ms));
+    if (!transaction()) return ensure_transaction();
+    if (!is_attached()) transaction()->set_lock_timeout(std::chrono::milliseconds(settings.active().lock_timeout_ms));
     if (level != mvcc::isolation::read_committed) {
         if (reads) take_first_snapshot();
         return;
     }
-    auto const refresh = [&] { transaction->refresh_snapshot(); };
-    if (shared.catalog.is_still(committed_catalog().version(), refresh)) return;
-    // An open edit is a copy of the older catalog. Committing it would take back what other transactions have defined since.
-    if (edit_) throw exec::definitions_moved();
-    adopt(shared.catalog.pair_with_snapshot(current_catalog, defined, refresh));
+    if (auto newer = context_->refresh_snapshot()) adopt(std::move(newer));
 }
 
 /// A cursor that outlives its transaction needs all of its rows before the commit.
 void session_core::complete_held_cursors() {
-    if (portals.empty()) return;
-    for (auto const& [name, one] : decltype(portals)(portals)) {  // a copy: their routines may open and close cursors
+    if (client.portals.empty()) return;
+    for (auto const& [name, one] :
+         decltype(client.portals)(client.portals)) {  // a copy: their routines may open and close cursors
         if (!one->hold || one->committed) continue;
         one->hold = !one->rows->has_failed();
         if (!one->hold) continue;
@@ -186,7 +148,7 @@ void session_core::complete_held_cursors() {
 
 /// Also those of portals without a name, which their callers own.
 void session_core::close_lazy_queries() noexcept {
-    while (!lazy_queries_.empty()) (*lazy_queries_.begin())->close();
+    while (!running.lazy_queries.empty()) (*running.lazy_queries.begin())->close();
 }
 
 void session_core::complete_work() {
@@ -194,26 +156,17 @@ void session_core::complete_work() {
     complete_held_cursors();
     close_lazy_queries();
     merge_usage();
-    if (!transaction || checks->waiting.empty()) return;
-    if (transaction->is_remote()) await_group(true);  // a target that is not there is not locked, so nothing else would
+    if (!transaction() || context_->checks->waiting.empty()) return;
+    if (transaction()->is_remote())
+        await_group(true);  // a target that is not there is not locked, so nothing else would
     exec::table_writer writer(writing());
     writer.run_deferred();
 }
 
-/// A remote transaction has nothing in this node's counters that a commit or a rollback would have to settle.
-void session_core::leave_leaders_counters() noexcept {
-    if (!transaction || !transaction->is_remote()) return;
-    if (transaction->link()->attachment) exec::remote_counters::of(*transaction)->give_back_all();
-    new_sequences.clear();
-}
-
 void session_core::write_last_records() {
     // READ ONLY may have been set after the definitions, whose last records are written now.
-    if (defined) transaction->set_read_only(false);
-    for (schema::object_id id : new_sequences) {
-        if (catalog().sequence(id)) sequences().make_durable(id);
-    }
-    leave_leaders_counters();
+    if (context_->defined) transaction()->set_read_only(false);
+    context_->write_sequences();
     record_outcome(*this);
 }
 
@@ -232,17 +185,16 @@ bool session_core::commit() {
     }
     try {
         complete_work();
-        if (transaction) {
+        if (transaction()) {
             temporary.before_commit();
             cancellable const to_its_end(nullptr);
-            if (!is_lent) transaction->set_synchronous(settings.active().synchronous_commit);
+            if (!is_attached()) transaction()->set_synchronous(settings.active().synchronous_commit);
             write_last_records();
             notifications.before_commit();
             bool const tells_numbers =
-                took_number && !transaction->has_writes() && settings.active().synchronous_commit;
+                took_number && !transaction()->has_writes() && settings.active().synchronous_commit;
             watch.begin_commit();
-            if (defined) shared.catalog.commit(*transaction, current_catalog, defined);
-            else transaction->commit();
+            context_->commit();
             watch.end_commit(nullptr);
             audit.committed();
             if (tells_numbers) shared.shard->sync(shared.sequences.stored());
@@ -254,18 +206,14 @@ bool session_core::commit() {
         rollback();
         throw;
     }
-    for (schema::object_id id : new_sequences) {
-        if (catalog().sequence(id)) shared.sequences.committed(id);
-        else shared.sequences.forget(id);
-    }
-    new_sequences.clear();
+    context_->publish_sequences();
     settings.commit();
     shared.usage.committed(database);
     for (auto& [table, here] : changed) {
         if (here.truncated) here.buried = shared.shard->view().base().buried(table).value_or(0);
     }
     if (!changed.empty()) shared.usage.changed(changed, shared.shard->checkpoints());
-    std::erase_if(portals, [](auto const& named) { return !named.second->hold; });
+    std::erase_if(client.portals, [](auto const& named) { return !named.second->hold; });
     notifications.after_commit();
     end_transaction();
     return true;
@@ -273,36 +221,27 @@ bool session_core::commit() {
 
 void session_core::rollback() {
     close_lazy_queries();
-    drop_edit();
-    leave_leaders_counters();
-    if (transaction && transaction->is_active()) transaction->rollback();
-    for (schema::object_id id : new_sequences) shared.sequences.forget(id);
-    new_sequences.clear();
+    context_->rollback();
     settings.rollback();
     notifications.rollback();
     audit.rollback_to(0);
     if (block != block_state::idle) shared.usage.rolled_back(database);
-    std::erase_if(portals, [](auto const& named) { return !named.second->hold || !named.second->committed; });
-    if (defined) current_catalog = defined.base;
+    std::erase_if(client.portals, [](auto const& named) { return !named.second->hold || !named.second->committed; });
     end_transaction();
 }
 
 void session_core::end_transaction() {
-    transaction.reset();
+    if (!is_attached()) transaction().reset();  // A typed transaction keeps its object.
     watch.show_transaction(0, 0);
-    if (checks && !checks->are_new()) checks.reset();
+    context_->finish();
     transaction_mark.clear();
-    if (std::exchange(changed_sagas, false)) shared.engine.saga_board->wake();
     routines.end_transaction();
     took_number = false;
     changed.clear();
     savepoints.clear();
-    exclusive.clear();
-    written.clear();
-    defined = {};
     statement_ran = false;
     block = block_state::idle;
-    for (auto& [name, one] : portals) one->committed = true;
+    for (auto& [name, one] : client.portals) one->committed = true;
     temporary.after_transaction();
     if (!unfinished.empty()) forget_indexes();
 }
@@ -316,99 +255,74 @@ void session_core::forget_indexes() {
     unfinished.clear();
 }
 
-void session_core::take_over(exec::lent_transaction& whole) {
+void session_core::attach(transaction_context& typed) {
     if (block == block_state::idle) begin(block_state::block);
-    transaction = std::move(whole.transaction);
-    checks = std::move(whole.checks);
-    exclusive = std::move(whole.exclusive);
-    written = std::move(whole.written);
-    level = transaction->level();
+    if (own_context_.transaction) {  // The program has used the session directly since it was last attached.
+        own_context_.rollback();
+        own_context_.transaction.reset();
+        own_context_.finish();
+    }
+    context_ = &typed;
+    typed.ensure_checks();
+    level = transaction()->level();
     level_name = level == mvcc::isolation::serializable      ? "serializable"
                  : level == mvcc::isolation::repeatable_read ? "repeatable read"
                                                              : "read committed";
-    if (std::exchange(serves, false)) follows = transaction->epoch() == 0;  // a program's transaction is never remote
-    read_only = read_only || follows || transaction->is_read_only();
-    current_catalog = std::move(whole.catalog);
-    defined = std::move(whole.defined);
-    for (auto const& [sequence, taken] : whole.numbers.by_sequence) numbers_taken.by_sequence[sequence] = taken;
-    if (whole.numbers.last != 0) numbers_taken.last = whole.numbers.last;
-    if (!current_catalog->schema(schema::pg_catalog_id)) {  // the transaction is older than all sessions
-        schema::catalog_edit with_system(*current_catalog);
+    if (std::exchange(serves, false)) follows = transaction()->epoch() == 0;  // a program's transaction is never remote
+    read_only = read_only || follows || transaction()->is_read_only();
+    for (auto const& [sequence, taken] : typed.numbers.by_sequence) numbers_taken.by_sequence[sequence] = taken;
+    if (typed.numbers.last != 0) numbers_taken.last = typed.numbers.last;
+    if (!context_->catalog->schema(schema::pg_catalog_id)) {  // the transaction is older than all sessions
+        schema::catalog_edit with_system(*context_->catalog);
         add_system_tables(with_system);
-        current_catalog = std::move(with_system).finish(current_catalog->version());
+        context_->catalog = std::move(with_system).finish(context_->catalog->version());
     }
     statement_ran = true;  // the program may have read: the snapshot stays, and what was read from it counts
-    transaction->set_cancel(&cancel);
-    watch.show_transaction(transaction_time, transaction->id());
-    is_lent = true;
+    transaction()->set_cancel(&cancel);
+    watch.show_transaction(transaction_time, transaction()->id());
 }
 
-void session_core::give_back(exec::lent_transaction& whole) noexcept {
-    drop_edit();
-    if (transaction) transaction->set_cancel(nullptr);
-    whole.transaction = std::move(transaction);
-    whole.checks = std::move(checks);
-    whole.exclusive = std::move(exclusive);
-    whole.written = std::move(written);
-    whole.catalog = current_catalog;
-    whole.defined = std::exchange(defined, {});
-    is_lent = false;
+void session_core::detach() noexcept {
+    if (!is_attached()) return;
+    context_->edit.reset();
+    transaction()->set_cancel(nullptr);
+    own_context_.catalog = context_->catalog;
+    context_ = &own_context_;
 }
 
 void session_core::fail() {
-    if (is_lent) return drop_edit();  // the statement has undone itself, and the program decides what comes next
-    drop_edit();
+    context_->edit.reset();
+    if (is_attached()) return;  // the statement has undone itself, and the program decides what comes next
     if (block == block_state::block) {
         block = block_state::failed;
         // Nothing but a rollback can follow, at least to that savepoint.
-        if (!transaction || !transaction->is_active()) return;
-        if (savepoints.empty()) transaction->set_late(nullptr);  // reservations end before their locks
-        else if (transaction->late()) transaction->rollback_to(savepoints.back().mark);
-        undo_sequences(*this, savepoints.empty() ? 0 : savepoints.back().sequences_mark);
-        transaction->release_locks_since(savepoints.empty() ? 0 : savepoints.back().locks);
+        if (!transaction() || !transaction()->is_active()) return;
+        if (savepoints.empty()) transaction()->set_late(nullptr);  // reservations end before their locks
+        else if (transaction()->late()) transaction()->rollback_to(savepoints.back().mark);
+        context_->undo_sequences(savepoints.empty() ? 0 : savepoints.back().sequences_mark);
+        transaction()->release_locks_since(savepoints.empty() ? 0 : savepoints.back().locks);
     } else if (block == block_state::implicit) rollback();
 }
 
 savepoint session_core::now(std::string name) {
-    return {std::move(name),
-            transaction->savepoint(),
-            current_catalog,
-            defined,
-            settings.mark(),
-            changed,
-            transaction->locks(),
-            exclusive,
-            written,
-            read_only,
-            deferrable,
-            static_cast<std::uint32_t>(new_sequences.size()),
-            checks->said(),
-            notifications.mark(),
-            routines.trigger_clock,
-            audit.mark()};
+    return {context_->make_savepoint(), std::move(name),        settings.mark(), changed, read_only, deferrable,
+            notifications.mark(),       routines.trigger_clock, audit.mark()};
 }
 
 void session_core::restore_modes(savepoint const& of) {
-    if (read_only != of.read_only) transaction->set_read_only(of.read_only);  // else `temporary_writes` goes on
+    if (read_only != of.read_only) transaction()->set_read_only(of.read_only);  // else `temporary_writes` goes on
     read_only = of.read_only;
     deferrable = of.deferrable;
 }
 
 void session_core::rollback_to(savepoint const& where) {
     undo_to(where);
-    transaction->release_locks_since(where.locks);
-    exclusive = where.exclusive;
-    written = where.written;
+    context_->release_locks_since(where);
 }
 
 void session_core::undo_to(savepoint const& where) {
-    drop_edit();
-    transaction->rollback_to(where.mark);
-    checks->roll_back_to(where.constraints);
-    undo_sequences(*this, where.sequences_mark);
+    context_->undo_to(where);
     routines.undo_triggers(where.trigger_clock);
-    current_catalog = where.catalog;
-    defined = where.defined;
     settings.rollback_to(where.settings_mark);
     notifications.rollback_to(where.notifications_mark);
     audit.rollback_to(where.audit_mark);
@@ -436,7 +350,7 @@ void set_isolation(session_core& session, std::string_view name) {
     }
     session.level_name = name;
     session.level = level_of(name);
-    if (session.transaction) session.take_first_snapshot();
+    if (session.transaction()) session.take_first_snapshot();
 }
 
 void set_read_only(session_core& session, bool read_only) {
@@ -455,7 +369,7 @@ void set_read_only(session_core& session, bool read_only) {
         }
     }
     session.read_only = read_only;
-    if (session.transaction) session.transaction->set_read_only(read_only);
+    if (session.transaction()) session.transaction()->set_read_only(read_only);
 }
 
 void set_deferrable(session_core& session, bool deferrable) {
@@ -493,7 +407,7 @@ bool set_transaction_mode(session_core& session, std::string_view name, std::str
     return true;
 }
 
-std::string shown_setting(session_core const& session, std::string_view name) {
+std::string shown_setting(session_context const& session, std::string_view name) {
     auto const* const definition = find_setting(name);
     if (definition && definition->name == "transaction_isolation") return std::string(session.level_name);
     if (definition && definition->name == "transaction_read_only") return session.read_only ? "on" : "off";
@@ -527,7 +441,7 @@ std::string run_transaction_statement(session_core& session, ast node, std::stri
         return kind == "TRANS_STMT_BEGIN" ? "BEGIN" : "START TRANSACTION";
     }
     auto const require_own = [&] {
-        if (!session.is_lent) return;
+        if (!session.is_attached()) return;
         throw error(sqlstate{"2D000"}, "invalid transaction termination")
             .with_hint("The transaction belongs to the program, which commits it or rolls it back.");
     };
@@ -564,10 +478,10 @@ std::string run_transaction_statement(session_core& session, ast node, std::stri
         session.refuse_failed();
         if (!in_block) throw no_block("RELEASE SAVEPOINT");
         auto* found = find_savepoint(session, name);
-        session.transaction->release(found->mark);
+        session.transaction()->release(found->mark);
         session.restore_modes(*found);
         session.savepoints.resize(static_cast<std::size_t>(found - session.savepoints.data()));
-        for (auto& [cursor, one] : session.portals) one->depth = std::min(one->depth, session.savepoints.size());
+        for (auto& [cursor, one] : session.client.portals) one->depth = std::min(one->depth, session.savepoints.size());
         return "RELEASE";
     }
     if (kind == "TRANS_STMT_ROLLBACK_TO") {
@@ -575,7 +489,7 @@ std::string run_transaction_statement(session_core& session, ast node, std::stri
         auto* found = find_savepoint(session, name);
         session.rollback_to(*found);
         session.savepoints.resize(static_cast<std::size_t>(found - session.savepoints.data()) + 1);
-        std::erase_if(session.portals,
+        std::erase_if(session.client.portals,
                       [&](auto const& named) { return named.second->depth >= session.savepoints.size(); });
         session.block = block_state::block;
         return "ROLLBACK";

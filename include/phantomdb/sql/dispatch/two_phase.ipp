@@ -33,9 +33,9 @@ bool has_changed_temporary_objects(session_core const& session) {
         });
         return found;
     };
-    return std::ranges::any_of(session.written, is_temporary_table) ||
-           std::ranges::any_of(session.exclusive, is_temporary_table) ||
-           std::ranges::any_of(session.defined.objects, is_temporary);
+    return std::ranges::any_of(session.context().written(), is_temporary_table) ||
+           std::ranges::any_of(session.context().exclusive, is_temporary_table) ||
+           std::ranges::any_of(session.context().defined.objects, is_temporary);
 }
 
 /// 0A000 for work that only its own session could finish.
@@ -44,12 +44,12 @@ void require_detachable_work(session_core const& session) {
         return error(errc::feature_not_supported, std::string("cannot PREPARE a transaction that has ") + what);
     };
     auto const is_new_held_cursor = [](auto const& named) { return named.second->hold && !named.second->committed; };
-    if (std::ranges::any_of(session.portals, is_new_held_cursor)) throw refusal("created a cursor WITH HOLD");
+    if (std::ranges::any_of(session.client.portals, is_new_held_cursor)) throw refusal("created a cursor WITH HOLD");
     if (has_changed_temporary_objects(session)) throw refusal("operated on temporary objects");
     if (session.notifications.mark() != 0) throw refusal("executed LISTEN, UNLISTEN, or NOTIFY");
     // nextval takes no lock, so others would count on, and the commit would set them back.
     auto const is_old = [&](schema::object_id id) { return session.committed_catalog().sequence(id) != nullptr; };
-    if (std::ranges::any_of(session.new_sequences, is_old))
+    if (std::ranges::any_of(session.context().new_sequences, is_old))
         throw refusal("restarted a sequence").with_hint("Restart it in a transaction of its own.");
     if (!session.unfinished.empty())
         throw refusal("built a large index").with_hint("Create the index in a transaction of its own.");
@@ -58,12 +58,12 @@ void require_detachable_work(session_core const& session) {
 void finish_at_leader(session_core& session, std::string const& name, bool commits,
                       function_ref<void(mvcc::held_label const&)> permit) {
     session.see_group(true);
-    auto const record = session.transaction->latest(mvcc::held_label_key(name));
+    auto const record = session.transaction()->latest(mvcc::held_label_key(name));
     if (!record)
         throw error(errc::undefined_object, "prepared transaction with identifier \"" + name + "\" does not exist");
     auto const label = codec::unpack<mvcc::held_label>(*record);
     permit(label);
-    session.transaction->link()->decide(codec::pack(exec::leader_question(exec::finish_prepared{label, commits})));
+    session.transaction()->link()->decide(codec::pack(exec::leader_question(exec::finish_prepared{label, commits})));
 }
 
 }  // namespace
@@ -83,13 +83,13 @@ void session_core::prepare(std::string const& name) {
         }
         cancellable const to_its_end(nullptr);
         write_last_records();
-        if (defined) {  // the ids of its new objects must not be given out again after a restart
+        if (context_->defined) {  // the ids of its new objects must not be given out again after a restart
             exec::sql_transaction ahead = begin_apart();
             shared.catalog.commit_ahead(ahead);
         }
-        mvcc::held_label const label{name, transaction->id(), database, role, clock()};
+        mvcc::held_label const label{name, transaction()->id(), database, role, clock()};
         monitor::session_watch::waiting const shown(watch, monitor::wait_kind::io);
-        transaction->hold(label, most);
+        transaction()->hold(label, most);
     } catch (error const& wrong) {
         fail_to_end(wrong);
     } catch (...) {
@@ -97,12 +97,10 @@ void session_core::prepare(std::string const& name) {
         throw;
     }
     audit.held();
-    for (schema::object_id const id : new_sequences) shared.sequences.forget(id);
-    new_sequences.clear();
+    context_->rollback();  // Only memory is affected: the DDL and the sequences return with COMMIT PREPARED.
     settings.commit();
     if (!changed.empty()) shared.usage.changed(changed, shared.shard->checkpoints());
-    std::erase_if(portals, [](auto const& named) { return !named.second->hold; });
-    if (defined) current_catalog = defined.base;
+    std::erase_if(client.portals, [](auto const& named) { return !named.second->hold; });
     end_transaction();
 }
 
@@ -113,7 +111,7 @@ std::string run_prepare_transaction(session_core& session, std::string const& na
     }
     if (session.block != block_state::block) {
         session.note(severity::warning, errc::no_active_sql_transaction, "there is no transaction in progress");
-        if (!session.in_script) return "ROLLBACK";
+        if (!session.running.in_script) return "ROLLBACK";
     }
     session.prepare(name);
     return "PREPARE TRANSACTION";
@@ -126,8 +124,8 @@ std::string run_finish_prepared(session_core& session, std::string const& name, 
     if (session.statement_ran) throw error(errc::active_sql_transaction, tag + " cannot be executed within a pipeline");
     if (session.follows) throw session.refuse_writing("cannot execute " + tag + " on a node that is not the leader");
     session.start_statement();
-    session.transaction->choose_leader();
-    std::uint64_t const epoch = session.transaction->epoch();
+    session.transaction()->choose_leader();
+    std::uint64_t const epoch = session.transaction()->epoch();
     auto const permit = [&](mvcc::held_label const& label) {
         if (label.owner != session.role && !session.is_superuser()) {
             throw error(errc::insufficient_privilege, "permission denied to finish prepared transaction")
@@ -138,7 +136,7 @@ std::string run_finish_prepared(session_core& session, std::string const& name, 
                 .with_hint("Connect to the database where the transaction was prepared to finish it.");
         }
     };
-    if (session.transaction->is_remote()) return finish_at_leader(session, name, commits, permit), tag;
+    if (session.transaction()->is_remote()) return finish_at_leader(session, name, commits, permit), tag;
     try {
         cancellable const to_its_end(nullptr);
         monitor::session_watch::waiting const shown(session.watch, monitor::wait_kind::io);

@@ -34,13 +34,6 @@ void send_text_rows(result_sink& sink, std::vector<std::string> const& names,
     if (!rows.empty()) sink.rows(block);
 }
 
-std::shared_ptr<prepared_statement const> inner_statement(prepared_statement const& outer, ast node) {
-    auto made = std::make_shared<prepared_statement>();
-    made->script = outer.script;
-    made->parsed = statement{node, outer.parsed->begin, outer.parsed->end};
-    return made;
-}
-
 namespace {
 
 // ---- SET, SHOW, RESET ----
@@ -206,8 +199,8 @@ std::string run_show(session_core& session, ast node, result_sink& sink) {
 // ---- PREPARE, EXECUTE ----
 
 prepared_statement const& prepared_named(session_core& session, std::string_view name) {
-    auto found = session.prepared.find(name);
-    if (found == session.prepared.end()) {
+    auto found = session.client.prepared.find(name);
+    if (found == session.client.prepared.end()) {
         throw error(errc::invalid_sql_statement_name,
                     "prepared statement \"" + std::string(name) + "\" does not exist");
     }
@@ -217,7 +210,7 @@ prepared_statement const& prepared_named(session_core& session, std::string_view
 std::string run_prepare(session_core& session, prepared_statement const& outer) {
     ast node = outer.node();
     std::string name(node.text("name"));
-    if (session.prepared.contains(name)) {
+    if (session.client.prepared.contains(name)) {
         throw error(errc::duplicate_prepared_statement, "prepared statement \"" + name + "\" already exists");
     }
     auto made = std::make_shared<prepared_statement>(*inner_statement(outer, node["query"]));
@@ -233,8 +226,8 @@ std::string run_prepare(session_core& session, prepared_statement const& outer) 
     if (!is_query(made->node())) throw error(errc::syntax_error, "only queries can be prepared");
     made->promise(*compile(session, *made));
     made->is_from_sql = true;
-    made->named_at = session.statement_time;
-    session.prepared.emplace(name, std::move(made));
+    made->named_at = session.running.time;
+    session.client.prepared.emplace(name, std::move(made));
     return "PREPARE";
 }
 
@@ -265,7 +258,7 @@ std::vector<value> execute_arguments(session_core& session, prepared_statement c
 }
 
 std::string run_execute(session_core& session, prepared_statement const& outer, result_sink& sink) {
-    auto wanted = session.prepared.find(outer.node().text("name"));
+    auto wanted = session.client.prepared.find(outer.node().text("name"));
     prepared_named(session, outer.node().text("name"));
     auto keep = wanted->second;
     std::vector<value> values = execute_arguments(session, outer, outer.node(), *keep);
@@ -308,7 +301,7 @@ std::string explain_for_values(session_core& session, prepared_statement const& 
 std::string run_discard(session_core& session, ast node) {
     std::string_view target = node.text("target");
     if (target == "DISCARD_PLANS") {
-        session.statements.clear();
+        session.client.statements.clear();
         return "DISCARD PLANS";
     }
     if (target == "DISCARD_SEQUENCES") {
@@ -319,11 +312,11 @@ std::string run_discard(session_core& session, ast node) {
     if (session.block == block_state::block) {
         throw error(errc::active_sql_transaction, "DISCARD ALL cannot run inside a transaction block");
     }
-    session.portals.clear();
+    session.client.portals.clear();
     session.set_role("session_authorization", "", session_settings::scope::session);
     session.settings.reset_all();
-    session.prepared.clear();
-    session.statements.clear();
+    session.client.prepared.clear();
+    session.client.statements.clear();
     if (session.start_role != "none") session.set_role("role", "", session_settings::scope::session);
     session.notifications.unlisten({});
     session.temporary.discard();
@@ -352,10 +345,10 @@ std::string run_lock(session_core& session, ast node, std::string_view text) {
             if (node.number("mode") == access_exclusive) session.shared.barriers.raise(session, id);
         };
         auto const refuse_waiting = [&](schema::table_descriptor const& wanted) {
-            if (node.flag("nowait") && !session.lock_at_once(wanted.id, is_strong))
+            if (node.flag("nowait") && !session.context().lock_at_once(wanted.id, is_strong))
                 throw error(errc::lock_not_available, "could not obtain lock on relation \"" + wanted.name + "\"");
         };
-        auto const lock = is_strong ? &session_core::lock_for_definition : &session_core::lock_for_writing;
+        auto const lock = is_strong ? &session_context::lock_for_definition : &session_context::lock_for_writing;
         refuse_waiting(*table);
         auto const locked = ddl::lock_table(session, ddl::name_of(relation), text, lock);
         block_readers(locked->id);
@@ -376,7 +369,7 @@ std::string run_constraints_set(session_core& session, ast node) {
                      "SET CONSTRAINTS can only be used in transaction blocks");
     }
     if (node.list("constraints").empty()) {
-        session.checks->set_all(deferred);
+        session.context().checks->set_all(deferred);
     }
     for (ast named : node.list("constraints")) {
         bool found = false;
@@ -390,7 +383,7 @@ std::string run_constraints_set(session_core& session, ast node) {
                 found = true;
                 if (!key.deferrable && deferred)
                     throw error(errc::wrong_object_type, "constraint \"" + name + "\" is not deferrable");
-                session.checks->set(owner, name, deferred);
+                session.context().checks->set(owner, name, deferred);
             };
             for (auto const& key : table->foreign_keys) set(key);
             for (auto const& trigger : table->triggers) {
@@ -403,7 +396,7 @@ std::string run_constraints_set(session_core& session, ast node) {
         if (!found) throw error(errc::undefined_object, "constraint \"" + name + "\" does not exist");
     }
     if (!deferred) {
-        if (session.transaction->is_remote()) session.await_group(true);  // for targets that others have just added
+        if (session.transaction()->is_remote()) session.await_group(true);  // for targets that others have just added
         exec::table_writer writer(session.writing());
         writer.run_undeferred();
         pl::fire_deferred(session, false);
@@ -414,11 +407,11 @@ std::string run_constraints_set(session_core& session, ast node) {
 std::string run_deallocate(session_core& session, ast node) {
     std::string name(node.text("name"));
     if (name.empty()) {
-        session.prepared.clear();
+        session.client.prepared.clear();
         return "DEALLOCATE ALL";
     }
     prepared_named(session, name);
-    session.prepared.erase(session.prepared.find(name));
+    session.client.prepared.erase(session.client.prepared.find(name));
     return "DEALLOCATE";
 }
 
@@ -500,8 +493,8 @@ std::optional<std::vector<result_column>> utility_columns(session_core& session,
     if (node.is("CallStmt")) return pl::call_columns(session, prepared);
     if (node.is("ExplainStmt")) return std::vector{result_column{"QUERY PLAN", {type_of_plan(node), -1}, 0, 0}};
     if (node.is("FetchStmt") && !node.flag("ismove")) {
-        auto const found = session.portals.find(node.text("portalname"));
-        if (found != session.portals.end() && found->second->columns)
+        auto const found = session.client.portals.find(node.text("portalname"));
+        if (found != session.client.portals.end() && found->second->columns)
             return *found->second->columns;  // else it may be declared until it is fetched from
     }
     if (node.is("ExecuteStmt")) {

@@ -184,7 +184,7 @@ growing_array<plan::measured_join> join_sampler::measure(query::query_view const
     session_core& session = planning_.session;
     std::vector<std::size_t> const classes = classes_of_columns(graph);
     if (budget < least_budget || classes.empty() || std::ranges::max(classes) >= 64) return {};
-    if (!session.transaction || planning_.parameters.size() < q.parameters.size()) {
+    if (!session.transaction() || planning_.parameters.size() < q.parameters.size()) {
         planning_.assumptions.is_provisional = true;
         return {};
     }
@@ -195,8 +195,8 @@ growing_array<plan::measured_join> join_sampler::measure(query::query_view const
         exec::plan_compiler compiler(q, plans, tables_);
         arena memory;
         exec::table_writer writer(session.writing());
-        exec::sql_view const committed(session.transaction->view().base(), {}, nullptr);
-        exec::statement_state state{*session.transaction, committed, writer, planning_.parameters, {}, {}, {}};
+        exec::sql_view const committed(session.transaction()->view().base(), {}, nullptr);
+        exec::statement_state state{*session.transaction(), committed, writer, planning_.parameters, {}, {}, {}};
         state.execution = 1;
         exec::dynamic_context context{state, session.call(memory)};
         std::map<std::size_t, sampled_leaf> leaves;

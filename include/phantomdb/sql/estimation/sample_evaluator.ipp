@@ -29,7 +29,7 @@ std::optional<Result> sample_evaluator::attempt(query::query_view const& q, Work
         arena memory;
         exec::table_writer writer(session_.writing());
         exec::statement_state state{
-            *session_.transaction, session_.transaction->view(), writer, parameters_, {}, {}, {}};
+            *session_.transaction(), session_.transaction()->view(), writer, parameters_, {}, {}, {}};
         state.execution = 1;
         exec::dynamic_context context{state, session_.call(memory)};
         result = work(compiler, context);

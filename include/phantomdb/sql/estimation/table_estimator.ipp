@@ -209,7 +209,7 @@ double table_estimator::share(query::query_view const& q, query::node source, ar
     // A condition without columns holds for all rows or for none, and the next execution may turn it round.
     if (form.columns.empty() || !may_see_values(planning_.session, layout_.table->id, form.columns)) return 0;
     planning_.assumptions.uses_parameters |= form.parameters > 0;
-    if (form.parameters > planning_.parameters.size() || !planning_.session.transaction) {
+    if (form.parameters > planning_.parameters.size() || !planning_.session.transaction()) {
         planning_.assumptions.is_provisional = true;
         return 0;
     }

@@ -235,7 +235,7 @@ table_statistics::sample table_statistics::renew(session_core& session, schema::
     return newest;
 }
 
-bool may_see_values(session_core const& session, schema::object_id table, std::vector<std::int16_t> columns) {
+bool may_see_values(session_context const& session, schema::object_id table, std::vector<std::int16_t> columns) {
     relation_use use;
     use.relation = table;
     use.rights = schema::rights::select;

@@ -80,8 +80,8 @@ void reset_statements(instance::shared_state& shared, schema::object_id role, sc
                       std::int64_t id);
 
 /// Whether the session's role is a superuser, or has the rights of pg_monitor or pg_read_all_stats.
-bool sees_everything(session_core const& reader);
+bool sees_everything(session_context const& reader);
 /// Whether it may see what `role` runs.
-bool sees_role(session_core const& reader, schema::object_id role);
+bool sees_role(session_context const& reader, schema::object_id role);
 
 }  // namespace phantomdb::sql::monitor

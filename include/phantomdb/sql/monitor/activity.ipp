@@ -113,12 +113,12 @@ void reset_statements(instance::shared_state& shared, schema::object_id role, sc
         [&](auto& runs) { std::erase_if(runs, [&](reported_run const& run) { return run.key().matches(pattern); }); });
 }
 
-bool sees_everything(session_core const& reader) {
+bool sees_everything(session_context const& reader) {
     return acts_for(reader.catalog(), reader.role, read_all_stats_role) ||
            acts_for(reader.catalog(), reader.role, monitor_role);
 }
 
-bool sees_role(session_core const& reader, schema::object_id role) {
+bool sees_role(session_context const& reader, schema::object_id role) {
     return acts_for(reader.catalog(), reader.role, role) || sees_everything(reader);
 }
 

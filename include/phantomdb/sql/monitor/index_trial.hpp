@@ -72,7 +72,7 @@ public:
         bool const may_estimate = std::none_of(expressions.begin(), expressions.end(), may_run_routine);
         for (auto const& table : subject.tables) {
             auto const& layout = *layouts_.emplace_back(session.layouts.of(session.catalog().table(table->id)));
-            facts_.push_back(planner_facts(layout, session.transaction->view()));
+            facts_.push_back(planner_facts(layout, session.transaction()->view()));
             computed_.push_back(add_index_expressions(layout, facts_.back()));
             if (may_estimate && table->id >= schema::first_user_id)
                 facts_.back().values = &estimators_.emplace_back(planning_, layout);

@@ -36,7 +36,7 @@ std::string locked_row_text(system_rows& rows, lock_target const& target, std::s
     auto const table = target.type == "tuple" ? rows.catalog.table(target.object) : nullptr;
     if (!table || !rows.is_here(table->schema)) return {};
     auto const primary = std::ranges::find_if(table->indexes, &schema::index_descriptor::is_primary_constraint);
-    exec::sql_view const view = rows.session.transaction->view();
+    exec::sql_view const view = rows.session.transaction()->view();
     auto const stored = view.get(key);
     if (primary == table->indexes.end() || !stored) return {};
     auto const layout = rows.session.layouts.of(table);
@@ -52,7 +52,7 @@ std::string locked_row_text(system_rows& rows, lock_target const& target, std::s
 }
 
 /// What `reader` may know of a session.
-session_row censored_for(session_core const& reader, session_row const& row) {
+session_row censored_for(session_context const& reader, session_row const& row) {
     if (sees_role(reader, row.role)) return row;
     session_row rest;
     rest.who = row.who;

@@ -107,7 +107,7 @@ void session_watch::become_idle() noexcept {
 
 bool session_watch::begin_statement(prepared_statement const& prepared, bool is_later_fetch) {
     if (run_.identity) return false;
-    bool const follows_untimed = session_.in_script && !std::exchange(is_clock_fresh_, false);
+    bool const follows_untimed = session_.running.in_script && !std::exchange(is_clock_fresh_, false);
     if (!session_.settings.active().tracks_statements) return false;
     if (follows_untimed) clock_ns_ = unix_ns();
     if (!prepared.identity) {
@@ -116,7 +116,7 @@ bool session_watch::begin_statement(prepared_statement const& prepared, bool is_
         prepared.identity = std::make_shared<statement_identity const>(std::move(identity));
     }
     // A cached statement has the constants of its first run in its own text.
-    statement_text_ = session_.in_script ? prepared.script.text(*prepared.parsed) : message_;
+    statement_text_ = session_.running.in_script ? prepared.script.text(*prepared.parsed) : message_;
     statement_began_ns_ = clock_ns_;
     run_ = {.identity = prepared.identity,
             .at = moment_at(clock_ns_),
@@ -285,7 +285,7 @@ void session_watch::count_error(sqlstate code) noexcept {
 }
 
 void session_watch::begin_commit() {
-    is_committing_ = session_.transaction->has_writes();
+    is_committing_ = session_.transaction()->has_writes();
     if (!is_committing_) return;
     clock_ns_ = unix_ns();
     wait_.store(session_.shared.replica ? wait_kind::cluster : wait_kind::io, std::memory_order_relaxed);

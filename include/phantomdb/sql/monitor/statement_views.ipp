@@ -3,6 +3,7 @@
 
 #include <phantomdb/catalog/quoting.hpp>
 #include <phantomdb/sql/monitor/view_rows.hpp>
+#include <phantomdb/sql/session/core.hpp>
 #include <phantomdb/value/array.hpp>
 
 #include <cmath>
@@ -90,7 +91,7 @@ void fill_slow_statements(system_rows& rows) {
 
 void fill_index_advice(system_rows& rows) {
     statement_statistics const& statistics = current_statistics(rows);
-    for (index_advice const& advice : advise(rows.session)) {
+    for (index_advice const& advice : advise(rows.session.core())) {
         if (!sees_everything(rows.session) && !rows.concerns_session(*advice.table)) continue;
         array_builder columns(type_id::text), ids(type_id::int8);
         for (std::size_t const column : advice.columns)

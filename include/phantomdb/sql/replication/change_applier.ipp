@@ -36,7 +36,7 @@ acting_role::acting_role(session_core& session, schema::object_id role)
     : session_(session),
       role_(session.role),
       user_(session.catalog().role(role) ? session.catalog().role(role)->name : ""),
-      was_definer_(std::exchange(session.routines.acts_as_definer, true)),
+      was_definer_(std::exchange(session.acts_as_definer, true)),
       settings_mark_(session.settings.mark()) {
     session.role = role;
     session.facts.user.swap(user_);
@@ -46,7 +46,7 @@ acting_role::~acting_role() {
     session_.settings.rollback_to(settings_mark_);
     session_.role = role_;
     session_.facts.user.swap(user_);
-    session_.routines.acts_as_definer = was_definer_;
+    session_.acts_as_definer = was_definer_;
 }
 
 // ---- the table ----
@@ -57,7 +57,7 @@ change_applier::change_applier(session_core& session, schema::subscription_descr
       subscription_(subscription),
       sent_(sent),
       formats_(portable_formats(session.settings.active().formats)),
-      restores_(exec::restore_history::of(*session.transaction)),
+      restores_(exec::restore_history::of(*session.transaction())),
       publisher_(publisher) {
     find_table();
     find_columns();
@@ -93,9 +93,9 @@ change_applier::change_applier(session_core& session, schema::subscription_descr
     written_ = std::make_shared<schema::table_layout const>(std::make_shared<schema::table_descriptor const>(bare));
     for (auto& column : bare.columns) column.not_null = false;
     probed_ = std::make_shared<schema::table_layout const>(std::make_shared<schema::table_descriptor const>(bare));
-    exec::writer_surroundings around{*session.transaction, *catalog_, session.layouts, session.shared.numbers,
-                                     unchecked_,           formats_,  nullptr,         {},
-                                     &session.usage};
+    exec::writer_surroundings around{
+        *session.transaction(), *catalog_, session.layouts, session.shared.numbers, unchecked_, formats_, nullptr, {},
+        &session.running.usage};
     around.source = &source_;
     writer_.emplace(std::move(around));
 }
@@ -121,7 +121,7 @@ void change_applier::find_table() {
         session_.lock_for_writing(table_->id);
         if (!session_.catch_up_with_definitions({table_})) break;
     }
-    catalog_ = session_.current_catalog;
+    catalog_ = session_.context().catalog;
     primary_ = static_cast<std::size_t>(table_->primary_constraint() - table_->indexes.data());
 }
 
@@ -165,7 +165,7 @@ void change_applier::apply(sent_change const& change) {
         merges_ = true;
     }
     // The one would hide tables from the functions of the next owner; the other may run at the commit, with a superuser's rights.
-    if (session_.catalog().schema(session_.temporary.schema_id()) || !session_.portals.empty()) {
+    if (session_.catalog().schema(session_.temporary.schema_id()) || !session_.client.portals.empty()) {
         throw error(errc::insufficient_privilege, "a rule of table \"" + table_->name +
                                                       "\" has left a temporary object or a cursor during replication");
     }
@@ -173,7 +173,7 @@ void change_applier::apply(sent_change const& change) {
 
 bool change_applier::attempt(sent_change const& change) {
     acting_role const owner(session_, guarded_object_of(*catalog_, *table_).owner);
-    exec::sql_transaction& transaction = *session_.transaction;
+    exec::sql_transaction& transaction = *session_.transaction();
     auto const savepoint = transaction.savepoint();
     std::uint64_t const trigger_clock = session_.routines.trigger_clock;
     std::size_t const notified = session_.notifications.mark();
@@ -289,7 +289,7 @@ joined_amounts change_applier::amounts_with(sent_change const& change, row const
     std::vector<exec::tally> tallies;
     std::optional<joined_amounts::side> mine;
     if (!table_->reservable.empty() && !local.key.empty() && !supersedes_lost_version(change.version, local.version)) {
-        auto const stored = session_.transaction->latest(exec::tally_key(*layout_, local.cells.reference()));
+        auto const stored = session_.transaction()->latest(exec::tally_key(*layout_, local.cells.reference()));
         tallies = exec::load_tallies(stored.value_or(""));
         mine.emplace(joined_amounts::side{local.cells.reference(), tallies});
     }
@@ -327,7 +327,7 @@ std::optional<change_applier::row> change_applier::erase(row const& key, exec::c
     local_row local = lock(key);
     if (!is_newer(version, local)) return std::nullopt;
     if (local.key.empty()) {  // an older version may still come, or be on a subscriber
-        exec::record_erasure(*session_.transaction, *layout_, key.reference(), version);
+        exec::record_erasure(*session_.transaction(), *layout_, key.reference(), version);
         return std::nullopt;
     }
     source_ = {version};
@@ -337,7 +337,7 @@ std::optional<change_applier::row> change_applier::erase(row const& key, exec::c
 
 /// Row by row: what was written here after the TRUNCATE stays.
 void change_applier::truncate(exec::change_version const& version) {
-    exec::sql_transaction& transaction = *session_.transaction;
+    exec::sql_transaction& transaction = *session_.transaction();
     transaction.lock(mvcc::feed_prefix(table_->id, mvcc::feed_part::versions));
     if (is_truncated(version)) return;
     auto scan = transaction.latest_view().scan(storage::object_prefix(table_->id), storage::object_end(table_->id));
@@ -357,9 +357,10 @@ void change_applier::reject(sent_change const& change, error const& reason) {
     // Rows that are older than their table's versions all have the same one.
     text_row const& texts = change.after.empty() ? change.before : change.after;
     mvcc::append_big_endian(key, codec::hash64(codec::pack(std::tuple(sent_.schema, sent_.name, texts))));
-    if (session_.transaction->latest(key)) return;
+    if (session_.transaction()->latest(key)) return;
     std::string const words = reason.message + (reason.detail.empty() ? "" : ": " + reason.detail);
-    session_.transaction->put(key, codec::pack(rejected_change{sent_, change, std::string(reason.code.view()), words}));
+    session_.transaction()->put(key,
+                                codec::pack(rejected_change{sent_, change, std::string(reason.code.view()), words}));
 }
 
 // ---- versions ----
@@ -368,11 +369,11 @@ change_applier::local_row change_applier::lock(row const& key) {
     local_row local;
     if (auto found = writer_->find_conflict(*probed_, key.reference(), primary_)) {
         local.key = std::move(found->row_key);
-        session_.transaction->lock(local.key);
+        session_.transaction()->lock(local.key);
     }
     session_.start_statement();  // a snapshot from after the locks
     if (!local.key.empty()) {
-        auto const stored = session_.transaction->get(local.key);
+        auto const stored = session_.transaction()->get(local.key);
         if (!stored)
             throw error(errc::data_corrupted, "the primary key of table \"" + table_->name + "\" has lost its row");
         layout_->decode(memory_.copy(*stored), local.cells.values, local.cells.nulls);
@@ -385,7 +386,7 @@ change_applier::local_row change_applier::lock(row const& key) {
 }
 
 std::optional<exec::change_source> change_applier::stored_source(std::string const& key) const {
-    auto const stored = session_.transaction->latest(key);
+    auto const stored = session_.transaction()->latest(key);
     if (!stored) return std::nullopt;
     auto const record = exec::version_record::load(*stored);
     exec::change_version version = record.version;

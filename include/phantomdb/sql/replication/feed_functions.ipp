@@ -34,7 +34,7 @@ struct requested_feeds {
         // "Oldest" is where all feeds are whole: a reader could not go on from a position before that.
         exec::feed_position oldest;
         for (auto const& table : tables)
-            oldest = std::max(oldest, exec::start_of_feed(session.transaction->untracked_view(), *table));
+            oldest = std::max(oldest, exec::start_of_feed(session.transaction()->untracked_view(), *table));
         for (auto& request : requests) request.since = since.value_or(oldest);
     }
 
@@ -81,7 +81,7 @@ void session_core::feed_rows(exec::call_context& context, std::span<nullable_dat
     if (most < 0) throw error(errc::invalid_parameter_value, "max_rows must not be negative");
     std::vector<std::shared_ptr<schema::table_layout const>> table_layouts;
     for (auto const& table : feeds.tables) table_layouts.push_back(layouts.of(table));
-    exec::sql_view const view = transaction->untracked_view();
+    exec::sql_view const view = transaction()->untracked_view();
     exec::feed_reader reader(view, feeds.requests);
     shared.shard->sync(view.lsn());  // what a crash could take back must not have been seen
     exec::feed_entry entry;
@@ -111,7 +111,7 @@ std::string_view replication::operation_name(exec::change_kind kind) {
 }
 
 std::string replication::change_position(session_core& session) {
-    return exec::feed_position::end_of(session.transaction->untracked_view()).text();
+    return exec::feed_position::end_of(session.transaction()->untracked_view()).text();
 }
 
 bool replication::await_changes(session_core& session, std::span<nullable_datum const> arguments) {

@@ -19,6 +19,6 @@ std::string change_position(session_core& session);
 bool await_changes(session_core& session, std::span<nullable_datum const> arguments);
 /// Answers a packed `change_request` with a packed `change_reply` (messages.hpp).
 std::string send_changes(session_core& session, std::string_view request);
-std::int64_t forget_rejected_changes(session_core& session, std::string_view subscription);
+std::int64_t forget_rejected_changes(session_context& session, std::string_view subscription);
 
 }  // namespace phantomdb::sql::replication

@@ -47,18 +47,18 @@ struct subscriber::state {
         session.clear_interrupt();
         session.begin(block_state::block);
         session.start_statement();
-        session.transaction->lock(replication::subscription_key(definition.id));
+        session.transaction()->lock(replication::subscription_key(definition.id));
         session.shared.catalog.settled_version();
         session.start_statement();
         auto const database = session.catalog().database(session.database);
-        stored = replication::state_of(session.transaction->view(), definition.id);
+        stored = replication::state_of(session.transaction()->view(), definition.id);
         return database && std::ranges::count(database->replication.subscriptions, definition) > 0;
     }
     void commit() {
-        session.transaction->put(replication::subscription_key(definition.id), codec::pack(stored));
+        session.transaction()->put(replication::subscription_key(definition.id), codec::pack(stored));
         session.commit();
     }
-    bool is_within_transaction() const { return session.transaction != nullptr; }
+    bool is_within_transaction() const { return session.transaction().has_value(); }
 
     instance data;
     schema::subscription_descriptor const definition;

@@ -34,7 +34,8 @@ nullable_datum commit_timestamp(mvcc::commit_time time) {
 }
 
 exec::sql_view feed_view(system_rows const& rows) {
-    return rows.session.transaction ? rows.session.transaction->untracked_view() : rows.session.shared.engine.view();
+    return rows.session.transaction() ? rows.session.transaction()->untracked_view()
+                                      : rows.session.shared.engine.view();
 }
 
 void fill_publications(system_rows& rows) {
@@ -148,7 +149,7 @@ std::vector<system_table> const& replication_tables() {
     return tables;
 }
 
-std::int64_t replication::forget_rejected_changes(session_core& session, std::string_view name) {
+std::int64_t replication::forget_rejected_changes(session_context& session, std::string_view name) {
     session.require_superuser("forget rejected changes");
     if (session.read_only) throw session.refuse_writing("cannot forget rejected changes in a read-only transaction");
     auto const& all = session.catalog().database(session.database)->replication.subscriptions;
@@ -156,10 +157,10 @@ std::int64_t replication::forget_rejected_changes(session_core& session, std::st
     if (subscription == all.end())
         throw error(errc::undefined_object, "subscription \"" + std::string(name) + "\" does not exist");
     // One by one: what was rejected after the caller's snapshot, it has not seen.
-    auto scan = session.transaction->untracked_view().scan(first_rejected_key(subscription->id),
-                                                           end_of_rejected_keys(subscription->id));
+    auto scan = session.transaction()->untracked_view().scan(first_rejected_key(subscription->id),
+                                                             end_of_rejected_keys(subscription->id));
     std::int64_t count = 0;
-    for (storage::slice entry; scan.next(entry); ++count) session.transaction->erase(entry.key);
+    for (storage::slice entry; scan.next(entry); ++count) session.transaction()->erase(entry.key);
     return count;
 }
 

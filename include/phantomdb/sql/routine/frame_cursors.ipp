@@ -22,7 +22,7 @@ std::string frame::cursor_name(step const& now) const {
         throw error(errc::null_value_not_allowed,
                     "cursor variable \"" + code_.variables[now.variables[0]].name + "\" is null");
     std::string name(held.raw().t);
-    if (!session_.portals.contains(name))
+    if (!session_.client.portals.contains(name))
         throw error(errc::invalid_cursor_name, "cursor \"" + name + "\" does not exist");
     return name;
 }
@@ -60,7 +60,8 @@ std::shared_ptr<portal> frame::portal_of(step const& now, query_result const& an
 void frame::open(step const& now) {
     value& held = slots_[now.variables[0]].scalar;
     std::string const name = held.is_null() ? unnamed_cursor() : std::string(held.raw().t);
-    if (session_.portals.contains(name)) throw error(errc::duplicate_cursor, "cursor \"" + name + "\" already in use");
+    if (session_.client.portals.contains(name))
+        throw error(errc::duplicate_cursor, "cursor \"" + name + "\" already in use");
     if (variable const& meant = code_.variables[now.variables[0]]; meant.is_constant && held.is_null())
         throw error(error_in_assignment, "variable \"" + meant.name + "\" is declared CONSTANT");
     auto const& parameters = code_.variables[now.variables[0]].cursor_parameters;
@@ -80,7 +81,7 @@ void frame::open(step const& now) {
         cursor->rows->show_columns(visible.size());
         cursor->columns = std::make_shared<std::vector<result_column> const>(std::move(visible));
     }
-    session_.portals.emplace(name, std::move(cursor));
+    session_.client.portals.emplace(name, std::move(cursor));
     held = value({type_id::text}, name);
 }
 
@@ -116,7 +117,7 @@ frame::outcome frame::fetch_loop(step const& now, std::string const& name, bool 
     struct closing {
         frame& of;
         std::string name;
-        ~closing() { of.session_.portals.erase(name), of.loop_cursors_.pop_back(); }
+        ~closing() { of.session_.client.portals.erase(name), of.loop_cursors_.pop_back(); }
     } const cursor{*this, loop_cursors_.emplace_back(name)};
     query_result batch;
     std::size_t row = 0;
@@ -151,7 +152,7 @@ frame::outcome frame::for_query(step const& now) {
     }
     if (answer.pending || answer.failure) {
         std::string const name = unnamed_cursor();
-        session_.portals.emplace(name, portal_of(now, answer));
+        session_.client.portals.emplace(name, portal_of(now, answer));
         return fetch_loop(now, name, !may_commit);
     }
     if (answer.rows.size() == 0) assign_row(now.into, answer, 0);

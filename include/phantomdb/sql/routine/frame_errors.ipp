@@ -56,12 +56,12 @@ frame::outcome frame::guarded_block(step const& now) {
     } const at_the_end{*this, guarded_blocks_++, handled_};
     savepoint const before = session_.now({});
     std::set<std::string> cursors;
-    for (auto const& entry : session_.portals) cursors.insert(entry.first);
+    for (auto const& entry : session_.client.portals) cursors.insert(entry.first);
     std::optional<error> caught;
     auto handler = now.branches.end();
     try {
         outcome const ended = run_steps(now.body);
-        session_.transaction->release(before.mark);
+        session_.transaction()->release(before.mark);
         return ended;
     } catch (error& wrong) {
         // The schema change that has called this routine has to run again, which no handler may prevent.
@@ -78,12 +78,12 @@ frame::outcome frame::guarded_block(step const& now) {
     if (session_.kept_notices == nullptr) {
         session_.rollback_to(before);
     } else {  // called by a definition, whose edit has to stay
-        session_.transaction->rollback_to(before.mark);
+        session_.transaction()->rollback_to(before.mark);
         session_.settings.rollback_to(before.settings_mark);
         session_.routines.undo_triggers(before.trigger_clock);
     }
-    session_.transaction->release(before.mark);
-    std::erase_if(session_.portals, [&](auto const& entry) { return !cursors.contains(entry.first); });
+    session_.transaction()->release(before.mark);
+    std::erase_if(session_.client.portals, [&](auto const& entry) { return !cursors.contains(entry.first); });
     --guarded_blocks_;
     has_context_ = false;
     handled_ = &*caught;

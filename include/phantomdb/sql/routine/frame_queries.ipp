@@ -107,7 +107,7 @@ void require_nestable(session_core& session, ast node) {
                               : node.is("IndexStmt")                                      ? "CREATE INDEX CONCURRENTLY"
                                                                                           : "DROP INDEX CONCURRENTLY";
     if (!alone.empty()) throw error(errc::active_sql_transaction, alone + " cannot be executed from a function");
-    if (session.routines.acts_as_definer && node.text("kind") == "VAR_RESET_ALL")  // it would reach the role
+    if (session.acts_as_definer && node.text("kind") == "VAR_RESET_ALL")  // it would reach the role
         throw error(errc::feature_not_supported, "RESET ALL is not supported within a security-definer function");
     bool const defines_nothing = node.is("CallStmt") || node.is("DoStmt") || node.is("VariableSetStmt") ||
                                  node.is("NotifyStmt") || node.is("FetchStmt");
@@ -118,15 +118,15 @@ void require_nestable(session_core& session, ast node) {
 std::string run_nested_utility(session_core& session, prepared_statement const& prepared,
                                std::span<nullable_datum const> parameters, result_sink& sink) {
     require_nestable(session, prepared.node());
-    auto const before = session.current_catalog;
+    auto const before = session.context().catalog;
     std::string tag = session.audit.utility(prepared, [&] { return run_utility(session, prepared, parameters, sink); });
     if (session.kept_notices == nullptr) session.finish_edit();
-    if (session.current_catalog == before) return tag;
+    if (session.context().catalog == before) return tag;
     ++session.routines.nested_definitions;
     if (running_statement const* const around =
             session.routines.running) {  // which write by the definitions that they began with
         around->refuse_use(tag, [&](schema::object_id id) {
-            return session.defined.objects.contains({schema::record_kind::table, id}) &&
+            return session.context().defined.objects.contains({schema::record_kind::table, id}) &&
                    session.catalog().table(id) != before->table(id);
         });
     }

@@ -226,8 +226,8 @@ void frame::end_transaction(step const& now) {
                     std::string(now.flag ? "cannot commit" : "cannot roll back") + " while a subtransaction is active");
     for (frame const* running = this; running != nullptr; running = running->caller) {
         for (std::string const& name : running->loop_cursors_) {  // their loops go on
-            auto const named = session_.portals.find(name);
-            if (named == session_.portals.end()) continue;
+            auto const named = session_.client.portals.find(name);
+            if (named == session_.client.portals.end()) continue;
             auto const cursor = named->second;
             cursor->rows->complete();
             cursor->hold = cursor->committed = true;

@@ -28,7 +28,7 @@ routine_surroundings::routine_surroundings(session_core& session, schema::routin
         user_before_ = owner->name;
         user_before_.swap(session.facts.user);  // rows of the caller may point into it
         role_before_ = std::exchange(session.role, owner->id);
-        was_definer_ = std::exchange(session.routines.acts_as_definer, true);
+        was_definer_ = std::exchange(session.acts_as_definer, true);
         session.schema_seen = {};
     }
     try {
@@ -63,7 +63,7 @@ void routine_surroundings::restore() noexcept {
     if (role_before_ == 0) return;
     session_.role = role_before_;
     session_.facts.user.swap(user_before_);
-    session_.routines.acts_as_definer = was_definer_;
+    session_.acts_as_definer = was_definer_;
     session_.schema_seen = {};
 }
 
@@ -73,9 +73,10 @@ invocation::invocation(session_core& session, std::shared_ptr<program> code)
       surroundings_(session, *code_->routine),
       caller_view_(state_.caller_view),
       fixed_view_(state_.fixed_view) {
-    if (!session.transaction) throw error(errc::feature_not_supported, "a routine cannot run outside of a transaction");
+    if (!session.transaction())
+        throw error(errc::feature_not_supported, "a routine cannot run outside of a transaction");
     auto& catalogs = state_.borrowed_catalogs;
-    if (catalogs.empty() || catalogs.back() != session.current_catalog) catalogs.push_back(session.current_catalog);
+    if (catalogs.empty() || catalogs.back() != session.context().catalog) catalogs.push_back(session.context().catalog);
     if (code_->idle_frames.empty()) code_->idle_frames.push_back(std::make_shared<frame>(session, *code_));
     frame_ = std::move(code_->idle_frames.back());
     code_->idle_frames.pop_back();
@@ -113,7 +114,7 @@ std::shared_ptr<program> cached_program(session_core& session, std::string_view 
     return programs.emplace(key, std::move(code)).first->second;
 }
 
-std::shared_ptr<schema::routine_descriptor const> routine_with_id(session_core& session, schema::object_id id) {
+std::shared_ptr<schema::routine_descriptor const> routine_with_id(session_context& session, schema::object_id id) {
     if (auto entry = session.catalog().get<schema::routine_descriptor>(id)) return entry;
     throw error(errc::undefined_function, "function with OID " + std::to_string(id) + " does not exist");
 }
@@ -144,7 +145,7 @@ bool is_spared_by_null(program const& code, std::span<nullable_datum const> argu
 /// Whether a CALL or DO that begins now may end the transaction.
 bool may_end_transaction(session_core const& session) {
     if (session.routines.innermost) return session.routines.innermost->may_commit;
-    return session.block == block_state::implicit && !session.in_script && !session.is_lent;
+    return session.block == block_state::implicit && !session.running.in_script && !session.is_attached();
 }
 
 std::shared_ptr<prepared_statement const> query_of_arguments(prepared_statement const& call) {

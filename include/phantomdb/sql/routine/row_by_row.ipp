@@ -28,7 +28,7 @@ query_result frame::open_result() {
             }
             require_sql_result(bound(*now.subject)->columns.get());
             // A recursive function would need a thread for each level.
-            if (session_.lazy_queries().size() >= lazy_query::threads_per_session_max)
+            if (session_.running.lazy_queries.size() >= lazy_query::threads_per_session_max)
                 return run_text(*now.subject, SIZE_MAX);
             return run_text(*now.subject, row_demand(row_demand::reader::loop));
         }

@@ -158,7 +158,7 @@ namespace {
 
 bool waits_for_commit(session_core const& session, schema::object_id table, schema::trigger_descriptor const& trigger) {
     if (!trigger.deferrable) return false;
-    auto const& said = session.checks->said();
+    auto const& said = session.context().checks->said();
     if (auto const named = said.named.find({table, trigger.name}); named != said.named.end()) return named->second;
     return said.all >= 0 ? said.all == 1 : trigger.initially_deferred;
 }
@@ -351,15 +351,15 @@ bool running_statement::before_row(schema::table_layout const& layout, std::stri
     for (auto const* const trigger : queue_->find(layout, event)->triggers) {
         if (!trigger->before || !trigger->each_row) continue;
         if (before && !stored) {
-            if (!session_.exclusive.contains(layout.table->id))
-                session_.transaction->lock_row(key, mvcc::lock_mode::no_key_update);
-            stored = session_.transaction->latest(key);
+            if (!session_.context().exclusive.contains(layout.table->id))
+                session_.transaction()->lock_row(key, mvcc::lock_mode::no_key_update);
+            stored = session_.transaction()->latest(key);
         }
         trigger_firing const firing{session_,      *layout.table, *trigger, event, before, after ? &new_row : nullptr,
                                     before_levels_};
         if (firing.is_wanted() && !firing.run(after)) return false;
     }
-    if (stored && nested != session_.routines.nested_statements && session_.transaction->latest(key) != stored)
+    if (stored && nested != session_.routines.nested_statements && session_.transaction()->latest(key) != stored)
         throw exec::changed_by_routine(after ? "updated" : "deleted");
     return true;
 }
@@ -414,7 +414,7 @@ void running_statement::refuse_use(std::string const& command, function_ref<bool
 void refuse_table_in_use(session_core& session, std::string const& command,
                          function_ref<bool(schema::object_id)> is_meant) {
     if (session.routines.running) session.routines.running->refuse_use(command, is_meant);
-    for (lazy_query const* const cursor : session.lazy_queries()) {
+    for (lazy_query const* const cursor : session.running.lazy_queries) {
         for (schema::object_id const id : cursor->locked_tables()) {
             if (auto const table = session.catalog().table(id); table && is_meant(id))
                 throw error(errc::object_in_use, "cannot " + command + " \"" + table->name +
@@ -445,8 +445,8 @@ void fire_deferred(session_core& session, bool all) {
 std::uint64_t insert_values(session_core& session, compiled_query const& query,
                             std::span<nullable_datum const> parameters, exec::table_writer& writer) {
     arena memory;
-    exec::statement_state state{*session.transaction, session.shared.shard->view(), writer, parameters, {}, {}, {}};
-    state.usage = &session.usage;
+    exec::statement_state state{*session.transaction(), session.shared.shard->view(), writer, parameters, {}, {}, {}};
+    state.usage = &session.running.usage;
     auto ignore = [](exec::chunk&) { return exec::flow_signal::more; };
     return query.run(state, session.call(memory), exec::chunk_sink(ignore));
 }

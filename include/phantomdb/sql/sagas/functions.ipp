@@ -60,17 +60,17 @@ private:
     exec::sql_transaction& writing() const {
         if (session_.read_only)
             throw session_.refuse_writing("cannot execute " + function_name() + "() in a read-only transaction");
-        session_.changed_sagas = true;
+        session_.context().changed_sagas = true;
         see_newest_records();
-        return *session_.transaction;
+        return *session_.transaction();
     }
     /// Records are read before they are locked, so a node that lags would act on old ones.
     void see_newest_records() const {
-        if (session_.transaction->choose_leader() != nullptr) session_.await_group(true);
+        if (session_.transaction()->choose_leader() != nullptr) session_.await_group(true);
     }
     sagas::definition named() const {
         see_newest_records();
-        return sagas::find_definition(session_.transaction->latest_view(), session_.database, text(0));
+        return sagas::find_definition(session_.transaction()->latest_view(), session_.database, text(0));
     }
     void require_owner(sagas::definition const& saga) const {
         if (!owns_saga(session_, saga)) throw error(errc::insufficient_privilege, "must be owner of saga " + saga.name);
@@ -192,7 +192,7 @@ private:
 
     /// As it is committed now, or as this transaction has left it.
     std::optional<sagas::record> visible_record(sagas::definition const& saga) const {
-        auto one = sagas::read_record(session_.transaction->latest_view(), sagas::record_key(saga, text(1)));
+        auto one = sagas::read_record(session_.transaction()->latest_view(), sagas::record_key(saga, text(1)));
         return one && may_see_saga(session_, saga, *one) ? one : std::nullopt;
     }
 
@@ -202,8 +202,8 @@ private:
         auto one = visible_record(saga);
         if (one && !one->is_over()) {
             std::string const key = sagas::record_key(saga, text(1));
-            if (session_.transaction->holds(key, mvcc::lock_mode::update) ||
-                session_.transaction->holds(sagas::definition_key_of(key), mvcc::lock_mode::update)) {
+            if (session_.transaction()->holds(key, mvcc::lock_mode::update) ||
+                session_.transaction()->holds(sagas::definition_key_of(key), mvcc::lock_mode::update)) {
                 throw error(errc::active_sql_transaction,
                             "the saga cannot continue before this transaction has committed")
                     .with_hint("Commit first, and wait then.");
@@ -249,8 +249,8 @@ nullable_datum call_saga_function(session_core& session, function_id which, exec
     return saga_function_call(session, which, context, arguments).answer();
 }
 
-void drop_sagas_of_database(session_core& session, schema::object_id database, bool force) {
-    exec::sql_transaction& transaction = *session.transaction;
+void drop_sagas_of_database(session_context& session, schema::object_id database, bool force) {
+    exec::sql_transaction& transaction = *session.transaction();
     char const* const hint = "Wait until all are over, or use DROP DATABASE … WITH (FORCE); then nothing is undone.";
     auto const stop_workers = [&shared = session.shared, database] {
         std::lock_guard const hold(shared.sessions_mutex);
@@ -269,17 +269,18 @@ void drop_sagas_of_database(session_core& session, schema::object_id database, b
     }
 }
 
-std::vector<std::pair<schema::object_id, std::string>> sagas_owned_by(session_core& session, schema::object_id role) {
+std::vector<std::pair<schema::object_id, std::string>> sagas_owned_by(session_context& session,
+                                                                      schema::object_id role) {
     std::vector<std::pair<schema::object_id, std::string>> owned;
-    for (sagas::definition const& saga : sagas::definitions_in(session.transaction->latest_view(), std::nullopt)) {
+    for (sagas::definition const& saga : sagas::definitions_in(session.transaction()->latest_view(), std::nullopt)) {
         if (saga.owner == role && session.catalog().database(saga.database))
             owned.emplace_back(saga.database, saga.name);
     }
     return owned;
 }
 
-void disown_sagas(session_core& session, schema::object_id role, std::optional<schema::object_id> heir) {
-    exec::sql_transaction& transaction = *session.transaction;
+void disown_sagas(session_context& session, schema::object_id role, std::optional<schema::object_id> heir) {
+    exec::sql_transaction& transaction = *session.transaction();
     for (sagas::definition const& seen : sagas::definitions_in(transaction.latest_view(), session.database)) {
         if (heir && seen.is_typed) continue;  // it goes with its database
         bool const is_owned = owner_of_saga(session, seen) == role;
@@ -287,7 +288,7 @@ void disown_sagas(session_core& session, schema::object_id role, std::optional<s
         if (is_owned && !heir) sagas::require_all_over(transaction.latest_view(), seen, unfinished_sagas_hint);
         auto saga = sagas::lock_definition(transaction, session.database, seen.name);
         if (!saga) continue;
-        session.changed_sagas = true;
+        session.context().changed_sagas = true;
         if (owner_of_saga(session, *saga) == role && !heir) {
             sagas::erase_saga(transaction, *saga, false, unfinished_sagas_hint);
             continue;

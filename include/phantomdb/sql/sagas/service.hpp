@@ -40,10 +40,10 @@ nullable_datum call_saga_function(session_core& session, function_id which, exec
 // ---- for statements about databases and roles ----
 
 /// 55006 where sagas are not over, unless `force`.
-void drop_sagas_of_database(session_core& session, schema::object_id database, bool force);
+void drop_sagas_of_database(session_context& session, schema::object_id database, bool force);
 /// The database and the name of each saga that a role owns.
-std::vector<std::pair<schema::object_id, std::string>> sagas_owned_by(session_core& session, schema::object_id role);
+std::vector<std::pair<schema::object_id, std::string>> sagas_owned_by(session_context& session, schema::object_id role);
 /// REASSIGN OWNED, or without an heir DROP OWNED, in the session's database. 55006 as `phantom.drop_saga`.
-void disown_sagas(session_core& session, schema::object_id role, std::optional<schema::object_id> heir);
+void disown_sagas(session_context& session, schema::object_id role, std::optional<schema::object_id> heir);
 
 }  // namespace phantomdb::sql

@@ -63,7 +63,7 @@ public:
         session_->clear_interrupt();
         session_->begin(block_state::block);
         session_->start_statement(false);
-        return *session_->transaction;
+        return *session_->transaction();
     }
 
     std::string run(sagas::step_definition const& step, sagas::record const& one) override {
@@ -154,8 +154,9 @@ private:
         session_core& session = *session_;
         session.watch.become_idle();
         session.numbers_taken = {};
-        if (has_set || !session.advisory.empty() || session.temporary.schema_id() != 0 || !session.portals.empty() ||
-            !session.prepared.empty() || !session.notifications.channels().empty())
+        if (has_set || !session.advisory.empty() || session.temporary.schema_id() != 0 ||
+            !session.client.portals.empty() || !session.client.prepared.empty() ||
+            !session.notifications.channels().empty())
             replace_session(nullptr);
     }
 

@@ -12,12 +12,12 @@ namespace phantomdb::sql {
 namespace {
 
 /// The statement's snapshot, so that sagas and the rows that their steps wrote agree.
-exec::sql_view view_of_sagas(session_core& session) {
-    return session.transaction ? session.transaction->view() : session.shared.engine.view();
+exec::sql_view view_of_sagas(session_context& session) {
+    return session.transaction() ? session.transaction()->view() : session.shared.engine.view();
 }
 
 /// What a saga that is not over, and that no worker has, waits for.
-char const* awaited_by_saga(session_core& session, sagas::definition const& saga, sagas::record const& one,
+char const* awaited_by_saga(session_context& session, sagas::definition const& saga, sagas::record const& one,
                             std::size_t workers) {
     if (session.shared.replica && !session.shared.replica->takes_writes()) return "the leader";
     if (workers == 0) return saga.is_typed ? "a program" : "phantomdb.saga_workers";
@@ -36,7 +36,7 @@ char const* awaited_by_saga(session_core& session, sagas::definition const& saga
 }
 
 void fill_sagas(system_rows& rows) {
-    session_core& session = rows.session;
+    session_context& session = rows.session;
     sagas::board const& board = *session.shared.engine.saga_board;
     auto const running = board.running();
     auto const troubles = board.troubles();
@@ -70,7 +70,7 @@ void fill_sagas(system_rows& rows) {
 }
 
 void fill_saga_definitions(system_rows& rows) {
-    session_core& session = rows.session;
+    session_context& session = rows.session;
     for (sagas::definition const& saga : sagas::definitions_in(view_of_sagas(session), session.database)) {
         if (!may_start_saga(session, saga)) continue;
         document_builder starters, steps;

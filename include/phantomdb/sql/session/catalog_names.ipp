@@ -33,7 +33,7 @@ object_lookup lookup_of(session_core const& session, name_space names) {
 }
 
 std::uint32_t catalog_names::find(type_id type, std::string_view written) const {
-    if (session_.transaction) return lookup_of(session_, session_.names()).find(type, written);
+    if (session_.transaction()) return lookup_of(session_, session_.names()).find(type, written);
     auto const newest = session_.shared.catalog.current();  // parameters are read between transactions, too
     return lookup_of(session_, session_.names_in(*newest)).find(type, written);
 }
@@ -54,31 +54,31 @@ catalog_names::index_place const* catalog_names::find_index(schema::catalog cons
 }
 
 enum_type const* catalog_names::find_enum(std::uint32_t id) const {
-    if (session_.transaction) asked_type_ = session_.names().catalog->type(id);
+    if (session_.transaction()) asked_type_ = session_.names().catalog->type(id);
     else asked_type_ = session_.shared.catalog.current()->type(id);
     return asked_type_ ? &asked_type_->labels : nullptr;
 }
 
 std::shared_ptr<record_type const> catalog_names::find_record(std::uint32_t id) const {
-    return records_.find(session_.transaction ? *session_.names().catalog : *session_.shared.catalog.current(), id);
+    return records_.find(session_.transaction() ? *session_.names().catalog : *session_.shared.catalog.current(), id);
 }
 
 type_id catalog_names::find_subtype(std::uint32_t id) const {
     return schema::describe_subtype(
-        session_.transaction ? *session_.names().catalog : *session_.shared.catalog.current(), id);
+        session_.transaction() ? *session_.names().catalog : *session_.shared.catalog.current(), id);
 }
 
 sql_type catalog_names::find_type(std::uint32_t id) const {
-    return type_with_oid(session_.transaction ? *session_.names().catalog : *session_.shared.catalog.current(), id)
+    return type_with_oid(session_.transaction() ? *session_.names().catalog : *session_.shared.catalog.current(), id)
         .value_or(sql_type{});
 }
 
 void catalog_names::require_domain(std::uint32_t id, nullable_datum const& cell) const {
     arena memory;
     exec::call_context call = session_.call(memory);
-    if (!session_.transaction) call.services = nullptr;  // parameters are read before their statement begins
+    if (!session_.transaction()) call.services = nullptr;  // parameters are read before their statement begins
     session_.shared.engine.domains.require(
-        session_.transaction ? *session_.names().catalog : *session_.shared.catalog.current(), id, call, cell);
+        session_.transaction() ? *session_.names().catalog : *session_.shared.catalog.current(), id, call, cell);
 }
 
 void catalog_names::append(std::string& out, type_id type, std::uint32_t id) const {

@@ -109,9 +109,9 @@ std::vector<value> present_key(session_core& session, cursor_origin& origin, sch
         values[static_cast<std::size_t>(layout.row_key[i].column)] = key[i].get().value;
     }
     std::string const read = schema::row_key(layout, {values.data(), nulls.data()});
-    auto const present = origin.locate(*session.transaction, read);
+    auto const present = origin.locate(*session.transaction(), read);
     if (present == read) return key;
-    auto const row = present ? session.transaction->get(*present) : mvcc::found_value();
+    auto const row = present ? session.transaction()->get(*present) : mvcc::found_value();
     if (!row) return {};
     for (std::size_t i = 0; i < key.size(); ++i)
         key[i] = value(key[i].type(), layout.read(*row, static_cast<std::size_t>(layout.row_key[i].column)).value);
@@ -130,8 +130,8 @@ bool holds_dropped_enum(session_core& session, sql_type type) {
 constexpr sqlstate invalid_cursor_definition{"42P11"};
 
 std::shared_ptr<portal> cursor_named(session_core& session, std::string_view name) {
-    auto const found = session.portals.find(name);
-    if (found != session.portals.end()) return found->second;
+    auto const found = session.client.portals.find(name);
+    if (found != session.client.portals.end()) return found->second;
     throw error(errc::invalid_cursor_name, "cursor \"" + std::string(name) + "\" does not exist");
 }
 
@@ -175,7 +175,7 @@ void close_cursor(session_core& session, std::string_view name) {
     auto const cursor = cursor_named(session, name);
     if (cursor->rows && cursor->rows->is_running())
         throw error(errc::invalid_cursor_state, "cannot drop active portal \"" + std::string(name) + "\"");
-    session.portals.erase(session.portals.find(name));
+    session.client.portals.erase(session.client.portals.find(name));
 }
 
 void begin_portal(session_core& session, portal& bound, result_sink& sink) {
@@ -188,9 +188,9 @@ void begin_portal(session_core& session, portal& bound, result_sink& sink) {
 
 error cannot_be_run(session_core const& session, portal const& bound) {
     auto const named =
-        std::ranges::find_if(session.portals, [&](auto const& one) { return one.second.get() == &bound; });
+        std::ranges::find_if(session.client.portals, [&](auto const& one) { return one.second.get() == &bound; });
     return error(errc::object_not_in_prerequisite_state,
-                 "portal \"" + (named == session.portals.end() ? "" : named->first) + "\" cannot be run");
+                 "portal \"" + (named == session.client.portals.end() ? "" : named->first) + "\" cannot be run");
 }
 
 std::string run_declare(session_core& session, prepared_statement const& outer,
@@ -231,7 +231,8 @@ std::string run_declare(session_core& session, prepared_statement const& outer,
                 .with_detail("Insensitive cursors must be READ ONLY.");
         }
     }
-    if (session.portals.contains(name)) throw error(errc::duplicate_cursor, "cursor \"" + name + "\" already exists");
+    if (session.client.portals.contains(name))
+        throw error(errc::duplicate_cursor, "cursor \"" + name + "\" already exists");
     made->columns = {query, &query->bound.columns};
     made->returns_rows = true;
     made->scrollable = (options & scroll) || (!(options & no_scroll) && !query->locks_rows() && query->runs_backwards);
@@ -253,8 +254,8 @@ std::string run_declare(session_core& session, prepared_statement const& outer,
     hide_row_keys(*made);
     note_origin(session, *made, *query);
     if (made->rows) made->rows->watch_formats(session, *query);
-    made->created_at = session.statement_time;
-    session.portals.emplace(name, std::move(made));
+    made->created_at = session.running.time;
+    session.client.portals.emplace(name, std::move(made));
     return "DECLARE CURSOR";
 }
 
@@ -357,7 +358,7 @@ void note_origin(session_core& session, portal& cursor, compiled_query const& qu
     auto const is_locked = [&](row_key const& key) {
         return std::ranges::count(query.locked_tables, key.table->id) != 0;
     };
-    cursor.rows->origin().emplace(fixed ? *fixed : session.transaction->view(),
+    cursor.rows->origin().emplace(fixed ? *fixed : session.transaction()->view(),
                                   std::ranges::any_of(cursor.row_keys, is_locked));
 }
 
@@ -365,10 +366,10 @@ bool has_missed_cursor_row(session_core& session, prepared_statement const& prep
     ast const statement = prepared.node();
     if (!statement.has("whereClause") || !statement["whereClause"].is("CurrentOfExpr")) return false;
     std::string_view const name = statement["whereClause"].text("cursor_name");
-    auto const cursor = session.portals.find(prepared.variables ? prepared.variables->cursor_named(name) : name);
-    if (cursor == session.portals.end() || !cursor->second->rows) return false;
+    auto const cursor = session.client.portals.find(prepared.variables ? prepared.variables->cursor_named(name) : name);
+    if (cursor == session.client.portals.end() || !cursor->second->rows) return false;
     auto const& origin = cursor->second->rows->origin();
-    return origin && origin->is_outdated(*session.transaction, has_changed_rows);
+    return origin && origin->is_outdated(*session.transaction(), has_changed_rows);
 }
 
 void require_enums(session_core& session, portal const& cursor) {
@@ -387,7 +388,7 @@ void require_enums(session_core& session, portal const& cursor) {
 std::string run_close(session_core& session, ast node) {
     std::string_view const name = node.text("portalname");
     if (name.empty()) {
-        std::erase_if(session.portals,
+        std::erase_if(session.client.portals,
                       [](auto const& named) { return !named.second->rows || !named.second->rows->is_running(); });
         return "CLOSE CURSOR ALL";
     }

@@ -6,13 +6,13 @@
 #include <string>
 
 namespace phantomdb::sql {
-class session_core;
+class session_context;
 }  // namespace phantomdb::sql
 
 namespace phantomdb::sql::ddl {
 
 /// Runs what changes the catalog, and runs it again where others have changed what it rests on before it had the locks for it.
-std::optional<std::string> until_settled(session_core& session,
+std::optional<std::string> until_settled(session_context& session,
                                          std::function<std::optional<std::string>()> const& define);
 
 }  // namespace phantomdb::sql::ddl

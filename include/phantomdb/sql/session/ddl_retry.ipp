@@ -2,6 +2,7 @@
 
 #include <phantomdb/sql/session/core.hpp>
 #include <phantomdb/sql/session/ddl_retry.hpp>
+#include <phantomdb/sql/session/session_context.hpp>
 
 namespace phantomdb::sql::ddl {
 
@@ -10,7 +11,7 @@ namespace {
 /// Keeps what a statement has to say until it is certain that it is not run again.
 class said_once {
 public:
-    explicit said_once(session_core& session) : session_(session) { session.kept_notices = &notices_; }
+    explicit said_once(session_context& session) : session_(session) { session.kept_notices = &notices_; }
     ~said_once() {
         session_.kept_notices = nullptr;
         if (session_.sink == nullptr) return;
@@ -22,29 +23,29 @@ public:
     void take_back() { notices_.clear(); }
 
 private:
-    session_core& session_;
+    session_context& session_;
     std::vector<notice> notices_;
 };
 
 }  // namespace
 
-std::optional<std::string> until_settled(session_core& session,
+std::optional<std::string> until_settled(session_context& session,
                                          std::function<std::optional<std::string>()> const& define) {
     // An element of CREATE SCHEMA: all of it begins again.
     if (session.kept_notices != nullptr) return define();
-    savepoint const before = session.now({});
+    savepoint const before = session.core().now({});
     said_once said(session);
     for (;;) {
         try {
             auto tag = define();
             session.finish_edit();
-            session.transaction->release(before.mark);
+            session.transaction()->release(before.mark);
             return tag;
         } catch (exec::definitions_moved const&) {
             if (session.level != mvcc::isolation::read_committed) throw;
             said.take_back();
-            session.undo_to(before);
-            session.start_statement();
+            session.core().undo_to(before);
+            session.core().start_statement();
         }
     }
 }

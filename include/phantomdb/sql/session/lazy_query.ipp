@@ -188,8 +188,8 @@ struct lazy_query::state final : result_sink {
         for (value const& one : parameters) cells.push_back(one.get());
         // The plan uses neither this writer nor this transaction. It must not: a lent transaction moves between two fetches.
         exec::table_writer writer(session.writing());
-        exec::statement_state running{*session.transaction, view, writer, cells, {}, {}, {}};
-        running.usage = &session.usage;
+        exec::statement_state running{*session.transaction(), view, writer, cells, {}, {}, {}};
+        running.usage = &session.running.usage;
         running.holders = holders;
         running.cancel = &session.cancel;
         running.wants_first_rows = true;
@@ -212,7 +212,7 @@ struct lazy_query::state final : result_sink {
     }
     void run_own_operators() {
         exec::executable operators(query->bound.query.view(), query->plan.view(), query->tables,
-                                   [this]() -> exec::sql_transaction& { return *session.transaction; });
+                                   [this]() -> exec::sql_transaction& { return *session.transaction(); });
         for (;; restart()) {
             run_hash = 0;
             try {
@@ -225,7 +225,7 @@ struct lazy_query::state final : result_sink {
     }
     /// Takes the newest commits into the view. The transaction's own writes stay as they were when the query was opened.
     void restart() {
-        exec::sql_transaction& transaction = *session.transaction;
+        exec::sql_transaction& transaction = *session.transaction();
         if (!may_restart || take == nullptr || transaction.has_late_writes()) refuse_cursor_restart();
         auto const newest = session.shared.catalog.pair_with_snapshot(nullptr, [&] { transaction.refresh_snapshot(); });
         if (newest->version() != committed_version || transaction.snapshot_lsn() == view.lsn()) refuse_cursor_restart();
@@ -247,9 +247,9 @@ struct lazy_query::state final : result_sink {
     session_core& session;
     std::shared_ptr<compiled_query const> const query;
     std::shared_ptr<schema::catalog const> const catalog =
-        session.current_catalog;  // keeps what the query was bound to
+        session.context().catalog;  // keeps what the query was bound to
     std::uint64_t const committed_version = session.committed_catalog().version();
-    exec::sql_view view = session.routines.fixed_view ? *session.routines.fixed_view : session.transaction->view();
+    exec::sql_view view = session.routines.fixed_view ? *session.routines.fixed_view : session.transaction()->view();
     bool const has_effects = has_side_effects(*query), has_effects_by_row = has_side_effects_by_row(*query);
     bool const may_restart = query->locks_rows() && !calls_volatile(*query);
     format_uses const used_formats{query->bound.query.view()};
@@ -258,7 +258,7 @@ struct lazy_query::state final : result_sink {
     // Copies, because rows inside the paused plan may point into them.
     format_settings formats = session.settings.active().formats;
     exec::session_facts const facts = session.call(memory).session;
-    std::int64_t const transaction_time = session.transaction_time, statement_time = session.statement_time;
+    std::int64_t const transaction_time = session.transaction_time, statement_time = session.running.time;
     std::vector<value> parameters;
 
     consumer const* take = nullptr;  // of the running `advance`
@@ -282,7 +282,7 @@ lazy_query::lazy_query(session_core& session, std::shared_ptr<compiled_query con
         if (state_->parameters[i].is_null())
             state_->parameters[i] = value(query->bound.parameters.at(i), parameters[i].value);
     }
-    session.lazy_queries().insert(this);
+    session.running.lazy_queries.insert(this);
 }
 
 lazy_query::~lazy_query() { close(); }
@@ -291,7 +291,7 @@ lazy_query::~lazy_query() { close(); }
 void lazy_query::start_thread() {
     constexpr std::size_t stack_bytes = std::size_t{8} << 20;  // as a client's thread in the server
     std::size_t in_session = 0;
-    for (lazy_query const* other : state_->session.lazy_queries()) {
+    for (lazy_query const* other : state_->session.running.lazy_queries) {
         if (other->state_->thread && ++in_session == threads_per_session_max && !state_->has_effects_by_row) return;
     }
     try {
@@ -363,7 +363,7 @@ void lazy_query::rewind() noexcept {
 void lazy_query::close() noexcept {
     if (!state_) return;
     state_->end_run();
-    state_->session.lazy_queries().erase(this);
+    state_->session.running.lazy_queries.erase(this);
     state_.reset();
 }
 

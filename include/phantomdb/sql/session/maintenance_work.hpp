@@ -2,7 +2,7 @@
 #pragma once
 
 #include <phantomdb/mvcc/store_services.hpp>
-#include <phantomdb/sql/session/core.hpp>
+#include <phantomdb/sql/session/session_context.hpp>
 
 #include <algorithm>
 
@@ -12,7 +12,7 @@ namespace phantomdb::sql {
 class work_report {
 public:
     /// `index`: the one that it is about, where it is about one.
-    work_report(session_core& session, maintenance_work::kind what, schema::object_id table,
+    work_report(session_context& session, maintenance_work::kind what, schema::object_id table,
                 schema::object_id index = 0)
         : session_(session) {
         std::lock_guard hold(session_.shared.sessions_mutex);
@@ -48,7 +48,7 @@ public:
     }
 
 private:
-    session_core& session_;
+    session_context& session_;
     bool counts_ = true;
 };
 

@@ -49,8 +49,8 @@ void session_notifications::write_notices() {
         schema::append_id(key, session_.database);
         schema::append_id(key, static_cast<std::uint32_t>(session_.number));
         schema::append_id(key, static_cast<std::uint32_t>(sent.size()));  // a batch is in the order of its keys
-        session_.transaction->set_read_only(false);
-        session_.transaction->erase(key + one.channel + '\0' + one.payload);
+        session_.transaction()->set_read_only(false);
+        session_.transaction()->erase(key + one.channel + '\0' + one.payload);
     }
     // A transaction hears its own notifications, and these arrive before its commit returns.
     std::lock_guard const hold(hub().mutex_);

@@ -38,9 +38,9 @@ bool passes_lock(exec::sql_transaction& transaction, std::string_view key, mvcc:
 }  // namespace
 
 void reader_barriers::raise(session_core& session, schema::object_id table) {
-    if (session.transaction->holds(barrier_lock_key(table), mvcc::lock_mode::update)) return;
-    session.transaction->lock(barrier_lock_key(0), mvcc::lock_mode::key_share);
-    session.transaction->lock(barrier_lock_key(table));
+    if (session.transaction()->holds(barrier_lock_key(table), mvcc::lock_mode::update)) return;
+    session.transaction()->lock(barrier_lock_key(0), mvcc::lock_mode::key_share);
+    session.transaction()->lock(barrier_lock_key(table));
     ++raised_here_;
     if (!session.shared.replica) return;
     exec::sql_transaction notice = session.begin_apart({});
@@ -53,7 +53,7 @@ void reader_barriers::await(session_core& session,
     using enum mvcc::lock_mode;
     std::vector<schema::object_id> stored;
     for (auto const& table : tables) {
-        if (table != nullptr && table->id >= schema::first_user_id && !session.exclusive.contains(table->id))
+        if (table != nullptr && table->id >= schema::first_user_id && !session.context().exclusive.contains(table->id))
             stored.push_back(table->id);
     }
     if (stored.empty()) return;
@@ -66,7 +66,7 @@ void reader_barriers::await(session_core& session,
     for (schema::object_id table : stored) {
         if (passes_lock(test, barrier_lock_key(table), key_share, mvcc::lock_wait::skip)) continue;
         // Deadlock detection and pg_locks know the session by its own transaction.
-        passes_lock(session.follows ? test : *session.transaction, exec::table_lock_key(table), key_share,
+        passes_lock(session.follows ? test : *session.transaction(), exec::table_lock_key(table), key_share,
                     mvcc::lock_wait::block);
     }
     test.commit();

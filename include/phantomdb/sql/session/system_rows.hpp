@@ -8,7 +8,7 @@
 #include <phantomdb/query/function.hpp>
 #include <phantomdb/schema/catalog.hpp>
 #include <phantomdb/sql/bind/types.hpp>
-#include <phantomdb/sql/session/core.hpp>
+#include <phantomdb/sql/session/session_context.hpp>
 
 #include <algorithm>
 #include <optional>
@@ -22,10 +22,10 @@ namespace phantomdb::sql {
 /// Collects the rows of one system table for one session.
 class system_rows {
 public:
-    system_rows(session_core& of, exec::tuple_store& into)
+    system_rows(session_context& of, exec::tuple_store& into)
         : session(of), catalog(of.catalog()), into_(into), names_(of.names()) {}
 
-    session_core& session;
+    session_context& session;
     schema::catalog const& catalog;
 
     /// One value per column: numbers, booleans, text, or nullptr for NULL.

@@ -15,11 +15,11 @@ public:
     }
 
     explicit temporary_writes(session_core& session)
-        : session_(session), lifted_(session.read_only && session.transaction->is_read_only()) {
-        if (lifted_) session_.transaction->set_read_only(false);
+        : session_(session), lifted_(session.read_only && session.transaction()->is_read_only()) {
+        if (lifted_) session_.transaction()->set_read_only(false);
     }
     ~temporary_writes() {
-        if (lifted_ && session_.transaction) session_.transaction->set_read_only(session_.read_only);
+        if (lifted_ && session_.transaction()) session_.transaction()->set_read_only(session_.read_only);
     }
     temporary_writes(temporary_writes const&) = delete;
     temporary_writes& operator=(temporary_writes const&) = delete;

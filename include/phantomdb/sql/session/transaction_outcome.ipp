@@ -6,17 +6,17 @@ namespace phantomdb::sql {
 std::string transaction_id_of(session_core& session) {
     if (!session.transaction_mark.empty()) return session.transaction_mark;
     if (session.read_only) throw session.refuse_writing("cannot name a transaction that is read-only");
-    session.transaction_mark = new_outcome_id(*session.shared.shard, *session.transaction, session.clock());
+    session.transaction_mark = new_outcome_id(*session.shared.shard, *session.transaction(), session.clock());
     return session.transaction_mark;
 }
 
 void record_outcome(session_core& session) {
-    if (!session.transaction_mark.empty()) write_outcome(*session.transaction, session.transaction_mark);
+    if (!session.transaction_mark.empty()) write_outcome(*session.transaction(), session.transaction_mark);
 }
 
 std::optional<std::string> transaction_status_of(session_core& session, std::string_view id) {
     require_outcome_id(id);
-    if (auto* const link = session.transaction->choose_leader())
+    if (auto* const link = session.transaction()->choose_leader())
         return codec::unpack<std::optional<std::string>>(
             exec::ask_leader(*link, exec::read_transaction_status{std::string(id)}));
     auto& shared = session.shared;

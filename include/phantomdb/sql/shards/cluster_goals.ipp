@@ -20,8 +20,8 @@ class goal_change {
 public:
     explicit goal_change(session_core& session) : session_(session) {
         if (session.read_only) throw session.refuse_writing("cannot change a cluster in a read-only transaction");
-        session.transaction->lock(goals_key());
-        goals = read_goals(session.transaction->latest_view());
+        session.transaction()->lock(goals_key());
+        goals = read_goals(session.transaction()->latest_view());
     }
 
     cluster::placement_goals goals;
@@ -73,7 +73,7 @@ public:
             .with_hint("select * from phantom.cluster shows who is in it.");
     }
 
-    void write() const { session_.transaction->put(goals_key(), codec::pack(goals)); }
+    void write() const { session_.transaction()->put(goals_key(), codec::pack(goals)); }
 
     /// Of the goal `only`, or of all that are stated.
     void warn_of_unmet_goals(std::string_view only = {}) const {

@@ -39,7 +39,7 @@ cluster::shard_map await_map(session_core& session, Predicate const& holds) {
     auto const until =
         std::chrono::steady_clock::now() + std::chrono::milliseconds(session.settings.active().cluster_timeout_ms);
     for (;; std::this_thread::sleep_for(std::chrono::milliseconds(10))) {
-        auto map = cluster::shard_map::read(session.transaction->latest_view());
+        auto map = cluster::shard_map::read(session.transaction()->latest_view());
         if (!map.empty() && !map.shards().front().is_everywhere && holds(map)) return map;
         session.cancel.check();
         if (std::chrono::steady_clock::now() > until)
@@ -54,7 +54,7 @@ cluster::shard_map await_map(session_core& session) {
 session_map_editor edit_map(session_core& session) {
     if (session.read_only) throw session.refuse_writing("cannot change a cluster in a read-only transaction");
     await_map(session);
-    return session_map_editor(*session.transaction);
+    return session_map_editor(*session.transaction());
 }
 
 /// What the balancer has begun gives way to what a user asks for. It begins again afterwards, if it still has to.
@@ -121,7 +121,7 @@ std::optional<std::uint64_t> shard_of_key(session_core& session, written_key con
         return shard != nullptr ? std::optional(shard->number) : std::nullopt;
     };
     auto const committed = session.shared.replicated->shards().map();
-    return committed->empty() || session.transaction->has_writes() ? number(await_map(session)) : number(*committed);
+    return committed->empty() || session.transaction()->has_writes() ? number(await_map(session)) : number(*committed);
 }
 
 std::uint64_t split_shard(session_core& session, written_key const& key) {
@@ -216,7 +216,7 @@ void await_last_readers(session_core& session, raft::node_id number) {
 
 void require_removable(session_core& session, raft::node_id number, bool accepts_loss) {
     if (session.shared.replicated->shards().map()->empty()) return;
-    session_map_editor editor(*session.transaction);
+    session_map_editor editor(*session.transaction());
     cluster::group_picture const group = group_of(session);
     auto const is_leaving = [&](raft::node_id node) { return cluster::number_of(node) == number; };
     auto const is_running = [&](raft::node_id node) {

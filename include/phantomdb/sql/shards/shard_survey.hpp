@@ -24,7 +24,8 @@ class shard_survey {
 public:
     explicit shard_survey(system_rows& rows)
         : rows_(rows), session_(rows.session), group_(session_.shared.replica->status().picture) {
-        auto const view = session_.transaction ? session_.transaction->latest_view() : session_.shared.shard->view();
+        auto const view =
+            session_.transaction() ? session_.transaction()->latest_view() : session_.shared.shard->view();
         group_.goals = read_goals(view);
         map_ = cluster::shard_map::read(view);
         if (!map_.empty()) objects_ = stored_objects(rows.catalog);
@@ -154,7 +155,7 @@ private:
     }
 
     system_rows& rows_;
-    session_core& session_;
+    session_context& session_;
     cluster::group_picture group_;
     cluster::shard_map map_;
     std::map<schema::object_id, stored_object> objects_;

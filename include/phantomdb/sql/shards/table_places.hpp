@@ -8,7 +8,7 @@
 #include <vector>
 
 namespace phantomdb::sql {
-class session_core;
+class session_context;
 }
 
 namespace phantomdb::sql::ddl {
@@ -23,7 +23,7 @@ std::vector<std::string> place_options(schema::table_descriptor const& table);
 void check_place_options(schema::table_descriptor const& table);
 
 /// Notes in the map where the tables and indexes lie that a statement has made, and forgets those that it has dropped.
-void update_places(session_core& session, schema::catalog const& before, schema::catalog const& after,
+void update_places(session_context& session, schema::catalog const& before, schema::catalog const& after,
                    schema::changed_objects const& changes);
 
 }  // namespace phantomdb::sql::ddl

@@ -5,7 +5,7 @@
 #include <phantomdb/cluster/shards/map_editor.hpp>
 #include <phantomdb/sql/parse/statement_option.hpp>
 #include <phantomdb/sql/replicated_instance.hpp>
-#include <phantomdb/sql/session/core.hpp>
+#include <phantomdb/sql/session/session_context.hpp>
 #include <phantomdb/sql/shards/families.hpp>
 #include <phantomdb/sql/shards/table_places.hpp>
 
@@ -104,10 +104,10 @@ void check_place_options(schema::table_descriptor const& table) {
     }
 }
 
-void update_places(session_core& session, schema::catalog const& before, schema::catalog const& after,
+void update_places(session_context& session, schema::catalog const& before, schema::catalog const& after,
                    schema::changed_objects const& changes) {
     if (!session.shared.replicated) return;
-    auto& transaction = *session.transaction;
+    auto& transaction = *session.transaction();
     bool const has_shards = !session.shared.replicated->shards().map()->empty();
     // The transaction may have placed the parent itself.
     auto const root_of = [&](schema::object_id object) {

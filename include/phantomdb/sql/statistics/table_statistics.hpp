@@ -18,6 +18,7 @@
 
 namespace phantomdb::sql {
 
+class session_context;
 class session_core;
 
 /// A table as it was when it was sampled. Immutable once made; any thread.
@@ -78,6 +79,6 @@ private:
 };
 
 /// Whether the session's role may itself read these columns, and so learn from statistics what they hold. A view lends no such right.
-bool may_see_values(session_core const& session, schema::object_id table, std::vector<std::int16_t> columns);
+bool may_see_values(session_context const& session, schema::object_id table, std::vector<std::int16_t> columns);
 
 }  // namespace phantomdb::sql

@@ -86,11 +86,11 @@ void fill_class(system_rows& rows) {
     };
     rows.each_table([&](schema::table_descriptor const& table) {
         double tuples = -1;
-        if (table.id >= schema::first_user_id && rows.session.transaction) {
+        if (table.id >= schema::first_user_id && rows.session.transaction()) {
             std::string from, to;
             schema::append_id(from, table.id);
             schema::append_id(to, table.id + 1);
-            tuples = static_cast<double>(rows.session.transaction->view().estimate(from, to));
+            tuples = static_cast<double>(rows.session.transaction()->view().estimate(from, to));
         }
         bool triggers = !table.triggers.empty() || !table.foreign_keys.empty() || !table.referenced_by.empty();
         guarded_object const object = guarded_object_of(rows.catalog, table);
@@ -480,8 +480,8 @@ void fill_file_settings(system_rows& rows) {
 void fill_statement_cache(system_rows& rows) {
     std::lock_guard hold(rows.session.shared.sessions_mutex);
     for (auto const& [number, one] : rows.session.shared.sessions) {
-        rows.add(number, static_cast<std::int64_t>(one.core->cache_hits.load(std::memory_order_relaxed)),
-                 static_cast<std::int64_t>(one.core->cache_misses.load(std::memory_order_relaxed)));
+        rows.add(number, static_cast<std::int64_t>(one.core->client.cache_hits.load(std::memory_order_relaxed)),
+                 static_cast<std::int64_t>(one.core->client.cache_misses.load(std::memory_order_relaxed)));
     }
 }
 

@@ -1,5 +1,5 @@
 #include <phantomdb/cluster/replica.hpp>
-#include <phantomdb/sql/session/core.hpp>
+#include <phantomdb/sql/session/session_context.hpp>
 #include <phantomdb/sql/session/system_rows.hpp>
 #include <phantomdb/sql/shards/shard_survey.hpp>
 

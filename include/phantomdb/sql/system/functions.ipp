@@ -25,7 +25,7 @@ public:
     explicit session_caller(session_core& session) : session_(session) {}
 
     data_directory::engine& directory() const override { return session_.shared.engine; }
-    exec::sql_transaction& transaction() const override { return *session_.transaction; }
+    exec::sql_transaction& transaction() const override { return *session_.transaction(); }
     schema::catalog const& catalog() const override { return session_.catalog(); }
     object_lookup objects() const override { return lookup_of(session_, session_.names()); }
     schema::object_id role() const override { return session_.role; }
@@ -238,7 +238,7 @@ private:
     nullable_datum read_time() const {
         if (session_.shared.replica && session_.settings.active().reads_locally) return {};
         bool const keeps_snapshot = session_.level != mvcc::isolation::read_committed;
-        return number((keeps_snapshot ? session_.transaction_time : session_.statement_time) -
+        return number((keeps_snapshot ? session_.transaction_time : session_.running.time) -
                       session_.staleness.count());
     }
 
@@ -272,7 +272,7 @@ private:
             held.owner = std::make_unique<mvcc::lock_owner>(monitor::session_lock_owner(session_.number, serial));
         }
         if (session_.serves) return advisory_lock_at_leader(held, wait);
-        if (session_.transaction->holds(advisory_key(integer(0)), mvcc::lock_mode::update)) {
+        if (session_.transaction()->holds(advisory_key(integer(0)), mvcc::lock_mode::update)) {
             session_.shared.shard->locks().impose(*held.owner, advisory_key(integer(0)), mvcc::lock_mode::update);
             return ++held.count, true;
         }
@@ -285,7 +285,7 @@ private:
     /// Also on the node that leads: only a link tells the session when the lock is lost.
     bool advisory_lock_at_leader(session_core::advisory_lock& held, mvcc::lock_wait wait) {
         std::string const key = advisory_key(integer(0));
-        if (session_.transaction->holds(key, mvcc::lock_mode::update)) throw own_advisory_lock();
+        if (session_.transaction()->holds(key, mvcc::lock_mode::update)) throw own_advisory_lock();
         auto link = session_.shared.shard->link_to_leader();
         link->patience = std::chrono::milliseconds(session_.settings.active().cluster_timeout_ms);
         link->watch(session_.advisory_loss, held.owner->id());
@@ -304,9 +304,9 @@ private:
     void share_advisory_lock() const {
         auto const found = session_.advisory.find(integer(0));
         if (found == session_.advisory.end() || found->second.count == 0) return;
-        if (session_.transaction->choose_leader() != nullptr) throw own_advisory_lock();
+        if (session_.transaction()->choose_leader() != nullptr) throw own_advisory_lock();
         if (found->second.link) found->second.link->require_locks();
-        session_.transaction->share_lock(advisory_key(integer(0)));
+        session_.transaction()->share_lock(advisory_key(integer(0)));
     }
     nullable_datum advisory_unlock() {
         auto found = session_.advisory.find(integer(0));
@@ -347,20 +347,6 @@ void session_core::check_database(exec::call_context&,
         note(severity::notice, sqlstate{"00000"}, object + ": " + remark);
     };
     sql::check_database(*shared.shard, shared.catalog, report);
-}
-
-std::shared_ptr<schema::role_descriptor const> session_core::own_role() const {
-    return (edit_ ? edit_->now() : *current_catalog).role(role);
-}
-
-bool session_core::is_superuser() const {
-    auto const own = own_role();
-    return own && own->superuser;
-}
-
-void session_core::require_superuser(std::string_view what) const {
-    if (is_superuser()) return;
-    throw error(errc::insufficient_privilege, "must be superuser to " + std::string(what));
 }
 
 void session_core::release_advisory() {

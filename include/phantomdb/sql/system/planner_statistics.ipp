@@ -1,4 +1,4 @@
-#include <phantomdb/sql/session/core.hpp>
+#include <phantomdb/sql/session/session_context.hpp>
 #include <phantomdb/sql/statistics/column_group.hpp>
 #include <phantomdb/sql/system/planner_statistics.hpp>
 #include <phantomdb/value/array.hpp>
@@ -12,7 +12,7 @@ namespace phantomdb::sql {
 
 namespace {
 
-bool may_see_any_column(session_core const& session, schema::table_descriptor const& table) {
+bool may_see_any_column(session_context const& session, schema::table_descriptor const& table) {
     for (std::size_t i = 0; i < table.columns.size(); ++i) {
         if (!table.columns[i].dropped && may_see_values(session, table.id, {static_cast<std::int16_t>(i)})) return true;
     }
@@ -21,11 +21,11 @@ bool may_see_any_column(session_core const& session, schema::table_descriptor co
 
 /// The sample of a table, taken now if it is due. None if it has no rows or columns have got other types since.
 table_statistics::sample shown_sample(system_rows& rows, schema::table_descriptor const& table) {
-    session_core& session = rows.session;
+    session_context& session = rows.session;
     if (table.id < schema::first_user_id || !may_see_any_column(session, table)) return nullptr;
     auto const committed = committed_rows(session, table.id);
     table_statistics& all = session.shared.statistics;
-    auto sample = committed ? all.shown(session, *session.layouts.of(rows.catalog.table(table.id)), *committed)
+    auto sample = committed ? all.shown(session.core(), *session.layouts.of(rows.catalog.table(table.id)), *committed)
                             : all.known(table.id);
     if (!sample || sample->looked_at == 0 || sample->columns.size() > table.columns.size()) return nullptr;
     for (std::size_t i = 0; i < sample->columns.size(); ++i) {

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <phantomdb/schema/temporary_schema.hpp>
+#include <phantomdb/sql/session/core.hpp>
 #include <phantomdb/sql/session/system_rows.hpp>
 #include <phantomdb/value/array.hpp>
 
@@ -44,14 +45,14 @@ inline void fill_db_role_setting(system_rows& rows) {
 }
 
 inline void fill_cursors(system_rows& rows) {
-    for (auto const& [name, one] : rows.session.portals) {
+    for (auto const& [name, one] : rows.session.core().client.portals) {
         rows.add(name, one->statement->text(), one->hold, one->binary, one->scrollable,
-                 one->created_at != 0 ? one->created_at : rows.session.statement_time);
+                 one->created_at != 0 ? one->created_at : rows.session.core().running.time);
     }
 }
 
 inline void fill_prepared_statements(system_rows& rows) {
-    for (auto const& [name, one] : rows.session.prepared) {
+    for (auto const& [name, one] : rows.session.core().client.prepared) {
         array_builder types(type_id::regtype);
         for (sql_type const type : one->given_types) types.add(datum{static_cast<std::int64_t>(oid_of(type))});
         rows.add(name, one->uncommented ? one->commented_text : one->text(), one->named_at, types.take(),
@@ -60,7 +61,7 @@ inline void fill_prepared_statements(system_rows& rows) {
 }
 
 inline void fill_prepared_transactions(system_rows& rows) {
-    for (mvcc::held_label const& label : mvcc::held_labels(rows.session.transaction->latest_view())) {
+    for (mvcc::held_label const& label : mvcc::held_labels(rows.session.transaction()->latest_view())) {
         auto const owner = rows.catalog.role(label.owner);
         auto const database = rows.catalog.database(label.database);
         rows.add(static_cast<std::uint32_t>(label.transaction), label.name, label.prepared_at,

@@ -19,11 +19,11 @@ bool is_shown(schema::table_descriptor const& table) {
 nullable_datum moment(std::int64_t at) { return at == 0 ? nullable_datum{} : nullable_datum{datum{at}}; }
 
 std::uint64_t live_rows(system_rows& rows, schema::object_id table) {
-    if (table < schema::first_user_id || !rows.session.transaction) return 0;
+    if (table < schema::first_user_id || !rows.session.transaction()) return 0;
     std::string from, to;
     schema::append_id(from, table);
     schema::append_id(to, table + 1);
-    return rows.session.transaction->view().estimate(from, to);
+    return rows.session.transaction()->view().estimate(from, to);
 }
 
 /// Of what is committed, whatever this transaction sees.

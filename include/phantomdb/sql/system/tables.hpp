@@ -9,10 +9,10 @@
 
 namespace phantomdb::sql {
 
-class session_core;
+class session_context;
 
 /// What fills a system table with rows, for one session.
-std::function<void(exec::dynamic_context&, exec::tuple_store&)> producer_of(session_core& session,
+std::function<void(exec::dynamic_context&, exec::tuple_store&)> producer_of(session_context& session,
                                                                             schema::table_descriptor const& table);
 
 }  // namespace phantomdb::sql

@@ -20,7 +20,7 @@ void each_system_table(Visit const& visit) {
 
 }  // namespace
 
-std::function<void(exec::dynamic_context&, exec::tuple_store&)> producer_of(session_core& session,
+std::function<void(exec::dynamic_context&, exec::tuple_store&)> producer_of(session_context& session,
                                                                             schema::table_descriptor const& table) {
     void (*fill)(system_rows&) = nullptr;
     each_system_table([&](system_table const& one) {

@@ -1,0 +1,152 @@
+#pragma once
+
+#include <phantomdb/cluster/replica.hpp>
+#include <phantomdb/sql/define/expression_code.hpp>
+#include <phantomdb/sql/define/reservable.hpp>
+#include <phantomdb/sql/define/temporary.hpp>
+#include <phantomdb/sql/session/core.hpp>
+#include <phantomdb/sql/shards/table_places.hpp>
+
+#include <utility>
+
+namespace phantomdb::sql {
+
+session_context::session_context(session_core& core, instance::shared_state& where, session_options wanted)
+    : name_context(
+          core, where, std::move(wanted),
+          [this](std::string const& message) { note(severity::warning, errc::invalid_parameter_value, message); }),
+      clock(where.engine.clock),
+      core_(core) {}
+
+// ---- the transaction ----
+
+error session_context::stopped_leading() {
+    return error(errc::serialization_failure, "this node stopped leading its cluster and writes nothing any more")
+        .with_hint("Connect again, and run the transaction again.");
+}
+
+error session_context::refuse_writing(std::string message) const {
+    if (follows && has_led) return stopped_leading();
+    error made(errc::read_only_sql_transaction, std::move(message));
+    if (follows) made.hint = shared.replica->not_the_leader().hint;
+    return made;
+}
+
+exec::sql_transaction session_context::begin_apart(mvcc::transaction_options how) const {
+    // A hand-over waits for a transaction that writes here, so that one must not wait for the hand-over.
+    bool const writes_here =
+        transaction() && transaction()->is_active() && !transaction()->is_remote() && transaction()->locks() > 0;
+    if (writes_here) transaction()->require_own_epoch();
+    how.may_be_remote = serves && !writes_here;
+    how.leader_timeout_ms = static_cast<std::uint32_t>(settings.active().cluster_timeout_ms);
+    return shared.shard->begin(how);
+}
+
+// ---- schema changes ----
+
+schema::catalog_edit& session_context::edit() {
+    if (context_->edit) return *context_->edit;
+    if (read_only) throw refuse_writing("cannot change the schema in a read-only transaction");
+    if (auto const node = shared.replica ? shared.replica->outdated_node() : raft::nobody; node != raft::nobody) {
+        throw error(errc::object_not_in_prerequisite_state,
+                    "cannot change the schema while the cluster is being upgraded")
+            .with_detail("Node " + std::to_string(node) + " is of an older version, which could not read the change.")
+            .with_hint("Upgrade that node, or stop it until it is upgraded.");
+    }
+    return context_->edit.emplace(*context_->catalog);
+}
+
+schema::object_id session_context::new_id(schema::object_id count) {
+    edit();
+    return shared.catalog.new_id(*transaction(), count);
+}
+
+void session_context::finish_edit() {
+    if (!context_->edit) return;
+    ddl::check_temporary_objects(*context_->catalog, *context_->edit);
+    for (auto const& [kind, id] : schema::changed_objects(context_->edit->changes())) {
+        auto const table = kind == schema::record_kind::table ? context_->edit->now().table(id) : nullptr;
+        if (!table) continue;
+        if (auto coded = with_codes(*this, *table)) context_->edit->put(*std::move(coded));
+        ddl::check_reservable(*context_->edit->now().table(id));
+        ddl::check_place_options(*context_->edit->now().table(id));
+    }
+    auto changes = context_->edit->take_changes();
+    if (!changes.empty()) {
+        exec::definition_locks(*transaction(), committed_catalog(), context_->edit->now())
+            .take(changes, shared.catalog);
+        shared.catalog.write(*transaction(), *context_->catalog, context_->edit->now(), changes);
+        ddl::update_places(*this, *context_->catalog, context_->edit->now(), changes);
+        if (!context_->defined) context_->defined.base = context_->catalog;
+        context_->defined.objects.merge(changes);
+        context_->catalog = std::move(*context_->edit).finish(shared.catalog.new_version());
+    }
+    context_->edit.reset();
+}
+
+void session_context::restart_sequence(schema::sequence_descriptor const& sequence, std::int64_t value) {
+    sequences().restart(sequence, value);
+    context_->new_sequences.push_back(sequence.id);
+}
+
+exec::writer_surroundings session_context::writing(exec::sql_transaction& in) {
+    exec::writer_surroundings around{
+        in,
+        context_->edited_catalog(),
+        layouts,
+        shared.numbers,
+        *context_->checks,
+        settings.active().formats,
+        &context_->exclusive,
+        [this](schema::table_descriptor const& table, std::size_t column) { return core_.default_of(table, column); },
+        &core_.running.usage,
+        [this](schema::table_layout const& layout, std::vector<datum>& values, std::vector<std::uint8_t>& nulls,
+               arena& memory) { core_.apply_rules(layout, values, nulls, memory); }};
+    around.as_replica = settings.active().as_replica;
+    // A writer that takes no row locks does not report new rows under truncated keys, and WHERE CURRENT OF needs that.
+    if (!context_->exclusive.empty() && !context_->edit) {
+        for (auto const& named : core_.client.portals) {
+            for (row_key const& key : named.second->row_keys) {
+                if (context_->exclusive.contains(key.table->id)) around.exclusive = nullptr;
+            }
+        }
+    }
+    around.lock_table = [this](schema::table_descriptor const& table) {
+        if (context_->exclusive.contains(table.id)) return;
+        lock_for_writing(table.id);
+        if (!context_->has_outdated_catalog()) return;
+        auto const known = committed_catalog().table(table.id);
+        if (!known || shared.catalog.current()->table(table.id) == known) return;
+        if (level == mvcc::isolation::read_committed) throw mvcc::statement_restart();
+        catch_up_with_definitions({known});
+    };
+    return around;
+}
+
+bool session_context::catch_up_with_definitions(
+    std::vector<std::shared_ptr<schema::table_descriptor const>> const& used) {
+    if (!context_->has_outdated_catalog()) return false;
+    if (level == mvcc::isolation::read_committed) {
+        core_.start_statement();
+        return true;
+    }
+    for (auto const& table : used) {
+        if (table->id >= schema::first_user_id) context_->require_unchanged(*table);
+    }
+    return false;
+}
+
+// ---- notices ----
+
+void session_context::note(severity how, sqlstate code, std::string message, std::string detail, std::string hint) {
+    note({how, code, std::move(message), std::move(detail), std::move(hint)});
+}
+
+void session_context::note(notice said) {
+    static constexpr int levels[] = {1, 2, 6, 3, 4};  // by `severity`; info always passes
+    if (!sink || levels[static_cast<int>(said.level)] < settings.active().client_min_level) return;
+    if (kept_notices != nullptr) kept_notices->push_back(std::move(said));
+    else sink->on_notice(said);
+}
+
+}  // namespace phantomdb::sql

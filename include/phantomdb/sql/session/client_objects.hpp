@@ -1,0 +1,69 @@
+/// @file Defines the prepared statements and portals that a session keeps for its client. Private to the library.
+#pragma once
+
+#include <phantomdb/base/arena.hpp>
+#include <phantomdb/sql/session.hpp>
+#include <phantomdb/sql/session/prepared_statement.hpp>
+#include <phantomdb/sql/session/statement_cache.hpp>
+
+#include <atomic>
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <memory>
+#include <string>
+#include <vector>
+
+namespace phantomdb::sql {
+
+class portal_rows;
+
+/// Rows kept until they are asked for: results of cursors and of portals that were suspended.
+class kept_rows {
+public:
+    explicit kept_rows(std::size_t columns) : columns_(columns) {}
+    void append(row_block const& block, std::vector<result_column> const& columns);
+    std::size_t rows() const { return rows_; }
+    std::size_t bytes() const { return text_.reserved() + rows_ * columns_ * 17; }
+    /// Hands rows [from, from + count) to the sink in blocks; false if it said stop.
+    bool hand_over(std::size_t from, std::size_t count, result_sink& sink) const;
+
+private:
+    struct column {
+        std::vector<datum> values;
+        std::vector<std::uint8_t> nulls;
+    };
+    std::size_t columns_, rows_ = 0;
+    std::vector<column> cells_ = std::vector<column>(columns_);
+    arena text_;
+};
+
+/// A bound statement on its way: of the extended protocol, or a cursor of SQL.
+class portal {
+public:
+    std::shared_ptr<prepared_statement const> statement;
+    std::vector<value> parameters;
+    std::shared_ptr<std::vector<result_column> const> columns;  ///< of the compiled query, or its own
+    std::vector<std::int16_t> formats;                          ///< that the client wants its columns in
+    bool returns_rows = false;
+    std::shared_ptr<portal_rows> rows;  ///< once it has begun, unless all of them went to the client at once
+    bool has_begun = false;
+    std::string tag;  ///< of the run; for a SELECT, each fetch counts its own rows
+
+    bool scrollable = true, hold = false, binary = false;
+    bool committed = false;  ///< declared by a transaction before this one
+    std::size_t depth = 0;   ///< savepoints that were open when it got its name
+    std::int64_t created_at = 0;
+    std::vector<row_key> row_keys;                        ///< in `rows`, behind `columns`
+    std::shared_ptr<prepared_statement const> commented;  ///< what was bound, where `statement` is its `uncommented`
+};
+
+/// The session's thread uses it. Other threads read the two counters.
+struct client_objects {
+    std::map<std::string, std::shared_ptr<prepared_statement const>, std::less<>> prepared;
+    std::map<std::string, std::shared_ptr<portal>, std::less<>> portals;  ///< Cursors are among them.
+    statement_cache statements;
+    std::atomic<std::uint64_t> cache_hits{0}, cache_misses{0};
+};
+
+}  // namespace phantomdb::sql
