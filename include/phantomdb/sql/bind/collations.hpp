@@ -40,8 +40,8 @@ schema::collation_descriptor column_collation(session_context& session, ast clau
                                               schema::object_id domain, std::string_view text);
 /// What the options of CREATE DATABASE say.
 schema::collation_descriptor database_collation(session_context& session, ast_list options);
-/// Runs CREATE, ALTER or DROP COLLATION and gives its tag; nothing for other statements.
-std::optional<std::string> define_collation(session_context& session, ast node, std::string_view text);
+/// Runs CREATE COLLATION, ALTER COLLATION … OWNER TO or DROP COLLATION, and returns the command tag.
+std::string define_collation(session_context& session, ast node, std::string_view text);
 void fill_collation(system_rows& rows);
 
 // --- apply.ipp

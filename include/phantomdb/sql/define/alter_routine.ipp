@@ -185,15 +185,9 @@ std::vector<guarded_object> granted_routines(session_context& session, ast grant
     return objects;
 }
 
-std::optional<std::string> define_routine(session_context& session, prepared_statement const& prepared) {
+std::string define_routine(session_context& session, prepared_statement const& prepared) {
     ast const node = prepared.node();
-    if (node.is("CreateFunctionStmt")) return create_routine(session, prepared);
-    if (node.is("DefineStmt") && node.text("kind") == "OBJECT_AGGREGATE") return create_aggregate(session, prepared);
-    std::string_view const type = node.is("AlterFunctionStmt") || node.is("CommentStmt") ? node.text("objtype")
-                                  : node.is("AlterOwnerStmt") || node.is("AlterObjectSchemaStmt")
-                                      ? node.text("objectType")
-                                      : node.text(node.is("DropStmt") ? "removeType" : "renameType");
-    if (!is_routine_type(type)) return std::nullopt;
+    std::string_view const type = object_type_of(node);
     session.edit();
     std::string const word = pl::in_capitals(routine_word(type));
     if (node.is("DropStmt")) return drop_routines(session, node, type), "DROP " + word;

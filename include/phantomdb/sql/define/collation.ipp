@@ -185,17 +185,15 @@ collation_descriptor database_collation(session_context& session, ast_list optio
     }
 }
 
-std::optional<std::string> define_collation(session_context& session, ast node, std::string_view text) {
-    constexpr std::string_view kind = "OBJECT_COLLATION";
-    if (node.is("DefineStmt") && node.text("kind") == kind) {
+std::string define_collation(session_context& session, ast node, std::string_view text) {
+    if (node.is("DefineStmt")) {
         create_collation(session, node, text);
         return "CREATE COLLATION";
     }
-    if (node.is("AlterOwnerStmt") && node.text("objectType") == kind) {
+    if (node.is("AlterOwnerStmt")) {
         change_collation_owner(session, node);
         return "ALTER COLLATION";
     }
-    if (!node.is("DropStmt") || node.text("removeType") != kind) return std::nullopt;
     for (ast object : node.list("objects")) drop_collation(session, ddl::name_of(object.list("items")), node);
     return "DROP COLLATION";
 }

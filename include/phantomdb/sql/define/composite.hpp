@@ -15,8 +15,8 @@ class session_context;
 
 namespace phantomdb::sql::ddl {
 
-/// Runs CREATE TYPE … AS (…) or an ALTER TYPE of attributes and gives its tag; nothing for other statements.
-std::optional<std::string> define_composite(session_context& session, ast node, std::string_view text);
+/// Runs CREATE TYPE … AS (…), or an ALTER TYPE of attributes, and returns the command tag.
+std::string define_composite(session_context& session, ast node, std::string_view text);
 
 /// 42P16 for a column of anonymous records or `void`, and for one that would make the type `owner` a member of itself.
 void require_storable(session_context& session, schema::column_descriptor const& column, schema::object_id owner);

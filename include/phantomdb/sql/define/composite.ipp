@@ -151,16 +151,15 @@ void remove_attribute(session_context& session, schema::object_id type, std::str
     mark_attribute_dropped(session, type, name);
 }
 
-std::optional<std::string> define_composite(session_context& session, ast node, std::string_view text) {
+std::string define_composite(session_context& session, ast node, std::string_view text) {
     if (node.is("CompositeTypeStmt")) {
         create_composite(session, node, text);
         return "CREATE TYPE";
     }
-    if (node.is("RenameStmt") && node.text("renameType") == "OBJECT_ATTRIBUTE") {
+    if (node.is("RenameStmt")) {
         rename_attribute(session, node);
         return "ALTER TYPE";
     }
-    if (!node.is("AlterTableStmt") || node.text("objtype") != "OBJECT_TYPE") return std::nullopt;
     for (ast const command : node.list("cmds"))
         alter_attribute(session, composite_named(session, node["relation"]), command, text);
     return "ALTER TYPE";

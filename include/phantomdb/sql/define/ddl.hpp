@@ -20,10 +20,11 @@
 
 namespace phantomdb::sql::ddl {
 
-/// Runs a definition statement and gives its command tag; nothing if the statement is none.
-std::optional<std::string> run(session_context& session, prepared_statement const& prepared,
-                               std::span<nullable_datum const> parameters);
+/// Runs a statement within CREATE SCHEMA. It is defined beside the table of statements, in dispatch/.
+void run_schema_element(session_context& session, prepared_statement const& element);
 
+/// Returns the kind of object that a generic statement such as DROP or COMMENT is about, as in "OBJECT_TABLE".
+std::string_view object_type_of(ast statement);
 /// OBJECT_TABLE → TABLE, as it stands in command tags.
 std::string_view object_word(std::string_view type);
 
@@ -201,7 +202,7 @@ std::string with_column_renamed(std::string const& expression, std::string_view 
 /// The same with `text` as it stands in place of the name.
 std::string with_column_written(std::string const& expression, std::string_view from, std::string_view text);
 
-// --- the rest (other.ipp, view.ipp, role.ipp)
+// --- the rest (schema.ipp, sequence.ipp, comment.ipp, view.ipp, role.ipp)
 
 std::string create_schema(session_context& session, prepared_statement const& prepared);
 std::string create_sequence(session_context& session, ast node, std::string_view text);

@@ -16,9 +16,9 @@ namespace ddl {
 
 struct dropped_object;
 
-/// Runs CREATE, ALTER, DROP or COMMENT ON EXTENSION and gives its tag; nothing for any other statement. An extension belongs to the owner
-/// of its database.
-std::optional<std::string> define_extension(session_context& session, ast node);
+/// Runs CREATE, ALTER, DROP or COMMENT ON EXTENSION and returns the command tag. An extension belongs to the owner of
+/// its database.
+std::string define_extension(session_context& session, ast node);
 
 void remove_extension(session_context& session, dropped_object const& extension);
 

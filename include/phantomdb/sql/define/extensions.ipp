@@ -130,16 +130,12 @@ private:
 
 }  // namespace
 
-std::optional<std::string> define_extension(session_context& session, ast node) {
-    auto const is_about_one = [&](std::string_view kind, std::string_view field) {
-        return node.is(kind) && node.text(field) == "OBJECT_EXTENSION";
-    };
+std::string define_extension(session_context& session, ast node) {
     if (node.is("CreateExtensionStmt")) return extension_edit(session).create(node);
     if (node.is("AlterExtensionStmt")) return extension_edit(session).update(node);
-    if (is_about_one("AlterObjectSchemaStmt", "objectType")) return extension_edit(session).move(node);
-    if (is_about_one("CommentStmt", "objtype")) return extension_edit(session).comment(node);
-    if (is_about_one("DropStmt", "removeType")) return extension_edit(session).remove(node);
-    return std::nullopt;
+    if (node.is("AlterObjectSchemaStmt")) return extension_edit(session).move(node);
+    if (node.is("CommentStmt")) return extension_edit(session).comment(node);
+    return extension_edit(session).remove(node);
 }
 
 void remove_extension(session_context& session, dropped_object const& extension) {

@@ -141,4 +141,27 @@ std::int16_t column_named(schema::table_descriptor const& table, std::string_vie
     return static_cast<std::int16_t>(found);
 }
 
+std::string_view object_word(std::string_view type) {
+    if (type == "OBJECT_TABLE") return "TABLE";
+    if (type == "OBJECT_INDEX") return "INDEX";
+    if (type == "OBJECT_VIEW") return "VIEW";
+    if (type == "OBJECT_MATVIEW") return "MATERIALIZED VIEW";
+    if (type == "OBJECT_SEQUENCE") return "SEQUENCE";
+    if (type == "OBJECT_SCHEMA") return "SCHEMA";
+    if (type == "OBJECT_DATABASE") return "DATABASE";
+    if (type == "OBJECT_COLUMN") return "COLUMN";
+    if (type == "OBJECT_TYPE") return "TYPE";
+    if (type == "OBJECT_DOMAIN") return "DOMAIN";
+    if (type == "OBJECT_STATISTIC_EXT") return "STATISTICS";
+    return "OBJECT";
+}
+
+std::string_view object_type_of(ast statement) {
+    if (statement.is("DefineStmt")) return statement.text("kind");
+    for (std::string_view const field : {"objtype", "removeType", "renameType", "objectType"}) {
+        if (std::string_view const type = statement.text(field); !type.empty()) return type;
+    }
+    return {};
+}
+
 }  // namespace phantomdb::sql::ddl

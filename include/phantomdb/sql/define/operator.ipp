@@ -329,12 +329,7 @@ void alter_operator(session_context& session, ast node) {
 
 }  // namespace
 
-std::optional<std::string> define_operator(session_context& session, ast node, std::string_view text) {
-    std::string_view const type = node.text(node.is("DefineStmt")    ? "kind"
-                                            : node.is("DropStmt")    ? "removeType"
-                                            : node.is("CommentStmt") ? "objtype"
-                                                                     : "objectType");
-    if (type != "OBJECT_OPERATOR" && !node.is("AlterOperatorStmt")) return std::nullopt;
+std::string define_operator(session_context& session, ast node, std::string_view text) {
     session.edit();
     if (node.is("DefineStmt")) return create_operator(session, node, text), "CREATE OPERATOR";
     if (node.is("DropStmt")) return drop_operators(session, node), "DROP OPERATOR";

@@ -9,8 +9,8 @@
 
 namespace phantomdb::sql::ddl {
 
-/// CREATE, ALTER and DROP of PUBLICATION and SUBSCRIPTION. Gives the command tag; nothing for any other statement.
-std::optional<std::string> define_replication(session_context& session, ast node, std::string_view text);
+/// Runs CREATE, ALTER or DROP of a publication or a subscription, and returns the command tag.
+std::string define_replication(session_context& session, ast node, std::string_view text);
 
 /// Takes `keep_changes` from the WITH (…) of a new table, and has the table join the publications FOR ALL TABLES.
 void begin_feed(session_context& session, schema::table_descriptor& table, ast_list options);

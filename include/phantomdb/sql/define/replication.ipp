@@ -336,14 +336,9 @@ private:
 
 }  // namespace
 
-std::optional<std::string> define_replication(session_context& session, ast node, std::string_view text) {
+std::string define_replication(session_context& session, ast node, std::string_view text) {
     std::string_view const kind = node.kind();
-    std::string_view const object = kind == "DropStmt"         ? node.text("removeType")
-                                    : kind == "RenameStmt"     ? node.text("renameType")
-                                    : kind == "AlterOwnerStmt" ? node.text("objectType")
-                                                               : "";
-    bool const is_publication = kind.ends_with("PublicationStmt") || object == "OBJECT_PUBLICATION";
-    if (!is_publication && !kind.ends_with("SubscriptionStmt") && object != "OBJECT_SUBSCRIPTION") return std::nullopt;
+    bool const is_publication = kind.ends_with("PublicationStmt") || object_type_of(node) == "OBJECT_PUBLICATION";
     replication_statement statement(session, node, text);
     if (kind == "CreatePublicationStmt") statement.create_publication();
     else if (kind == "AlterPublicationStmt") statement.alter_publication();

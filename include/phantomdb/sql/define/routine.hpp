@@ -17,8 +17,8 @@ using shared_routine = std::shared_ptr<schema::routine_descriptor const>;
 
 // --- routines (create_routine.ipp, alter_routine.ipp)
 
-/// Runs a statement about a function or procedure and gives its tag; nothing for any other statement.
-std::optional<std::string> define_routine(session_context& session, prepared_statement const& prepared);
+/// Runs ALTER, COMMENT ON or DROP of a function, procedure or aggregate, and returns the command tag.
+std::string define_routine(session_context& session, prepared_statement const& prepared);
 std::string create_routine(session_context& session, prepared_statement const& prepared);
 std::string create_aggregate(session_context& session, prepared_statement const& prepared);
 /// Gives it an id and an owner, or those of the routine that it replaces. 42723.
@@ -39,12 +39,13 @@ void give_if_allowed(session_context& session, guarded_object const& object, sch
 
 // --- operators (define_operator.ipp)
 
-/// Runs a statement about an operator and gives its tag; nothing for any other statement.
-std::optional<std::string> define_operator(session_context& session, ast node, std::string_view text);
+/// Runs CREATE, ALTER, COMMENT ON or DROP OPERATOR and returns the command tag.
+std::string define_operator(session_context& session, ast node, std::string_view text);
 
-// --- triggers (define_trigger.ipp)
+// --- triggers (trigger.ipp)
 
-std::optional<std::string> define_trigger(session_context& session, ast node, std::string_view text);
+/// Runs CREATE, ALTER, COMMENT ON or DROP TRIGGER and returns the command tag.
+std::string define_trigger(session_context& session, ast node, std::string_view text);
 /// ALTER TABLE … ENABLE or DISABLE TRIGGER; returns false for any other command.
 bool switch_triggers(session_context& session, schema::object_id table, ast command);
 /// Binds a query that may name the rows NEW and OLD of a table. `is_stored` says that it names routines with their

@@ -91,7 +91,7 @@ void create_elements(session_context& session, prepared_statement const& outer, 
             auto one = std::make_shared<prepared_statement>(*inner_statement(outer, elements[i]));
             one->parsed->begin = begins[i];
             one->parsed->end = begins[i + 1];
-            run(session, *one, {});
+            run_schema_element(session, *one);
             session.finish_edit();
         }
     }

@@ -5,8 +5,8 @@
 
 namespace phantomdb::sql::ddl {
 
-/// Runs a statement about statistics objects and gives its command tag; nothing for any other statement.
-std::optional<std::string> define_statistics(session_context& session, ast node, std::string_view text);
+/// Runs CREATE, ALTER, COMMENT ON or DROP STATISTICS and returns the command tag.
+std::string define_statistics(session_context& session, ast node, std::string_view text);
 
 /// LIKE … INCLUDING STATISTICS: gives `table` a copy of an object, whose columns are ordinals of `table` already.
 void copy_statistics(session_context& session, schema::table_descriptor& table, schema::statistics_descriptor object);

@@ -161,14 +161,11 @@ void drop_statistics(session_context& session, ast node) {
 
 }  // namespace
 
-std::optional<std::string> define_statistics(session_context& session, ast node, std::string_view text) {
-    auto const names_statistics = [&](std::string_view field) { return node.text(field) == "OBJECT_STATISTIC_EXT"; };
+std::string define_statistics(session_context& session, ast node, std::string_view text) {
     if (node.is("CreateStatsStmt")) return create_statistics(session, node, text), "CREATE STATISTICS";
-    if (names_statistics("removeType")) return drop_statistics(session, node), "DROP STATISTICS";
-    if (node.is("CommentStmt") && names_statistics("objtype")) return alter_statistics(session, node), "COMMENT";
-    if (node.is("AlterStatsStmt") || names_statistics("renameType") || names_statistics("objectType"))
-        return alter_statistics(session, node), "ALTER STATISTICS";
-    return std::nullopt;
+    if (node.is("DropStmt")) return drop_statistics(session, node), "DROP STATISTICS";
+    alter_statistics(session, node);
+    return node.is("CommentStmt") ? "COMMENT" : "ALTER STATISTICS";
 }
 
 void copy_statistics(session_context& session, schema::table_descriptor& table, schema::statistics_descriptor object) {

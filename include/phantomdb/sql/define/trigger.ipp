@@ -213,12 +213,8 @@ bound_statement bind_over_trigger_rows(session_context& session, parsed_script c
     }
 }
 
-std::optional<std::string> define_trigger(session_context& session, ast node, std::string_view text) {
+std::string define_trigger(session_context& session, ast node, std::string_view text) {
     if (node.is("CreateTrigStmt")) return create_trigger(session, node, text), "CREATE TRIGGER";
-    if (node.text(node.is("DropStmt")      ? "removeType"
-                  : node.is("CommentStmt") ? "objtype"
-                                           : "renameType") != "OBJECT_TRIGGER")
-        return std::nullopt;
     change_trigger(session, node);
     return node.is("DropStmt") ? "DROP TRIGGER" : node.is("CommentStmt") ? "COMMENT" : "ALTER TRIGGER";
 }

@@ -4,7 +4,6 @@
 #include <phantomdb/sql/define/ddl.hpp>
 
 #include <algorithm>
-#include <optional>
 #include <string>
 #include <string_view>
 
@@ -31,10 +30,8 @@ inline std::string cluster_table(session_context& session, ast node, std::string
     return "CLUSTER";
 }
 
-/// Gives the statement's tag; nothing for any other statement.
-inline std::optional<std::string> run_vain_statement(session_context& session, ast node, std::string_view text) {
-    if (node.is("ClusterStmt")) return cluster_table(session, node, text);
-    if (!node.is("AlterOwnerStmt") || node.text("objectType") != "OBJECT_LANGUAGE") return std::nullopt;
+/// Checks ALTER LANGUAGE … OWNER TO, which has no effect.
+inline std::string alter_language_owner(session_context& session, ast node) {
     std::string const name(node["object"].text("sval")), owner(node["newowner"].text("rolename"));
     if (name != "plpgsql" && name != "sql")
         throw error(errc::undefined_object, "language \"" + name + "\" does not exist");

@@ -2,6 +2,7 @@
 #include <phantomdb/sql/define/expression_code.hpp>
 #include <phantomdb/sql/dispatch/coming_lookups.hpp>
 #include <phantomdb/sql/dispatch/lent_triggers.hpp>
+#include <phantomdb/sql/dispatch/statement_table.hpp>
 #include <phantomdb/sql/parse/escaped_strings.hpp>
 #include <phantomdb/sql/parse/statement_option.hpp>
 #include <phantomdb/sql/session/compiled_query.hpp>
@@ -137,18 +138,6 @@ std::vector<std::shared_ptr<prepared_statement const>> statements_of(session_cor
 }  // namespace
 
 namespace {
-
-/// Whether a statement sees the data of its transaction, so that the snapshot is taken and can't be had otherwise any more.
-bool reads(ast node) {
-    static constexpr std::string_view others[] = {"VariableSetStmt",    "VariableShowStmt", "LockStmt",
-                                                  "ConstraintsSetStmt", "FetchStmt",        "ListenStmt",
-                                                  "NotifyStmt",         "UnlistenStmt",     "CheckPointStmt"};
-    return std::ranges::find(others, node.kind()) == std::end(others);
-}
-
-}  // namespace
-
-namespace {
 std::string run_alone(session_core& session, prepared_statement const& prepared,
                       std::span<nullable_datum const> parameters, result_sink& sink);
 std::string run_in_transaction(session_core& session, prepared_statement const& prepared,
@@ -193,7 +182,8 @@ std::string run_in_transaction(session_core& session, prepared_statement const& 
     ast const node = prepared.node();
     session.refuse_failed();
     bool const runs_query = is_query(node);
-    session.start_statement(runs_query || reads(node));
+    statement_entry const* const entry = runs_query ? nullptr : &entry_of(node);
+    session.start_statement(runs_query || entry->takes_snapshot);
     auto const alarm = session.limit_time();
     struct merging {
         session_core& of;
@@ -201,8 +191,9 @@ std::string run_in_transaction(session_core& session, prepared_statement const& 
     } const at_the_end{session};
     session.cancel.check();
     if (runs_query) return run_query(session, prepared, parameters, sink);
-    std::string tag = session.audit.utility(prepared, [&] { return run_utility(session, prepared, parameters, sink); });
-    session.statement_ran |= reads(node);
+    std::string tag =
+        session.audit.utility(prepared, [&] { return run_entry(*entry, {session, prepared, parameters, &sink}); });
+    session.statement_ran |= entry->takes_snapshot;
     session.finish_edit();
     return tag;
 }
@@ -221,18 +212,17 @@ logged_statements logged_as(session_core const& session, ast node) {
         auto const found = session.client.prepared.find(node.text("name"));
         return found == session.client.prepared.end() ? all : logged_as(session, found->second->node());
     }
-    if (kind == "CopyStmt") return node.flag("is_from") ? mod : all;
-    if (kind == "SelectStmt") return node["intoClause"] ? ddl : all;
-    for (std::string_view change : {"InsertStmt", "UpdateStmt", "DeleteStmt", "MergeStmt", "TruncateStmt"}) {
-        if (kind == change) return mod;
+    switch (class_of(node)) {
+        case command_class::insert:
+        case command_class::update:
+        case command_class::erase:
+        case command_class::copy_from:
+        case command_class::truncate: return mod;
+        case command_class::ddl:
+        case command_class::privileges:
+        case command_class::stored_setting: return ddl;
+        default: return all;
     }
-    for (std::string_view other :
-         {"TransactionStmt", "DeclareCursorStmt", "ClosePortalStmt", "FetchStmt", "DeallocateStmt", "VariableSetStmt",
-          "VariableShowStmt", "DiscardStmt", "LockStmt", "ConstraintsSetStmt", "CheckPointStmt", "VacuumStmt",
-          "ReindexStmt", "ListenStmt", "NotifyStmt", "UnlistenStmt", "DoStmt", "CallStmt"}) {
-        if (kind == other) return all;
-    }
-    return ddl;
 }
 
 bool is_logged(session_core const& session, prepared_statement const& statement) {

@@ -6,7 +6,8 @@
 #include <phantomdb/sql/define/domain.hpp>
 #include <phantomdb/sql/define/enumeration.hpp>
 #include <phantomdb/sql/define/stored_settings.hpp>
-#include <phantomdb/sql/dispatch/statement_words.hpp>
+#include <phantomdb/sql/dispatch/statement_table.hpp>
+#include <phantomdb/sql/dispatch/utility.hpp>
 #include <phantomdb/sql/parse/source_text.hpp>
 #include <phantomdb/sql/routine/invoke.hpp>
 #include <phantomdb/sql/routine/triggers.hpp>
@@ -69,6 +70,94 @@ std::string setting_list(ast node, std::string_view name, std::string_view text)
     return value;
 }
 
+void warn_if_vain(session_core& session, std::string_view name, std::string_view value) {
+    auto const* const definition = find_setting(name);
+    if (!definition || !definition->is_vain(value)) return;
+    session.note(severity::warning, errc::feature_not_supported,
+                 "parameter \"" + std::string(definition->name) + "\" has no effect");
+}
+
+}  // namespace
+
+void change_setting(session_core& session, std::string_view name, std::string_view value,
+                    session_settings::scope where) {
+    if (set_transaction_mode(session, name, value)) return;
+    if (name == "role" || name == "session_authorization") return session.set_role(name, value, where);
+    session.settings.set(name, value, where);
+    warn_if_vain(session, name, session.settings.raw(name));
+}
+
+std::string setting_value(ast set, std::string_view text) { return setting_list(set, set.text("name"), text); }
+
+std::string run_alter_system(session_core& session, ast node, std::string_view text) {
+    if (session.block == block_state::block) {
+        throw error(errc::active_sql_transaction, "ALTER SYSTEM cannot run inside a transaction block");
+    }
+    ast said = node["setstmt"];
+    std::string_view kind = said.text("kind");
+    std::string name(said.text("name"));
+    if (!session.is_superuser()) {
+        throw error(errc::insufficient_privilege, kind == "VAR_RESET_ALL"
+                                                      ? "permission denied to perform ALTER SYSTEM RESET ALL"
+                                                      : "permission denied to set parameter \"" + name + "\"");
+    }
+    auto& configuration = session.shared.configuration;
+    if (kind == "VAR_RESET_ALL") {
+        configuration.alter_system_reset_all();
+    } else if (kind == "VAR_SET_VALUE") {
+        std::string const value = setting_list(said, name, text);
+        configuration.alter_system(name, value);
+        auto const* const definition = find_setting(name);
+        warn_if_vain(session, name, canonical_setting(*definition, value, std::string(definition->initial)));
+    } else {
+        configuration.alter_system(name, std::nullopt);
+    }
+    return "ALTER SYSTEM";
+}
+
+namespace {
+
+// ---- PREPARE, EXECUTE ----
+
+prepared_statement const& prepared_named(session_core& session, std::string_view name) {
+    auto found = session.client.prepared.find(name);
+    if (found == session.client.prepared.end()) {
+        throw error(errc::invalid_sql_statement_name,
+                    "prepared statement \"" + std::string(name) + "\" does not exist");
+    }
+    return *found->second;
+}
+
+/// The values of EXECUTE's arguments, each computed as a query of its own and cast to the parameter's type.
+std::vector<value> execute_arguments(session_core& session, prepared_statement const& outer, ast node,
+                                     prepared_statement const& wanted) {
+    auto query = compile(session, wanted);
+    auto const& types = query->bound.parameters;
+    require_arguments(node, types.size());
+    std::vector<value> values;
+    if (types.empty()) return values;
+    for (ast parameter : node.list("params")) ddl::refuse_subqueries(parameter, outer.text(), "EXECUTE parameter");
+    std::string_view text = outer.text();
+    std::string_view inside = parenthesized(text, after_word(text, outer.parsed->begin, "execute"));
+    std::size_t at = static_cast<std::size_t>(inside.data() - text.data());
+    name_space const names = session.names();
+    for (sql_type type : types) {
+        std::string_view one = clause_text(text, at);
+        at = static_cast<std::size_t>(one.data() - text.data()) + one.size() + 1;
+        value made(type);
+        session.query("SELECT CAST((" + std::string(one) + ") AS " + format_type(names, type) + ")",
+                      [&](std::span<nullable_datum const> row) {
+                          if (!row[0].null) made = value(type, row[0].value);
+                      });
+        values.push_back(std::move(made));
+    }
+    return values;
+}
+
+}  // namespace
+
+// ---- the handlers ----
+
 std::string run_set(session_core& session, ast node, std::string_view text) {
     std::string_view kind = node.text("kind");
     std::string name(node.text("name"));
@@ -121,57 +210,6 @@ std::string run_set(session_core& session, ast node, std::string_view text) {
     return "SET";
 }
 
-}  // namespace
-
-namespace {
-
-void warn_if_vain(session_core& session, std::string_view name, std::string_view value) {
-    auto const* const definition = find_setting(name);
-    if (!definition || !definition->is_vain(value)) return;
-    session.note(severity::warning, errc::feature_not_supported,
-                 "parameter \"" + std::string(definition->name) + "\" has no effect");
-}
-
-}  // namespace
-
-void change_setting(session_core& session, std::string_view name, std::string_view value,
-                    session_settings::scope where) {
-    if (set_transaction_mode(session, name, value)) return;
-    if (name == "role" || name == "session_authorization") return session.set_role(name, value, where);
-    session.settings.set(name, value, where);
-    warn_if_vain(session, name, session.settings.raw(name));
-}
-
-std::string setting_value(ast set, std::string_view text) { return setting_list(set, set.text("name"), text); }
-
-std::string run_alter_system(session_core& session, ast node, std::string_view text) {
-    if (session.block == block_state::block) {
-        throw error(errc::active_sql_transaction, "ALTER SYSTEM cannot run inside a transaction block");
-    }
-    ast said = node["setstmt"];
-    std::string_view kind = said.text("kind");
-    std::string name(said.text("name"));
-    if (!session.is_superuser()) {
-        throw error(errc::insufficient_privilege, kind == "VAR_RESET_ALL"
-                                                      ? "permission denied to perform ALTER SYSTEM RESET ALL"
-                                                      : "permission denied to set parameter \"" + name + "\"");
-    }
-    auto& configuration = session.shared.configuration;
-    if (kind == "VAR_RESET_ALL") {
-        configuration.alter_system_reset_all();
-    } else if (kind == "VAR_SET_VALUE") {
-        std::string const value = setting_list(said, name, text);
-        configuration.alter_system(name, value);
-        auto const* const definition = find_setting(name);
-        warn_if_vain(session, name, canonical_setting(*definition, value, std::string(definition->initial)));
-    } else {
-        configuration.alter_system(name, std::nullopt);
-    }
-    return "ALTER SYSTEM";
-}
-
-namespace {
-
 std::string run_show(session_core& session, ast node, result_sink& sink) {
     std::string name(node.text("name"));
     if (name == "all") {
@@ -194,17 +232,6 @@ std::string run_show(session_core& session, ast node, result_sink& sink) {
     }
     send_text_rows(sink, {shown}, {{shown_setting(session, name)}});
     return "SHOW";
-}
-
-// ---- PREPARE, EXECUTE ----
-
-prepared_statement const& prepared_named(session_core& session, std::string_view name) {
-    auto found = session.client.prepared.find(name);
-    if (found == session.client.prepared.end()) {
-        throw error(errc::invalid_sql_statement_name,
-                    "prepared statement \"" + std::string(name) + "\" does not exist");
-    }
-    return *found->second;
 }
 
 std::string run_prepare(session_core& session, prepared_statement const& outer) {
@@ -231,32 +258,6 @@ std::string run_prepare(session_core& session, prepared_statement const& outer) 
     return "PREPARE";
 }
 
-/// The values of EXECUTE's arguments, each computed as a query of its own and cast to the parameter's type.
-std::vector<value> execute_arguments(session_core& session, prepared_statement const& outer, ast node,
-                                     prepared_statement const& wanted) {
-    auto query = compile(session, wanted);
-    auto const& types = query->bound.parameters;
-    require_arguments(node, types.size());
-    std::vector<value> values;
-    if (types.empty()) return values;
-    for (ast parameter : node.list("params")) ddl::refuse_subqueries(parameter, outer.text(), "EXECUTE parameter");
-    std::string_view text = outer.text();
-    std::string_view inside = parenthesized(text, after_word(text, outer.parsed->begin, "execute"));
-    std::size_t at = static_cast<std::size_t>(inside.data() - text.data());
-    name_space const names = session.names();
-    for (sql_type type : types) {
-        std::string_view one = clause_text(text, at);
-        at = static_cast<std::size_t>(one.data() - text.data()) + one.size() + 1;
-        value made(type);
-        session.query("SELECT CAST((" + std::string(one) + ") AS " + format_type(names, type) + ")",
-                      [&](std::span<nullable_datum const> row) {
-                          if (!row[0].null) made = value(type, row[0].value);
-                      });
-        values.push_back(std::move(made));
-    }
-    return values;
-}
-
 std::string run_execute(session_core& session, prepared_statement const& outer, result_sink& sink) {
     auto wanted = session.client.prepared.find(outer.node().text("name"));
     prepared_named(session, outer.node().text("name"));
@@ -276,11 +277,11 @@ std::string create_table_as_execute(session_core& session, prepared_statement co
     std::vector<value> const values = execute_arguments(session, outer, execute, *create.inner);
     std::vector<nullable_datum> parameters;
     for (value const& one : values) parameters.push_back(one.get());
-    std::string const tag = *ddl::run(session, create, parameters);
+    std::string const tag =
+        run_schema_change(session, create.node(), [&] { return ddl::create_table_as(session, create, parameters); });
     return outer.node()["into"].flag("skipData") ? "SELECT 0" : tag;
 }
 
-/// EXPLAIN of a statement with parameters shows the plan for their values.
 std::string explain_for_values(session_core& session, prepared_statement const& outer,
                                std::span<nullable_datum const> parameters, result_sink& sink) {
     ast const subject = outer.node()["query"];
@@ -295,8 +296,6 @@ std::string explain_for_values(session_core& session, prepared_statement const& 
     if (outer.inner) fit_plan(session, *outer.inner, compile(session, *outer.inner), parameters);
     return run_explain(session, outer, parameters, sink);
 }
-
-// ---- the rest ----
 
 std::string run_discard(session_core& session, ast node) {
     std::string_view target = node.text("target");
@@ -415,7 +414,33 @@ std::string run_deallocate(session_core& session, ast node) {
     return "DEALLOCATE";
 }
 
-}  // namespace
+std::string run_listen(session_core& session, ast node) {
+    session.notifications.listen(node.text("conditionname"));
+    return "LISTEN";
+}
+
+std::string run_unlisten(session_core& session, ast node) {
+    session.notifications.unlisten(node.text("conditionname"));
+    return "UNLISTEN";
+}
+
+std::string run_notify(session_core& session, ast node) {
+    session.notifications.notify(node.text("conditionname"), node.text("payload"));
+    return "NOTIFY";
+}
+
+std::string run_checkpoint(session_core& session, ast /*node*/) {
+    if (!session.is_superuser()) {
+        throw error(errc::insufficient_privilege,
+                    "must be superuser or have privileges of pg_checkpoint to do CHECKPOINT");
+    }
+    session.shared.shard->checkpoint();
+    return "CHECKPOINT";
+}
+
+std::string run_alter_stored_setting(session_core& session, ast node, std::string_view text) {
+    return ddl::alter_stored_settings(session, node, setting_value(node["setstmt"], text));
+}
 
 void require_arguments(ast execute, std::size_t wanted) {
     std::size_t const given = execute.list("params").size();
@@ -431,55 +456,6 @@ ast parametrized_part(ast utility) {
     ast part = utility["query"];
     if (part.is("CreateTableAsStmt") || part.is("DeclareCursorStmt")) part = part["query"];  // of EXPLAIN
     return part && is_query(part) ? part : ast();
-}
-
-std::string run_utility(session_core& session, prepared_statement const& prepared,
-                        std::span<nullable_datum const> parameters, result_sink& sink) {
-    ast node = prepared.node();
-    std::string_view text = prepared.text(), kind = node.kind();
-    if (kind == "VariableSetStmt") return run_set(session, node, text);
-    if (kind == "AlterSystemStmt") return run_alter_system(session, node, text);
-    if (kind == "VariableShowStmt") return run_show(session, node, sink);
-    if (kind == "DeallocateStmt") return run_deallocate(session, node);
-    if (kind == "FetchStmt") return run_fetch(session, node, sink);
-    if (kind == "ClosePortalStmt") return run_close(session, node);
-    if (kind == "ListenStmt") return session.notifications.listen(node.text("conditionname")), "LISTEN";
-    if (kind == "UnlistenStmt") return session.notifications.unlisten(node.text("conditionname")), "UNLISTEN";
-    if (kind == "NotifyStmt")
-        return session.notifications.notify(node.text("conditionname"), node.text("payload")), "NOTIFY";
-    if (kind == "DiscardStmt") return run_discard(session, node);
-    if (kind == "ConstraintsSetStmt") return run_constraints_set(session, node);
-    if (kind == "CheckPointStmt") {
-        if (!session.is_superuser()) {
-            throw error(errc::insufficient_privilege,
-                        "must be superuser or have privileges of pg_checkpoint to do CHECKPOINT");
-        }
-        session.shared.shard->checkpoint();
-        return "CHECKPOINT";
-    }
-    // What only runs queries leaves it to them to say whether they write.
-    bool const runs_queries = kind == "ExplainStmt" || kind == "PrepareStmt" || kind == "ExecuteStmt" ||
-                              kind == "DeclareCursorStmt" || kind == "DoStmt" || kind == "CallStmt" ||
-                              (kind == "CopyStmt" && !node.flag("is_from"));
-    session.see_group(session.serves && !session.read_only && !runs_queries);
-    if (kind == "ExplainStmt") return explain_for_values(session, prepared, parameters, sink);
-    if (kind == "CopyStmt") return run_copy(session, prepared, sink);
-    if (kind == "PrepareStmt") return run_prepare(session, prepared);
-    if (kind == "ExecuteStmt") return run_execute(session, prepared, sink);
-    if (kind == "CreateTableAsStmt" && node["query"].is("ExecuteStmt"))
-        return create_table_as_execute(session, prepared);
-    if (kind == "AlterRoleSetStmt" || kind == "AlterDatabaseSetStmt") {
-        ast const set = node["setstmt"];
-        return ddl::alter_stored_settings(session, node, setting_list(set, set.text("name"), text));
-    }
-    if (kind == "DeclareCursorStmt") return run_declare(session, prepared, parameters, sink);
-    if (kind == "LockStmt") return run_lock(session, node, text);
-    if (kind == "VacuumStmt") return run_vacuum(session, node, text);
-    if (kind == "DoStmt") return pl::run_do(session, node);
-    if (kind == "CallStmt") return pl::run_call(session, prepared, parameters, sink);
-    if (auto tag = ddl::run(session, prepared, parameters)) return *tag;
-    throw error(errc::feature_not_supported, "this statement is not supported")
-        .with_detail("It is " + statement_words(kind) + ".");
 }
 
 std::optional<std::vector<result_column>> utility_columns(session_core& session, prepared_statement const& prepared) {

@@ -3,6 +3,7 @@
 
 #include <phantomdb/catalog/token_reader.hpp>
 #include <phantomdb/sql/monitor/records.hpp>
+#include <phantomdb/sql/session/command_class.hpp>
 #include <phantomdb/sql/session/core.hpp>
 
 namespace phantomdb::sql::monitor {
@@ -10,18 +11,12 @@ namespace phantomdb::sql::monitor {
 namespace {
 
 std::string_view audit_kind_of(ast node) {
-    for (std::string_view const kind : {"AlterSystemStmt", "AlterRoleSetStmt", "AlterDatabaseSetStmt"}) {
-        if (node.is(kind)) return "setting";
-    }
-    for (std::string_view const kind :
-         {"CreateRoleStmt", "AlterRoleStmt", "DropRoleStmt", "GrantRoleStmt", "GrantStmt", "AlterDefaultPrivilegesStmt",
-          "AlterOwnerStmt", "ReassignOwnedStmt", "DropOwnedStmt"}) {
-        if (node.is(kind)) return "rights";
-    }
+    command_class const group = class_of(node);
+    if (group == command_class::stored_setting) return "setting";
     for (ast const command : node.list("cmds")) {
         if (command.text("subtype") == "AT_ChangeOwner") return "rights";
     }
-    return node.text("renameType") == "OBJECT_ROLE" ? "rights" : "definition";
+    return group == command_class::privileges ? "rights" : "definition";
 }
 
 /// In the place of a command tag, which a statement that failed does not have.

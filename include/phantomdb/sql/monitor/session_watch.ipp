@@ -3,6 +3,7 @@
 
 #include <phantomdb/base/cancellation.hpp>
 #include <phantomdb/sql/monitor/records.hpp>
+#include <phantomdb/sql/session/command_class.hpp>
 #include <phantomdb/sql/session/compiled_query.hpp>
 #include <phantomdb/sql/session/core.hpp>
 #include <phantomdb/sql/session/explain.hpp>
@@ -50,21 +51,16 @@ bool wants_short_plans(session_settings::active_values const& settings) {
 }  // namespace
 
 statement_kind classify(prepared_statement const& statement) {
-    ast const node = statement.node();
-    if (node.is("SelectStmt")) return is_query(node) ? statement_kind::select : statement_kind::definition;
-    if (node.is("InsertStmt")) return statement_kind::insert;
-    if (node.is("UpdateStmt") || node.is("MergeStmt")) return statement_kind::update;
-    if (node.is("DeleteStmt")) return statement_kind::erase;
-    if (node.is("TransactionStmt")) return statement_kind::transaction;
-    for (std::string_view const other :
-         {"VariableSetStmt", "VariableShowStmt", "DeclareCursorStmt",  "ClosePortalStmt", "FetchStmt",
-          "PrepareStmt",     "ExecuteStmt",      "DeallocateStmt",     "ExplainStmt",     "CopyStmt",
-          "DiscardStmt",     "LockStmt",         "ConstraintsSetStmt", "CheckPointStmt",  "VacuumStmt",
-          "ReindexStmt",     "ListenStmt",       "NotifyStmt",         "UnlistenStmt",    "DoStmt",
-          "CallStmt"}) {
-        if (node.is(other)) return statement_kind::other;
+    switch (class_of(statement.node())) {
+        case command_class::select: return statement_kind::select;
+        case command_class::insert: return statement_kind::insert;
+        case command_class::update: return statement_kind::update;
+        case command_class::erase: return statement_kind::erase;
+        case command_class::transaction: return statement_kind::transaction;
+        case command_class::copy_from:
+        case command_class::other: return statement_kind::other;
+        default: return statement_kind::definition;
     }
-    return statement_kind::definition;
 }
 
 std::uint64_t rows_in_tag(std::string_view tag) {
