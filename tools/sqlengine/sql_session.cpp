@@ -1,1 +1,3 @@
+#include <phantomdb/sql/dispatch/extended_query.ipp>
 #include <phantomdb/sql/dispatch/session.ipp>
+#include <phantomdb/sql/dispatch/statement.ipp>
