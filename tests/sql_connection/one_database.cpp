@@ -236,6 +236,26 @@ TEST_CASE("a statement that fails undoes itself alone") {
     CHECK(names == "kept;also kept;");
 }
 
+TEST_CASE("a typed write locks its table again after ROLLBACK TO has released the lock") {
+    auto db = pdb::in_memory<store>();
+    pdb::connection other(db);
+    other.run("set lock_timeout = '10ms'");
+    auto const lock_table = [&] {
+        std::string const state = state_of([&] { other.run("begin; lock table artists in share mode"); });
+        other.run("rollback");
+        return state;
+    };
+    db.transact([&](pdb::database<store>::transaction& tx) {
+        pdb::connection sql(tx);
+        sql.query("savepoint here");
+        tx.insert(artist{1, "undone", {}});
+        sql.query("rollback to here");
+        CHECK(lock_table() != "55P03");
+        tx.insert(artist{2, "kept", {}});
+        CHECK(lock_table() == "55P03");
+    });
+}
+
 TEST_CASE("a transaction defines something and goes on typed") {
     auto db = pdb::in_memory<store>();
     db.transact([](pdb::database<store>::transaction& tx) {

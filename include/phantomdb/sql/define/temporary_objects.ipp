@@ -127,7 +127,7 @@ void temporary_objects::before_commit() {
 
 void temporary_objects::after_transaction() noexcept {
     if (schema_ == 0) return;
-    // The session's own catalog may be that of a lent transaction, which its program has rolled back.
+    // The session's own catalog may be that of a typed transaction, which its program has rolled back.
     auto const committed = session_.shared.catalog.current();
     std::erase_if(actions_, [&](auto const& entry) { return !committed->table(entry.first); });
     if (!committed->schema(schema_)) release_claim();

@@ -145,7 +145,7 @@ public:
     exec::taken_numbers numbers_taken;  ///< for currval
     bool took_number = false;           ///< by nextval, in the running transaction
 
-    // ---- simple queries (session.ipp, query.ipp) ----
+    // ---- simple queries (dispatch/session.ipp, dispatch/query.ipp) ----
 
     /// Parses the text of the running simple query, which is one statement; makes it what is cached for it if `keep`.
     std::shared_ptr<prepared_statement const> parse_again(prepared_statement const& outdated, bool keep);
@@ -199,7 +199,7 @@ public:
     std::string_view server_endpoint() const override { return server_address; }
 };
 
-// ---- transaction statements (transaction.ipp, two_phase.ipp) ----
+// ---- transaction statements (dispatch/transaction.ipp, dispatch/two_phase.ipp) ----
 
 std::string run_transaction_statement(session_core& session, ast node, std::string_view text);
 std::string run_prepare_transaction(session_core& session, std::string const& name);
@@ -213,7 +213,7 @@ void apply_transaction_modes(session_core& session, ast_list options, std::strin
 /// What SHOW says: of the settings, or of the running transaction.
 std::string shown_setting(session_context const& session, std::string_view name);
 
-// ---- queries (query.ipp) ----
+// ---- queries (dispatch/query.ipp) ----
 
 /// Binds (anew, if the catalog or the settings moved) and plans. Needs no transaction. Null for a statement with its
 /// literals apart that would have to be bound anew: the constants of its own text are gone.
@@ -244,7 +244,7 @@ std::string run_close(session_core& session, ast node);
 std::vector<value> key_under_cursor(session_core& session, std::string_view name,
                                     schema::table_descriptor const& table);
 
-// ---- utility statements (utility.ipp) ----
+// ---- utility statements (dispatch/) ----
 
 /// Runs any statement that is no query; gives the command tag.
 std::string run_utility(session_core& session, prepared_statement const& prepared,

@@ -186,7 +186,7 @@ struct lazy_query::state final : result_sink {
     void run(exec::executable& operators) {
         std::vector<nullable_datum> cells;
         for (value const& one : parameters) cells.push_back(one.get());
-        // The plan uses neither this writer nor this transaction. It must not: a lent transaction moves between two fetches.
+        // The plan uses neither this writer nor this transaction. It must not: an attached transaction is detached between two fetches.
         exec::table_writer writer(session.writing());
         exec::statement_state running{*session.transaction(), view, writer, cells, {}, {}, {}};
         running.usage = &session.running.usage;
