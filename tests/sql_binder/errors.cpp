@@ -183,8 +183,8 @@ char const* const statements[] = {
     "select round(f8, 2) from everything",
     "select case $1 when 1 then 'a' when 2 then 'b' end",
     "select now() - $1, d + $2, $3 - d from everything",
-    "select i4 + '1', '1' + i4, i4 = '1', '5' > i4, n * '2', f8 / '2', d - '2020-01-01', ts + '1 day', d + '1' from "
-    "everything",
+    ("select i4 + '1', '1' + i4, i4 = '1', '5' > i4, n * '2', f8 / '2', d - '2020-01-01', ts + '1 day', d + '1' from "
+     "everything"),
     "select name, count(*) c from track group by name having c > 1",
     "select name as n from track where n = 'x'",
     "select sum(milliseconds) over (), count(*) from track",
