@@ -211,7 +211,7 @@ TEST_CASE("hostile bytes under right checksums are refused") {
         if (block.open(std::move(copy), bytes.size(), 1)) {
             for (std::uint32_t i = 0; i < block.count(); ++i) REQUIRE(block.lower_bound(block.key(i)) == i);
         }
-        lsm::span_set spans;
+        span_set spans;
         lsm::decode_spans(bytes, spans);
         lsm::run_index index;
         index.decode(bytes, 1000, 100);

@@ -4,8 +4,8 @@
 #include <phantomdb/mvcc/read_set.hpp>
 #include <phantomdb/storage/cow_tree.hpp>
 #include <phantomdb/storage/entry_run.hpp>
-#include <phantomdb/storage/lsm/span_set.hpp>
 #include <phantomdb/storage/ordered_store.hpp>
+#include <phantomdb/storage/span_set.hpp>
 
 #include <algorithm>
 #include <memory>
@@ -23,7 +23,7 @@ inline constexpr storage::lsn_type erased_mark = 0;
 inline constexpr storage::lsn_type written_mark = 1;
 
 /// Spans whose keys in the store a transaction has erased as a whole; null: none.
-using erased_spans = std::shared_ptr<storage::lsm::span_set const>;
+using erased_spans = std::shared_ptr<storage::span_set const>;
 
 /// A transaction's own writes, each marked `written_mark` or `erased_mark`, over the spans it has erased before.
 struct write_set {

@@ -264,10 +264,10 @@ public:
     /// log and for the store it costs the same however many there are. For what others are kept from by a lock on the whole.
     void erase_span(std::string_view from, std::string_view to) {
         writes().erase_span(from, to);
-        std::vector<storage::lsm::erased_span> spans;
+        std::vector<storage::erased_span> spans;
         if (writes_->erased != nullptr) spans = writes_->erased->spans();
         spans.push_back({std::string(from), std::string(to)});
-        writes_->erased = std::make_shared<storage::lsm::span_set const>(storage::lsm::span_set::of(std::move(spans)));
+        writes_->erased = std::make_shared<storage::span_set const>(storage::span_set::of(std::move(spans)));
     }
 
     /// Returns false if `latest` has `key`. Otherwise the caller puts a row there, which is new or has had `old_key`. Statements

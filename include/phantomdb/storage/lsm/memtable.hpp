@@ -18,7 +18,7 @@
 #include <phantomdb/storage/byte_pin.hpp>
 #include <phantomdb/storage/lsm/key_head.hpp>
 #include <phantomdb/storage/lsm/memtable_arena.hpp>
-#include <phantomdb/storage/lsm/span_set.hpp>
+#include <phantomdb/storage/span_set.hpp>
 #include <phantomdb/storage/write_batch.hpp>
 
 #include <atomic>

@@ -23,7 +23,7 @@
 #include <phantomdb/codec/varint.hpp>
 #include <phantomdb/storage/lsm/block_codec.hpp>
 #include <phantomdb/storage/lsm/key_head.hpp>
-#include <phantomdb/storage/lsm/span_set.hpp>
+#include <phantomdb/storage/span_set.hpp>
 
 #include <algorithm>
 #include <cstdint>

@@ -11,7 +11,7 @@
 #include <utility>
 #include <vector>
 
-namespace phantomdb::storage::lsm {
+namespace phantomdb::storage {
 
 /// The keys in [from, to) were erased at `lsn`: what is older there is gone. Empty `to`: to the end.
 struct erased_span {
@@ -100,4 +100,4 @@ private:
     std::vector<erased_span> spans_;
 };
 
-}  // namespace phantomdb::storage::lsm
+}  // namespace phantomdb::storage
