@@ -2,10 +2,10 @@
 #pragma once
 
 #include <phantomdb/mvcc/read_set.hpp>
-#include <phantomdb/storage/cow_tree.hpp>
 #include <phantomdb/storage/entry_run.hpp>
 #include <phantomdb/storage/ordered_store.hpp>
 #include <phantomdb/storage/span_set.hpp>
+#include <phantomdb/storage/write_tree.hpp>
 
 #include <algorithm>
 #include <memory>
@@ -27,8 +27,8 @@ using erased_spans = std::shared_ptr<storage::span_set const>;
 
 /// A transaction's own writes, each marked `written_mark` or `erased_mark`, over the spans it has erased before.
 struct write_set {
-    storage::cow_tree tree;
-    storage::tree_snapshot empty = tree.snapshot();
+    storage::write_tree tree;
+    storage::write_snapshot empty = tree.snapshot();
     erased_spans erased;
 
     /// What the store has under `key` is not seen any more.
@@ -41,7 +41,6 @@ public:
     own_writes() = default;
     explicit own_writes(std::shared_ptr<write_set> const& set) : set_(set) {
         if (set_ == nullptr) return;
-        if (set_->tree.is_dirty()) set_->tree.publish(0);
         snapshot_ = set_->tree.snapshot();
         erased_ = set_->erased;
     }
@@ -55,14 +54,14 @@ public:
     }
 
     explicit operator bool() const { return set_ != nullptr; }
-    storage::tree_snapshot const& operator*() const { return snapshot_; }
-    storage::tree_snapshot const* operator->() const { return &snapshot_; }
+    storage::write_snapshot const& operator*() const { return snapshot_; }
+    storage::write_snapshot const* operator->() const { return &snapshot_; }
     erased_spans const& erased() const { return erased_; }
     bool hides(std::string_view key) const { return erased_ != nullptr && erased_->find(key) != nullptr; }
 
 private:
     std::shared_ptr<write_set> set_;  // before the snapshot, which must go first
-    storage::tree_snapshot snapshot_;
+    storage::write_snapshot snapshot_;
     erased_spans erased_;
 };
 
@@ -97,9 +96,12 @@ class view_scan {
 public:
     view_scan(typename Store::snapshot_type base, own_writes own, std::string_view from, std::string_view to,
               read_set* reads)
-        : base_snapshot_(std::move(base)), own_writes_(std::move(own)), from_(from), to_(to), reads_(reads) {
-        if constexpr (requires { base_snapshot_.cursor(from, to); }) base_ = base_snapshot_.cursor(from, to);
-        else base_ = base_snapshot_.cursor();
+        : base_snapshot_(std::move(base)),
+          own_writes_(std::move(own)),
+          from_(from),
+          to_(to),
+          base_(open_base(from, to)),
+          reads_(reads) {
         place(base_);
         if (own_writes_) {
             own_ = own_writes_->cursor();
@@ -166,6 +168,11 @@ public:
     bool next(storage::slice& out) { return next_chunk({&out, 1}) == 1; }
 
 private:
+    typename Store::cursor_type open_base(std::string_view from, std::string_view to) const {
+        if constexpr (requires { base_snapshot_.cursor(from, to); }) return base_snapshot_.cursor(from, to);
+        else return base_snapshot_.cursor();
+    }
+
     template <class Cursor>
     void place(Cursor& cursor) {
         if (Forward) {
@@ -247,7 +254,7 @@ private:
     own_writes own_writes_;
     std::string from_, to_;
     typename Store::cursor_type base_;
-    storage::tree_cursor own_;
+    storage::write_cursor own_;
     read_set* reads_;
     std::size_t span_ = 0;
     bool rest_is_erased_ = false;  // from where `base_` is, by the transaction

@@ -30,9 +30,9 @@
 #include <phantomdb/mvcc/read_set.hpp>
 #include <phantomdb/mvcc/read_view.hpp>
 #include <phantomdb/mvcc/row_history.hpp>
-#include <phantomdb/storage/cow_tree.hpp>
 #include <phantomdb/storage/ordered_store.hpp>
 #include <phantomdb/storage/routed_rows.hpp>
+#include <phantomdb/storage/write_tree.hpp>
 
 #include <memory>
 #include <optional>
@@ -294,7 +294,9 @@ public:
 
     /// Locks any byte string; nothing need be stored under it. True when held; false only with `lock_wait::skip`.
     /// Throws deadlock_detected, lock_not_available, query_canceled.
-    bool lock(std::string_view key, lock_mode mode = lock_mode::update, lock_wait wait = lock_wait::block) {
+    /// It is not inlined, so that callers do not compile the lock table again.
+    [[gnu::noinline]] bool lock(std::string_view key, lock_mode mode = lock_mode::update,
+                                lock_wait wait = lock_wait::block) {
         if (collector_ != nullptr && collector_->collect(key, mode, wait)) [[unlikely]]
             return true;
         if (choose_leader() != nullptr) [[unlikely]]
@@ -523,7 +525,7 @@ private:
         return now && now->lsn > snapshot_.lsn();
     }
 
-    storage::cow_tree& writes() {
+    storage::write_tree& writes() {
         PHANTOMDB_HOT_ASSERT(is_active());
         if (options_.read_only) [[unlikely]] {
             throw error(errc::read_only_sql_transaction, "cannot write in a read-only transaction");

@@ -1,4 +1,4 @@
-/// @file Defines `cow_tree`, the tree in memory that a transaction's write set is made of.
+/// @file Defines `cow_tree`, the tree in memory behind `write_tree` and `memory_store`.
 #pragma once
 
 #include <phantomdb/storage/btree/memory_pages.hpp>

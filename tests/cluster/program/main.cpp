@@ -3,7 +3,9 @@
 #include "cluster/database_simulation.hpp"
 #include "cluster/disk_storage.hpp"
 
-#include <phantomdb/base/error.ipp>  // all that it needs of the library
+// These two are all that it needs of the library.
+#include <phantomdb/base/error.ipp>
+#include <phantomdb/storage/write_tree.ipp>
 
 #include <CLI/CLI.hpp>
 

@@ -3,10 +3,10 @@
 
 #include <phantomdb/storage/btree/tree_cursor.hpp>
 #include <phantomdb/storage/ordered_store.hpp>
+#include <phantomdb/storage/version_ref.hpp>
 
 #include <algorithm>
 #include <array>
-#include <atomic>
 #include <cstdint>
 #include <optional>
 #include <span>
@@ -18,7 +18,7 @@ namespace phantomdb::storage {
 
 /// The state of a tree between two publications.
 template <class Pages>
-struct tree_version {
+struct tree_version : version_header {
     /// Replaced by a later version, and kept because this one, made since `birth`, is the newest that sees it.
     struct kept_piece {
         tree_piece piece;
@@ -28,9 +28,7 @@ struct tree_version {
     Pages* pages = nullptr;
     std::uint64_t root = 0;  ///< the word of the root; 0: no keys
     std::uint64_t number = 0;
-    lsn_type lsn = 0;
     std::uint64_t keys = 0;
-    std::atomic<std::uint32_t> references{0};
     std::vector<kept_piece> kept;  ///< the writer's
 };
 
@@ -41,33 +39,25 @@ public:
     using version_type = tree_version<Pages>;
 
     basic_snapshot() = default;
-    explicit basic_snapshot(version_type* counted) : version_(counted) {}
-    basic_snapshot(basic_snapshot const& other) noexcept : version_(other.version_) {
-        if (version_ != nullptr) version_->references.fetch_add(1, std::memory_order_relaxed);
-    }
-    basic_snapshot(basic_snapshot&& other) noexcept : version_(std::exchange(other.version_, nullptr)) {}
-    basic_snapshot& operator=(basic_snapshot other) noexcept {
-        std::swap(version_, other.version_);
-        return *this;
-    }
-    ~basic_snapshot() {
-        if (version_ != nullptr) version_->references.fetch_sub(1, std::memory_order_release);
-    }
+    /// `reference` is to a `version_type`.
+    explicit basic_snapshot(version_ref reference) : reference_(std::move(reference)) {}
+    /// Hands the reference over to the caller.
+    version_ref release() && { return std::move(reference_); }
 
-    explicit operator bool() const { return version_ != nullptr; }
-    lsn_type lsn() const { return version_->lsn; }
-    std::uint64_t size() const { return version_->keys; }
+    explicit operator bool() const { return version() != nullptr; }
+    lsn_type lsn() const { return version()->lsn; }
+    std::uint64_t size() const { return version()->keys; }
     basic_cursor<Pages> cursor() const {
-        return basic_cursor<Pages>(version_->pages, version_->root, version_->number);
+        return basic_cursor<Pages>(version()->pages, version()->root, version()->number);
     }
-    version_type const* version() const { return version_; }
+    version_type const* version() const { return static_cast<version_type const*>(reference_.get()); }
 
     /// O(log n).
     std::optional<stored_value> get(std::string_view key) const {
         if constexpr (has_directory) {
-            if (version_->pages->directory() != nullptr) return find_hashed(key);
+            if (version()->pages->directory() != nullptr) return find_hashed(key);
         }
-        return find(version_->pages, version_->root, key);
+        return find(version()->pages, version()->root, key);
     }
 
     /// `get` for many keys at once: the reads of all of them are in flight together, so that each costs a fraction.
@@ -75,7 +65,7 @@ public:
         for (std::size_t begin = 0; begin < keys.size(); begin += together) {
             std::size_t const n = std::min(together, keys.size() - begin);
             if constexpr (has_directory) {
-                if (version_->pages->directory() != nullptr) {
+                if (version()->pages->directory() != nullptr) {
                     find_hashed_together(keys.subspan(begin, n), out.subspan(begin, n));
                     continue;
                 }
@@ -86,7 +76,7 @@ public:
 
     /// Keys in [from, to), exactly up to 2 billion. O(log n) steps over the slots of a node.
     std::uint64_t count(std::string_view from, std::string_view to) const {
-        std::uint64_t const end = to.empty() ? version_->keys : rank(to);
+        std::uint64_t const end = to.empty() ? version()->keys : rank(to);
         std::uint64_t const begin = from.empty() ? 0 : rank(from);
         return end > begin ? end - begin : 0;
     }
@@ -113,9 +103,9 @@ private:
 
     std::optional<stored_value> find_hashed(std::string_view key) const {
         {
-            typename Pages::visitor visit(version_->pages);
+            typename Pages::visitor visit(version()->pages);
             std::optional<stored_value> found;
-            if (find_at(visit, version_->pages->directory()->find(key, version_->number), key, found)) return found;
+            if (find_at(visit, version()->pages->directory()->find(key, version()->number), key, found)) return found;
         }
         return find_and_note(key);
     }
@@ -123,13 +113,13 @@ private:
     /// Waits for the cells of all keys together, and then for all that they mean.
     void find_hashed_together(std::span<std::string_view const> keys,
                               std::span<std::optional<stored_value>> out) const {
-        auto const& directory = *version_->pages->directory();
+        auto const& directory = *version()->pages->directory();
         std::uint32_t missing = 0;
         {
             std::array<decltype(directory.find({}, 0)), together> known;
-            typename Pages::visitor visit(version_->pages);
+            typename Pages::visitor visit(version()->pages);
             for (std::string_view const key : keys) directory.ask(key);
-            for (std::size_t i = 0; i < keys.size(); ++i) known[i] = directory.find(keys[i], version_->number);
+            for (std::size_t i = 0; i < keys.size(); ++i) known[i] = directory.find(keys[i], version()->number);
             for (std::size_t i = 0; i < keys.size(); ++i) {
                 if (!find_at(visit, known[i], keys[i], out[i])) missing |= 1u << i;
             }
@@ -153,17 +143,17 @@ private:
                 return at.index > 0 && at.index < leaf->count;  // between neighbours in one leaf there is no other key
             }
             i = at.index;
-            version_->pages->directory()->note(key, version_->number, known.page, *leaf, i);
+            version()->pages->directory()->note(key, version()->number, known.page, *leaf, i);
         }
-        out.emplace(entry(version_->pages, visit, *leaf, i));
+        out.emplace(entry(version()->pages, visit, *leaf, i));
         return true;
     }
 
     /// Looks for `key` in the tree, and notes where it is.
     std::optional<stored_value> find_and_note(std::string_view key) const {
-        if (version_->root == 0) return std::nullopt;
-        typename Pages::visitor visit(version_->pages);
-        std::uint64_t word = version_->root;
+        if (version()->root == 0) return std::nullopt;
+        typename Pages::visitor visit(version()->pages);
+        std::uint64_t word = version()->root;
         tree_node const* at = visit.go(word);
         while (at->level > 0) {
             word = at->child(at->child_index(key));
@@ -173,10 +163,10 @@ private:
         unsigned const i = at->find_from(at->prefetch_record(key), key);
         if (i == at->count) return std::nullopt;
         {
-            typename Pages::visitor const inside(version_->pages);  // `visit` is in no epoch where it had to read
-            version_->pages->directory()->note(key, version_->number, static_cast<std::uint32_t>(word), *at, i);
+            typename Pages::visitor const inside(version()->pages);  // `visit` is in no epoch where it had to read
+            version()->pages->directory()->note(key, version()->number, static_cast<std::uint32_t>(word), *at, i);
         }
-        return entry(version_->pages, visit, *at, i);
+        return entry(version()->pages, visit, *at, i);
     }
 
     /// Entry i of a leaf that `visit` keeps in place.
@@ -197,15 +187,15 @@ private:
         std::array<tree_node const*, together> at;
         std::array<std::uint64_t, together> word;
         std::array<unsigned, together> slot;
-        Pages* const pages = version_->pages;
+        Pages* const pages = version()->pages;
         std::size_t const n = keys.size();
-        if (version_->root == 0) {
+        if (version()->root == 0) {
             std::fill_n(out.begin(), n, std::nullopt);
             return;
         }
         typename Pages::holds holds;
         typename Pages::visitor visit(pages);
-        tree_node const* const root = visit.go(version_->root);
+        tree_node const* const root = visit.go(version()->root);
         unsigned level = root->level;
         at.fill(root);
         while (level > 0) {  // all leaves are equally deep
@@ -226,9 +216,9 @@ private:
     }
 
     std::uint64_t rank(std::string_view key) const {
-        if (version_->root == 0) return 0;
-        typename Pages::visitor visit(version_->pages);
-        tree_node const* at = visit.go(version_->root);
+        if (version()->root == 0) return 0;
+        typename Pages::visitor visit(version()->pages);
+        tree_node const* at = visit.go(version()->root);
         std::uint64_t below = 0;
         while (at->level > 0) {
             unsigned const i = at->child_index(key);
@@ -238,7 +228,7 @@ private:
         return below + at->lower_bound(key).index;
     }
 
-    version_type* version_ = nullptr;
+    version_ref reference_;
 };
 
 }  // namespace phantomdb::storage

@@ -71,7 +71,7 @@ public:
         for (version_type* seen = current_.load();;) {
             seen->references.fetch_add(1);
             version_type* const now = current_.load();
-            if (now == seen) return snapshot_type(seen);
+            if (now == seen) return snapshot_type(version_ref(seen));
             seen->references.fetch_sub(1, std::memory_order_release);
             seen = now;
         }
