@@ -102,6 +102,7 @@
 #include <phantomdb/query/value_list.ipp>
 #include <phantomdb/schema/implied_types.ipp>
 #include <phantomdb/schema/key_path.ipp>
+#include <phantomdb/storage/database_store.ipp>
 #include <phantomdb/storage/write_tree.ipp>
 #include <phantomdb/table/constraints/row_errors.ipp>
 #include <phantomdb/table/constraints/table_rules.ipp>

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <phantomdb/cluster/shards/shard_steward.hpp>
+#include <phantomdb/storage/engines.hpp>
 #include <phantomdb/testing/simulation/node.hpp>
 
 #include "cluster/node_calls.hpp"

@@ -1,7 +1,7 @@
 #include <phantomdb/cluster/shards/past_reads.hpp>
 
 #include <phantomdb/sim/environment.hpp>
-#include <phantomdb/storage/database_store.hpp>
+#include <phantomdb/storage/engines.hpp>
 
 #include <memory>
 #include <optional>

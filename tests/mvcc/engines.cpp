@@ -1,6 +1,6 @@
 #include <phantomdb/mvcc/shard.hpp>
 #include <phantomdb/sim/environment.hpp>
-#include <phantomdb/storage/database_store.hpp>
+#include <phantomdb/storage/engines.hpp>
 
 #include "support/catch.hpp"
 

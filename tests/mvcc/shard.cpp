@@ -1,5 +1,6 @@
 #include <phantomdb/mvcc/local_shard.hpp>
 #include <phantomdb/sim/environment.hpp>
+#include <phantomdb/storage/btree/btree_store.hpp>
 
 #include "support/catch.hpp"
 #include "support/folder.hpp"

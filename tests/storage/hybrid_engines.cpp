@@ -1,7 +1,7 @@
 /// @file The engines of a `hybrid_store` in files: what one of them has lost of a move is noticed, even where its log position does
 /// not tell.
 #include <phantomdb/sim/environment.hpp>
-#include <phantomdb/storage/database_store.hpp>
+#include <phantomdb/storage/engines.hpp>
 
 #include "support/catch.hpp"
 

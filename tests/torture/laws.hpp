@@ -3,7 +3,7 @@
 
 #include <phantomdb/codec/hash64.hpp>
 #include <phantomdb/sim/environment.hpp>
-#include <phantomdb/storage/database_store.hpp>
+#include <phantomdb/storage/engines.hpp>
 #include <phantomdb/storage/memory_store.hpp>
 
 #include "storage/ordered_store_laws.hpp"

@@ -3,7 +3,7 @@
 
 #include "database.hpp"
 
-#include <phantomdb/storage/database_store.hpp>
+#include <phantomdb/storage/engines.hpp>
 #include <phantomdb/storage/memory_store.hpp>
 
 #include <string_view>

@@ -75,4 +75,9 @@ public:
     virtual bool is_unwritten_since(std::string_view key, lsn_type lsn) const = 0;
 };
 
+/// The part of a snapshot's shared state that does not depend on the engines.
+struct snapshot_routing {
+    std::shared_ptr<routed_rows const> routed;  ///< If it is not null, it answers all reads.
+};
+
 }  // namespace phantomdb::storage

@@ -26,11 +26,10 @@ namespace phantomdb::storage {
 
 /// What a snapshot needs beside the main engine's: null where every object is there.
 template <class Lsm, class Hash>
-struct elsewhere {
+struct elsewhere : snapshot_routing {
     std::shared_ptr<routes const> known;
     std::optional<typename Lsm::snapshot_type> lsm;
     std::optional<typename Hash::snapshot_type> hash;
-    std::shared_ptr<routed_rows const> routed{};
 };
 
 /// Model of `ordered_cursor`.
@@ -325,6 +324,10 @@ public:
 
     /// Where objects are, as of this snapshot; null where all are in the main engine and none chooses.
     std::shared_ptr<elsewhere_type const> const& others() const { return others_; }
+    /// Hands the arguments of the constructor back to the caller.
+    std::pair<typename Main::snapshot_type, std::shared_ptr<elsewhere_type const>> release() && {
+        return {std::move(main_), std::move(others_)};
+    }
 
 private:
     template <class Snapshot>

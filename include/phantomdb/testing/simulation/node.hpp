@@ -9,7 +9,6 @@
 #pragma once
 
 #include <phantomdb/mvcc/shard.hpp>
-#include <phantomdb/storage/database_store.hpp>
 #include <phantomdb/testing/simulation/image_courier.hpp>
 #include <phantomdb/testing/simulation/node_machine.hpp>
 

@@ -7,6 +7,7 @@
 
 #include <phantomdb/instance/directory_engine.hpp>
 #include <phantomdb/instance/sagas/board.hpp>
+#include <phantomdb/storage/database_store.hpp>
 #include <phantomdb/testing/simulation/node.hpp>
 
 #include <cstdint>
