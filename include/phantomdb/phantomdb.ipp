@@ -96,6 +96,7 @@
 #include <phantomdb/instance/system/call.ipp>
 #include <phantomdb/instance/system/outcome_records.ipp>
 #include <phantomdb/instance/transaction_context.ipp>
+#include <phantomdb/mvcc/local_shard.ipp>
 #include <phantomdb/query/function_resolution.ipp>
 #include <phantomdb/query/owned_text.ipp>
 #include <phantomdb/query/to_sql.ipp>

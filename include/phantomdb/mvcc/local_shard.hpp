@@ -2,6 +2,7 @@
 #pragma once
 
 #include <phantomdb/env/native.hpp>
+#include <phantomdb/mvcc/local_transaction.hpp>
 #include <phantomdb/mvcc/shard.hpp>
 #include <phantomdb/storage/any_log.hpp>
 #include <phantomdb/storage/database_store.hpp>
@@ -9,5 +10,8 @@
 namespace phantomdb::mvcc {
 
 using local_shard = shard<storage::database_store, storage::any_log>;
+
+// The shard is compiled once, in local_shard.ipp.
+extern template class shard<storage::database_store, storage::any_log>;
 
 }  // namespace phantomdb::mvcc
