@@ -28,7 +28,7 @@ option(PHANTOMDB_TESTING_LIBRARY "Define phantomdb::testing, on Linux" ON)
 option(PHANTOMDB_EXAMPLES "Build the examples" ${PHANTOMDB_TESTS})
 option(PHANTOMDB_LONG_TESTS "Run the long form of the tests that have one" OFF)
 option(PHANTOMDB_BENCHMARKS "Build the benchmarks" OFF)
-option(PHANTOMDB_BUILD_ONCE "Compile the SQL library in a few large units: sooner done, but an edit rebuilds more" OFF)
+option(PHANTOMDB_BUILD_ONCE "Join the files of the shell and of the tests into a few units: sooner done, but an edit rebuilds more" OFF)
 set(PHANTOMDB_SANITIZE "" CACHE STRING "Sanitizers to build with, for instance address,undefined or thread")
 
 list(PREPEND CMAKE_MODULE_PATH "${PROJECT_SOURCE_DIR}/cmake")
@@ -37,6 +37,8 @@ if(PHANTOMDB_INSTALL)
 endif()
 include(toolchain)
 include(parts)
+set(generated_folder "${PROJECT_BINARY_DIR}/generated")
+include(units)
 
 # The embedding API: headers, and the engine behind them (docs/internals/typed-api.md) compiled once.
 add_library(phantomdb INTERFACE)
@@ -56,7 +58,7 @@ endif()
 
 # What the engine is made with is PUBLIC: the SQL library, the tests and programs that include more than phantomdb.hpp
 # compile parts of it themselves, and all must agree.
-add_library(phantomdb_engine STATIC tools/engine/engine.cpp)
+add_library(phantomdb_engine STATIC ${engine_sources})
 set_target_properties(phantomdb_engine PROPERTIES EXPORT_NAME engine POSITION_INDEPENDENT_CODE ON)
 target_compile_features(phantomdb_engine PUBLIC cxx_std_20)
 target_include_directories(phantomdb_engine PRIVATE include)
@@ -69,27 +71,21 @@ endif()
 
 # Programs' own transactions on simulated nodes (docs/guides/testing.md). Clients are fibers, which are written for Linux.
 if(CMAKE_SYSTEM_NAME STREQUAL "Linux" AND (PHANTOMDB_TESTING_LIBRARY OR PHANTOMDB_TESTS))
-    add_library(phantomdb_testing STATIC tools/testing/testing.cpp)
+    add_library(phantomdb_testing STATIC ${testing_sources})
     add_library(phantomdb::testing ALIAS phantomdb_testing)
     set_target_properties(phantomdb_testing PROPERTIES EXPORT_NAME testing POSITION_INDEPENDENT_CODE ON DISABLE_PRECOMPILE_HEADERS ON)
     target_link_libraries(phantomdb_testing PUBLIC phantomdb PRIVATE $<BUILD_INTERFACE:phantomdb_strict>)
 endif()
 
-# SQL and the server: the templates that only they need are instantiated here, one object file per heavy layer.
-file(GLOB sql_sources CONFIGURE_DEPENDS tools/sqlengine/*.cpp)
-if(PHANTOMDB_SQL AND sql_sources)
+# SQL and the server: the templates that only they need are instantiated here.
+if(PHANTOMDB_SQL)
     add_library(phantomdb_sql STATIC ${sql_sources})
     add_library(phantomdb::sql ALIAS phantomdb_sql)
-    set_target_properties(phantomdb_sql PROPERTIES EXPORT_NAME sql POSITION_INDEPENDENT_CODE ON)
+    set_target_properties(phantomdb_sql PROPERTIES EXPORT_NAME sql POSITION_INDEPENDENT_CODE ON DISABLE_PRECOMPILE_HEADERS ON)
     target_link_libraries(phantomdb_sql PUBLIC phantomdb ${sql_dependencies} PRIVATE $<BUILD_INTERFACE:phantomdb_strict>)
-    set(generated_folder "${PROJECT_BINARY_DIR}/generated")
     include(embed_console)
     target_include_directories(phantomdb_sql PRIVATE "${generated_folder}")
-    if(PHANTOMDB_BUILD_ONCE)
-        set_target_properties(phantomdb_sql PROPERTIES UNITY_BUILD ON UNITY_BUILD_BATCH_SIZE 14)
-        # Names of one file would hide those of another that happens to stand before it.
-        target_compile_options(phantomdb_strict INTERFACE $<$<BOOL:$<TARGET_PROPERTY:UNITY_BUILD>>:-Wno-shadow>)
-    endif()
+    set_target_properties(phantomdb_sql PROPERTIES PHANTOMDB_JOINS_FILES ON)
 endif()
 
 # A tool is a folder in tools/ with its main and whatever belongs to it alone.
@@ -104,6 +100,9 @@ endfunction()
 if(PHANTOMDB_TOOLS)
     phantomdb_add_tool(phantomd CLI11::CLI11 PkgConfig::phantomdb_libpq)
     phantomdb_add_tool(phantomsql CLI11::CLI11 PkgConfig::phantomdb_libedit PkgConfig::phantomdb_libpq)
+    if(PHANTOMDB_BUILD_ONCE)
+        set_target_properties(phantomsql PROPERTIES UNITY_BUILD ON UNITY_BUILD_BATCH_SIZE 12 PHANTOMDB_JOINS_FILES ON)
+    endif()
 endif()
 
 if(PHANTOMDB_INSTALL)

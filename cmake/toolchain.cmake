@@ -22,17 +22,10 @@ if(PROJECT_IS_TOP_LEVEL)  # Within another project, that one chooses.
         set(CMAKE_CXX_COMPILER_LAUNCHER ${CCACHE})
     endif()
 
-    # g++ looks for garbage from 128 MB on, and spends a tenth of its time on that. Where memory is plenty, it begins at 1 or 2 GB.
+    # g++ collects garbage from 256 MB on, which takes a tenth of its time, and then lets its heap double. With these parameters it
+    # begins at about 1 GB and lets the heap grow by 30 %, to fit in the 1.5 GB that tools/build_jobs allows for a process.
     if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
-        cmake_host_system_information(RESULT megabytes QUERY TOTAL_PHYSICAL_MEMORY)
-        cmake_host_system_information(RESULT cores QUERY NUMBER_OF_LOGICAL_CORES)
-        foreach(kilobytes 2000000 1000000)
-            math(EXPR needed "${kilobytes} / 1000 * 4 * ${cores}")
-            if(megabytes GREATER needed)
-                add_compile_options(--param=ggc-min-heapsize=${kilobytes})
-                break()
-            endif()
-        endforeach()
+        add_compile_options(--param=ggc-min-heapsize=800000 --param=ggc-min-expand=30)
     endif()
 
     find_program(MOLD mold)
@@ -55,6 +48,9 @@ if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
     # g++ sees overruns in inlined std::string and std::vector that are not there.
     target_compile_options(phantomdb_strict INTERFACE -Wno-restrict -Wno-stringop-overflow -Wno-stringop-overread
                            -Wno-array-bounds -Wno-maybe-uninitialized)
+    # Where files are joined, g++ takes them for headers, and the names of one would hide those of another that stands before it.
+    target_compile_options(phantomdb_strict INTERFACE
+                           "$<$<BOOL:$<TARGET_PROPERTY:PHANTOMDB_JOINS_FILES>>:-Wno-shadow;-Wno-subobject-linkage>")
     if(CMAKE_CXX_COMPILER_VERSION VERSION_GREATER_EQUAL 13)
         target_compile_options(phantomdb_strict INTERFACE -Wno-dangling-reference)
     endif()

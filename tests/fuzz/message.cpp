@@ -2,7 +2,7 @@
 ///
 /// As a test it tries mutations of good messages from a fixed seed. To search on and on with libFuzzer instead:
 ///     clang++ -std=c++20 -g -O1 -fsanitize=fuzzer,address,undefined -DPHANTOMDB_LIBFUZZER -Iinclude -Itests
-///         tests/fuzz/message.cpp tools/sqlengine/server_message.cpp tools/sqlengine/*scram*.cpp -lcrypto
+///         tests/fuzz/message.cpp -x c++ include/phantomdb/{server/message,server/scram,sql/scram_verifier}.ipp -lcrypto
 #include <phantomdb/server/message.hpp>
 #include <phantomdb/server/scram.hpp>
 

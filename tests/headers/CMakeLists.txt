@@ -2,7 +2,7 @@
 #                     compiled once more for it (who includes what first is read when this is configured).
 #                     Without PHANTOMDB_LONG_TESTS, only the headers at the top and up to 40 that have changed lately.
 # headers.clang       The library and the programs that instantiate it are free of warnings under clang as well, where it is at
-#                     hand: all headers and both libraries in one unit, then each tool and example; nothing is generated.
+#                     hand: all headers and the libraries in one unit, then each tool and example; nothing is generated.
 # An edit makes ninja check again only what includes it.
 
 include(precompiled)
@@ -118,14 +118,13 @@ if(Clang_FOUND)
     set(whole "#include <${whole}>\n")
     file(GLOB programs CONFIGURE_DEPENDS "${PROJECT_SOURCE_DIR}/examples/*.cpp")
     if(TARGET phantomdb_sql)
+        string(APPEND whole "#include <phantomdb/phantomdb.ipp>\n#include <phantomdb/sql.ipp>\n#include <phantomdb/testing.ipp>\n")
         file(GLOB tools CONFIGURE_DEPENDS RELATIVE "${PROJECT_SOURCE_DIR}" "${PROJECT_SOURCE_DIR}/tools/*")
         list(APPEND tools tests/cluster/program tests/compare/program tests/fuzz/program tests/raft/program tests/torture/program)
         foreach(tool IN LISTS tools)
             file(GLOB sources CONFIGURE_DEPENDS "${PROJECT_SOURCE_DIR}/${tool}/*.cpp")
             list(JOIN sources "\"\n#include \"" joined)
-            if(tool MATCHES "^tools/(sql)?engine$")
-                string(APPEND whole "#include \"${joined}\"\n")
-            elseif(sources)
+            if(sources)
                 string(MAKE_C_IDENTIFIER "${tool}" name)
                 file(CONFIGURE OUTPUT ${name}.cpp CONTENT "#include \"${joined}\"\n")
                 list(APPEND programs "${CMAKE_CURRENT_BINARY_DIR}/${name}.cpp")

@@ -73,7 +73,8 @@ def parent(folders: Folders) -> None:
 
     step("it compiles its own file and the engine, with flags of its own choice")
     commands = compiled(build)
-    assert sorted(commands) == ["app/main.cpp", "engine/engine.cpp"], sorted(commands)
+    assert [name for name in commands if not name.startswith("engine/")] == ["app/main.cpp"], sorted(commands)
+    assert any(name.startswith("engine/") for name in commands), sorted(commands)
     assert not re.search(r" -(Wall|Wshadow|O\d|fPIC)", commands["app/main.cpp"]), commands
     assert not re.search(r"-Werror|ccache |-fuse-ld|--ld-path", run("ninja", "-C", build, "-t", "commands"))
     assert "phantomd/main.cpp" in compiled(build, "phantomd")
@@ -81,7 +82,7 @@ def parent(folders: Folders) -> None:
     step("linking SQL brings its library, and no tool")
     lists.write_text(plain.replace("phantomdb::phantomdb", "phantomdb::sql"))
     run(*configure)
-    assert {name.split("/")[0] for name in compiled(build)} == {"app", "engine", "sqlengine"}
+    assert {name.split("/")[0] for name in compiled(build)} == {"app", "engine", "sql"}
 
     step("a library that only SQL needs is missed only by those who ask for SQL")
     lists.write_text(plain)

@@ -57,7 +57,7 @@ def everything_compiles(work: pathlib.Path) -> bool:
     for header in (*INCLUDE.glob("openssl/*.h"), *INCLUDE.glob("*-linux-gnu/openssl/*.h")):
         common.link(work / "deps" / "openssl" / header.name, header)
     headers = sorted({str(path.relative_to(work)) for path in (work / "include").rglob("*.hpp")} - LINUX_HEADERS)
-    units = sorted(str(path) for path in (common.PROJECT / "tools").glob("*engine/*.cpp"))
+    units = ["phantomdb/phantomdb.ipp", "phantomdb/sql.ipp"]
     subprocess.run(["cmake", "-Dgenerated_folder=deps", "-P", common.PROJECT / "cmake/embed_console.cmake"], cwd=work, check=True)
     return compiles(work, "arm64", "everything.cpp", headers + units, "-D__THROW=")  # Debian's crypt.h expects that of glibc
 

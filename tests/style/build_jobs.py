@@ -29,20 +29,20 @@ class Jobs(unittest.TestCase):
         self.assertEqual(jobs(256 * GIGABYTE, {"memory.max": "max"}), (8, ""))
 
     def test_memory_limits_a_small_machine(self):
-        self.assertEqual(jobs(12 * GIGABYTE), (3, ""))
+        self.assertEqual(jobs(5 * GIGABYTE), (3, ""))
 
     def test_a_container_has_its_own_limit(self):
-        self.assertEqual(jobs(256 * GIGABYTE, {"memory.max": 8 * GIGABYTE}), (2, ""))
-        self.assertEqual(jobs(256 * GIGABYTE, {"memory/memory.limit_in_bytes": 8 * GIGABYTE}), (2, ""))
-        self.assertEqual(jobs(12 * GIGABYTE, {"memory/memory.limit_in_bytes": 9223372036854771712}), (3, ""))
+        self.assertEqual(jobs(256 * GIGABYTE, {"memory.max": 4 * GIGABYTE}), (2, ""))
+        self.assertEqual(jobs(256 * GIGABYTE, {"memory/memory.limit_in_bytes": 4 * GIGABYTE}), (2, ""))
+        self.assertEqual(jobs(5 * GIGABYTE, {"memory/memory.limit_in_bytes": 9223372036854771712}), (3, ""))
 
     def test_too_little_memory_gives_one_job_and_a_warning(self):
-        count, warning = jobs(2 * GIGABYTE)
+        count, warning = jobs(GIGABYTE)
         self.assertEqual(count, 1)
-        self.assertIn("Only 2048 MB", warning)
+        self.assertIn("Only 1024 MB", warning)
 
     def test_the_user_can_choose(self):
-        self.assertEqual(jobs(2 * GIGABYTE, CMAKE_BUILD_PARALLEL_LEVEL="5"), (5, ""))
+        self.assertEqual(jobs(GIGABYTE, CMAKE_BUILD_PARALLEL_LEVEL="5"), (5, ""))
 
 
 unittest.main()

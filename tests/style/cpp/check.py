@@ -18,6 +18,7 @@ import sys
 HERE = pathlib.Path(__file__).resolve().parent
 PROJECT = HERE.parents[2]
 FOLDERS = ("benchmarks", "examples", "include", "tests", "tools")
+LISTS = ("phantomdb.ipp", "sql.ipp", "testing.ipp")  # These only include other files, and would bring in whole libraries.
 CLANG_TIDY = "clang-tidy-19"  # Other versions have other checks.
 
 
@@ -26,6 +27,7 @@ def checked_files() -> list[pathlib.Path]:
     if stale := sorted(str(path.relative_to(PROJECT)) for path in exempt if not path.exists()):
         sys.exit("Rename or remove these files in tests/style/cpp/exempt.txt, as they no longer exist:\n" + "\n".join(stale))
     found = {path for folder in FOLDERS for path in (PROJECT / folder).rglob("*") if path.suffix in (".cpp", ".hpp", ".ipp")}
+    found -= {PROJECT / "include" / "phantomdb" / name for name in LISTS}
     # The programs in tests/promises are copies from releases, and are never edited.
     return sorted(path for path in found - exempt if not path.is_relative_to(PROJECT / "tests" / "promises"))
 

@@ -5,6 +5,7 @@
 
 #include <boost/beast/zlib/inflate_stream.hpp>
 
+#include <iterator>
 #include <span>
 
 namespace phantomdb::server::http {
@@ -16,8 +17,12 @@ struct embedded_file {
     std::span<unsigned char const> bytes;  ///< gzipped, except for the page
 };
 
-// Defines `embedded_files`; written by cmake/embed_console.cmake.
+// cmake/embed_console.cmake writes the file that defines `embedded_files`. A build without CMake may lack it.
+#if __has_include(<phantomdb_console.inc>)
 #include <phantomdb_console.inc>
+#else
+constexpr std::span<embedded_file const> embedded_files;
+#endif
 
 std::string_view media_type_of(std::string_view path) {
     if (path.ends_with(".js")) return "text/javascript; charset=utf-8";
@@ -63,6 +68,7 @@ void serve_console_page(channel& talk, std::string page) {
 }  // namespace
 
 void serve_console_file(channel& talk, request const& head) {
+    if (std::empty(embedded_files)) throw refusal(status::not_found, "this server was built without the console");
     std::string_view const path = head.path;
     for (embedded_file const& file : embedded_files) {
         if (file.path != path) continue;

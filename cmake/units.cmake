@@ -1,0 +1,128 @@
+# Generates the translation units of the three libraries from the lists of .ipp files in phantomdb.ipp, sql.ipp and testing.ipp.
+# Included by the build; alone, it prints the units:
+#     cmake -Dgenerated_folder=FOLDER -P cmake/units.cmake
+
+cmake_policy(VERSION 3.25)
+
+# The files of one folder and one library are one unit, unless this table says otherwise. A row has the name of a unit and patterns
+# for its files, without the suffix. `*` does not match a slash. A file belongs to the first row that matches it.
+#
+# Every unit parses the headers and emits inline functions again, so units are as large as 1.5 GB of memory allow, with g++ 12 at -O2.
+# They start in the order of the rows, so the slow ones come first.
+set(units_of_engine
+    "storage            storage/*"  # Nothing joins this one: an edit of a storage engine rebuilds only the store.
+    "mvcc               mvcc/*"
+    "functions          functions/*"
+    "packed_functions   functions/packed/*"
+    "database           database/* exec/* exec/*/*"
+    "instance           instance/* instance/*/*"
+    "table              table/* table/*/* catalog/*"
+    "patterns           functions/regex/* functions/documents/*"
+    "value              base/* codec/* query/* schema/* value/*")
+set(units_of_sql
+    "exec               exec/*/* table/*/*"
+    "cluster            cluster/*"
+    "dispatch           sql/dispatch/*"
+    "session            sql/session/*"
+    "routine            sql/routine/*"
+    "define_1           sql/define/[a-c]*"
+    "define_2           sql/define/[d-n]*"
+    "define_3           sql/define/*"
+    "system             sql/system/* sql/debug/*"
+    "monitor            sql/monitor/* sql/sagas/*"
+    "connection         sql/* sql/completion/* sql/shards/* sql/spread/*"
+    "copy               sql/copy/* sql/replication/* sql/documents/*"
+    "plan               plan/* sql/index/* sql/statistics/* sql/estimation/*"
+    "bind_1             sql/bind/[a-l]*"
+    "bind_2             sql/bind/* sql/parse/*"
+    "server             server/*"
+    "http               server/http/*"
+    "functions_1        functions/[a-i]*"
+    "functions_2        functions/*"
+    "import             sql/import/* sql/collation/* value/*")
+set(units_of_testing
+    "testing            testing/* testing/*/*")
+
+# Sets `result` to the .ipp files that `file` includes. All paths are relative to `folder`.
+function(phantomdb_included_definitions folder file result)
+    file(STRINGS "${folder}/${file}" lines REGEX "^#include <phantomdb/.*\\.ipp>")
+    list(TRANSFORM lines REPLACE "^#include <phantomdb/([^>]*)>.*" "\\1")
+    set(${result} ${lines} PARENT_SCOPE)
+endfunction()
+
+# Sets `result` to the name of the unit that `file` belongs to by the rows of `table`.
+function(phantomdb_unit_of file table result)
+    foreach(row IN LISTS table)
+        string(REGEX REPLACE " +" ";" patterns "${row}")
+        list(POP_FRONT patterns unit)
+        list(JOIN patterns "|" pattern)
+        string(REPLACE "*" "[^/]*" pattern "${pattern}")
+        if(file MATCHES "^(${pattern})\\.ipp$")
+            set(${result} ${unit} PARENT_SCOPE)
+            return()
+        endif()
+    endforeach()
+    cmake_path(GET file PARENT_PATH folder)
+    string(REPLACE "/" "_" unit "${folder}")
+    set(${result} ${unit} PARENT_SCOPE)
+endfunction()
+
+# Writes the units to `output`/<library>/, and sets <library>_sources to them. Fails unless each .ipp file in the subfolders of `folder`
+# is compiled exactly once.
+function(phantomdb_write_units folder output)
+    set(libraries engine sql testing)
+    set(lists phantomdb.ipp sql.ipp testing.ipp)
+    foreach(library list IN ZIP_LISTS libraries lists)
+        set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS "${folder}/${list}")
+        phantomdb_included_definitions("${folder}" ${list} files)
+        list(TRANSFORM units_of_${library} REPLACE " .*" "" OUTPUT_VARIABLE units)
+        foreach(file IN LISTS files)
+            if(NOT EXISTS "${folder}/${file}")
+                message(SEND_ERROR "${list} lists ${file}, which does not exist")
+            elseif(list_of_${file})
+                message(SEND_ERROR "${file} is listed twice: in ${list_of_${file}} and in ${list}")
+            endif()
+            phantomdb_unit_of(${file} "${units_of_${library}}" unit)
+            set(list_of_${file} ${list})
+            set(unit_of_${file} ${library}/${unit})
+            string(APPEND text_of_${library}/${unit} "#include <phantomdb/${file}>\n")
+            list(APPEND units ${unit})
+        endforeach()
+        list(REMOVE_DUPLICATES units)
+        set(sources "")
+        foreach(unit IN LISTS units)
+            if(DEFINED text_of_${library}/${unit})
+                file(CONFIGURE OUTPUT "${output}/${library}/${unit}.cpp" CONTENT "${text_of_${library}/${unit}}")
+                list(APPEND sources "${output}/${library}/${unit}.cpp")
+            endif()
+        endforeach()
+        set(${library}_sources ${sources} PARENT_SCOPE)
+    endforeach()
+
+    if(NOT CMAKE_SCRIPT_MODE_FILE)
+        set(watched CONFIGURE_DEPENDS)
+    endif()
+    file(GLOB_RECURSE files ${watched} RELATIVE "${folder}" "${folder}/*.ipp")
+    list(REMOVE_ITEM files ${lists})
+    foreach(file IN LISTS files)
+        if(NOT list_of_${file})
+            message(SEND_ERROR "${file} is in no list: add it to phantomdb.ipp, sql.ipp or testing.ipp")
+            continue()
+        endif()
+        phantomdb_included_definitions("${folder}" ${file} others)
+        foreach(other IN LISTS others)
+            if(NOT "${unit_of_${other}}" STREQUAL "${unit_of_${file}}")
+                message(SEND_ERROR "${file} includes ${other}, so both must be in one unit: see the table in cmake/units.cmake")
+            endif()
+        endforeach()
+    endforeach()
+endfunction()
+
+get_filename_component(generated_folder "${generated_folder}" ABSOLUTE)
+get_filename_component(library_folder "${CMAKE_CURRENT_LIST_DIR}/../include/phantomdb" ABSOLUTE)
+phantomdb_write_units("${library_folder}" "${generated_folder}")
+if(CMAKE_SCRIPT_MODE_FILE)
+    foreach(source IN LISTS engine_sources sql_sources testing_sources)
+        message(STATUS "${source}")
+    endforeach()
+endif()

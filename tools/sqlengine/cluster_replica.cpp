@@ -1,2 +1,0 @@
-#include <phantomdb/cluster/image_exchange.ipp>
-#include <phantomdb/cluster/replica.ipp>

@@ -1,1 +1,0 @@
-#include <phantomdb/cluster/transport.ipp>

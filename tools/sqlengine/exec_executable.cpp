@@ -1,1 +1,0 @@
-#include <phantomdb/exec/compiler/executable.ipp>

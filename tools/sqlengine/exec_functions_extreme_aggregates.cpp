@@ -1,1 +1,0 @@
-#include <phantomdb/functions/extreme_aggregates.ipp>

@@ -1,1 +1,0 @@
-#include <phantomdb/functions/json.ipp>

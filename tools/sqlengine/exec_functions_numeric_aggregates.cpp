@@ -1,1 +1,0 @@
-#include <phantomdb/functions/numeric_aggregates.ipp>

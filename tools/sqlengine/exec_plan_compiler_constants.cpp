@@ -1,1 +1,0 @@
-#include <phantomdb/exec/compiler/plan_compiler_constants.ipp>

@@ -1,1 +1,0 @@
-#include <phantomdb/table/reservations/reservations.ipp>

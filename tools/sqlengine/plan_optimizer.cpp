@@ -1,1 +1,0 @@
-#include <phantomdb/plan/optimizer.ipp>

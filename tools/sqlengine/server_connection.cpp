@@ -1,2 +1,0 @@
-#include <phantomdb/server/admission.ipp>
-#include <phantomdb/server/connection.ipp>

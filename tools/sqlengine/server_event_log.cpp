@@ -1,1 +1,0 @@
-#include <phantomdb/server/event_log.ipp>

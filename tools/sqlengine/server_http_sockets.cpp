@@ -1,2 +1,0 @@
-#include <phantomdb/server/http/channel.ipp>
-#include <phantomdb/server/http/port.ipp>

@@ -1,1 +1,0 @@
-#include <phantomdb/server/message.ipp>

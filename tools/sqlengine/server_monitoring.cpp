@@ -1,2 +1,0 @@
-#include <phantomdb/server/monitoring.ipp>
-#include <phantomdb/server/span_export.ipp>

@@ -1,1 +1,0 @@
-#include <phantomdb/server/scram.ipp>

@@ -1,2 +1,0 @@
-// Instantiates the server inside of a program.
-#include <phantomdb/server/serve.ipp>

@@ -1,1 +1,0 @@
-#include <phantomdb/server/wire_sink.ipp>

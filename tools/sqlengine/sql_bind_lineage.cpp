@@ -1,2 +1,0 @@
-// Instantiates the tracing of values through bound statements.
-#include <phantomdb/sql/bind/lineage.ipp>

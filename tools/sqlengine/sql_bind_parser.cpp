@@ -1,2 +1,0 @@
-// Instantiates the SQL parser.
-#include <phantomdb/sql/parse/parser.ipp>

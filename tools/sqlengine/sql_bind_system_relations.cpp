@@ -1,1 +1,0 @@
-#include <phantomdb/sql/bind/system_relations.ipp>

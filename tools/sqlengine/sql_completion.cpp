@@ -1,2 +1,0 @@
-#include <phantomdb/sql/completion.ipp>
-#include <phantomdb/sql/completion/statement_outline.ipp>

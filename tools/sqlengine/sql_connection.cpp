@@ -1,2 +1,0 @@
-// Instantiates SQL from C++.
-#include <phantomdb/sql/connection.ipp>

@@ -1,2 +1,0 @@
-#include <phantomdb/sql/define/database.ipp>
-#include <phantomdb/sql/define/database_copy.ipp>

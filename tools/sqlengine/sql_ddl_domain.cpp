@@ -1,2 +1,0 @@
-// Instantiates the types made by CREATE DOMAIN.
-#include <phantomdb/sql/define/domain.ipp>

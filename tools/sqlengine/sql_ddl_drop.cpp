@@ -1,2 +1,0 @@
-#include <phantomdb/sql/define/drop.ipp>
-#include <phantomdb/sql/define/object_parts.ipp>

@@ -1,1 +1,0 @@
-#include <phantomdb/sql/define/expression_code.ipp>

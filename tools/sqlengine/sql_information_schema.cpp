@@ -1,1 +1,0 @@
-#include <phantomdb/sql/system/information_schema.ipp>

@@ -1,1 +1,0 @@
-#include <phantomdb/sql/instance.ipp>

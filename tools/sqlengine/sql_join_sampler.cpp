@@ -1,1 +1,0 @@
-#include <phantomdb/sql/estimation/join_sampler.ipp>

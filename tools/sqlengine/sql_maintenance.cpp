@@ -1,2 +1,0 @@
-#include <phantomdb/sql/bind/rule_check.ipp>
-#include <phantomdb/sql/maintenance.ipp>

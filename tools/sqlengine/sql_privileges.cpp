@@ -1,2 +1,0 @@
-#include <phantomdb/sql/define/owned.ipp>
-#include <phantomdb/sql/define/privileges.ipp>

@@ -1,1 +1,0 @@
-#include <phantomdb/sql/scram_verifier.ipp>

@@ -1,3 +1,0 @@
-#include <phantomdb/sql/dispatch/extended_query.ipp>
-#include <phantomdb/sql/dispatch/session.ipp>
-#include <phantomdb/sql/dispatch/statement.ipp>

@@ -1,1 +1,0 @@
-#include <phantomdb/sql/dispatch/compile.ipp>

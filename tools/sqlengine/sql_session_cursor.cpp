@@ -1,1 +1,0 @@
-#include <phantomdb/sql/session/cursor.ipp>

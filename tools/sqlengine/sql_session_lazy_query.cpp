@@ -1,1 +1,0 @@
-#include <phantomdb/sql/session/lazy_query.ipp>

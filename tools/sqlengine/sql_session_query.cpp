@@ -1,2 +1,0 @@
-#include <phantomdb/sql/dispatch/query.ipp>
-#include <phantomdb/sql/session/reader_barriers.ipp>

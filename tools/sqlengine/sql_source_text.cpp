@@ -1,1 +1,0 @@
-#include <phantomdb/sql/parse/source_text.ipp>

@@ -1,1 +1,0 @@
-#include <phantomdb/sql/system/functions.ipp>

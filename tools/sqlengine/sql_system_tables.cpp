@@ -1,2 +1,0 @@
-#include <phantomdb/sql/system/catalog.ipp>
-#include <phantomdb/sql/system/tables.ipp>

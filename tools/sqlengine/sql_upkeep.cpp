@@ -1,2 +1,0 @@
-// Instantiates backup and check from C++.
-#include <phantomdb/sql/upkeep.ipp>

@@ -1,1 +1,0 @@
-#include <phantomdb/sql/define/vacuum.ipp>

@@ -1,1 +1,0 @@
-#include <phantomdb/value/text_decoder.ipp>
