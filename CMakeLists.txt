@@ -134,9 +134,9 @@ if(PHANTOMDB_TESTS)
     if(TARGET phantomd)  # tortures what the tests torture, for as long as one likes; not installed
         file(GLOB torture_sources CONFIGURE_DEPENDS tests/torture/program/*.cpp)
         add_executable(torture ${torture_sources})
-        target_link_libraries(torture PRIVATE failing_new phantomdb phantomdb_strict CLI11::CLI11 PkgConfig::phantomdb_libpq OpenSSL::Crypto)
+        target_link_libraries(torture PRIVATE failing_new test_paths phantomdb phantomdb_strict CLI11::CLI11 PkgConfig::phantomdb_libpq
+                              OpenSSL::Crypto)
         target_include_directories(torture PRIVATE tests)
-        target_compile_definitions(torture PRIVATE PHANTOMDB_BINARY_FOLDER="${PROJECT_BINARY_DIR}")
         add_dependencies(torture phantomd)
         add_executable(compare tests/compare/program/main.cpp)  # the statements of the tests beside PostgreSQL, as many as one likes; not installed
         target_link_libraries(compare PRIVATE statement_comparison phantomdb_strict CLI11::CLI11)

@@ -19,7 +19,14 @@ if(PROJECT_IS_TOP_LEVEL)  # Within another project, that one chooses.
 
     find_program(CCACHE ccache)
     if(CCACHE AND NOT CMAKE_CXX_COMPILER_LAUNCHER)
-        set(CMAKE_CXX_COMPILER_LAUNCHER ${CCACHE})
+        # With a base folder, ccache makes paths relative, so clones share their objects. In depend mode it compares whole files and
+        # never the preprocessor's output, which lacks the macros. That makes it safe for the precompiled headers of g++. Those of clang
+        # record the times of files, and are not cached.
+        set(settings "CCACHE_BASEDIR=${PROJECT_SOURCE_DIR}" CCACHE_DEPEND=1)
+        if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
+            list(APPEND settings CCACHE_SLOPPINESS=pch_defines,time_macros)
+        endif()
+        set(CMAKE_CXX_COMPILER_LAUNCHER ${CMAKE_COMMAND} -E env ${settings} ${CCACHE})
     endif()
 
     # g++ collects garbage from 256 MB on, which takes a tenth of its time, and then lets its heap double. With these parameters it

@@ -6,21 +6,24 @@ set(CMAKE_RUNTIME_OUTPUT_DIRECTORY "${CMAKE_CURRENT_BINARY_DIR}")
 find_package(Catch2 REQUIRED)
 include(joined_tests)
 
+configure_file(support/paths.cpp.in paths.cpp @ONLY)
+add_library(test_paths STATIC "${CMAKE_CURRENT_BINARY_DIR}/paths.cpp")
+target_include_directories(test_paths PUBLIC "${CMAKE_CURRENT_SOURCE_DIR}")
+
 add_library(test_support STATIC support/main.cpp)
 target_include_directories(test_support PUBLIC "${CMAKE_CURRENT_SOURCE_DIR}")
-target_link_libraries(test_support PUBLIC phantomdb Catch2::Catch2 PRIVATE phantomdb_strict)
-target_compile_definitions(test_support PUBLIC PHANTOMDB_SOURCE_FOLDER="${PROJECT_SOURCE_DIR}"
-                                               PHANTOMDB_BINARY_FOLDER="${PROJECT_BINARY_DIR}")
+target_link_libraries(test_support PUBLIC test_paths phantomdb Catch2::Catch2 PRIVATE phantomdb_strict)
 find_package(PkgConfig REQUIRED)
 pkg_check_modules(libpq REQUIRED IMPORTED_TARGET libpq)
 
-# Where all is built once, tests share Catch2 and the standard library precompiled. Elsewhere that would keep ccache from them.
+# Where all is built once, tests share Catch2 and the standard library precompiled.
 if(PHANTOMDB_BUILD_ONCE)
     file(CONFIGURE OUTPUT prelude.cpp CONTENT "")
     add_library(test_prelude OBJECT "${CMAKE_CURRENT_BINARY_DIR}/prelude.cpp")
     set_target_properties(test_prelude PROPERTIES DISABLE_PRECOMPILE_HEADERS OFF)
+    target_include_directories(test_prelude PRIVATE "${CMAKE_CURRENT_SOURCE_DIR}")
     target_link_libraries(test_prelude PRIVATE Catch2::Catch2 phantomdb_strict)
-    target_precompile_headers(test_prelude PRIVATE support/catch.hpp <algorithm> <charconv> <condition_variable> <deque> <filesystem>
+    target_precompile_headers(test_prelude PRIVATE <support/catch.hpp> <algorithm> <charconv> <condition_variable> <deque> <filesystem>
                               <fstream> <future> <iostream> <list> <map> <random> <ranges> <set> <shared_mutex> <span> <sstream>
                               <thread> <unordered_map> <unordered_set> <variant>)
 endif()
@@ -47,8 +50,7 @@ list(FILTER comparison_sources EXCLUDE REGEX "/program/[^/]+$")
 add_library(statement_comparison STATIC ${comparison_sources})
 target_compile_features(statement_comparison PUBLIC cxx_std_20)
 target_include_directories(statement_comparison PUBLIC "${CMAKE_CURRENT_SOURCE_DIR}" PRIVATE "${PROJECT_SOURCE_DIR}/include")
-target_compile_definitions(statement_comparison PUBLIC PHANTOMDB_BINARY_FOLDER="${PROJECT_BINARY_DIR}")
-target_link_libraries(statement_comparison PUBLIC PkgConfig::libpq Threads::Threads PRIVATE phantomdb_strict)
+target_link_libraries(statement_comparison PUBLIC test_paths PkgConfig::libpq Threads::Threads PRIVATE phantomdb_strict)
 use_prelude(statement_comparison)
 
 # Makes up what clients send and looks for what ends a server: for test_fuzz, and for the program in fuzz/program.
@@ -57,9 +59,7 @@ if(PHANTOMDB_SQL)
     list(FILTER fuzzing_sources EXCLUDE REGEX "/program/[^/]+$")
     add_library(session_fuzzing STATIC ${fuzzing_sources})
     target_include_directories(session_fuzzing PUBLIC "${CMAKE_CURRENT_SOURCE_DIR}")
-    target_compile_definitions(session_fuzzing PRIVATE PHANTOMDB_SOURCE_FOLDER="${PROJECT_SOURCE_DIR}"
-                                                       PHANTOMDB_BINARY_FOLDER="${PROJECT_BINARY_DIR}")
-    target_link_libraries(session_fuzzing PUBLIC phantomdb_sql PRIVATE phantomdb_strict)
+    target_link_libraries(session_fuzzing PUBLIC test_paths phantomdb_sql PRIVATE phantomdb_strict)
 endif()
 
 # These compile far longer than they run.

@@ -3,6 +3,7 @@
 
 #include "support/catch.hpp"
 #include "support/corpus.hpp"
+#include "support/paths.hpp"
 #include "support/phantomd.hpp"
 #include "support/postgres.hpp"
 #include "support/process.hpp"
@@ -20,7 +21,7 @@ struct named_statement {
 
 /// Reads a file of statements, each under a line "-- name" after an empty line.
 inline std::vector<named_statement> statements_of(std::string const& file) {
-    std::ifstream in(std::string(PHANTOMDB_SOURCE_FOLDER "/tests/chinook/") + file);
+    std::ifstream in(phantomdb::test::source_path("tests/chinook/") + file);
     REQUIRE(in);
     std::vector<named_statement> found;
     std::string line, previous;

@@ -8,6 +8,7 @@
 
 #include "cluster/real_cluster.hpp"
 #include "support/catch.hpp"
+#include "support/paths.hpp"
 #include "support/phantomd.hpp"
 
 using namespace phantomdb;
@@ -66,7 +67,7 @@ TEST_CASE("one server answers readers while DDL waits for the disk") {
 #endif
     test::temporary_folder folder;
     std::string const stall = folder / "stall";
-    std::string const preload = std::string("LD_PRELOAD=") + PHANTOMDB_BINARY_FOLDER + "/tests/libstalling_disk.so";
+    std::string const preload = "LD_PRELOAD=" + test::build_path("tests/libstalling_disk.so");
     test::phantomd_server const server(folder / "data", {}, "127.0.0.1:0",
                                        {"env", preload, "PHANTOMDB_STALL=" + stall});
     read_during_commit(server.connection(), {server.connection()}, [&](bool is_stalled) {

@@ -13,6 +13,7 @@
 #include "cluster/namespaces.hpp"
 #include "cluster/relay.hpp"
 #include "cluster/ways.hpp"
+#include "support/paths.hpp"
 #include "support/phantomd.hpp"
 #include "support/postgres.hpp"
 
@@ -257,7 +258,7 @@ private:
         process_options options;
         options.errors = folder_ / ("log" + number);
         if (disks_ == disks::stalling) {
-            options.environment = {std::string("LD_PRELOAD=") + PHANTOMDB_BINARY_FOLDER + "/tests/libstalling_disk.so",
+            options.environment = {"LD_PRELOAD=" + phantomdb::test::build_path("tests/libstalling_disk.so"),
                                    "PHANTOMDB_STALL=" + stall_of(n.number),
                                    "PHANTOMDB_STALL_SHORT=" + stall_of(n.number) + ".short",
                                    "PHANTOMDB_TIGHT_DISK=" + stall_of(n.number) + ".tight"};

@@ -15,6 +15,7 @@
 #include "cluster/real_cluster.hpp"
 #include "cluster/recorder.hpp"
 #include "support/catch.hpp"
+#include "support/paths.hpp"
 
 using namespace phantomdb;
 using namespace std::chrono_literals;
@@ -533,8 +534,7 @@ TEST_CASE("tools/cluster starts three nodes, says how to reach them, and ends wi
     options.errors = folder / "errors";
     options.environment = {"PHANTOMD=" + test::tool("phantomd")};
     test::process script(
-        {PHANTOMDB_SOURCE_FOLDER "/tools/cluster", folder / "place", "--ports", ports, "--cluster-ports", three()},
-        options);
+        {test::source_path("tools/cluster"), folder / "place", "--ports", ports, "--cluster-ports", three()}, options);
     for (int patience = 0; patience < 3000 && said("said").find("phantom.cluster") == std::string::npos; ++patience) {
         INFO(said("errors"));
         REQUIRE(script.running());

@@ -6,6 +6,7 @@
 #include "compare/running/report.hpp"
 #include "compare/running/servers.hpp"
 #include "support/catch.hpp"
+#include "support/paths.hpp"
 
 using namespace phantomdb;
 
@@ -59,7 +60,7 @@ TEST_CASE("generated statements do the same with and without indexes") {
 }
 
 TEST_CASE("the manual lists every difference that the comparison excuses") {
-    std::ifstream file(PHANTOMDB_SOURCE_FOLDER "/docs/reference/sql-differences.md");
+    std::ifstream file(test::source_path("docs/reference/sql-differences.md"));
     std::ostringstream page;
     page << file.rdbuf();
     // Lines are broken anywhere.

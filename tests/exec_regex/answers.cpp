@@ -4,6 +4,7 @@
 
 #include "findings.hpp"
 #include "support/catch.hpp"
+#include "support/paths.hpp"
 
 using namespace phantomdb;
 using namespace phantomdb::test;
@@ -38,7 +39,7 @@ std::string without_escapes(std::string_view text) {
 std::vector<answered_case> const& answered_cases() {
     static std::vector<answered_case> const all = [] {
         std::vector<answered_case> cases;
-        std::ifstream file(PHANTOMDB_SOURCE_FOLDER "/tests/exec_regex/answers.txt");
+        std::ifstream file(source_path("tests/exec_regex/answers.txt"));
         for (std::string line; std::getline(file, line);) {
             if (line.empty() || line.front() == '#') continue;
             std::vector<std::string> fields(1);

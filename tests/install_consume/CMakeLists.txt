@@ -13,7 +13,7 @@ foreach(part IN LISTS parts)
         add_test(NAME install_consume.${part}
                  COMMAND ${CMAKE_COMMAND} -DBUILD=${PROJECT_BINARY_DIR} -DPROJECT=${CMAKE_CURRENT_SOURCE_DIR}/${part}
                          -DFOLDER=${CMAKE_CURRENT_BINARY_DIR}/${part} -DCOMPILER=${CMAKE_CXX_COMPILER}
-                         "-DLAUNCHER=${CMAKE_CXX_COMPILER_LAUNCHER}" "-DFLAGS=${flags}"
+                         "-DFLAGS=${flags}"
                          -P ${CMAKE_CURRENT_SOURCE_DIR}/consume.cmake)
         set_tests_properties(install_consume.${part} PROPERTIES TIMEOUT 600)
     endif()

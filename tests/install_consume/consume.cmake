@@ -11,6 +11,6 @@ endfunction()
 file(REMOVE_RECURSE "${FOLDER}")
 run(${CMAKE_COMMAND} --install "${BUILD}" --prefix "${FOLDER}/installed")
 run(${CMAKE_COMMAND} -G Ninja -S "${PROJECT}" -B "${FOLDER}/build" "-DCMAKE_PREFIX_PATH=${FOLDER}/installed"
-    "-DCMAKE_CXX_COMPILER=${COMPILER}" "-DCMAKE_CXX_COMPILER_LAUNCHER=${LAUNCHER}" "-DCMAKE_CXX_FLAGS=${FLAGS}")
+    "-DCMAKE_CXX_COMPILER=${COMPILER}" "-DCMAKE_CXX_FLAGS=${FLAGS}")
 run(${CMAKE_COMMAND} --build "${FOLDER}/build")
 run("${FOLDER}/build/consumer" "${FOLDER}/database")

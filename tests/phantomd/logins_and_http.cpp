@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "support/catch.hpp"
+#include "support/paths.hpp"
 #include "support/phantomd.hpp"
 #include "support/postgres.hpp"
 #include "what_servers_say.hpp"
@@ -154,7 +155,7 @@ TEST_CASE("HTTP takes absolute targets, needs Host, sends Date and heeds Accept-
     CHECK(status_of(web.exchange("GET /health HTTP/1.1\r\n\r\n")) == "400");
     CHECK_THAT(web.request("GET /health"), contains("\r\nDate: ") && contains(" GMT\r\n"));
 
-    for (auto const& asset : std::filesystem::directory_iterator(PHANTOMDB_SOURCE_FOLDER "/console/dist/assets")) {
+    for (auto const& asset : std::filesystem::directory_iterator(source_path("console/dist/assets"))) {
         if (asset.file_size() > 20'000) continue;
         std::string const get = "GET /assets/" + asset.path().filename().string();
         for (std::string const codings : {"identity", "gzip;q=0.0, *"}) {

@@ -8,6 +8,7 @@
 ///     create table refers (id int primary key, j jsonb references by_document on update cascade);
 
 #include "support/catch.hpp"
+#include "support/paths.hpp"
 #include "support/phantomd.hpp"
 #include "support/postgres.hpp"
 
@@ -31,7 +32,7 @@ std::string state(sql_client& client, std::string const& statement) { return cli
 
 TEST_CASE("indexes that order documents by their bytes answer right, are kept up, and change with REINDEX") {
     temporary_folder const files;
-    std::string const folder = files / "data", image = PHANTOMDB_SOURCE_FOLDER "/tests/phantomd/older_documents.image";
+    std::string const folder = files / "data", image = source_path("tests/phantomd/older_documents.image");
     auto const run = [](std::vector<std::string> arguments) {
         arguments.insert(arguments.begin(), tool("phantomd"));
         return run_program(std::move(arguments));

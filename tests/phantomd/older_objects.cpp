@@ -7,6 +7,7 @@
 ///     create view joined as select v || 'x' as t, length('x:' || v) as n from notes where v || 'x' like '%x';
 
 #include "support/catch.hpp"
+#include "support/paths.hpp"
 #include "support/phantomd.hpp"
 #include "support/postgres.hpp"
 
@@ -14,7 +15,7 @@ using namespace phantomdb::test;
 
 TEST_CASE("older objects concatenate a tsvector and an untyped constant as text") {
     temporary_folder folder;
-    std::string const image = PHANTOMDB_SOURCE_FOLDER "/tests/phantomd/older_tsvector.image", data = folder / "data";
+    std::string const image = source_path("tests/phantomd/older_tsvector.image"), data = folder / "data";
     REQUIRE(run_program({tool("phantomd"), "--restore", image, "--data", data}).status == 0);
     phantomd_server server(data);
     sql_client client(server.connection());

@@ -9,6 +9,7 @@
 ///     create database shop owner clerk;                       with a table of clerk's: goods (id int primary key, name text)
 
 #include "support/catch.hpp"
+#include "support/paths.hpp"
 #include "support/phantomd.hpp"
 #include "support/postgres.hpp"
 #include "what_servers_say.hpp"
@@ -98,7 +99,7 @@ TEST_CASE("roles: what is said of them is there after a restart, and their passw
 
 TEST_CASE("roles: those of an older version stay what they were") {
     temporary_folder folder;
-    std::string const image = PHANTOMDB_SOURCE_FOLDER "/tests/phantomd/older_roles.image", data = folder / "data";
+    std::string const image = source_path("tests/phantomd/older_roles.image"), data = folder / "data";
     REQUIRE(run_program({tool("phantomd"), "--restore", image, "--data", data}).status == 0);
     phantomd_server server(data);
     sql_client clerk(server.connection("user=clerk password=pencil dbname=shop"));
@@ -150,7 +151,7 @@ TEST_CASE("roles: who may end and cancel the sessions of others") {
 
 TEST_CASE("roles: what a version without privileges made is open until somebody says GRANT or REVOKE") {
     temporary_folder folder;
-    std::string const image = PHANTOMDB_SOURCE_FOLDER "/tests/phantomd/older_roles.image", data = folder / "data";
+    std::string const image = source_path("tests/phantomd/older_roles.image"), data = folder / "data";
     REQUIRE(run_program({tool("phantomd"), "--restore", image, "--data", data}).status == 0);
     auto const say = [&](std::string const& role, std::string const& statement) {
         auto const said = run_program(

@@ -4,6 +4,7 @@
 #include <fstream>
 
 #include "support/catch.hpp"
+#include "support/paths.hpp"
 #include "support/phantomd.hpp"
 #include "support/postgres.hpp"
 
@@ -16,7 +17,7 @@ TEST_CASE("nextval answers once its number is on disk") {
 #endif
     temporary_folder folder;
     std::string const stall = folder / "stall";
-    std::string const preload = std::string("LD_PRELOAD=") + PHANTOMDB_BINARY_FOLDER + "/tests/libstalling_disk.so";
+    std::string const preload = "LD_PRELOAD=" + build_path("tests/libstalling_disk.so");
     phantomd_server const server(folder / "data", {}, "127.0.0.1:0", {"env", preload, "PHANTOMDB_STALL=" + stall});
     sql_client client(server.connection()), other(server.connection());
     REQUIRE(client.query("create sequence s").ok());

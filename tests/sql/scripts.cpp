@@ -4,6 +4,7 @@
 #include "cluster/real_cluster.hpp"
 #include "sql/script.hpp"
 #include "support/catch.hpp"
+#include "support/paths.hpp"
 #include "support/phantomd.hpp"
 #include "support/postgres.hpp"
 
@@ -167,7 +168,7 @@ std::vector<std::filesystem::path> chosen_scripts() {
     char const* const chosen = std::getenv("PHANTOMDB_SCRIPTS");
     std::regex const wanted(chosen != nullptr ? chosen : "");
     std::vector<std::filesystem::path> files;
-    for (auto const& file : std::filesystem::directory_iterator(PHANTOMDB_SOURCE_FOLDER "/tests/sql")) {
+    for (auto const& file : std::filesystem::directory_iterator(source_path("tests/sql"))) {
         if (file.path().extension() != ".sql" || !std::regex_search(file.path().stem().string(), wanted)) continue;
         files.push_back(file.path());
     }

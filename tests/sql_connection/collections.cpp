@@ -2,6 +2,7 @@
 #include <phantomdb/sql/json_collection.hpp>
 
 #include "support/catch.hpp"
+#include "support/paths.hpp"
 
 #include <fstream>
 #include <iterator>
@@ -33,7 +34,7 @@ constexpr auto young = pdb::from<customers> | pdb::where(36.4 > pdb::path<&custo
 static_assert(pdb::plan_of<buyers>.access == pdb::access::path_range && !pdb::scans<young>);
 
 TEST_CASE("each filter of filters.json finds its documents, with and without indexes") {
-    std::ifstream file(PHANTOMDB_SOURCE_FOLDER "/tests/documents/filters.json");
+    std::ifstream file(phantomdb::test::source_path("tests/documents/filters.json"));
     std::string const json(std::istreambuf_iterator<char>(file), {});
     auto const directory = pdb::instance::in_memory();
     pdb::connection sql(directory);

@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "sql_session/stage.hpp"
+#include "support/paths.hpp"
 #include "support/process.hpp"
 
 using namespace phantomdb;
@@ -43,7 +44,7 @@ struct pair_of_stages {
 std::vector<std::string> scripts() {
     std::vector<std::string> all;
     for (char const* file : {"compared_definitions.cpp", "compared_sessions.cpp"}) {
-        std::ifstream in(std::string(PHANTOMDB_SOURCE_FOLDER "/tests/sql_session/") + file);
+        std::ifstream in(source_path("tests/sql_session/") + file);
         std::stringstream whole;
         whole << in.rdbuf();
         std::string const text = whole.str();

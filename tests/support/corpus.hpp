@@ -1,6 +1,8 @@
 /// @file Other people's data for tests: found beside the checkout or where PHANTOMDB_CORPUS says; never part of the project.
 #pragma once
 
+#include "support/paths.hpp"
+
 #include <cstdlib>
 #include <filesystem>
 #include <string>
@@ -9,7 +11,7 @@ namespace phantomdb::test {
 
 inline std::filesystem::path corpus_folder() {
     if (char const* given = std::getenv("PHANTOMDB_CORPUS")) return given;
-    return std::filesystem::path(PHANTOMDB_SOURCE_FOLDER) / ".." / "shared" / "data";
+    return source_path("../shared/data");
 }
 
 /// A file of the corpus; empty where it is missing.

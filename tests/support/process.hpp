@@ -2,6 +2,7 @@
 #pragma once
 
 #include "support/folder.hpp"
+#include "support/paths.hpp"
 
 #include <arpa/inet.h>
 #include <fcntl.h>
@@ -189,6 +190,6 @@ inline program_result run_program(std::vector<std::string> command, std::string 
 }
 
 /// The path of a tool of this build, for instance `phantomd`.
-inline std::string tool(std::string const& name) { return std::string(PHANTOMDB_BINARY_FOLDER "/") + name; }
+inline std::string tool(std::string const& name) { return build_path(name); }
 
 }  // namespace phantomdb::test

@@ -4,6 +4,7 @@
 #include "fuzz/sessions/tokens.hpp"
 #include "fuzz/sessions/writer.hpp"
 #include "sql/script.hpp"
+#include "support/paths.hpp"
 #include "support/process.hpp"
 
 #include <algorithm>
@@ -17,7 +18,7 @@ namespace {
 std::vector<std::vector<std::string>> const& known_scripts() {
     static std::vector<std::vector<std::string>> const all = [] {
         std::vector<std::filesystem::path> files;
-        for (auto const& entry : std::filesystem::directory_iterator(PHANTOMDB_SOURCE_FOLDER "/tests/sql")) {
+        for (auto const& entry : std::filesystem::directory_iterator(test::source_path("tests/sql"))) {
             if (entry.path().extension() == ".sql") files.push_back(entry.path());
         }
         std::ranges::sort(files);

@@ -50,7 +50,7 @@ def units(build: pathlib.Path, files: list[pathlib.Path]) -> dict[pathlib.Path, 
     headers.parent.mkdir(exist_ok=True)
     headers.write_text("".join(f'#include "{path}"\n' for path in unit_of))
     for joined in (build / "tests" / "joined").glob("*.cpp"):  # cmake/joined_tests.cmake writes these.
-        unit_of |= {pathlib.Path(name): joined for name in re.findall(r'^#include "(/.*\.cpp)"$', joined.read_text(), re.M)}
+        unit_of |= {PROJECT / "tests" / name: joined for name in re.findall(r"^#include <(.*\.cpp)>$", joined.read_text(), re.M)}
     found: dict[pathlib.Path, list[pathlib.Path]] = {}
     for path in files:
         found.setdefault(unit_of.get(path, path), []).append(path)
