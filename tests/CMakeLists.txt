@@ -5,6 +5,7 @@
 set(CMAKE_RUNTIME_OUTPUT_DIRECTORY "${CMAKE_CURRENT_BINARY_DIR}")
 find_package(Catch2 REQUIRED)
 include(joined_tests)
+include(recent_changes)
 
 configure_file(support/paths.cpp.in paths.cpp @ONLY)
 add_library(test_paths STATIC "${CMAKE_CURRENT_BINARY_DIR}/paths.cpp")

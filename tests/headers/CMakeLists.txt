@@ -72,13 +72,8 @@ foreach(base IN LISTS bases)
 endforeach()
 
 if(NOT PHANTOMDB_LONG_TESTS)
-    # Who edits a header is who mostly forgets an include. Without git or a history, the list is empty.
-    execute_process(COMMAND git log -20 --format= --name-only --relative=include OUTPUT_VARIABLE committed ERROR_QUIET
-                    WORKING_DIRECTORY "${PROJECT_SOURCE_DIR}")
-    execute_process(COMMAND git status --porcelain --untracked-files=all include OUTPUT_VARIABLE edited ERROR_QUIET
-                    WORKING_DIRECTORY "${PROJECT_SOURCE_DIR}")
-    string(REGEX MATCHALL "phantomdb/[a-z0-9_/]+\\.hpp" changed_lately "${edited} ${committed}")
-    list(REMOVE_DUPLICATES changed_lately)
+    # Who edits a header is who mostly forgets an include.
+    string(REGEX MATCHALL "phantomdb/[a-z0-9_/]+\\.hpp" changed_lately "${recent_changes}")
     if(changed_lately)
         list(SUBLIST changed_lately 0 40 changed_lately)  # a shallow clone names all, and so gets just the first
     endif()

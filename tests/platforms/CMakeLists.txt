@@ -1,5 +1,12 @@
 # platforms.windows, platforms.macos   The engine compiles for these systems. tools/platforms is the long form: docs/start/platforms.md.
 #                                      Skipped without mingw-w64, and where pip cannot install zig.
+# They run with PHANTOMDB_LONG_TESTS, and after a change of the engine, of the page or of these checks.
+file(GLOB engine_parts RELATIVE "${PROJECT_SOURCE_DIR}" "${PROJECT_SOURCE_DIR}/include/phantomdb/*")
+list(FILTER engine_parts EXCLUDE REGEX "/(cluster|debugger|server|sql|testing)(\\..pp)?$")
+is_due(due ${engine_parts} docs/start/platforms.md tests/platforms/)
+if(NOT due)
+    return()
+endif()
 foreach(system windows macos)
     add_test(NAME platforms.${system}
              COMMAND Python3::Interpreter "${CMAKE_CURRENT_SOURCE_DIR}/${system}.py" short "${PROJECT_BINARY_DIR}/platforms")
