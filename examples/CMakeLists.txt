@@ -20,5 +20,5 @@ foreach(source IN LISTS sources)
     add_test(NAME example.${name}
              COMMAND ${CMAKE_COMMAND} -DPROGRAM=$<TARGET_FILE:${name}> -DFOLDER=${CMAKE_CURRENT_BINARY_DIR}/run/${name}
                      -DNAME=${name} -DSOURCES=${CMAKE_CURRENT_SOURCE_DIR} ${shell} -P ${CMAKE_CURRENT_SOURCE_DIR}/run.cmake)
-    set_tests_properties(example.${name} PROPERTIES TIMEOUT 120)
+    set_tests_properties(example.${name} PROPERTIES TIMEOUT 120 FIXTURES_REQUIRED programs)
 endforeach()

@@ -63,6 +63,15 @@ if(PHANTOMDB_SQL)
     target_link_libraries(session_fuzzing PUBLIC test_paths phantomdb_sql PRIVATE phantomdb_strict)
 endif()
 
+# tools/test builds only these before it starts ctest, so the tests that need nothing else run while the rest compiles. The test
+# build.programs builds that rest. A test that needs any of it must require the fixture `programs`.
+set(built_first stalling_disk)
+if(TARGET phantomd)
+    list(APPEND built_first phantomd phantomsql test_sql)
+endif()
+add_custom_target(built_first)
+add_dependencies(built_first ${built_first})
+
 # These compile far longer than they run.
 set(slow_to_compile "^(database|chinook|phantomd|phantomsql|sql_|server|mvcc|codec|documents|subscriptions)")
 set(other_folders "^(support|compile_fail|two_units|headers|install_consume|style)$")
@@ -116,6 +125,9 @@ foreach(folder IN LISTS folders)
         cmake_path(GET source STEM file)
         add_test(NAME ${folder}.${file} COMMAND ${program} --filenames-as-tags "[#${file}]")
         set_tests_properties(${folder}.${file} PROPERTIES TIMEOUT 600 SKIP_RETURN_CODE 77)
+        if(NOT program IN_LIST built_first)
+            set_tests_properties(${folder}.${file} PROPERTIES FIXTURES_REQUIRED programs)
+        endif()
     endforeach()
 endforeach()
 
@@ -133,6 +145,8 @@ function(add_build_test name target)
     set_tests_properties(${name} PROPERTIES RESOURCE_LOCK build COST 1000 TIMEOUT 3600
                          ENVIRONMENT GLIBC_TUNABLES=glibc.malloc.hugetlb=1)  # huge pages save clang a fifth of its time
 endfunction()
+add_build_test(build.programs all)
+set_tests_properties(build.programs PROPERTIES FIXTURES_SETUP programs COST 2000 TIMEOUT 14400)
 file(GLOB_RECURSE headers CONFIGURE_DEPENDS RELATIVE "${PROJECT_SOURCE_DIR}/include"
      "${PROJECT_SOURCE_DIR}/include/phantomdb/*.hpp")
 if(NOT PHANTOMDB_SQL)

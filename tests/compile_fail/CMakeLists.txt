@@ -25,6 +25,6 @@ foreach(compiler gcc clang)
                  COMMAND ${CMAKE_COMMAND} -DCOMPILER=${path} -DSOURCE=${source} -DINCLUDE=${PROJECT_SOURCE_DIR}/include
                          -DPRECOMPILED=${CMAKE_CURRENT_BINARY_DIR}/umbrella_${compiler}.hpp
                          -P ${CMAKE_CURRENT_SOURCE_DIR}/expect_failure.cmake)
-        set_tests_properties(compile_fail.${name}.${compiler} PROPERTIES TIMEOUT 300)
+        set_tests_properties(compile_fail.${name}.${compiler} PROPERTIES TIMEOUT 300 FIXTURES_REQUIRED programs)
     endforeach()
 endforeach()

@@ -15,6 +15,6 @@ foreach(part IN LISTS parts)
                          -DFOLDER=${CMAKE_CURRENT_BINARY_DIR}/${part} -DCOMPILER=${CMAKE_CXX_COMPILER}
                          "-DFLAGS=${flags}"
                          -P ${CMAKE_CURRENT_SOURCE_DIR}/consume.cmake)
-        set_tests_properties(install_consume.${part} PROPERTIES TIMEOUT 600)
+        set_tests_properties(install_consume.${part} PROPERTIES TIMEOUT 600 FIXTURES_REQUIRED programs)
     endif()
 endforeach()
