@@ -17,6 +17,7 @@ import sys
 
 HERE = pathlib.Path(__file__).resolve().parent
 PROJECT = HERE.parents[2]
+TESTS = PROJECT / "tests"
 FOLDERS = ("benchmarks", "examples", "include", "tests", "tools")
 LISTS = ("phantomdb.ipp", "sql.ipp", "testing.ipp")  # These only include other files, and would bring in whole libraries.
 CLANG_TIDY = "clang-tidy-19"  # Other versions have other checks.
@@ -29,7 +30,7 @@ def checked_files() -> list[pathlib.Path]:
     found = {path for folder in FOLDERS for path in (PROJECT / folder).rglob("*") if path.suffix in (".cpp", ".hpp", ".ipp")}
     found -= {PROJECT / "include" / "phantomdb" / name for name in LISTS}
     # The programs in tests/promises are copies from releases, and are never edited.
-    return sorted(path for path in found - exempt if not path.is_relative_to(PROJECT / "tests" / "promises"))
+    return sorted(path for path in found - exempt if not path.is_relative_to(TESTS / "promises"))
 
 
 def compiler_flags(build: pathlib.Path) -> list[str]:
@@ -43,18 +44,53 @@ def compiler_flags(build: pathlib.Path) -> list[str]:
     return list(dict.fromkeys(flags))
 
 
-def units(build: pathlib.Path, files: list[pathlib.Path]) -> dict[pathlib.Path, list[pathlib.Path]]:
-    """Returns the translation units that cover `files`, each with its files. Parsing the library dominates, so there are few."""
-    headers = build / "style" / "headers.cpp"
-    unit_of = {path: headers for path in files if path.suffix != ".cpp"}
-    headers.parent.mkdir(exist_ok=True)
-    headers.write_text("".join(f'#include "{path}"\n' for path in unit_of))
-    for joined in (build / "tests" / "joined").glob("*.cpp"):  # cmake/joined_tests.cmake writes these.
-        unit_of |= {PROJECT / "tests" / name: joined for name in re.findall(r"^#include <(.*\.cpp)>$", joined.read_text(), re.M)}
-    found: dict[pathlib.Path, list[pathlib.Path]] = {}
+def groups(build: pathlib.Path, files: list[pathlib.Path]) -> dict[str, list[pathlib.Path]]:
+    """Returns the files that share a translation unit, by its name. Reading the library's headers dominates, so there are few."""
+    joined = "".join(unit.read_text() for unit in (build / "tests" / "joined").glob("*.cpp"))  # cmake/joined_tests.cmake writes these.
+    joinable = {TESTS / name for name in re.findall(r"^#include <(.*\.cpp)>$", joined, re.M)}
+    found: dict[str, list[pathlib.Path]] = {}
     for path in files:
-        found.setdefault(unit_of.get(path, path), []).append(path)
+        if path in joinable or (path.suffix != ".cpp" and path.is_relative_to(TESTS)):
+            name = "tests"
+        elif path.is_relative_to(PROJECT / "tools"):
+            name = f"tool_{path.parent.name}"
+        else:
+            name = str(path) if path.suffix == ".cpp" else "headers"
+        found.setdefault(name, []).append(path)
     return found
+
+
+def unit_text(name: str, files: list[pathlib.Path]) -> str:
+    """Joins tests as cmake/joined_tests.cmake does: first all that they include, and then each in a namespace of its own."""
+    tests = [path for path in files if name == "tests" and path.suffix == ".cpp"]
+    lines = []
+    for path in tests:
+        for included in re.findall(r'^#include ([<"].*?[>"])', path.read_text(), re.M):
+            neighbor = path.parent / included[1:-1]
+            lines.append(f'#include "{neighbor}"' if included[0] == '"' and neighbor.exists() else f"#include {included}")
+    lines += [f'#include "{path}"' for path in files if path not in tests]
+    lines += [f'namespace test_file_{number} {{\n#include "{path}"\n}}' for number, path in enumerate(tests)]
+    return "\n".join(lines) + "\n"
+
+
+def passes(build: pathlib.Path, flags: list[str], name: str, files: list[pathlib.Path]) -> bool:
+    """Checks `files` in one unit, and prints the findings in them."""
+    print("checking", *files, flush=True)
+    unit = files[0]
+    if len(files) > 1 or unit.suffix != ".cpp":
+        unit = build / "style" / f"{name}.cpp"
+        unit.parent.mkdir(exist_ok=True)
+        unit.write_text(unit_text(name, files))
+    only_files = json.dumps([{"name": str(path)} for path in files])
+    options = ["--quiet", f"--config-file={PROJECT / '.clang-tidy'}", f"--line-filter={only_files}"]
+    result = subprocess.run([CLANG_TIDY, *options, str(unit), "--", *flags], stdout=subprocess.PIPE, text=True)
+    folders = sorted({path.parent for path in files})
+    if name == "tests" and len(folders) > 1 and "[clang-diagnostic-error]" in result.stdout:
+        # Each folder is a program of its own, so the helpers of two folders may use the same names.
+        print("these do not compile together, so each folder is checked alone", flush=True)
+        return all([passes(build, flags, name, [path for path in files if path.parent == folder]) for folder in folders])
+    print(result.stdout, end="", flush=True)
+    return result.returncode == 0
 
 
 def main() -> int:
@@ -64,14 +100,7 @@ def main() -> int:
     build = pathlib.Path(sys.argv[1]).resolve()
     files = [pathlib.Path(name).resolve() for name in sys.argv[2:]] or checked_files()
     flags = compiler_flags(build)
-    failed = False
-    for unit, members in units(build, files).items():
-        print("checking", *members, flush=True)
-        only_members = json.dumps([{"name": str(path)} for path in members])
-        options = ["--quiet", f"--config-file={PROJECT / '.clang-tidy'}", f"--line-filter={only_members}"]
-        command = [CLANG_TIDY, *options, str(unit), "--", *flags, f"-iquote{members[0].parent}"]
-        failed |= subprocess.run(command).returncode != 0
-    return int(failed)
+    return int(not all([passes(build, flags, name, members) for name, members in groups(build, files).items()]))
 
 
 if __name__ == "__main__":
