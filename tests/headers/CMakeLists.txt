@@ -43,7 +43,7 @@ endforeach()
 
 # A header that includes one of these gets it precompiled, and so sees nothing that it would not see alone. The largest come first.
 # Clang checks where it is at hand: its precompiled headers hold instantiated templates, too.
-set(bases sql/session/core sql/bind/binder instance/directory_engine exec/vector/dynamic_context mvcc/local_shard table/stored_catalog
+set(bases sql/session/core phantomdb sql/bind/binder instance/directory_engine exec/vector/dynamic_context mvcc/local_shard table/stored_catalog
           table/sql_transaction sql/parse/ast functions/kernel
           schema/catalog query/ir value/value env/environment base/error)
 set(compiler ${CMAKE_CXX_COMPILER})
@@ -108,7 +108,6 @@ add_build_test(headers.alone headers_alone)
 
 if(Clang_FOUND)
     set(checked "")
-    set(precompiled "")
     list(JOIN headers ">\n#include <" whole)
     set(whole "#include <${whole}>\n")
     file(GLOB programs CONFIGURE_DEPENDS "${PROJECT_SOURCE_DIR}/examples/*.cpp")
@@ -131,7 +130,13 @@ if(Clang_FOUND)
         cmake_path(GET source STEM name)
         cmake_path(GET source PARENT_PATH folder)
         cmake_path(GET folder STEM folder)
-        check_source(clang_${folder}_${name} "${source}" ${Clang_COMPILER} -fsyntax-only "-I${PROJECT_SOURCE_DIR}/tests")
+        set(precompiled "")
+        set(first "")
+        if(folder STREQUAL "examples")  # They get this header precompiled in users' projects, too.
+            set(precompiled "${file_of_base_phantomdb}")
+            set(first -include "${CMAKE_CURRENT_BINARY_DIR}/base_phantomdb.hpp")
+        endif()
+        check_source(clang_${folder}_${name} "${source}" ${Clang_COMPILER} ${first} -fsyntax-only "-I${PROJECT_SOURCE_DIR}/tests")
     endforeach()
     add_custom_target(headers_clang DEPENDS ${checked})
     add_build_test(headers.clang headers_clang)

@@ -9,6 +9,15 @@
 #     recovery.tar.zst         a full backup, an increment and an archive (check_recovery) with what directories.expected says
 file(GLOB releases CONFIGURE_DEPENDS LIST_DIRECTORIES true RELATIVE "${CMAKE_CURRENT_SOURCE_DIR}" *)
 add_custom_target(promises)
+
+# Programs that link phantomdb::phantomdb get its header precompiled. Here they share one copy.
+file(CONFIGURE OUTPUT prelude.cpp CONTENT "")
+add_library(promises_prelude OBJECT EXCLUDE_FROM_ALL "${CMAKE_CURRENT_BINARY_DIR}/prelude.cpp")
+set_target_properties(promises_prelude PROPERTIES DISABLE_PRECOMPILE_HEADERS OFF)
+target_link_libraries(promises_prelude PRIVATE phantomdb)
+target_compile_options(promises_prelude PRIVATE -O0)
+target_precompile_headers(promises_prelude PRIVATE <phantomdb/phantomdb.hpp>)
+
 foreach(release IN LISTS releases)
     if(NOT IS_DIRECTORY "${CMAKE_CURRENT_SOURCE_DIR}/${release}")
         continue()
@@ -32,6 +41,10 @@ foreach(release IN LISTS releases)
         add_executable(${program} EXCLUDE_FROM_ALL ${source})
         target_link_libraries(${program} PRIVATE ${libraries})
         target_compile_options(${program} PRIVATE -O0)  # compiled often, run for a moment
+        if(text MATCHES "#include <phantomdb/phantomdb.hpp>" AND NOT "phantomdb_sql" IN_LIST libraries)  # SQL has other definitions.
+            set_target_properties(${program} PROPERTIES DISABLE_PRECOMPILE_HEADERS OFF)
+            target_precompile_headers(${program} REUSE_FROM promises_prelude)
+        endif()
         add_dependencies(promises ${program})
         add_test(NAME promises.${release}.${name}
                  COMMAND ${CMAKE_COMMAND} -DPROGRAM=$<TARGET_FILE:${program}> -DSOURCES=${CMAKE_CURRENT_SOURCE_DIR}/${release}
