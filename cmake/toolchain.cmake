@@ -27,6 +27,7 @@ if(PROJECT_IS_TOP_LEVEL)  # Within another project, that one chooses.
             list(APPEND settings CCACHE_SLOPPINESS=pch_defines,time_macros)
         endif()
         set(CMAKE_CXX_COMPILER_LAUNCHER ${CMAKE_COMMAND} -E env ${settings} ${CCACHE})
+        add_compile_options("-fmacro-prefix-map=${PROJECT_SOURCE_DIR}/=")  # Otherwise __FILE__ would name the clone that compiled first.
     endif()
 
     # g++ collects garbage from 256 MB on, which takes a tenth of its time, and then lets its heap double. With these parameters it
