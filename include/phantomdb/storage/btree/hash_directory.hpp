@@ -77,12 +77,13 @@ public:
         auto const n = static_cast<unsigned>(std::countr_zero(same));
         std::uint64_t const guess = c.guess.load(std::memory_order_relaxed);
         made.slot = static_cast<unsigned>(guess >> 48) + n;
-        auto const* const at = reinterpret_cast<char const*>(guess & 0xffff'ffff'ffffu);
-        char const* const record = at + (c.keys[n].load(std::memory_order_relaxed) >> 16);
-        __builtin_prefetch(at);
-        __builtin_prefetch(at + sizeof(tree_node) + made.slot * sizeof(tree_node::slot));
-        __builtin_prefetch(record);
-        __builtin_prefetch(record + 64);
+        // The guess may be stale or zero, so these addresses are computed as integers.
+        std::uintptr_t const at = guess & 0xffff'ffff'ffffu;
+        std::uintptr_t const record = at + (c.keys[n].load(std::memory_order_relaxed) >> 16);
+        __builtin_prefetch(reinterpret_cast<void const*>(at));
+        __builtin_prefetch(reinterpret_cast<void const*>(at + sizeof(tree_node) + made.slot * sizeof(tree_node::slot)));
+        __builtin_prefetch(reinterpret_cast<void const*>(record));
+        __builtin_prefetch(reinterpret_cast<void const*>(record + 64));
         return made;
     }
 
