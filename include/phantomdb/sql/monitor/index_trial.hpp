@@ -3,6 +3,7 @@
 
 #include <phantomdb/plan/index_conditions.hpp>
 #include <phantomdb/plan/optimizer.hpp>
+#include <phantomdb/sql/estimation/table_estimator.hpp>
 #include <phantomdb/sql/index/planning.hpp>
 #include <phantomdb/sql/monitor/index_advice.hpp>
 #include <phantomdb/sql/session/core.hpp>
