@@ -101,10 +101,15 @@
 #include <phantomdb/query/owned_text.ipp>
 #include <phantomdb/query/to_sql.ipp>
 #include <phantomdb/query/value_list.ipp>
+#include <phantomdb/schema/catalog.ipp>
+#include <phantomdb/schema/catalog_archive.ipp>
 #include <phantomdb/schema/implied_types.ipp>
 #include <phantomdb/schema/key_path.ipp>
+#include <phantomdb/schema/table_layout.ipp>
 #include <phantomdb/storage/database_store.ipp>
 #include <phantomdb/storage/write_tree.ipp>
+#include <phantomdb/table/constraints/deferrable_keys.ipp>
+#include <phantomdb/table/constraints/references.ipp>
 #include <phantomdb/table/constraints/row_errors.ipp>
 #include <phantomdb/table/constraints/table_rules.ipp>
 #include <phantomdb/table/feed/change_feed.ipp>
@@ -114,19 +119,26 @@
 #include <phantomdb/table/index/older_document_keys.ipp>
 #include <phantomdb/table/index/path_entries.ipp>
 #include <phantomdb/table/index/path_scan.ipp>
+#include <phantomdb/table/published_catalog.ipp>
 #include <phantomdb/table/row_program.ipp>
 #include <phantomdb/value/array_forms.ipp>
+#include <phantomdb/value/cast.ipp>
 #include <phantomdb/value/document_builder.ipp>
 #include <phantomdb/value/exact_arithmetic.ipp>
 #include <phantomdb/value/exact_digits.ipp>
 #include <phantomdb/value/exact_powers.ipp>
+#include <phantomdb/value/interval_text.ipp>
+#include <phantomdb/value/json.ipp>
+#include <phantomdb/value/modifier.ipp>
 #include <phantomdb/value/named_time_zone.ipp>
 #include <phantomdb/value/numeric.ipp>
 #include <phantomdb/value/packed.ipp>
 #include <phantomdb/value/record.ipp>
 #include <phantomdb/value/record_forms.ipp>
 #include <phantomdb/value/temporal_styles.ipp>
+#include <phantomdb/value/temporal_text.ipp>
 #include <phantomdb/value/text_encoding.ipp>
+#include <phantomdb/value/text_io.ipp>
 #include <phantomdb/value/validity.ipp>
 
 #endif

@@ -150,7 +150,7 @@ private:
 /// looked them up before.
 class catalog_edit {
 public:
-    explicit catalog_edit(catalog const& from) : made_(std::make_shared<catalog>(from)) {}
+    explicit catalog_edit(catalog const& from);
 
     catalog const& now() const { return *made_; }
 
@@ -165,38 +165,12 @@ public:
     }
     /// The same for one that another catalog has.
     template <class Descriptor>
-    void adopt(std::shared_ptr<Descriptor const> next) {
-        if constexpr (is_relation<Descriptor>) {
-            forget_names(next->id);
-            take_names(*next);
-        }
-        object_id const id = next->id;
-        changed_.insert({Descriptor::kind, id});
-        of<Descriptor>().insert_or_assign(id, std::move(next));
-    }
+    void adopt(std::shared_ptr<Descriptor const> next);
 
-    void erase(record_kind kind, object_id id) {
-        bool const is_known = with_descriptor(kind, [&]<class Descriptor>(std::type_identity<Descriptor>) {
-            if constexpr (is_relation<Descriptor>) forget_names(id);
-            of<Descriptor>().erase(id);
-        });
-        PHANTOMDB_ASSERT(is_known);
-        changed_.insert({kind, id});
-    }
+    void erase(record_kind kind, object_id id);
 
     /// Makes of these objects what `from` has made of them.
-    void take_over(changed_objects const& objects, catalog const& from) {
-        for (auto const& [kind, id] : objects) {
-            if (kind == record_kind::table || kind == record_kind::view || kind == record_kind::sequence)
-                forget_names(id);  // of all, before one takes the name of another
-        }
-        for (auto const& [kind, id] : objects) {
-            with_descriptor(kind, [&]<class Descriptor>(std::type_identity<Descriptor>) {
-                if (auto object = from.get<Descriptor>(id)) adopt(std::move(object));
-                else erase(Descriptor::kind, id);
-            });
-        }
-    }
+    void take_over(changed_objects const& objects, catalog const& from);
 
     changed_objects const& changes() const { return changed_; }
     /// What changed since construction, each once: the record's kind, the object's id. Look the object up to see what
@@ -219,9 +193,7 @@ private:
     catalog::by_id<Descriptor>& of() {
         return std::get<catalog::by_id<Descriptor>>(made_->objects_);
     }
-    void name(object_id schema, std::string const& text, relation_reference what) {
-        made_->names_.insert_or_assign(std::pair{schema, text}, what);
-    }
+    void name(object_id schema, std::string const& text, relation_reference what);
     void take_names(table_descriptor const& table) {
         name(table.schema, table.name, {relation_type::table, table.id, 0});
         for (auto const& index : table.indexes)
@@ -234,31 +206,11 @@ private:
         name(sequence.schema, sequence.name, {relation_type::sequence, sequence.id, 0});
     }
     /// The query of a materialized view follows its table's name and schema.
-    void rename_definition(table_descriptor const& table) {
-        auto const view = made_->view(table.filled_by);
-        if (!view || (view->name == table.name && view->schema == table.schema)) return;
-        view_descriptor next = *view;
-        next.name = table.name;
-        next.schema = table.schema;
-        next.schema_name = table.schema_name;
-        put(std::move(next));
-    }
+    void rename_definition(table_descriptor const& table);
     /// Another relation may have taken the name meanwhile, and keeps it.
-    void forget_name(object_id schema, std::string const& text, object_id id) {
-        auto const found = made_->names_.find(std::pair{schema, text});
-        if (found != made_->names_.end() && found->second.id == id) made_->names_.erase(std::pair{schema, text});
-    }
+    void forget_name(object_id schema, std::string const& text, object_id id);
     /// Removes the names of a relation and of its indexes, as they are in the old descriptor.
-    void forget_names(object_id id) {
-        if (auto table = made_->table(id)) {
-            forget_name(table->schema, table->name, id);
-            for (auto const& index : table->indexes) forget_name(table->schema, index.name, index.id);
-        } else if (auto view = made_->view(id)) {
-            forget_name(view->schema, view->name, id);
-        } else if (auto sequence = made_->sequence(id)) {
-            forget_name(sequence->schema, sequence->name, id);
-        }
-    }
+    void forget_names(object_id id);
 
     static inline std::atomic<std::uint64_t> change_{0};  // versions of tables: unique in this process, not stored
     std::shared_ptr<catalog> made_;

@@ -1,7 +1,7 @@
 /// @file Defines `catalog_kinds`: the kinds of objects that the catalog holds.
 ///
 /// A new kind is a descriptor (schema/descriptor.hpp) with the members that make its head (schema/object_head.hpp), how it is stored
-/// (schema/catalog_archive.hpp), its names (schema/object_uses.hpp), and a line in this list.
+/// (schema/catalog_archive.hpp), its names (schema/object_uses.hpp), a line in this list, and one in schema/catalog.ipp.
 #pragma once
 
 #include <phantomdb/schema/descriptor.hpp>

@@ -109,16 +109,7 @@ struct table_layout {
     std::vector<key_part> row_key;  ///< empty: rows are numbered
     row_order order;                ///< for who reads rows by columns in another order
 
-    explicit table_layout(std::shared_ptr<table_descriptor const> described) : table(std::move(described)) {
-        std::vector<type_id> types;
-        for (auto const& column : table->columns) types.push_back(column.type.id);
-        rows = codec::make_row_layout(types);
-        for (auto const& one : table->indexes)
-            indexes.push_back({one.id, key_parts(*table, one), one.unique && !one.deferrable, one.primary,
-                               one.method == engine::hash, one.is_partial(), one.is_computed(), one.nulls_not_distinct,
-                               one.deferrable, paths_of(one)});
-        if (auto const* primary = table->primary_key()) row_key = key_parts(*table, *primary);
-    }
+    explicit table_layout(std::shared_ptr<table_descriptor const> described);
 
     bool is_numbered() const { return row_key.empty(); }
     index const* primary() const { return is_numbered() ? nullptr : &indexes.front(); }

@@ -459,7 +459,7 @@ private:
     void update_path_entries(schema::table_layout const& layout, std::size_t i, schema::row_reference before,
                              std::string_view old_key, schema::row_reference after, bool locks);
 
-    // --- deferrable unique keys, in deferrable_keys.hpp
+    // --- deferrable unique keys, in deferrable_keys.ipp
     /// The value of an entry that begins with `key`, after `skipped` of them, in the newest state.
     std::optional<std::string> entry_with(std::string const& key, std::size_t skipped) const;
     /// Before an entry is added: queues a check unless its value is certainly free.
@@ -468,7 +468,7 @@ private:
     schema::index_descriptor const* index_of(pending_check const& check) const;
     void run_unique(pending_check const& check, schema::table_layout const& layout);
 
-    // --- foreign keys, in references.hpp
+    // --- foreign keys, in references.ipp
     /// Locks the target. With `lock_wait::skip`, false also where that would have to wait.
     bool has_target(schema::table_layout const& layout, schema::foreign_key_descriptor const& key,
                     schema::row_reference row, mvcc::lock_wait wait);
@@ -512,6 +512,3 @@ private:
 };
 
 }  // namespace phantomdb::exec
-
-#include <phantomdb/table/constraints/deferrable_keys.hpp>
-#include <phantomdb/table/constraints/references.hpp>

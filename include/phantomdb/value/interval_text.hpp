@@ -19,39 +19,7 @@
 namespace phantomdb {
 
 /// Appends `1 year 2 mons 3 days 04:05:06.789`.
-inline void append_text(std::string& out, interval span) {
-    bool first = true, negative_before = false;
-    auto part = [&](std::int32_t value, std::string_view unit) {
-        if (value == 0) return;
-        if (!first) out += ' ';
-        if (negative_before && value > 0) out += '+';
-        out += std::to_string(value);
-        out += ' ';
-        out += unit;
-        if (value != 1) out += 's';
-        negative_before = value < 0;
-        first = false;
-    };
-    part(span.months / 12, "year");
-    part(span.months % 12, "mon");
-    part(span.days, "day");
-    if (!first && span.microseconds == 0) return;
-    if (!first) out += ' ';
-    if (span.microseconds < 0) {
-        out += '-';
-    } else if (negative_before) {
-        out += '+';
-    }
-    std::uint64_t size = span.microseconds < 0 ? std::uint64_t{0} - static_cast<std::uint64_t>(span.microseconds)
-                                               : static_cast<std::uint64_t>(span.microseconds);
-    auto seconds = static_cast<std::int64_t>(size / microseconds_per_second);
-    detail::append_digits(out, seconds / 3600, 2);
-    out += ':';
-    detail::append_digits(out, seconds / 60 % 60, 2);
-    out += ':';
-    detail::append_digits(out, seconds % 60, 2);
-    detail::append_fraction(out, static_cast<std::int64_t>(size % microseconds_per_second));
-}
+void append_text(std::string& out, interval span);
 
 namespace detail {
 
@@ -479,11 +447,8 @@ private:
 
 /// Reads an interval in PostgreSQL's, the SQL standard's or ISO 8601 style, for a type with this modifier (see
 /// `interval_fields`). Throws 22007 where the text isn't one and 22015 where a field is too large.
-inline interval parse_interval(std::string_view text, std::int32_t modifier = -1,
-                               interval_style style = interval_style::postgres) {
-    auto const fields = interval_fields::of(modifier);
-    return fields.apply(detail::interval_reader(text, fields, style).read());
-}
+interval parse_interval(std::string_view text, std::int32_t modifier = -1,
+                        interval_style style = interval_style::postgres);
 
 inline std::string to_text(interval span) {
     std::string out;

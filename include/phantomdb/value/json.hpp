@@ -260,25 +260,14 @@ struct json_listener {
 }  // namespace detail
 
 /// Throws 22P02 with PostgreSQL's detail unless the text is one JSON value, at most 1000 levels deep (54001).
-inline void check_json(std::string_view text) {
-    detail::json_listener nobody;
-    detail::json_reader<detail::json_listener, false>(text, nobody).read();
-}
+void check_json(std::string_view text);
 
 /// For what reads the strings of a value of type json, which may hold escapes that stand for no text. Throws 22P02 for half
 /// a surrogate pair, 22P05 for \u0000. `text` must have passed `check_json`.
-inline void check_json_escapes(std::string_view text) {
-    if (text.find("\\u") == std::string_view::npos) return;
-    detail::json_listener nobody;
-    detail::json_reader<detail::json_listener, true>(text, nobody).read();
-}
+void check_json_escapes(std::string_view text);
 
 /// The jsonb value of JSON text. Throws as `check_json`, and 22P05 for \u0000, which text cannot hold.
-inline std::string parse_document(std::string_view text) {
-    document_builder builder;
-    detail::json_reader<document_builder, true>(text, builder).read();
-    return builder.take();
-}
+std::string parse_document(std::string_view text);
 
 /// Appends text as a JSON string, in quotes.
 inline void append_json_string(std::string& out, std::string_view text) {

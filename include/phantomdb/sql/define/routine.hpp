@@ -37,7 +37,7 @@ std::vector<guarded_object> granted_routines(session_context& session, ast grant
 /// ALTER … OWNER TO of what the session's role owns. 42501 unless it belongs to `owner`, who may create in the object's schema.
 void give_if_allowed(session_context& session, guarded_object const& object, schema::object_id owner);
 
-// --- operators (define_operator.ipp)
+// --- operators (operator.ipp)
 
 /// Runs CREATE, ALTER, COMMENT ON or DROP OPERATOR and returns the command tag.
 std::string define_operator(session_context& session, ast node, std::string_view text);
@@ -59,7 +59,7 @@ void drop_triggers_on_column(session_context& session, schema::object_id table, 
 /// Before a column gets another type: 0A000 if a trigger names it.
 void refuse_triggers_on_column(schema::table_descriptor const& table, std::string const& column);
 
-// --- what depends on routines, and they on (dependents.ipp)
+// --- what depends on routines, and they on (routine_dependents.ipp)
 
 /// "function f(integer)".
 std::string routine_description(session_context& session, schema::object_id routine);

@@ -49,7 +49,7 @@ bool has_shifted_aliases(schema::catalog const& before, schema::catalog const& a
 void cast_arguments(schema::catalog const& catalog, schema::routine_descriptor const& called, std::string_view text,
                     std::size_t location, text_edits& edits);
 
-// --- dependents.ipp
+// --- routine_dependents.ipp
 
 /// Keeps views, defaults, constraints, indexes and trigger conditions on their overloads after routines or operators
 /// with these names have appeared. Throws `feature_not_supported`.

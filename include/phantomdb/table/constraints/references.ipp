@@ -10,8 +10,8 @@
 
 namespace phantomdb::exec {
 
-inline bool table_writer::has_target(schema::table_layout const& layout, schema::foreign_key_descriptor const& key,
-                                     schema::row_reference row, mvcc::lock_wait wait) {
+bool table_writer::has_target(schema::table_layout const& layout, schema::foreign_key_descriptor const& key,
+                              schema::row_reference row, mvcc::lock_wait wait) {
     if (detail::refers_to_nothing(key, row)) return true;
     auto parent = layout_of(key.referenced_table);
     target_key target = key_of_target(*parent, key, layout, row);
@@ -36,8 +36,8 @@ inline bool table_writer::has_target(schema::table_layout const& layout, schema:
     return true;
 }
 
-inline void table_writer::check_reference(schema::table_layout const& layout, schema::foreign_key_descriptor const& key,
-                                          schema::row_reference row, std::string_view row_key, bool later) {
+void table_writer::check_reference(schema::table_layout const& layout, schema::foreign_key_descriptor const& key,
+                                   schema::row_reference row, std::string_view row_key, bool later) {
     if (with_.as_replica || key.disabled_in_child || detail::refers_to_nothing(key, row)) return;
     // What is checked at the commit locks no target before then. Nor does a statement wait for a target before all of its rows
     // are written: one of them may be refused for its own sake.
@@ -46,8 +46,8 @@ inline void table_writer::check_reference(schema::table_layout const& layout, sc
     enqueue({pending_check::kind::child_row, layout.table->id, key.name, std::string(row_key)}, deferred);
 }
 
-inline void table_writer::note_parent_change(schema::table_layout const& layout, schema::row_reference before,
-                                             schema::row_reference const* after) {
+void table_writer::note_parent_change(schema::table_layout const& layout, schema::row_reference before,
+                                      schema::row_reference const* after) {
     for (schema::object_id referring_id : layout.table->referenced_by) {
         auto child = with_.catalog.table(referring_id);
         if (!child) continue;
@@ -69,7 +69,7 @@ inline void table_writer::note_parent_change(schema::table_layout const& layout,
     }
 }
 
-inline bool table_writer::is_deferred(pending_check const& check) const {
+bool table_writer::is_deferred(pending_check const& check) const {
     if (auto const* index = index_of(check)) return with_.checks.is_deferred(check.table, *index);
     auto const child = with_.catalog.table(check.table);
     return child && std::ranges::any_of(child->foreign_keys, [&](schema::foreign_key_descriptor const& key) {
@@ -77,7 +77,7 @@ inline bool table_writer::is_deferred(pending_check const& check) const {
            });
 }
 
-inline void table_writer::run(pending_check const& check) {
+void table_writer::run(pending_check const& check) {
     check_cancelled();
     auto child = layout_of(check.table);
     if (!child) return;
@@ -90,8 +90,8 @@ inline void table_writer::run(pending_check const& check) {
     }
 }
 
-inline void table_writer::run_child(pending_check const& check, schema::table_layout const& child,
-                                    schema::foreign_key_descriptor const& key) {
+void table_writer::run_child(pending_check const& check, schema::table_layout const& child,
+                             schema::foreign_key_descriptor const& key) {
     auto bytes = with_.transaction.latest(check.bytes);
     if (!bytes) return;
     std::vector<datum> values;
@@ -101,9 +101,11 @@ inline void table_writer::run_child(pending_check const& check, schema::table_la
     if (!has_target(child, key, row, mvcc::lock_wait::block)) throw_no_target(child, key, row);
 }
 
-inline std::vector<std::pair<std::string, std::string>> table_writer::referring(
-    schema::table_layout const& child, schema::foreign_key_descriptor const& key, schema::table_layout const& parent,
-    schema::row_reference parent_row, std::size_t most) const {
+std::vector<std::pair<std::string, std::string>> table_writer::referring(schema::table_layout const& child,
+                                                                         schema::foreign_key_descriptor const& key,
+                                                                         schema::table_layout const& parent,
+                                                                         schema::row_reference parent_row,
+                                                                         std::size_t most) const {
     std::vector<std::pair<std::string, std::string>> found;
     std::vector<nullable_datum> wanted(child.rows.size());  // by column of the child
     std::vector<schema::column_descriptor const*> targets(child.rows.size());
@@ -188,8 +190,8 @@ inline std::vector<std::pair<std::string, std::string>> table_writer::referring(
     return found;
 }
 
-inline void table_writer::run_parent(pending_check const& check, schema::table_layout const& child,
-                                     schema::foreign_key_descriptor const& key) {
+void table_writer::run_parent(pending_check const& check, schema::table_layout const& child,
+                              schema::foreign_key_descriptor const& key) {
     using enum schema::referential_action;
     auto parent = layout_of(key.referenced_table);
     if (!parent) return;
@@ -278,8 +280,8 @@ inline void table_writer::run_parent(pending_check const& check, schema::table_l
     if (action == set_default) refuse_references();
 }
 
-inline void table_writer::throw_no_target(schema::table_layout const& child, schema::foreign_key_descriptor const& key,
-                                          schema::row_reference row) const {
+void table_writer::throw_no_target(schema::table_layout const& child, schema::foreign_key_descriptor const& key,
+                                   schema::row_reference row) const {
     auto parent = with_.catalog.table(key.referenced_table);
     throw error(errc::foreign_key_violation, "insert or update on table \"" + child.table->name +
                                                  "\" violates foreign key constraint \"" + key.name + "\"")
@@ -291,10 +293,8 @@ inline void table_writer::throw_no_target(schema::table_layout const& child, sch
         .on_constraint(key.name);
 }
 
-inline void table_writer::throw_still_referenced(schema::table_layout const& child,
-                                                 schema::foreign_key_descriptor const& key,
-                                                 schema::table_layout const& parent,
-                                                 schema::row_reference parent_row) const {
+void table_writer::throw_still_referenced(schema::table_layout const& child, schema::foreign_key_descriptor const& key,
+                                          schema::table_layout const& parent, schema::row_reference parent_row) const {
     throw error(errc::foreign_key_violation, "update or delete on table \"" + parent.table->name +
                                                  "\" violates foreign key constraint \"" + key.name + "\" on table \"" +
                                                  child.table->name + "\"")

@@ -8,7 +8,7 @@
 
 namespace phantomdb::exec {
 
-inline std::optional<std::string> table_writer::entry_with(std::string const& key, std::size_t skipped) const {
+std::optional<std::string> table_writer::entry_with(std::string const& key, std::size_t skipped) const {
     auto const view = with_.transaction.latest_view();
     std::string const end = codec::prefix_end(key);
     auto scan = view.scan(key, end);
@@ -18,8 +18,7 @@ inline std::optional<std::string> table_writer::entry_with(std::string const& ke
     return std::nullopt;
 }
 
-inline void table_writer::check_deferrable(schema::table_layout const& layout, std::size_t i,
-                                           schema::row_reference row) {
+void table_writer::check_deferrable(schema::table_layout const& layout, std::size_t i, schema::row_reference row) {
     auto key = schema::deferrable_key(layout.indexes[i], row);
     if (!key) return;
     bool const is_locked =
@@ -29,7 +28,7 @@ inline void table_writer::check_deferrable(schema::table_layout const& layout, s
     enqueue({pending_check::kind::unique_key, layout.table->id, {}, *std::move(key)}, deferred);
 }
 
-inline schema::index_descriptor const* table_writer::index_of(pending_check const& check) const {
+schema::index_descriptor const* table_writer::index_of(pending_check const& check) const {
     auto const table = check.what == pending_check::kind::unique_key ? with_.catalog.table(check.table) : nullptr;
     if (!table) return nullptr;
     for (auto const& index : table->indexes) {
@@ -40,7 +39,7 @@ inline schema::index_descriptor const* table_writer::index_of(pending_check cons
     return nullptr;
 }
 
-inline void table_writer::run_unique(pending_check const& check, schema::table_layout const& layout) {
+void table_writer::run_unique(pending_check const& check, schema::table_layout const& layout) {
     auto const* const index = index_of(check);
     if (index == nullptr) return;
     with_.transaction.lock(check.bytes);
