@@ -54,7 +54,7 @@ struct numeric {
         return made;
     }
     static constexpr numeric from(int128 coefficient, int scale = 0) {
-        return from_bits((coefficient * 256) | static_cast<int128>(scale & 0xff));
+        return from_bits((coefficient << 8) | static_cast<int128>(scale & 0xff));
     }
     /// Not of long numerics.
     constexpr int128 coefficient() const { return bits >> 8; }
