@@ -256,6 +256,19 @@ TEST_CASE("a typed write locks its table again after ROLLBACK TO has released th
     });
 }
 
+TEST_CASE("a connection is refused once its transaction variable holds another transaction") {
+    auto db = pdb::in_memory<store>();
+    auto tx = db.begin();
+    pdb::connection sql(tx);
+    tx.commit();
+    tx = db.begin();
+    CHECK(state_of([&] { sql.query("insert into artists values (1, 'lost')"); }) == "25P01");
+    pdb::connection(tx).query("insert into artists values (2, 'kept')");
+    CHECK(state_of([&] { sql.query("insert into artists values (3, 'lost')"); }) == "25P01");
+    tx.commit();
+    CHECK(db.run<all_artists>().size() == 1);
+}
+
 TEST_CASE("a transaction defines something and goes on typed") {
     auto db = pdb::in_memory<store>();
     db.transact([](pdb::database<store>::transaction& tx) {

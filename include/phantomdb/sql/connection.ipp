@@ -207,8 +207,11 @@ struct connection::state {
     /// Has the session work on the program's transaction for the length of a call.
     template <class Work>
     void in_transaction(Work work) {
-        if (within) within->with_companion(work);
-        else work();
+        if (!within) return work();
+        if (within->companion() != companion) {  // The program has assigned another transaction to the variable.
+            throw error(errc::no_active_sql_transaction, "the transaction of this connection has ended");
+        }
+        within->with_companion(work);
     }
 
     std::shared_ptr<sql::prepared_statement const> prepare(std::string_view text) {
