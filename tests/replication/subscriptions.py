@@ -55,7 +55,7 @@ class Subscriptions(Stage):
             create function refuse() returns trigger language plpgsql as $$ begin raise 'fired'; end $$;
             create trigger never before insert on parent for each row execute function refuse()""")
         self.subscribe(b, a)
-        self.settle((a, b))
+        self.eventually(b, "select state from phantom.subscriptions", ["streaming"])  # The marks may be copied before the other tables.
         self.sql(b, "update child set note = 'kept' where name = 'b'")
         self.sql(a, "delete from parent where id = 1; update child set name = 'c', u = 1; insert into parent default values;"
                     "insert into child values ('d')")
