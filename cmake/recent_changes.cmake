@@ -19,3 +19,9 @@ function(is_due result)
         set(${result} OFF PARENT_SCOPE)
     endif()
 endfunction()
+
+# Adds a test that only reports a skip, in place of a check that is not due.
+function(add_skipped_test name)
+    add_test(NAME ${name} COMMAND ${CMAKE_COMMAND} -E echo "skipped: nothing that it checks has changed lately; tools/test --long runs it")
+    set_tests_properties(${name} PROPERTIES SKIP_REGULAR_EXPRESSION "^skipped: ")
+endfunction()

@@ -9,6 +9,8 @@ is_due(due CMakeLists.txt LICENSE cmake/ console/dist/assets/licences deploy/deb
        include/phantomdb/base/config.hpp)
 if(due)
     list(APPEND checks files)
+else()
+    add_skipped_test(packaging.files)
 endif()
 foreach(check IN LISTS checks)
     add_test(NAME packaging.${check} COMMAND Python3::Interpreter "${CMAKE_CURRENT_SOURCE_DIR}/run.py" "${PROJECT_BINARY_DIR}" ${check})
