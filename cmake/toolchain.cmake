@@ -33,7 +33,7 @@ if(PROJECT_IS_TOP_LEVEL)  # Within another project, that one chooses.
     # g++ collects garbage from 256 MB on, which takes a tenth of its time, and then lets its heap double. With these parameters it
     # begins at about 1 GB and lets the heap grow by 30 %, to fit in the 1.5 GB that tools/build_jobs allows for a process.
     if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
-        add_compile_options(--param=ggc-min-heapsize=800000 --param=ggc-min-expand=30)
+        add_compile_options(--param=ggc-min-heapsize=750000 --param=ggc-min-expand=30)
     endif()
 
     find_program(MOLD mold)
