@@ -113,7 +113,7 @@ void table_alteration::drop_columns_computed_from(std::string const& name, std::
         if (!cascade) {
             throw error(errc::dependent_objects_still_exist,
                         "cannot drop " + what + " because other objects depend on it")
-                .with_detail(computed + " depends on " + what)
+                .with_detail(std::string(computed).append(" depends on ").append(what))
                 .with_hint("Use DROP ... CASCADE to drop the dependent objects too.");
         }
         session_.note(severity::notice, sqlstate{"00000"}, "drop cascades to " + computed);

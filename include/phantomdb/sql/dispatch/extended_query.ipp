@@ -134,10 +134,12 @@ statement_description session::describe(prepared_statement const& statement) {
 
 void session::keep(std::string_view name, std::shared_ptr<prepared_statement const> statement) {
     statement->named_at = state_->clock();
-    if (!state_->client.prepared.try_emplace(std::string(name), std::move(statement)).second) {
+    auto const [entry, is_new] = state_->client.prepared.try_emplace(std::string(name));
+    if (!is_new) {
         throw error(errc::duplicate_prepared_statement,
                     "prepared statement \"" + std::string(name) + "\" already exists");
     }
+    entry->second = std::move(statement);
 }
 
 std::shared_ptr<prepared_statement const> const& session::find_kept(std::string_view name) const {
@@ -178,7 +180,8 @@ void session::read_ahead(function_ref<prepared_statement const*()> next, functio
             if (auto const* const holders = cluster::placed_rows_of(newest)) lookups.fetch(*holders);
         } catch (error const& wrong) {
             if (wrong.code == errc::query_canceled && !core.cancel.is_timeout()) throw;
-        } catch (std::bad_alloc const&) {  // each statement alone may need less
+        } catch (std::bad_alloc const&) {
+            return;  // Reading ahead is optional, and each statement alone may need less memory.
         }
     });
 }
@@ -225,6 +228,7 @@ std::vector<sql_type> const& session::parameters(prepared_statement const& state
 
 std::vector<std::uint32_t> session::parameter_oids(prepared_statement const& statement) const {
     std::vector<std::uint32_t> oids;
+    oids.reserve(statement.given_types.size());
     for (sql_type const& type : statement.given_types) oids.push_back(oid_of(type));
     for (auto const& [place, domain] : statement.parameter_domains) oids[place] = domain;
     return oids;

@@ -22,7 +22,7 @@ struct statement_call {
 
 /// What a statement does with the database. On a cluster, this decides what it waits for before it runs.
 enum class data_access : std::uint8_t {
-    none,    ///< It concerns only the session or this node.
+    local,   ///< It concerns only the session or this node.
     reads,   ///< It reads, or it runs queries that say for themselves whether they write.
     writes,  ///< It writes rows or takes locks.
     ddl,     ///< It changes the catalog, and runs again if concurrent DDL has changed what it depends on.

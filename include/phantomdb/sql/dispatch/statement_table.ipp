@@ -68,23 +68,23 @@ constexpr statement_entry statement_table[] = {
     {"UpdateStmt", "", handle_query, command_class::update, data_access::writes},
     {"MergeStmt", "", handle_query, command_class::update, data_access::writes},
     {"DeleteStmt", "", handle_query, command_class::erase, data_access::writes},
-    {"TransactionStmt", "", handle<run_transaction_statement>, command_class::transaction, data_access::none,
+    {"TransactionStmt", "", handle<run_transaction_statement>, command_class::transaction, data_access::local,
      no_snapshot},
 
     // The session
-    {"VariableSetStmt", "", handle<run_set>, command_class::other, data_access::none, no_snapshot},
-    {"VariableShowStmt", "", handle<run_show>, command_class::other, data_access::none, no_snapshot},
-    {"FetchStmt", "", handle<run_fetch>, command_class::other, data_access::none, no_snapshot},
+    {"VariableSetStmt", "", handle<run_set>, command_class::other, data_access::local, no_snapshot},
+    {"VariableShowStmt", "", handle<run_show>, command_class::other, data_access::local, no_snapshot},
+    {"FetchStmt", "", handle<run_fetch>, command_class::other, data_access::local, no_snapshot},
     {"DeclareCursorStmt", "", handle<run_declare>, command_class::other, data_access::reads},
-    {"ClosePortalStmt", "", handle<run_close>, command_class::other, data_access::none},
+    {"ClosePortalStmt", "", handle<run_close>, command_class::other, data_access::local},
     {"ExecuteStmt", "", handle<run_execute>, command_class::other, data_access::reads},
     {"PrepareStmt", "", handle<run_prepare>, command_class::other, data_access::reads},
-    {"DeallocateStmt", "", handle<run_deallocate>, command_class::other, data_access::none},
-    {"ListenStmt", "", handle<run_listen>, command_class::other, data_access::none, no_snapshot},
-    {"UnlistenStmt", "", handle<run_unlisten>, command_class::other, data_access::none, no_snapshot},
-    {"NotifyStmt", "", handle<run_notify>, command_class::other, data_access::none, no_snapshot},
-    {"DiscardStmt", "", handle<run_discard>, command_class::other, data_access::none},
-    {"ConstraintsSetStmt", "", handle<run_constraints_set>, command_class::other, data_access::none, no_snapshot},
+    {"DeallocateStmt", "", handle<run_deallocate>, command_class::other, data_access::local},
+    {"ListenStmt", "", handle<run_listen>, command_class::other, data_access::local, no_snapshot},
+    {"UnlistenStmt", "", handle<run_unlisten>, command_class::other, data_access::local, no_snapshot},
+    {"NotifyStmt", "", handle<run_notify>, command_class::other, data_access::local, no_snapshot},
+    {"DiscardStmt", "", handle<run_discard>, command_class::other, data_access::local},
+    {"ConstraintsSetStmt", "", handle<run_constraints_set>, command_class::other, data_access::local, no_snapshot},
 
     // Data and maintenance
     {"CallStmt", "", handle<pl::run_call>, command_class::other, data_access::reads},
@@ -94,13 +94,13 @@ constexpr statement_entry statement_table[] = {
     {"CopyStmt", "", handle<run_copy>, command_class::other, data_access::reads},
     {"LockStmt", "", handle<run_lock>, command_class::other, data_access::writes, no_snapshot},
     {"VacuumStmt", "", handle<run_vacuum>, command_class::other, data_access::writes},
-    {"CheckPointStmt", "", handle<run_checkpoint>, command_class::other, data_access::none, no_snapshot},
+    {"CheckPointStmt", "", handle<run_checkpoint>, command_class::other, data_access::local, no_snapshot},
     {"TruncateStmt", "", handle<ddl::truncate>, command_class::truncate},
     {"ReindexStmt", "", handle<ddl::reindex>, command_class::other},
     {"ClusterStmt", "", handle<ddl::cluster_table>},
 
     // Stored settings
-    {"AlterSystemStmt", "", handle<run_alter_system>, command_class::stored_setting, data_access::none},
+    {"AlterSystemStmt", "", handle<run_alter_system>, command_class::stored_setting, data_access::local},
     {"AlterRoleSetStmt", "", handle<run_alter_stored_setting>, command_class::stored_setting, data_access::writes},
     {"AlterDatabaseSetStmt", "", handle<run_alter_stored_setting>, command_class::stored_setting, data_access::writes},
 
@@ -222,7 +222,7 @@ command_class class_of(ast statement) { return entry_of(statement).group; }
 
 std::string run_entry(statement_entry const& entry, statement_call const& call) {
     session_core& session = call.session;
-    if (entry.access != data_access::none)
+    if (entry.access != data_access::local)
         session.see_group(session.serves && !session.read_only && entry.access != data_access::reads);
     if (entry.access != data_access::ddl) return entry.handler(call);
     return run_schema_change(session, call.prepared.node(), [&] { return entry.handler(call); });

@@ -246,19 +246,19 @@ void session_core::routine_rows(std::span<nullable_datum const> arguments,
     bool const is_row_by_row = arguments[0].value.t.find(pl::call_site::row_by_row_mark) != std::string_view::npos;
     std::optional<pl::query_result> opened;
     auto const compute_rows = [&] {
-        pl::invocation running(*this, code);
-        running->on_row = [&] {
+        pl::invocation invoked(*this, code);
+        invoked->on_row = [&] {
             rows.push_cells([&](std::size_t c) {
-                return has_fields ? running->returned_record().fields[c].get() : running->returned_value();
+                return has_fields ? invoked->returned_record().fields[c].get() : invoked->returned_value();
             });
         };
         if (!opened && !pl::is_spared_by_null(*code, arguments)) {
-            running.pass(arguments.subspan(1));
-            if (is_row_by_row) opened = running->open_result();
-            else running->run();
+            invoked.pass(arguments.subspan(1));
+            if (is_row_by_row) opened = invoked->open_result();
+            else invoked->run();
         }
-        if (!code->routine->returns_set) running->on_row();
-        return opened && running->return_next_rows(*opened);
+        if (!code->routine->returns_set) invoked->on_row();
+        return opened && invoked->return_next_rows(*opened);
     };
     std::vector<nullable_datum> cells(types.size());
     for (bool has_more = true; has_more; rows.clear()) {

@@ -57,10 +57,10 @@ public:
 };
 
 /// A statement within another, as in EXPLAIN, DECLARE and COPY.
-inline std::shared_ptr<prepared_statement const> inner_statement(prepared_statement const& outer, ast node) {
+inline std::shared_ptr<prepared_statement const> inner_statement(prepared_statement const& outer, ast tree) {
     auto inner = std::make_shared<prepared_statement>();
     inner->script = outer.script;
-    inner->parsed = statement{node, outer.parsed->begin, outer.parsed->end};
+    inner->parsed = statement{tree, outer.parsed->begin, outer.parsed->end};
     return inner;
 }
 
