@@ -10,6 +10,9 @@
 using namespace phantomdb::test;
 
 TEST_CASE("every address answers again after descriptors ran out") {
+#if defined(__SANITIZE_ADDRESS__)
+    PHANTOMDB_SKIP("UBSan needs a free descriptor to check a virtual call");
+#endif
     if (run_program({"sh", "-c", "command -v prlimit"}).status != 0) PHANTOMDB_SKIP("prlimit is not installed");
     temporary_folder folder;
     int const second = free_port();
