@@ -2,6 +2,7 @@
 #pragma once
 
 #include <phantomdb/sql/define/definition_text.hpp>
+#include <phantomdb/sql/parse/parser.hpp>
 #include <phantomdb/sql/session/system_rows.hpp>
 
 #include <string>
