@@ -16,7 +16,7 @@ TEST_CASE("what had failed is told to work again by its own name") {
     std::vector<background_event> events;
     bool sync_fails = true, checkpoint_fails = true;
     background_work::duties duties;
-    auto const unless = [&](bool fails) {
+    auto const unless = [&](bool const& fails) {
         std::lock_guard const hold(mutex);
         if (fails) throw error(errc::io_error, "the disk does not answer");
     };
