@@ -73,10 +73,10 @@ private:
         }
         if (found == nullptr) {
             found = new slot;
-            found->next = first_.load(std::memory_order_relaxed);
+            found->next = first_.load(std::memory_order_acquire);  // The loop reads the number of that slot.
             do {
                 found->number = found->next == nullptr ? 0 : found->next->number + 1;
-            } while (!first_.compare_exchange_weak(found->next, found, std::memory_order_release));
+            } while (!first_.compare_exchange_weak(found->next, found, std::memory_order_acq_rel));
         }
         ends_with_thread.held = found;
         this_thread_ = found;
