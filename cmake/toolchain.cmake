@@ -75,6 +75,7 @@ if(PHANTOMDB_SANITIZE)
         add_compile_definitions(__SANITIZE_ADDRESS__=1)
     elseif(CMAKE_CXX_COMPILER_ID MATCHES "Clang" AND PHANTOMDB_SANITIZE MATCHES "thread")
         add_compile_definitions(__SANITIZE_THREAD__=1)
-        add_link_options(LINKER:--allow-multiple-definition)  # phantomd and the static runtime both define operator new.
+        # That part of the runtime only defines operator new, and would replace the one by which phantomd limits its memory.
+        add_link_options(-fno-sanitize-link-c++-runtime)
     endif()
 endif()
