@@ -137,6 +137,10 @@ endif()
 if(PHANTOMDB_LONG_TESTS AND TEST sql.scripts)
     set_tests_properties(sql.scripts PROPERTIES ENVIRONMENT PHANTOMDB_LONG_TESTS=1 TIMEOUT 3600)
 endif()
+if(PHANTOMDB_SANITIZE)  # Instrumented code runs up to ten times slower.
+    get_directory_property(unit_tests TESTS)
+    set_tests_properties(${unit_tests} PROPERTIES TIMEOUT 10800)
+endif()
 
 # A test that is the building of a target: a failure names what does not compile, and the rest is tested all the same.
 # These start first and run at the lowest priority, in the time for which other tests wait for servers, timeouts and elections.

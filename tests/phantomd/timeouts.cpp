@@ -21,7 +21,11 @@ namespace {
 
 using milliseconds = std::chrono::milliseconds;
 
+#ifdef __SANITIZE_THREAD__
+constexpr milliseconds longest{3000};  // The code between two checks for cancellation runs about ten times slower.
+#else
 constexpr milliseconds longest{300};
+#endif
 /// Other work on the machine makes any statement late now and then: the quickest of so many attempts counts.
 constexpr int attempts = 8;
 
