@@ -75,7 +75,8 @@ if(PHANTOMDB_SANITIZE)
         add_compile_definitions(__SANITIZE_ADDRESS__=1)
     elseif(CMAKE_CXX_COMPILER_ID MATCHES "Clang" AND PHANTOMDB_SANITIZE MATCHES "thread")
         add_compile_definitions(__SANITIZE_THREAD__=1)
-        # That part of the runtime only defines operator new, and would replace the one by which phantomd limits its memory.
-        add_link_options(-fno-sanitize-link-c++-runtime)
+        # The static runtime's operator new would replace the one by which phantomd limits its memory. The shared runtime's does not.
+        execute_process(COMMAND ${CMAKE_CXX_COMPILER} -print-resource-dir OUTPUT_VARIABLE resources OUTPUT_STRIP_TRAILING_WHITESPACE)
+        add_link_options(-shared-libsan LINKER:-rpath,${resources}/lib/linux)
     endif()
 endif()
