@@ -5,7 +5,8 @@
     tools/bench cluster            three nodes beside etcd, and shards, about fifteen minutes; writes docs/benchmarks/cluster.md
     tools/bench analytics          TPC-H and everyday statements beside PostgreSQL and DuckDB; writes docs/benchmarks/analytics.md
     tools/bench joins              join orders against the best one
-    tools/bench plan               the planner's unit costs; these three have options of their own, see their --help
+    tools/bench typed              constant queries: TPC-H beside its SQL, and TPC-C beside SQLite
+    tools/bench plan               the planner's unit costs; these four have options of their own, see their --help
     tools/bench --quick            one short round, about two minutes; writes nothing
     tools/bench --build FOLDER     builds there rather than in build/release
     tools/bench --earlier PHANTOMD a cluster of another build takes turns, too
@@ -571,7 +572,7 @@ def measure_cluster(folder, made, quick, earlier):
 
 
 def main():
-    if sys.argv[1:2] in (["analytics"], ["joins"], ["plan"]):
+    if sys.argv[1:2] in (["analytics"], ["joins"], ["plan"], ["typed"]):
         from analytics import command
 
         sys.exit(command.main(sys.argv[1:], build))

@@ -41,6 +41,7 @@ def parse(words: list[str]) -> argparse.Namespace:
     joins.add_argument("--trees", action="store_true", help="prints phantomd's join tree and the best one, with true rows")
     joins.add_argument("--run", action="store_true", help="also runs the queries, and compares answers and true counts")
     add("plan", "The planner's unit costs, measured.", 9, "seek,sort_step")
+    add("typed", "Constant queries: TPC-H beside its SQL, and TPC-C beside SQLite.", 3, "tpch, tpcc or 'q05,q1*'")
     arguments = parser.parse_args(words)
     if min(arguments.rounds, arguments.scale, arguments.timeout) <= 0:
         parser.error("--rounds, --scale and --timeout must be positive")
@@ -57,6 +58,10 @@ def measure(arguments: argparse.Namespace, options: Options) -> bool:
         from . import unit_costs
 
         return unit_costs.run(options)
+    if arguments.command == "typed":
+        from . import typed
+
+        return typed.run(options)
     if arguments.command == "joins":
         packages.make_importable(options.build, packages.NUMPY)
         from .joins import orders, queries
@@ -71,7 +76,10 @@ def measure(arguments: argparse.Namespace, options: Options) -> bool:
 def main(words: list[str], build: Callable[[pathlib.Path, str], None]) -> int:
     """Returns 1 if phantomd gave a wrong answer or none. `build` builds a target in a folder."""
     arguments = parse(words)
-    if not arguments.phantomd:
+    if arguments.command == "typed":
+        for target in ("typed_tpch", "typed_tpcc"):
+            build(arguments.build, target)
+    elif not arguments.phantomd:
         build(arguments.build, "phantomd")
     with contextlib.ExitStack() as stack:
         folder = arguments.keep

@@ -9,8 +9,14 @@
 #include <phantomdb/database/database.hpp>
 #include <phantomdb/database/text.hpp>
 #include <phantomdb/query/dsl_functions.hpp>
+#include <phantomdb/query/shaped_results.hpp>
+#include <phantomdb/query/table_predicates.hpp>
 #include <phantomdb/query/verbs.hpp>
+#include <phantomdb/query/views.hpp>
+#include <phantomdb/query/windows.hpp>
+#include <phantomdb/query/write_verbs.hpp>
 #include <phantomdb/schema/document.hpp>
+#include <phantomdb/schema/enum_column.hpp>
 #include <phantomdb/schema/table.hpp>
 
 #pragma GCC diagnostic pop

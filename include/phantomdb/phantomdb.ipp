@@ -24,6 +24,7 @@
 #include <phantomdb/codec/numeric_key.ipp>
 #include <phantomdb/codec/record_key.ipp>
 #include <phantomdb/database/explain.ipp>
+#include <phantomdb/database/stored_predicate.ipp>
 #include <phantomdb/database/text.ipp>
 #include <phantomdb/database/untyped_database.ipp>
 #include <phantomdb/database/untyped_feed.ipp>
@@ -34,6 +35,7 @@
 #include <phantomdb/exec/row_chains.ipp>
 #include <phantomdb/exec/sorted_keys.ipp>
 #include <phantomdb/exec/typed/stored_reader.ipp>
+#include <phantomdb/exec/window_partition.ipp>
 #include <phantomdb/functions/collation_key.ipp>
 #include <phantomdb/functions/compiled.ipp>
 #include <phantomdb/functions/documents/change.ipp>
@@ -97,8 +99,10 @@
 #include <phantomdb/instance/system/outcome_records.ipp>
 #include <phantomdb/instance/transaction_context.ipp>
 #include <phantomdb/mvcc/local_shard.ipp>
+#include <phantomdb/query/code_writer.ipp>
 #include <phantomdb/query/function_resolution.ipp>
 #include <phantomdb/query/owned_text.ipp>
+#include <phantomdb/query/page_cursor.ipp>
 #include <phantomdb/query/to_sql.ipp>
 #include <phantomdb/query/value_list.ipp>
 #include <phantomdb/schema/catalog.ipp>

@@ -88,7 +88,6 @@
 #include <phantomdb/sql/bind/call_notation.ipp>
 #include <phantomdb/sql/bind/change.ipp>
 #include <phantomdb/sql/bind/changed_view.ipp>
-#include <phantomdb/sql/bind/code_writer.ipp>
 #include <phantomdb/sql/bind/coerce.ipp>
 #include <phantomdb/sql/bind/column_part.ipp>
 #include <phantomdb/sql/bind/compare.ipp>

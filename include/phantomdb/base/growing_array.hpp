@@ -71,6 +71,7 @@ public:
         if (size_ == capacity_) grow_to(size_ + 1);
         data_[size_++] = std::move(value);
     }
+    constexpr T& emplace_back() { return push_back(T()), back(); }
     constexpr void pop_back() { --size_; }
     /// Copies of `values`, which are not this array's own, after the last one.
     constexpr void append(array_view<T> values) {
@@ -87,6 +88,18 @@ public:
     constexpr void erase_at(std::size_t index) {
         for (std::size_t i = index + 1; i < size_; ++i) data_[i - 1] = std::move(data_[i]);
         --size_;
+    }
+
+    /// Takes out the values for which `test` holds, and keeps the order of the others.
+    template <class Test>
+    constexpr void erase_if(Test const& test) {
+        std::size_t count = 0;
+        for (std::size_t i = 0; i < size_; ++i) {
+            if (test(data_[i])) continue;
+            if (count != i) data_[count] = std::move(data_[i]);
+            ++count;
+        }
+        size_ = count;
     }
 
     friend constexpr bool operator==(growing_array const& left, growing_array const& right) {
@@ -107,6 +120,22 @@ private:
     std::size_t size_ = 0;
     std::size_t capacity_ = 0;
 };
+
+/// These two do what their namesakes in `std::ranges` do, with far fewer instantiations.
+template <class Values, class Test>
+constexpr bool holds_for_any(Values const& values, Test const& test) {
+    for (auto const& value : values) {
+        if (test(value)) return true;
+    }
+    return false;
+}
+template <class Values, class Test>
+constexpr bool holds_for_all(Values const& values, Test const& test) {
+    for (auto const& value : values) {
+        if (!test(value)) return false;
+    }
+    return true;
+}
 
 /// `std::copy_n` in one step of a constant evaluation for each value.
 template <class T>

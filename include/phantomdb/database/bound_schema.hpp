@@ -2,6 +2,7 @@
 #pragma once
 
 #include <phantomdb/base/error.hpp>
+#include <phantomdb/database/stored_predicate.hpp>
 #include <phantomdb/query/text_uses.hpp>
 #include <phantomdb/schema/catalog.hpp>
 #include <phantomdb/schema/materialized.hpp>
@@ -28,6 +29,12 @@ struct bound_table {
     std::vector<std::size_t> defaults;                    ///< columns with a default that the program does not know
     bool has_rules = false;                               ///< generated columns or CHECK conditions
     query::text_uses collated;  ///< the uses of members for which their collation differs from comparing bytes
+
+    /// Returns the value of a member as its column holds it, which differs for the labels of an enum.
+    nullable_datum stored_cell(std::size_t member, nullable_datum cell) const {
+        enum_type const* const type = planned->order.enum_at(member);
+        return type == nullptr || cell.null ? cell : schema::value_of_label(*type, cell.value.t);
+    }
 };
 
 /// All tables of a schema, as of one version of the catalog. Immutable once made; read from any thread.
@@ -50,12 +57,13 @@ namespace detail {
 
 /// Whether a stored column can be read and written as a member of type `wanted`.
 constexpr bool is_compatible(type_id stored, type_id wanted) {
-    return stored == wanted || ((stored == type_id::text || stored == type_id::varchar) && wanted == type_id::text);
+    return stored == wanted ||
+           ((stored == type_id::varchar || stored == type_id::enumeration) && wanted == type_id::text);
 }
 
 /// The stored index a key of the program stands for: the same columns in the same order, as unique, and hashed if the key is.
 /// -1: none.
-inline int find_index(schema::table_descriptor const& table, key_shape const& key,
+inline int find_index(schema::table_descriptor const& table, table_shape const& shape, key_shape const& key,
                       std::vector<std::int16_t> const& columns) {
     for (std::size_t i = 0; i < table.indexes.size(); ++i) {
         auto const& index = table.indexes[i];
@@ -65,7 +73,8 @@ inline int find_index(schema::table_descriptor const& table, key_shape const& ke
             if (stored.path == key.path && stored.document == columns[static_cast<std::size_t>(key.columns[0])])
                 return static_cast<int>(i);
         }
-        if (!index.is_plain() || !key.path.empty()) continue;
+        if (index.is_partial() != key.is_partial() || index.is_computed() || index.deferrable || !key.path.empty())
+            continue;
         if ((index.method == schema::engine::hash) != key.is_hashed()) continue;
         bool same = index.keys.size() == key.columns.size();
         for (std::size_t k = 0; same && k < key.columns.size(); ++k) {
@@ -73,6 +82,8 @@ inline int find_index(schema::table_descriptor const& table, key_shape const& ke
             same = part.column == columns[static_cast<std::size_t>(key.columns[k])] && !part.descending &&
                    !part.nulls_first;
         }
+        if (same && key.is_partial())
+            same = stored_predicate(table, shape, columns, key.predicate).is_same_as(index.predicate_code);
         if (same) return static_cast<int>(i);
     }
     return -1;
@@ -122,7 +133,15 @@ inline void require_bytewise(bound_schema const& bound, array_view<table_shape c
     for (std::size_t i = 0; i < tables.size(); ++i) {
         std::uint64_t const members = uses[i].shared_with(bound.of(*tables[i]).collated);
         if (members == 0) continue;
-        std::string const column(tables[i]->column_name(static_cast<std::size_t>(std::countr_zero(members))));
+        auto const member = static_cast<std::size_t>(std::countr_zero(members));
+        std::string const column(tables[i]->column_name(member));
+        if (bound.of(*tables[i]).planned->order.enum_at(member) != nullptr) {
+            throw error(errc::feature_not_supported,
+                        "a constant query cannot follow the order of enum column \"" + column + "\"")
+                .with_hint(
+                    "Compare it with == or in. To sort by it, include <phantomdb/sql.hpp> and run the query as a "
+                    "value.");
+        }
         refuse_collation("column \"" + column + "\" of table \"" + std::string(tables[i]->name) + "\"");
     }
     if (uses[tables.size()].shared_with(bound.collated) != 0) refuse_collation("the database");
@@ -146,6 +165,46 @@ inline void require_same_columns(schema::table_descriptor const& table, table_sh
             throw_difference(shape, name + " may be null, the member may not",
                              "Make the member std::optional, or the column NOT NULL with ALTER TABLE.");
         }
+    }
+}
+
+/// Returns the types of the members whose columns are enums, by member; nothing if there are none.
+inline std::vector<std::shared_ptr<enum_type const>> enums_of(schema::catalog const& catalog,
+                                                              schema::table_descriptor const& table,
+                                                              std::vector<std::int16_t> const& columns) {
+    std::vector<std::shared_ptr<enum_type const>> enums;
+    for (std::size_t member = 0; member < columns.size(); ++member) {
+        sql_type const type = table.columns[static_cast<std::size_t>(columns[member])].type;
+        if (type.id != type_id::enumeration) continue;
+        auto const descriptor = catalog.type(static_cast<schema::object_id>(type.modifier));
+        enums.resize(columns.size());
+        enums[member] = std::shared_ptr<enum_type const>(descriptor, &descriptor->labels);
+    }
+    return enums;
+}
+
+/// Throws unless the stored table has the program's CHECK constraints, and all predicates mean to SQL what they mean here.
+inline void require_predicates(bound_schema const& bound, bound_table const& table) {
+    table_shape const& shape = *table.shape;
+    schema::table_descriptor const& stored = *table.stored->table;
+    auto const require_portable = [&](stored_predicate const& predicate) {
+        if (bound.has_collations) require_bytewise(bound, {&shape}, predicate.text_uses);
+    };
+    for (key_shape const& key : shape.keys) {
+        if (key.is_partial()) require_portable({stored, shape, table.columns, key.predicate});
+    }
+    for (check_shape const& check : shape.checks) {
+        std::string const name = "check constraint \"" + std::string(check.name) + "\"";
+        auto const known = std::ranges::find(stored.checks, check.name, &schema::check_descriptor::name);
+        if (known == stored.checks.end())
+            throw error(errc::undefined_object, name + " of table \"" + stored.name + "\" does not exist");
+        stored_predicate const predicate(stored, shape, table.columns, check.predicate);
+        if (!predicate.is_same_as(known->code)) {
+            throw_difference(shape,
+                             name + " is stored as " + known->expression + ", the program says " + predicate.text,
+                             "Drop the constraint with ALTER TABLE, or give the new one another name.");
+        }
+        require_portable(predicate);
     }
 }
 
@@ -188,7 +247,7 @@ inline std::shared_ptr<bound_schema const> bind_schema(schema::catalog const& ca
         auto planned = std::make_shared<schema::table_descriptor>(*table);
         planned->indexes.clear();
         for (auto const& key : shape->keys) {
-            int found = detail::find_index(*table, key, bound.columns);
+            int found = detail::find_index(*table, *shape, key, bound.columns);
             if (found < 0) {
                 throw error(errc::undefined_object, "table \"" + std::string(shape->name) +
                                                         "\" has no index over the columns of a key of the program");
@@ -197,13 +256,18 @@ inline std::shared_ptr<bound_schema const> bind_schema(schema::catalog const& ca
         }
         bound.stored = std::make_shared<schema::table_layout const>(table);
         auto layout = std::make_shared<schema::table_layout>(std::move(planned));
-        if (!ordered) {
+        auto enums = detail::enums_of(catalog, *table, bound.columns);
+        if (!ordered || !enums.empty()) {
             std::vector<type_id> types;
             for (auto const& member : shape->record->members) types.push_back(member.type.id);
-            layout->order = {bound.columns, codec::make_row_layout(types)};
+            layout->order = {bound.columns, codec::make_row_layout(types), std::move(enums)};
         }
         bound.planned = std::move(layout);
         for (std::size_t i = 0; i < bound.columns.size(); ++i) {
+            if (bound.planned->order.enum_at(i) != nullptr) {  // The order of its labels is not that of their text.
+                bound.collated.ordered |= query::text_uses::bit_of(i);
+                continue;
+            }
             auto const& own = table->columns[static_cast<std::size_t>(bound.columns[i])].collation;
             detail::add_collated(bound.collated, i, own.is_default() ? default_collation : own);
         }
@@ -218,6 +282,7 @@ inline std::shared_ptr<bound_schema const> bind_schema(schema::catalog const& ca
             if (!is_known && !is_generated && !column.default_expression.empty()) bound.defaults.push_back(i);
         }
         made->tables.push_back(std::move(bound));
+        detail::require_predicates(*made, made->tables.back());
     }
     return made;
 }

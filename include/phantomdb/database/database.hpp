@@ -30,6 +30,12 @@ struct query_inspection {
     static_assert(std::is_void_v<Schema>, "phantomdb: analyze and step need #include <phantomdb/debugger.hpp>");
 };
 
+/// <phantomdb/ranges.hpp> specialises it.
+template <class Schema, bool IsIncluded = true>
+struct query_streams {
+    static_assert(std::is_void_v<Schema>, "phantomdb: stream needs #include <phantomdb/ranges.hpp>");
+};
+
 }  // namespace detail
 
 /// An open database with the tables of `Schema`. Thread-safe; copies share what is open, and the last one closes it.
@@ -53,20 +59,32 @@ public:
     // ---- one call, one transaction ----
 
     template <class... Explicit, class Object>
+        requires(!detail::single_pass_range<Object>)
     auto insert(Object const& object) {
         return alone([&](transaction& tx) { return tx.template insert<Explicit...>(object); });
+    }
+    template <class... Explicit, detail::single_pass_range Range>
+    auto insert(Range&& range) {
+        return insert<Explicit...>(detail::to_vector(range));
     }
     template <class... Explicit, class Object>
     bool update(Object const& object) {
         return alone([&](transaction& tx) { return tx.template update<Explicit...>(object); });
     }
     template <class Object>
+        requires(!detail::single_pass_range<Object>)
     auto save(Object const& object) {
         return alone([&](transaction& tx) { return tx.save(object); });
     }
     template <auto Member, auto... Others, class Object>
+        requires(!detail::single_pass_range<Object>)
     auto save(Object const& object) {
         return alone([&](transaction& tx) { return tx.template save<Member, Others...>(object); });
+    }
+    template <auto... Members, detail::single_pass_range Range>
+    auto save(Range&& range) {
+        if constexpr (sizeof...(Members) == 0) return save(detail::to_vector(range));
+        else return save<Members...>(detail::to_vector(range));
     }
     template <class Table, class... Key>
         requires is_table<Table>
@@ -103,6 +121,11 @@ public:
     template <auto const& Query, class... ArgumentsAndFunction>
     void for_each(ArgumentsAndFunction&&... arguments) const {
         detail::hand_on<Schema, Query>(open_, arguments...);
+    }
+    /// Returns the rows of a query as a lazy view, which holds one snapshot. Needs <phantomdb/ranges.hpp>.
+    template <auto const& Query, class... Arguments>
+    auto stream(Arguments const&... arguments) const {
+        return detail::query_streams<Schema>::template open<Query>(open_, arguments...);
     }
     /// Say what a query lacks that is not `static`.
     template <detail::local_query, class... Arguments>

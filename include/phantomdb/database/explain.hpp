@@ -27,9 +27,9 @@ std::string plan_text(plan::plan_view const& plan, query::query_view const& quer
 template <auto const& Query>
 std::string explain() {
     static_assert(say<query::compiled<Query>::problem>::done);
-    auto const& lowered = query::lowered<Query>;
-    return detail::plan_text(detail::frozen_plan<Query>.view(), lowered.view(), lowered.tables) + to_sql<Query>() +
-           '\n';
+    using planned = detail::planned<Query>;
+    return detail::plan_text(planned::plan.view(), planned::query.view(), query::lowered<Query>.tables) +
+           to_sql<Query>() + '\n';
 }
 
 }  // namespace phantomdb

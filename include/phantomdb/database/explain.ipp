@@ -19,7 +19,10 @@ public:
     std::string run() {
         print(plan_.root, 0);
         for (auto const& one : plan_.subplans) {
-            out_ += "subquery\n";
+            auto const reads_it = [&](query::relation const& r) {
+                return r.kind == query::relation_kind::common && r.left == one.relation;
+            };
+            out_ += holds_for_any(query_.relations, reads_it) ? "common table\n" : "subquery\n";
             print(one.root, 1);
         }
         return std::move(out_);
@@ -33,6 +36,8 @@ private:
             print_scan(node);
         } else {
             out_ += name_of(node.kind);
+            if (node.join == query::join_kind::semi) out_ += " (semi)";
+            if (node.join == query::join_kind::anti) out_ += " (anti)";
         }
         if (node.filter.count > 0) {
             out_ += ", " + std::to_string(node.filter.count) + (node.filter.count == 1 ? " condition" : " conditions");
@@ -64,6 +69,7 @@ private:
         }
         if (plan::enters_arrays(node.access))
             out_ += " (" + std::string(table.keys[static_cast<std::size_t>(node.index)].path) + ")";
+        if (node.any_of != query::none) out_ += ", for each of several values";
         if (node.reverse) out_ += ", backwards";
     }
 

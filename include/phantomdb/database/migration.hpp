@@ -1,6 +1,6 @@
 /// @file Defines `migrate`: how a stored database becomes what a program's schema says, as far as nothing can be lost.
 ///
-/// Tables, columns, indexes and foreign keys that are missing are added. Columns are added where rows that are already there
+/// Tables, columns, indexes, constraints, enum types and their labels are added if they are missing. Columns are added where rows that are already there
 /// have a value for them: the member is optional, or the table has a `default_value` for it. Nothing is ever dropped,
 /// rewritten or converted: where that would be needed, the error says what differs and what to do. One thing can be
 /// allowed: to move tables and indexes to the engine the program names (`migration_options::change_engines`).
@@ -13,6 +13,7 @@
 #include <phantomdb/instance/data_directory.hpp>
 #include <phantomdb/instance/feed_rules.hpp>
 #include <phantomdb/schema/relation_name.hpp>
+#include <phantomdb/table/constraints/table_rules.hpp>
 #include <phantomdb/table/definition_locks.hpp>
 #include <phantomdb/table/sequences.hpp>
 #include <phantomdb/table/stored_catalog.hpp>
@@ -69,10 +70,12 @@ public:
             if (found) require_same_columns(table, *shape);
             else heed_publications(*from_, table);
             bool changed = !found;
+            add_enum_types(*shape, table);
             changed |= change_engine(table, *shape);
             changed |= add_columns(table, *shape, static_cast<bool>(found));
             changed |= add_sequence(table, *shape, static_cast<bool>(found));
             changed |= add_indexes(table, *shape, static_cast<bool>(found));
+            changed |= add_checks(table, *shape, static_cast<bool>(found));
             if (changed) edit_.put(std::move(table));
         }
         for (table_shape const* shape : shapes) add_foreign_keys(*shape, shapes);
@@ -91,6 +94,7 @@ public:
         exec::stored_catalog::write(transaction_, *from_, *next, defined_.objects);
         move();
         fill(*next);
+        validate_checks();
         count(*next);
         return next;
     }
@@ -139,11 +143,11 @@ private:
     /// The engine of an index that is there, under the name or by the columns of the key. Nothing: there is none.
     std::optional<bool> change_engine(schema::table_descriptor& table, table_shape const& shape, key_shape const& key,
                                       std::vector<std::int16_t> const& columns) {
-        int at = find_index(table, key, columns);
+        int at = find_index(table, shape, key, columns);
         for (std::size_t i = 0; at < 0 && i < table.indexes.size(); ++i) {
             auto const& other = table.indexes[i];
-            bool same = !key.name.empty() && other.name == key.name && other.is_plain() && other.unique == key.unique &&
-                        other.keys.size() == key.columns.size();
+            bool same = !key.name.empty() && other.name == key.name && other.is_plain() && !key.is_partial() &&
+                        other.unique == key.unique && other.keys.size() == key.columns.size();
             for (std::size_t k = 0; same && k < key.columns.size(); ++k) {
                 same = other.keys[k].column == columns[static_cast<std::size_t>(key.columns[k])] &&
                        !other.keys[k].descending && !other.keys[k].nulls_first;
@@ -166,6 +170,58 @@ private:
         return true;
     }
 
+    /// Creates the types of the members that are a `sql_enum`, and appends the labels that they lack.
+    void add_enum_types(table_shape const& shape, schema::table_descriptor const& table) {
+        constexpr std::int32_t label_distance = 1'024;  // ALTER TYPE can put labels in between.
+        for (std::size_t i = 0; i < shape.record->members.size(); ++i) {
+            member_shape const& member = shape.record->members[i];
+            if (member.enum_name.empty()) continue;
+            auto stored = edit_.now().find_type(home_, member.enum_name);
+            if (int const ordinal = table.find_column(shape.column_name(i)); ordinal >= 0) {
+                sql_type const type = table.columns[static_cast<std::size_t>(ordinal)].type;
+                if (type.id != type_id::enumeration) continue;
+                stored = edit_.now().type(static_cast<schema::object_id>(type.modifier));
+            }
+            bool const is_table = member.enum_name == table.name || edit_.now().find_relation(home_, member.enum_name);
+            if (stored ? stored->domain || stored->attributes || stored->range : is_table)
+                throw error(errc::duplicate_object,
+                            "type \"" + std::string(member.enum_name) + "\" already exists, and is not an enum");
+            schema::type_descriptor type = stored ? *stored : schema::type_descriptor{};
+            if (!stored) {
+                type.id = stored_.new_id(2);  // The second id is that of its array.
+                type.schema = home_;
+                type.schema_name = place_.schema;
+                type.labels.name = member.enum_name;
+            }
+            auto& labels = type.labels.labels;
+            for (std::string_view const label : member.labels) {
+                if (type.labels.find(label) != nullptr) continue;
+                std::int32_t number = 0;
+                if (!labels.empty() && __builtin_add_overflow(labels.back().value, label_distance, &number))
+                    throw_difference(shape, "its enum lacks the label \"" + std::string(label) + "\"",
+                                     "Add it with ALTER TYPE.");
+                labels.push_back({number, std::string(label)});
+            }
+            if (!stored || labels.size() != stored->labels.labels.size()) edit_.put(std::move(type));
+        }
+    }
+
+    bool add_checks(schema::table_descriptor& table, table_shape const& shape, bool has_rows) {
+        std::vector<schema::check_descriptor> added;
+        for (check_shape const& check : shape.checks) {
+            if (std::ranges::count(table.checks, check.name, &schema::check_descriptor::name) > 0) continue;
+            std::string const name(check.name);
+            if (is_constraint(table, name))
+                throw error(errc::duplicate_object,
+                            "constraint \"" + name + "\" for relation \"" + table.name + "\" already exists");
+            stored_predicate predicate(table, shape, find_columns(table, shape), check.predicate);
+            added.push_back({.name = name, .expression = std::move(predicate.text), .code = std::move(predicate.code)});
+            table.checks.push_back(added.back());
+        }
+        if (has_rows && !added.empty()) unvalidated_.emplace_back(table).checks = added;
+        return !added.empty();
+    }
+
     bool add_columns(schema::table_descriptor& table, table_shape const& shape, bool has_rows) {
         bool changed = false;
         for (std::size_t i = 0; i < shape.record->members.size(); ++i) {
@@ -175,10 +231,15 @@ private:
             column.name = shape.column_name(i);
             column.type = member.type;
             column.not_null = member.not_null;
+            auto const labels = member.enum_name.empty() ? nullptr : edit_.now().find_type(home_, member.enum_name);
+            if (labels) column.type = {type_id::enumeration, static_cast<std::int32_t>(labels->id)};
             for (auto const& one : shape.defaults) {
                 if (one.column != static_cast<std::int16_t>(i)) continue;
                 column.default_expression = one.expression;
                 if (has_rows) column.missing = constant(member.type, one.expression);
+                if (has_rows && labels)
+                    column.missing =
+                        value(column.type, schema::value_of_label(labels->labels, column.missing->raw().t));
             }
             if (has_rows && member.not_null && !column.missing) {
                 throw_difference(shape,
@@ -198,6 +259,15 @@ private:
         auto const ordinal = find_columns(table, shape)[member];
         schema::column_descriptor& column = table.columns[static_cast<std::size_t>(ordinal)];
         if (column.sequence != 0) return false;
+        if (column.type.id == type_id::uuid) {
+            if (!column.default_expression.empty()) return false;
+            column.default_expression = "gen_random_uuid()";
+            auto& call = column.code.parts.emplace_back();
+            call.what = schema::expression_code::step::call;
+            call.type = column.type;
+            call.function = "gen_random_uuid";
+            return true;
+        }
         if (!column.default_expression.empty()) {
             throw_difference(shape, "column \"" + column.name + "\" has a default, and the program has it generated",
                              "Drop the default with ALTER TABLE, or change the program.");
@@ -256,6 +326,11 @@ private:
                 if (key.primary) table.columns[static_cast<std::size_t>(ordinals.back())].not_null = true;
             }
             index.name = key.name.empty() ? name_for(table, key, ordinals) : std::string(key.name);
+            if (key.is_partial()) {
+                stored_predicate predicate(table, shape, columns, key.predicate);
+                index.predicate = std::move(predicate.text);
+                index.predicate_code = std::move(predicate.code);
+            }
             if (!key.path.empty()) make_path_index(table, {ordinals[0], key.path}, index);
             if (is_relation(table, index.name)) {
                 throw error(errc::duplicate_table, "relation \"" + index.name + "\" already exists")
@@ -395,6 +470,34 @@ private:
         writer.finish();
     }
 
+    /// Throws `check_violation` if a row that was there before breaks a new CHECK constraint.
+    void validate_checks() {
+        arena memory;
+        format_settings const settings;
+        exec::session_facts const facts;
+        exec::random_stream random(0);
+        auto const clock = [] { return std::int64_t{0}; };  // The predicates are immutable.
+        exec::call_context call{memory, settings, facts, random, clock};
+        std::vector<datum> values;
+        std::vector<std::uint8_t> nulls;
+        for (schema::table_descriptor const& table : unvalidated_) {
+            schema::table_layout const layout(std::make_shared<schema::table_descriptor const>(table));
+            for (schema::check_descriptor const& check : table.checks) {
+                exec::row_program const program = exec::row_program::of(check.code).value();
+                each_entry(table.id, [&](std::string_view, std::string_view row) {
+                    memory.reset();
+                    layout.decode(row, values, nulls);
+                    nullable_datum const holds = program.run(call, {values.data(), nulls.data()});
+                    if (holds.null || holds.value.i != 0) return;
+                    throw error(errc::check_violation, "check constraint \"" + check.name + "\" of relation \"" +
+                                                           table.name + "\" is violated by some row")
+                        .on_table(table.schema_name, table.name)
+                        .on_constraint(check.name);
+                });
+            }
+        }
+    }
+
     /// Has new sequences go on behind the largest number that rows have.
     void count(schema::catalog const& next) {
         for (counted const& one : counted_) {
@@ -424,12 +527,13 @@ private:
         std::size_t column;
     };
     std::vector<counted> counted_;
+    std::vector<schema::table_descriptor> unvalidated_;  // each with its new CHECK constraints alone
 };
 
 }  // namespace detail
 
 /// Adds to the stored catalog what the schema has and it lacks. `transaction` is committed where something changed.
-/// Throws 42804 for differences that would cost data or time, 23505 and 23503 where rows break a new key.
+/// Throws 42804 for differences that would cost data or time, 23505, 23503 and 23514 where rows break a new constraint.
 inline void migrate(exec::stored_catalog& stored, exec::sql_transaction& transaction, database_place const& place,
                     std::span<table_shape const* const> shapes, migration_options const& options = {}) {
     auto const refresh = [&] { transaction.refresh_snapshot(); };

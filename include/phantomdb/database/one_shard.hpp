@@ -23,6 +23,7 @@ public:
     constexpr bool stays_at_home(query::query_view const& q, plan::plan_view const& plan,
                                  array_view<table_shape const*> tables) {
         for (plan::plan_node const& step : plan.nodes) {
+            if (step.kind == plan::operator_kind::insert) return false;  // The keys of its rows are not known.
             bool const is_scan = step.kind == plan::operator_kind::table_scan;
             if (!is_scan && step.kind != plan::operator_kind::update) continue;
             query::relation const& r = q.relations[step.relation];
@@ -108,7 +109,7 @@ template <auto const&... Queries>
 constexpr bool have_one_home() {
     home_finder finder;
     (finder.add_tables(query::lowered<Queries>.tables), ...);
-    return (finder.stays_at_home(query::lowered<Queries>.view(), frozen_plan<Queries>.view(),
+    return (finder.stays_at_home(planned<Queries>::query.view(), planned<Queries>::plan.view(),
                                  query::lowered<Queries>.tables) &&
             ...);
 }

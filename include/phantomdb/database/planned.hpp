@@ -4,10 +4,12 @@
 ///     static_assert(not scans<find_user>);
 ///     static_assert(must_use_index<users_of_age, "by_age">);
 ///
-/// The planner is the one SQL has (plan/planner.hpp); at build time it knows keys, and the facts that tables state (database/stated_facts.hpp).
+/// The planner is the one SQL has; database/typed_planner.hpp says how it is used at build time.
 #pragma once
 
-#include <phantomdb/plan/planner.hpp>
+#include <phantomdb/database/table_walks.hpp>
+#include <phantomdb/database/typed_planner.hpp>
+#include <phantomdb/query/given.hpp>
 #include <phantomdb/query/typed_query.hpp>
 
 #include <cstddef>
@@ -19,60 +21,90 @@ using plan::access;
 
 namespace detail {
 
-constexpr plan::table_facts facts_of(table_shape const& table) {
-    plan::table_facts made;
-    for (auto const& key : table.keys) {
-        plan::index_facts index;
-        for (std::int16_t column : key.columns) {
-            index.columns.push_back(column);
-            index.descending.push_back(false);
-            index.nulls_first.push_back(false);
-        }
-        if (!key.path.empty()) {  // a key beyond the columns and the row key
-            index.columns[0] = static_cast<std::int16_t>(table.record->members.size() + 1 + made.paths.size());
-            made.paths.push_back({index.columns[0], key.columns[0], key.path});
-        }
-        index.unique = key.unique;
-        index.primary = key.primary;
-        index.hashed = key.is_hashed();
-        made.indexes.push_back(std::move(index));
+/// Plans a lowered query, which is a `lowered_value`. `HasKeys` is false for rows in memory.
+template <bool HasKeys>
+constexpr planned_query plan_query(auto const& lowered) {
+    typed_facts facts(lowered.tables);
+    if constexpr (!HasKeys) {
+        for (plan::table_facts& table : facts.tables) table = {};
+        facts.is_stated = true;
     }
-    return made;
+    return plan_complex_query(lowered.view(), facts, lowered.tables, HasKeys && lowered.is_basic,
+                              lowered.skipped_rewrites);
 }
 
-/// `Keys` false: the tables have none, as rows in a vector.
-template <auto const& Query, bool Keys = true>
-struct planning {
+template <auto const& Query, bool HasKeys>
+struct simple_planning {
     constexpr plan::plan operator()() const {
         auto const& lowered = query::lowered<Query>;
-        growing_array<plan::table_facts> facts;
-        for (table_shape const* table : lowered.tables) {
-            if constexpr (Keys) {
-                facts.push_back(facts_of(*table));
-            } else {
-                facts.push_back({});
-            }
-        }
-        return plan::make_plan(lowered.view(), facts);
+        if (lowered.problem.size() != 0) return {};
+        if constexpr (!HasKeys)
+            return plan::make_plan(lowered.view(), growing_array<plan::table_facts>(lowered.tables.size()));
+        typed_facts facts(lowered.tables);
+        return plan_simple_query(lowered.view(), facts, lowered.tables);
     }
 };
 
-/// Defined where the options are by which tables state facts.
-template <auto const& Query>
-struct planning_by_facts;
+/// The result of planning once, in arrays with room to spare; see `lowered_draft`.
+template <query::query_sizes Room>
+struct planned_draft {
+    static constexpr plan::plan_sizes plan_room{2 * Room.relations, 2 * Room.lists, Room.relations};
 
-constexpr bool state_facts(array_view<table_shape const*> tables) {
-    for (table_shape const* table : tables) {
-        if (!table->stated.empty()) return true;
+    query::query_sizes sizes;
+    plan::plan_sizes plan_sizes;
+    query::query_value<Room> ir;
+    plan::plan_value<plan_room> plan;
+    bool is_whole = fits(sizes, Room) && plan_sizes.nodes <= plan_room.nodes && plan_sizes.lists <= plan_room.lists;
+
+    constexpr explicit planned_draft(planned_query const& planned)
+        : sizes(sizes_of(planned.ir)),
+          plan_sizes{planned.plan.nodes.size(), planned.plan.lists.size(), planned.plan.subplans.size()} {
+        if (!is_whole) return;
+        query::copy_query(planned.ir, sizes, ir);
+        plan::detail::copy_plan(planned.plan, plan_sizes, plan);
     }
-    return false;
-}
+};
 
+template <auto const& Query, bool HasKeys>
+inline constexpr planned_draft<query::query_sizes{64, 512, 640, 32, 128, 48, 320, 32, 4096}> draft_of_plan(
+    plan_query<HasKeys>(query::lowered<Query>));
+
+template <auto const& Query, bool HasKeys>
+inline constexpr auto rewritten_ir = [] {
+    constexpr auto const& draft = draft_of_plan<Query, HasKeys>;
+    query::query_value<draft.sizes> ir;
+    if constexpr (draft.is_whole) query::copy_query(draft.ir, draft.sizes, ir);
+    else query::copy_query(plan_query<HasKeys>(query::lowered<Query>).ir, draft.sizes, ir);
+    return ir;
+}();
+template <auto const& Query, bool HasKeys>
+inline constexpr auto rewritten_plan = [] {
+    constexpr auto const& draft = draft_of_plan<Query, HasKeys>;
+    plan::plan_value<draft.plan_sizes> operators;
+    if constexpr (draft.is_whole) plan::detail::copy_plan(draft.plan, draft.plan_sizes, operators);
+    else plan::detail::copy_plan(plan_query<HasKeys>(query::lowered<Query>).plan, draft.plan_sizes, operators);
+    return operators;
+}();
+template <auto const& Query, bool HasKeys>
+inline constexpr auto simple_plan = plan::freeze(simple_planning<Query, HasKeys>{});
+
+/// A wrong query counts as simple, and has no operators.
 template <auto const& Query>
-inline constexpr auto frozen_plan = plan::freeze(
-    std::conditional_t<state_facts(query::lowered<Query>.tables), planning_by_facts<Query>, planning<Query>>{});
-template <auto const& Query>
-inline constexpr auto frozen_plan_without_keys = plan::freeze(planning<Query, false>{});
+inline constexpr bool is_simple_query =
+    query::lowered<Query>.is_basic && plan::query_features(query::lowered<Query>.view()).is_simple();
+
+/// The operators of a query, and the IR that they refer to. Its sources and parameters are those of `lowered<Query>`, and
+/// the rewrites may add more.
+template <auto const& Query, bool HasKeys = true, bool IsSimple = is_simple_query<Query>>
+struct planned {
+    static constexpr auto const& query = query::lowered_ir<Query>;
+    static constexpr auto const& plan = simple_plan<Query, HasKeys>;
+};
+template <auto const& Query, bool HasKeys>
+struct planned<Query, HasKeys, false> {
+    static constexpr auto const& query = rewritten_ir<Query, HasKeys>;
+    static constexpr auto const& plan = rewritten_plan<Query, HasKeys>;
+};
 
 }  // namespace detail
 
@@ -90,7 +122,7 @@ namespace detail {
 template <auto const& Query>
 constexpr plan_summary summarize() {
     plan_summary made;
-    auto const& plan = frozen_plan<Query>;
+    auto const& plan = planned<Query>::plan;
     auto const& lowered = query::lowered<Query>;
     for (auto const& node : plan.nodes) {
         ++made.operators;
@@ -100,10 +132,7 @@ constexpr plan_summary summarize() {
     if (plan::node const at = plan.view().first_scan(plan.root); at != plan::none) {
         plan::plan_node const& first = plan.nodes[at];
         made.access = first.access;
-        if (first.index >= 0) {
-            auto const table = lowered.ir.relations[first.relation].table;
-            if (table >= 0) made.index = lowered.tables[table]->keys[first.index].name;
-        }
+        made.index = index_name(planned<Query>::query.view(), lowered.tables, first);
     }
     return made;
 }
@@ -121,10 +150,9 @@ namespace detail {
 template <auto const& Query, fixed_string Index>
 constexpr wording why_not_index() {
     auto const& lowered = query::lowered<Query>;
-    for (auto const& node : frozen_plan<Query>.nodes) {
-        if (node.kind != plan::operator_kind::table_scan || node.index == plan::none) continue;
-        auto const table = lowered.ir.relations[node.relation].table;
-        if (table >= 0 && lowered.tables[table]->keys[node.index].name == Index.view()) return {};
+    for (auto const& node : planned<Query>::plan.nodes) {
+        if (node.index != plan::none && index_name(planned<Query>::query.view(), lowered.tables, node) == Index.view())
+            return {};
     }
     for (table_shape const* table : lowered.tables) {
         for (auto const& key : table->keys) {
@@ -149,5 +177,39 @@ inline constexpr bool must_use_index = say<make_sentence([] { return detail::why
 /// Whether a query reads a whole table.
 template <auto const& Query>
 inline constexpr bool scans = plan_of<Query>.full_scans > 0;
+
+namespace detail {
+
+template <auto const& Query>
+constexpr bool walks_table() {
+    static_assert(say<query::compiled<Query>::problem>::done);
+    return table_walks(planned<Query>::query.view(), planned<Query>::plan.view(), query::lowered<Query>.tables)
+        .has_any();
+}
+
+/// Returns the name of a table that a subquery reads whole for each outer row, or nothing.
+template <auto const& Query>
+constexpr std::string_view rescanned_table() {
+    if constexpr (planned<Query>::plan.subplans.size() == 0) return {};
+    else
+        return table_walks(planned<Query>::query.view(), planned<Query>::plan.view(), query::lowered<Query>.tables)
+            .repeated();
+}
+
+}  // namespace detail
+
+/// Whether some run of a query can read a whole table or a whole index: with all optional arguments, or with none. A walk
+/// that `take` ends after its first rows does not count, nor does one of a partial index.
+template <auto const& Query>
+inline constexpr bool may_scan = [] {
+    if constexpr (!query::detail::has_optional_parts<Query>) return detail::walks_table<Query>();
+    else
+        return detail::walks_table<Query>() ||
+               detail::walks_table<query::detail::chosen_parts<Query, query::detail::choose_parts<Query>()>>();
+}();
+
+/// Whether a subquery reads a whole table for each row of the query around it. `run` warns of that.
+template <auto const& Query>
+inline constexpr bool rescans = !detail::rescanned_table<Query>().empty();
 
 }  // namespace phantomdb

@@ -92,7 +92,9 @@ void run_watched(untyped_work& work, exec::typed_watch& watch, Arguments const&.
     };
     if constexpr (query::compiled<Query>::changes) {
         work.change(*lowered.tables[lowered.ir.relations[lowered.change].table], [&](untyped_work::changes& changes) {
-            read([&](exec::statement_view const& view) { return changing_view<untyped_work::changes>{view, changes}; });
+            read([&](exec::statement_view const& view) {
+                return changing_view<untyped_work::changes>{view, changes, inserted_objects(arguments...)};
+            });
         });
     } else {
         read([](exec::statement_view const& view) -> exec::statement_view const& { return view; });
@@ -118,11 +120,11 @@ struct query_inspection<Schema, true> {
 private:
     template <auto const& Query, class OnRow, class... Arguments>
     static query_profile run_whole(database<Schema> const& db, OnRow& on_row, Arguments const&... arguments) {
-        require_query<Schema, Query>();
+        static_assert(require_query<Schema, Query, Arguments...>());
         constexpr bool shows_rows = !std::is_null_pointer_v<OnRow>;
         static_assert(!shows_rows || std::is_invocable_v<OnRow&, operator_row const&>,
                       "phantomdb: step takes a function of an operator_row first, and then the arguments");
-        inspected_plan plan(query::lowered<Query>.view(), frozen_plan<Query>.view(), query::lowered<Query>.tables);
+        inspected_plan plan(planned<Query>::query.view(), planned<Query>::plan.view(), query::lowered<Query>.tables);
         auto const show = [&](query::node plan_node, exec::typed_watch::column_list columns,
                               std::span<nullable_datum const> cells) {
             [[maybe_unused]] auto const row = plan.row(exec::typed_watch::current(), plan_node, columns, cells);

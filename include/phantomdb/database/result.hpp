@@ -3,12 +3,12 @@
 
 #include <phantomdb/base/error.hpp>
 #include <phantomdb/base/object_list.hpp>
-#include <phantomdb/query/typed_query.hpp>
 
 #include <cstddef>
 #include <memory>
 #include <optional>
 #include <span>
+#include <string>
 #include <string_view>
 #include <tuple>
 #include <type_traits>
@@ -63,37 +63,24 @@ private:
     std::shared_ptr<void const> owner_;
 };
 
-namespace detail {
+/// The rows of a query with `after`.
+template <class Row>
+class page : public result<Row> {
+public:
+    page() = default;
+    page(result<Row> const& rows, std::optional<std::string> cursor) : result<Row>(rows), cursor_(std::move(cursor)) {}
 
-/// The sentence for a struct that a query's rows are to be put into.
-template <auto const& Query, class View>
-inline constexpr auto problem_of_view = make_sentence([] {
-    using compiled = query::compiled<Query>;
-    auto const& members = record_of<View>.members;
-    for (auto const& member : members) {
-        bool found = false;
-        for (std::size_t i = 0; i < compiled::width; ++i) {
-            if (compiled::column_name(i) != member.name) continue;
-            found = true;
-            auto const& column = compiled::columns[i];
-            if (column.type.id != member.type.id) {
-                return wording("phantomdb: member `", member.name, "` is ", facts(member.type.id).name,
-                               ", the query selects ", facts(column.type.id).name, " under that name");
-            }
-            if (member.not_null && column.nullable) {
-                return wording("phantomdb: member `", member.name,
-                               "` must be std::optional, what the query selects under that name can be null");
-            }
-        }
-        if (!found) return wording("phantomdb: the query selects nothing called `", member.name, "`");
-    }
-    return wording();
-});
+    /// Returns the argument that makes the query continue after this page, or nothing if the page has no rows.
+    std::optional<std::string> const& cursor() const { return cursor_; }
 
-}  // namespace detail
+private:
+    std::optional<std::string> cursor_;
+};
 
 }  // namespace phantomdb
 
 // Declared wherever std::span is: <ranges> itself would cost every program a tenth of a second.
 template <class Row>
 inline constexpr bool std::ranges::enable_view<phantomdb::result<Row>> = true;
+template <class Row>
+inline constexpr bool std::ranges::enable_view<phantomdb::page<Row>> = true;

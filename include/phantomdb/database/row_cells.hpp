@@ -103,7 +103,7 @@ constexpr bool can_hold(Given const& given) {
         auto const whole = static_cast<std::int64_t>(given);
         return static_cast<Given>(whole) == given && can_hold<Wanted>(whole);
     } else if constexpr (whole_number<Given> && std::is_integral_v<Wanted>) {
-        std::int64_t whole = 0;
+        std::conditional_t<std::is_same_v<Wanted, bool>, int, Wanted> whole = 0;
         return !__builtin_add_overflow(+given, 0, &whole) && static_cast<Wanted>(whole) == whole;
     } else if constexpr (std::is_class_v<Given> && std::is_integral_v<Wanted> && requires { +given; }) {
         if constexpr (std::is_arithmetic_v<decltype(+given)>) return can_hold<Wanted>(+given);  // such as std::atomic

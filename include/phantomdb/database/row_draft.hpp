@@ -24,10 +24,21 @@ public:
         memory_.reset();
         for (std::size_t i = 0; i < cells.size(); ++i) put(table, i, cells[i]);
     }
+    /// Makes all columns null.
+    void clear(bound_table const& table) {
+        begin(table);
+        memory_.reset();
+        nulls_.assign(nulls_.size(), 1);
+    }
     /// Gives a member of the struct a value, as `fill` does.
     void put(bound_table const& table, std::size_t member, nullable_datum cell) {
         auto column = static_cast<std::size_t>(table.columns[member]);
         sql_type type = table.stored->table->columns[column].type;
+        if (type.id == type_id::enumeration) {
+            values_[column] = table.stored_cell(member, cell).value;
+            nulls_[column] = cell.null;
+            return;
+        }
         // A `document` has checked its text while it was encoded.
         if (can_be_invalid(type.id) && !cell.null && type.id != type_id::jsonb) require_valid(type.id, cell.value);
         if (!cell.null && type.modifier != -1) cell.value = apply_modifier(cell.value, type, memory_);

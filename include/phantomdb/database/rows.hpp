@@ -13,6 +13,7 @@
 #include <phantomdb/value/format_settings.hpp>
 
 #include <functional>
+#include <memory>
 #include <ranges>
 #include <span>
 #include <tuple>
@@ -30,9 +31,11 @@ auto member_value(T const& member) {
     using plain = plain_type<T>;
     static_assert(sql_type_of<plain>.id != type_id::jsonb, "phantomdb: documents are not read in memory");
     static_assert(!is_array(sql_type_of<plain>.id), "phantomdb: arrays are not read in memory");
+    static_assert(
+        !requires { column_type<plain>::is_serialized; }, "phantomdb: serialized members are not read in memory");
     using value = exec::physical_type<sql_type_of<plain>.id>;
     auto convert = [](plain const& one) -> value {
-        if constexpr (std::is_arithmetic_v<plain> || std::is_same_v<plain, std::string>) {
+        if constexpr ((std::is_arithmetic_v<plain> && !wide_unsigned<plain>) || std::is_same_v<plain, std::string>) {
             return static_cast<value>(one);
         } else {
             return exec::detail::unpack<value>(column_type<plain>::to_datum(one, nullptr));
@@ -83,9 +86,7 @@ struct object_tables {
 };
 
 template <auto const& Query, class... Records>
-struct object_scope {
-    static constexpr auto const& query = query::lowered_ir<Query>;
-    static constexpr auto const& plan = frozen_plan_without_keys<Query>;
+struct object_scope : planned<Query, false> {
     using tables = object_tables<Query, Records...>;
 };
 
@@ -96,6 +97,9 @@ template <class... Records>
 class object_rows {
 public:
     explicit object_rows(std::span<Records const>... rows) : rows_(rows...) {}
+    /// `owner` keeps the copies of ranges that are not contiguous.
+    object_rows(std::shared_ptr<void const> owner, std::span<Records const>... rows)
+        : rows_(rows...), owner_(std::move(owner)) {}
 
     template <auto const& Query, class... Arguments>
     result<row_of<Query>> run(Arguments const&... arguments) const {
@@ -145,10 +149,12 @@ private:
         exec::random_stream random(1);
         std::function<std::int64_t()> const clock = [] { return std::int64_t{0}; };
         exec::call_context call{memory, settings, facts, random, clock};
-        detail::run_query<Query, detail::object_scope<Query, Records...>>(rows_, {}, call, sink, arguments...);
+        if constexpr (detail::require_runnable<Query, Arguments...>() && !query::compiled<Query>::changes)
+            detail::run_query<Query, detail::object_scope<Query, Records...>>(rows_, {}, call, sink, arguments...);
     }
 
     std::tuple<std::span<Records const>...> rows_;
+    std::shared_ptr<void const> owner_;
 };
 
 /// Contiguous ranges of objects, one for each table a query reads.
@@ -156,6 +162,16 @@ template <std::ranges::contiguous_range... Ranges>
 object_rows<std::ranges::range_value_t<Ranges>...> from_rows(Ranges const&... rows) {
     return object_rows<std::ranges::range_value_t<Ranges>...>(
         std::span<std::ranges::range_value_t<Ranges> const>(rows)...);
+}
+/// The same for any input ranges. If one of them is not contiguous, all are copied.
+template <std::ranges::input_range... Ranges>
+    requires(!(std::ranges::contiguous_range<std::remove_reference_t<Ranges> const> && ...))
+object_rows<std::ranges::range_value_t<Ranges>...> from_rows(Ranges&&... rows) {
+    auto const copies =
+        std::make_shared<std::tuple<std::vector<std::ranges::range_value_t<Ranges>>...>>(detail::to_vector(rows)...);
+    return std::apply(
+        [&](auto const&... copy) { return object_rows<std::ranges::range_value_t<Ranges>...>(copies, copy...); },
+        *copies);
 }
 
 }  // namespace phantomdb

@@ -12,6 +12,7 @@
 #include <cstdint>
 #include <functional>
 #include <memory>
+#include <string>
 #include <vector>
 
 namespace phantomdb {
@@ -19,7 +20,7 @@ namespace phantomdb {
 class transaction_context;
 
 /// A SQL session that belongs to one transaction of a program, from its first statement there to the end. One thread
-/// uses it at a time. `commit`, `rollback`, `default_of` and `apply_rules` are called between `attach` and `detach`.
+/// uses it at a time. `commit`, `rollback`, `run_command`, `default_of` and `apply_rules` are called between `attach` and `detach`.
 class transaction_companion {
 public:
     virtual ~transaction_companion() = default;
@@ -31,6 +32,8 @@ public:
     /// Ends the transaction with all that its statements in SQL need. Throws what a commit throws; then everything is rolled back.
     virtual void commit() = 0;
     virtual void rollback() = 0;
+    /// Runs a statement that returns no rows and leaves nothing behind in the session.
+    virtual void run_command(std::string const& text) = 0;
     /// Stops the statement that runs, and all later ones. From any thread.
     virtual void terminate() noexcept = 0;
 

@@ -19,7 +19,10 @@ inline std::string make_row_key(bound_table const& table, array_view<nullable_da
     schema::append_id(key, table.stored->table->id);
     for (std::size_t i = 0; i < values.size(); ++i) {
         auto const& part = table.stored->row_key[i];
-        codec::append_key(key, part.type, values[i], part.order);
+        auto const member = static_cast<std::size_t>(table.shape->keys.front().columns[i]);
+        codec::append_key(key, part.type,
+                          part.type == type_id::enumeration ? table.stored_cell(member, values[i]) : values[i],
+                          part.order);
     }
     return key;
 }
@@ -31,7 +34,8 @@ inline std::string row_key_of(bound_table const& table, array_view<nullable_datu
     auto const& columns = table.shape->keys.front().columns;
     for (std::size_t i = 0; i < columns.size(); ++i) {
         auto const& part = table.stored->row_key[i];
-        codec::append_key(key, part.type, row[static_cast<std::size_t>(columns[i])], part.order);
+        auto const member = static_cast<std::size_t>(columns[i]);
+        codec::append_key(key, part.type, table.stored_cell(member, row[member]), part.order);
     }
     return key;
 }

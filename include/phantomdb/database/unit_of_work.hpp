@@ -2,12 +2,9 @@
 #pragma once
 
 #include <phantomdb/base/array_view.hpp>
-#include <phantomdb/database/result.hpp>
+#include <phantomdb/database/query_calls.hpp>
 #include <phantomdb/database/row_cells.hpp>
-#include <phantomdb/database/typed_run.hpp>
 #include <phantomdb/database/untyped_work.hpp>
-#include <phantomdb/query/change_conditions.hpp>
-#include <phantomdb/query/given.hpp>
 
 #include <array>
 #include <concepts>
@@ -20,12 +17,6 @@
 #include <vector>
 
 namespace phantomdb {
-
-/// Says what rows are to be put into: `db.run<q>(into<spender>, …)` fills members from the columns of the same names.
-template <class View>
-struct into_view {};
-template <class View>
-inline constexpr into_view<View> into{};
 
 namespace detail {
 
@@ -67,60 +58,10 @@ constexpr bool require_key() {
 
 template <class Record, auto Member>
 constexpr std::int16_t saved_ordinal() {
-    constexpr bool is_column = std::is_same_v<owner_of<Member>, Record> && ordinal_of<Member> >= 0;
+    constexpr bool is_column = std::is_base_of_v<owner_of<Member>, Record> && ordinal_in<Record, Member> >= 0;
     static_assert(is_column, "phantomdb: save takes stored members of the object's struct");
-    return static_cast<std::int16_t>(ordinal_of<Member>);
+    return static_cast<std::int16_t>(ordinal_in<Record, Member>);
 }
-
-/// Takes a query as a template argument where a reference cannot. Members with such a parameter are volatile, and so the last choice.
-struct local_query {
-    template <query::dsl_query Query>
-    constexpr local_query(Query const&) {}
-};
-/// Its result is deduced, so that the sentence comes before errors about what the caller does with it.
-template <class Schema>
-auto refuse_local_query() {
-    constexpr bool is_static = std::is_void_v<Schema>;
-    static_assert(is_static, "phantomdb: a query in a function is declared static constexpr");
-}
-
-template <class T>
-inline constexpr bool is_argument = false;
-template <fixed_string Name, class T>
-inline constexpr bool is_argument<bound_argument<Name, T>> = true;
-
-/// Says that arguments have names, where one has none.
-template <class... Arguments>
-constexpr bool require_arguments() {
-    constexpr bool named = (... && is_argument<Arguments>);
-    static_assert(named, "phantomdb: arguments are given by name, as in run<query>(\"artist\"_arg = 1)");
-    return named;
-}
-
-/// Runs a query that is put together at run time; says how a query is run where the program has no SQL for that.
-template <class Query, class... Arguments>
-auto run_value(untyped_work& work, Query const& query, Arguments const&... arguments) {
-    if constexpr (requires { run_composed(work, query, arguments...); }) {  // sql/composed_query.hpp
-        return run_composed(work, query, arguments...);
-    } else {
-        static_assert(!query::dsl_query<Query>,
-                      "phantomdb: a query is run as run<query>(); declare it constexpr at namespace scope, or static "
-                      "constexpr in "
-                      "a function. To run one that is put together at run time, include <phantomdb/sql.hpp>");
-    }
-}
-
-template <class Schema, std::size_t N>
-constexpr bool knows_all(std::array<table_shape const*, N> const& tables) {
-    for (table_shape const* table : tables) {
-        bool known = false;
-        for (table_shape const* one : Schema::shapes) known = known || is_same(*one, *table);
-        if (!known) return false;
-    }
-    return true;
-}
-
-// What reads is written once for transactions (`untyped_work`) and single reads (`untyped_database`).
 
 /// The object under a primary key.
 template <class Schema, class Table, class From, class... Key>
@@ -140,175 +81,12 @@ std::optional<typename Table::record> find_object(From& from, Key const&... key)
     return found;
 }
 
-/// What has to hold before a query runs on a database of `Schema`.
-template <class Schema, auto const& Query>
-constexpr void require_query() {
-    static_assert(say<query::compiled<Query>::problem>::done);
-    static_assert(knows_all<Schema>(query::lowered<Query>.tables),
-                  "phantomdb: the query reads a table that is not part of this database's schema");
-}
-
-// What runs a query does not depend on the schema: else each of its functions would have all tables in its name, dozens of times.
-
-/// Puts each row of a query into `rows`: as the query's own row type, or where `ByName` as a struct of the caller's.
-template <auto const& Query, class Row, bool ByName = false>
-struct row_collector {
-    object_list<Row>& rows;
-
-    template <class Found>
-    exec::flow_signal operator()(Found& found) const {
-        if constexpr (ByName) ::new (rows.next()) Row(read_view_row<Query, Row>(found));
-        else ::new (rows.next()) Row(read_row<Query, Row>(found));
-        rows.added();
-        return exec::flow_signal::more;
-    }
-};
-
-/// Calls `sink(row)` for every row of a query that reads.
-template <auto const& Query, class From, class Sink, class... Arguments>
-void visit_rows(From& from, Sink const& sink, Arguments const&... arguments) {
-    constexpr auto const& tables = query::lowered<Query>.tables;
-    static_assert(!query::compiled<Query>::changes, "phantomdb: a query that changes rows is run by `run`");
-    std::array<schema::table_layout const*, tables.size()> layouts{};
-    auto const use = [&](exec::statement_view const& view, exec::call_context const& call) {
-        run_query<Query>(view, layouts, call, sink, arguments...);
-    };
-    from.read(tables, layouts, use, text_uses_of<Query>.list());
-}
-
-/// Runs a query that changes rows, as one statement. `sink(row)` is called with each; `begin` before, and again where a row changed
-/// while its lock was waited for and all is done anew.
-template <auto const& Query, class Begin, class Sink, class... Arguments>
-void change_rows(untyped_work& work, Begin const& begin, Sink const& sink, Arguments const&... arguments) {
-    constexpr auto const& lowered = query::lowered<Query>;
-    static constexpr query::relation change = lowered.ir.relations[static_cast<std::size_t>(lowered.change)];
-    work.change(*lowered.tables[static_cast<std::size_t>(change.table)], [&](untyped_work::changes& changes) {
-        begin();
-        std::array<schema::table_layout const*, lowered.tables.size()> layouts{};
-        auto const use = [&](exec::statement_view const& view, exec::call_context const& call) {
-            changing_view<untyped_work::changes> const seen{view, changes};
-            run_query<Query>(seen, layouts, call, sink, arguments...);
-        };
-        work.read(lowered.tables, layouts, use, text_uses_of<Query>.list());
-        exec::detail::with_nodes<query::lowered_ir<Query>.lists, change.assigned>([&]<query::node... Members>() {
-            using kind = untyped_work::changes::kind;
-            std::array<std::int16_t, sizeof...(Members)> const members{static_cast<std::int16_t>(Members)...};
-            changes.fire_statement_triggers(members.empty() ? kind::erase : kind::update, members);
-        });
-    });
-}
-
-/// `run` of a query that changes rows: what it selects of them, or how many they are.
-template <auto const& Query, class... Arguments>
-auto change(untyped_work& work, Arguments const&... arguments) {
-    using row_type = row_of<Query>;
-    if constexpr (query::compiled<Query>::width == 0) {
-        std::size_t count = 0;
-        auto const add = [&](auto const&) { return ++count, exec::flow_signal::more; };
-        change_rows<Query>(work, [&] { count = 0; }, add, arguments...);
-        return count;
-    } else {
-        object_list<row_type> rows;
-        change_rows<Query>(work, [&] { rows.clear(); }, row_collector<Query, row_type>{rows}, arguments...);
-        return result<row_type>(std::move(rows));
-    }
-}
-template <auto const& Query, class View, class... Arguments>
-result<View> change(untyped_work& work, into_view<View>, Arguments const&... arguments) {
-    static_assert(say<problem_of_view<Query, View>>::done);
-    object_list<View> rows;
-    change_rows<Query>(work, [&] { rows.clear(); }, row_collector<Query, View, true>{rows}, arguments...);
-    return result<View>(std::move(rows));
-}
-
-/// `run` of a query that reads.
-template <auto const& Query, class From, class... Arguments>
-result<row_of<Query>> collect(From& from, Arguments const&... arguments) {
-    object_list<row_of<Query>> rows;
-    visit_rows<Query>(from, row_collector<Query, row_of<Query>>{rows}, arguments...);
-    return result<row_of<Query>>(std::move(rows));
-}
-template <auto const& Query, class From, class View, class... Arguments>
-result<View> collect(From& from, into_view<View>, Arguments const&... arguments) {
-    static_assert(say<problem_of_view<Query, View>>::done);
-    object_list<View> rows;
-    visit_rows<Query>(from, row_collector<Query, View, true>{rows}, arguments...);
-    return result<View>(std::move(rows));
-}
-
-template <class T>
-constexpr bool has_value(T const& value) {
-    if constexpr (is_optional<T>) return value.has_value();
-    else return !std::is_same_v<T, std::nullopt_t>;
-}
-/// Refuses a change whose conditions are all left out. It costs nothing if the query has a condition that always applies.
-template <auto const& Query, class... Arguments>
-void require_condition(Arguments const&... arguments) {
-    if constexpr (query::lost_all_conditions(Query.terms, [](std::string_view) { return false; })) {
-        query::require_some_condition(Query.terms, [&]([[maybe_unused]] std::string_view name) {
-            return (... || (Arguments::name == name && has_value(arguments.value)));
-        });
-    }
-}
-
-/// `run`: a query as a whole, or without the parts whose arguments are not given.
-template <class Schema, auto const& Query, class From, class... Arguments>
-auto run_part(From& from, Arguments const&... arguments) {
-    require_query<Schema, Query>();
-    if constexpr (query::compiled<Query>::changes) return change<Query>(from, arguments...);
-    else return collect<Query>(from, arguments...);
-}
-template <class Schema, auto const& Query, class From, class... Arguments>
-auto run(From& from, Arguments const&... arguments) {
-    if constexpr (!require_arguments<Arguments...>()) {
-        return result<row_of<Query>>();
-    } else {
-        require_condition<Query>(arguments...);
-        if constexpr (!query::detail::has_optional_parts<Query>) {
-            return run_part<Schema, Query>(from, arguments...);
-        } else {
-            return query::with_given<Query>(
-                [&] < auto const& Part > (auto const&... given) { return run_part<Schema, Part>(from, given...); },
-                arguments...);
-        }
-    }
-}
-template <class Schema, auto const& Query, class From, class View, class... Arguments>
-auto run(From& from, into_view<View> how, Arguments const&... arguments) {
-    require_condition<Query>(arguments...);
-    if constexpr (!query::detail::has_optional_parts<Query>) {
-        return run_part<Schema, Query>(from, how, arguments...);
-    } else {
-        return query::with_given<Query>(
-            [&] < auto const& Part > (auto const&... given) { return run_part<Schema, Part>(from, how, given...); },
-            arguments...);
-    }
-}
-
-/// `for_each`.
-template <class Schema, auto const& Query, class From, class... ArgumentsAndFunction>
-void hand_on(From& from, ArgumentsAndFunction&&... arguments) {
-    constexpr std::size_t count = sizeof...(ArgumentsAndFunction) - 1;
-    auto all = std::forward_as_tuple(arguments...);
-    [&]<std::size_t... I>(std::index_sequence<I...>) {
-        require_arguments<std::remove_cvref_t<std::tuple_element_t<I, decltype(all)>>...>();
-        auto& call = std::get<count>(all);
-        auto visit = [&] < auto const & Part > (auto const&... given) {
-            require_query<Schema, Part>();
-            auto const pass = [&](auto const& row) {
-                return pass_on<Part>(row, call) ? exec::flow_signal::more : exec::flow_signal::stop;
-            };
-            visit_rows<Part>(from, pass, given...);
-        };
-        if constexpr (!query::detail::has_optional_parts<Query>) {
-            visit.template operator()<Query>(std::get<I>(all)...);
-        } else {
-            query::with_given<Query>(visit, std::get<I>(all)...);
-        }
-    }(std::make_index_sequence<count>{});
-}
-
 }  // namespace detail
+
+/// A point in a transaction that it can be rolled back to. It is made by `unit_of_work::savepoint`.
+struct savepoint_id {
+    std::uint64_t number = 0;
+};
 
 /// One transaction. Everything in it happens or nothing does. One thread at a time. Errors of a single call undo that call
 /// only; `commit` makes the rest durable. Rolled back by the destructor unless committed. Once it has ended, `rollback`
@@ -323,11 +101,12 @@ public:
     /// Adds an object, or a range of them. Gives the number of the object, or a vector of them, where the table has a `generated`
     /// member. Throws 23505 where a unique key is taken, 23503 where a foreign key has no target.
     template <class Object>
+        requires(!detail::single_pass_range<Object>)
     auto insert(Object const& object) {
         return insert<table_for<Object>>(object);
     }
     template <class Table, class Object>
-        requires is_table<Table>
+        requires(is_table<Table> && !detail::single_pass_range<Object>)
     auto insert(Object const& object) {
         using record = typename Table::record;
         constexpr bool many = std::ranges::input_range<Object const> && !is_adapted<Object>;
@@ -349,7 +128,8 @@ public:
                 numbers.clear();
                 auto add = [&](record const& one) {
                     constexpr auto column = static_cast<std::size_t>(Table::shape.generated[0].column);
-                    numbers.push_back(static_cast<number>(changes.insert_numbered(cells.fill(one), column)));
+                    numbers.push_back(
+                        column_type<number>::from_datum(changes.insert_generated(cells.fill(one), column)));
                 };
                 if constexpr (many) {
                     for (record const& one : object) add(one);
@@ -364,8 +144,13 @@ public:
     }
     template <class Table, class Object>
         requires is_table<Table>
-    auto insert(Table, Object const& object) {
-        return insert<Table>(object);
+    auto insert(Table, Object&& object) {
+        return insert<Table>(std::forward<Object>(object));
+    }
+    template <class... Table, detail::single_pass_range Range>
+    auto insert(Range&& range) {
+        if constexpr (sizeof...(Table) == 0) return insert(detail::to_vector(range));
+        else return insert<Table...>(detail::to_vector(range));
     }
 
     /// Puts an object in the place of the one with its primary key. False where there is none.
@@ -395,17 +180,26 @@ public:
 
     /// Inserts, or updates where the primary key is there already. Gives what `insert` gives. If another transaction is inserting
     /// the same key, it waits for that one, as INSERT … ON CONFLICT does.
+    /// A range is saved in one statement, object by object.
     template <class Object>
+        requires(!detail::single_pass_range<Object>)
     auto save(Object const& object) {
         return upsert<table_for<Object>>(object, {});
     }
 
     /// The same, but a row that is there takes only these members: `save<&artist::country>(object)`.
     template <auto Member, auto... Others, class Object>
+        requires(!detail::single_pass_range<Object>)
     auto save(Object const& object) {
-        std::int16_t const members[] = {detail::saved_ordinal<Object, Member>(),
-                                        detail::saved_ordinal<Object, Others>()...};
+        using record = typename table_for<Object>::record;
+        std::int16_t const members[] = {detail::saved_ordinal<record, Member>(),
+                                        detail::saved_ordinal<record, Others>()...};
         return upsert<table_for<Object>>(object, array_view<std::int16_t>(members));
+    }
+    template <auto... Members, detail::single_pass_range Range>
+    auto save(Range&& range) {
+        if constexpr (sizeof...(Members) == 0) return save(detail::to_vector(range));
+        else return save<Members...>(detail::to_vector(range));
     }
 
     /// Removes the row with this primary key. False where there is none.
@@ -484,6 +278,16 @@ public:
         return detail::refuse_local_query<Schema>();
     }
 
+    // ---- savepoints ----
+
+    /// Marks the present state of the transaction.
+    [[nodiscard]] savepoint_id savepoint() { return {work_.savepoint()}; }
+    /// Undoes the changes and releases the locks since the savepoint, which stays. Later savepoints end.
+    /// This call and `release` throw `invalid_savepoint` for one that has ended or belongs to another transaction.
+    void rollback_to(savepoint_id savepoint) { work_.rollback_to(savepoint.number); }
+    /// Ends the savepoint and later ones, and keeps the changes.
+    void release(savepoint_id savepoint) { work_.release(savepoint.number); }
+
     // ---- the end ----
 
     /// Makes everything durable and visible. Throws 40001 where another transaction was in the way; then nothing happened.
@@ -498,34 +302,40 @@ private:
     using change_kind = untyped_work::changes::kind;
 
     /// Implements `save` as one statement. `members`: those that an update sets; empty: all.
-    template <class Table>
-    auto upsert(typename Table::record const& object, array_view<std::int16_t> members) {
+    template <class Table, class Object>
+    auto upsert(Object const& object, array_view<std::int16_t> members) {
         constexpr bool has_key = Table::shape.has_primary_key();
         static_assert(has_key,
                       "phantomdb: rows are found, changed and removed by primary key, and this table has none");
+        using record = typename Table::record;
+        constexpr bool many = detail::object_range<Object const>;
         constexpr bool is_numbered = !Table::shape.generated.empty();
-        row_cells<typename Table::record> cells;
-        [[maybe_unused]] std::int64_t number = 0;
+        row_cells<record> cells;
+        datum generated{};
+        std::vector<datum> all_generated;
         work_.change(detail::require_table<Schema, Table>(), [&](untyped_work::changes& changes) {
-            auto const row = cells.fill(object);
-            bool const is_updated = members.empty() ? changes.update(row) : changes.update_members(row, members);
-            if constexpr (is_numbered) {
-                constexpr auto column = static_cast<std::size_t>(Table::shape.generated[0].column);
-                number = row[column].value.i;
-                // A key that the database is about to generate has no competitor, so it needs no lock.
-                bool is_new_key = false;
-                for (std::int16_t const part : Table::shape.keys.front().columns)
-                    is_new_key = is_new_key || (static_cast<std::size_t>(part) == column && number == 0);
-                if (!is_updated && (is_new_key || changes.lock_free_key(row)))
-                    number = changes.insert_numbered(row, column);
+            if constexpr (many) {
+                all_generated.clear();
+                for (record const& one : object) {
+                    generated = changes.save(cells.fill(one), members);
+                    if constexpr (is_numbered) all_generated.push_back(generated);
+                }
             } else {
-                if (!is_updated && changes.lock_free_key(row)) changes.insert(row);
+                generated = changes.save(cells.fill(object), members);
             }
             changes.fire_statement_triggers(change_kind::insert);
             changes.fire_statement_triggers(change_kind::update, members);
         });
-        if constexpr (is_numbered)
-            return static_cast<std::remove_cvref_t<decltype(object.*Table::generated_member)>>(number);
+        if constexpr (is_numbered) {
+            using number = std::remove_cvref_t<decltype(std::declval<record&>().*Table::generated_member)>;
+            if constexpr (many) {
+                std::vector<number> numbers;
+                for (datum const& one : all_generated) numbers.push_back(column_type<number>::from_datum(one));
+                return numbers;
+            } else {
+                return column_type<number>::from_datum(generated);
+            }
+        }
     }
 
     /// The table for an object, or for a range of them.

@@ -3,6 +3,7 @@
 
 #include <phantomdb/base/array_view.hpp>
 #include <phantomdb/base/function_ref.hpp>
+#include <phantomdb/exec/typed/row_insertion.hpp>
 #include <phantomdb/exec/typed/stored_reader.hpp>
 #include <phantomdb/functions/call_context.hpp>
 #include <phantomdb/query/text_uses.hpp>
@@ -43,17 +44,16 @@ public:
     class changes {
     public:
         void insert(array_view<nullable_datum> row);
-        /// The same for a table with a generated member (by ordinal): 0 there asks for the next number. Gives the member's value.
-        std::int64_t insert_numbered(array_view<nullable_datum> row, std::size_t generated);
+        /// The same for a table with a generated member (by ordinal): 0 or a nil uuid there asks for the default.
+        /// Returns the member's value.
+        datum insert_generated(array_view<nullable_datum> row, std::size_t generated);
         /// By the primary key. False where there is no such row.
         bool update(array_view<nullable_datum> row);
-        /// The same for some members (by ordinal); the others stay as they are stored.
-        bool update_members(array_view<nullable_datum> row, array_view<std::int16_t> members);
         bool erase(array_view<nullable_datum> key);
-        /// For an upsert whose `update` changed nothing: locks the primary key, and returns true if no row has it. If another
-        /// transaction has inserted the row meanwhile, the statement starts again, or fails with `serialization_failure` above
-        /// READ COMMITTED.
-        bool lock_free_key(array_view<nullable_datum> row);
+        /// Updates `members` (by ordinal; empty: all) of the row with this primary key, or inserts the row. Returns the value of
+        /// the generated member, if there is one. If another transaction has inserted the row meanwhile, the statement starts
+        /// again, or fails with `serialization_failure` above READ COMMITTED.
+        datum save(array_view<nullable_datum> row, array_view<std::int16_t> members);
 
         enum class kind : std::uint8_t { insert, update, erase };
         /// Fires the statement triggers of this kind if no row has done so. `members`: those that an update sets; empty: all.
@@ -67,6 +67,10 @@ public:
                                                array_view<nullable_datum> values);
         /// Removes a row, and gives what it was.
         std::optional<std::string_view> erase_row(std::string_view row_key);
+        /// Inserts a row, or updates the one that it conflicts with. Returns nothing if it did neither.
+        std::optional<std::string_view> insert_row(exec::row_insertion const& how, array_view<nullable_datum> values);
+        /// Returns false if the row is skipped because another transaction has locked it.
+        bool lock_row(std::string_view row_key, query::lock_strength strength, query::lock_wait wait);
 
     private:
         friend untyped_work;
@@ -92,6 +96,11 @@ public:
     void commit();
     void rollback();
     bool is_active() const;
+
+    /// A savepoint is known by a number that no other one in the process has.
+    std::uint64_t savepoint();
+    void rollback_to(std::uint64_t savepoint);
+    void release(std::uint64_t savepoint);
 
     // ---- for statements in SQL within the transaction (sql/connection.hpp) ----
 

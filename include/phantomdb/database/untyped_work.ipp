@@ -8,6 +8,7 @@
 
 #include <boost/unordered/unordered_flat_set.hpp>
 
+#include <algorithm>
 #include <cstdint>
 #include <optional>
 #include <string>
@@ -88,12 +89,75 @@ struct untyped_work::changes::statement {
             [&](auto& values, auto& nulls, arena& memory) { work.apply_rules(*table.stored, values, nulls, memory); });
     }
 
-    void insert_draft() {
-        for (std::size_t const column : table.defaults)
-            draft.set(column, work.default_of(*table.stored->table, column));
-        if (!passes_triggers({}, nullptr, &draft)) return;
+    void set_default(std::size_t column) { draft.set(column, work.default_of(*table.stored->table, column)); }
+    /// Gives a generated member its default, unless the object has a value for it.
+    void generate(std::size_t member, datum given) {
+        if (asks_for_default(member, given)) set_default(static_cast<std::size_t>(table.columns[member]));
+    }
+    bool asks_for_default(std::size_t member, datum given) const {
+        return table.shape->record->members[member].type.id == type_id::uuid ? given.u == uuid{} : given.i == 0;
+    }
+
+    /// Returns false if a trigger leaves the row out.
+    bool complete_draft() {
+        for (std::size_t const column : table.defaults) set_default(column);
+        if (!passes_triggers({}, nullptr, &draft)) return false;
         apply_rules(draft);
-        writer.insert(*table.stored, draft.row());
+        return true;
+    }
+    void insert_draft() {
+        if (complete_draft()) writer.insert(*table.stored, draft.row());
+    }
+
+    /// Returns the key of the row that keeps the draft from being inserted. For DO UPDATE it locks that row, whose newest
+    /// version counts under READ COMMITTED.
+    std::optional<std::string> find_conflict(exec::row_insertion const& how) {
+        std::optional<std::size_t> index;
+        for (std::size_t i = 0; how.conflict_key != query::none && i < table.stored->indexes.size(); ++i) {
+            if (table.stored->indexes[i].id == table.planned->indexes[static_cast<std::size_t>(how.conflict_key)].id)
+                index = i;
+        }
+        for (;; transaction.refresh_snapshot()) {
+            auto rival = writer.find_conflict(*table.stored, draft.row(), index);
+            if (!rival) return std::nullopt;
+            if (how.conflict == query::conflict_action::nothing) transaction.require_visible(rival->row_key);
+            else if (!transaction.lock_unchanged_row(rival->row_key, mvcc::lock_mode::update)) continue;
+            return std::move(rival->row_key);
+        }
+    }
+
+    /// DO UPDATE of the locked row under `key`, with the draft as the incoming row.
+    std::optional<std::string_view> resolve_conflict(exec::row_insertion const& how, std::string const& key) {
+        if (changed.contains(key)) {
+            throw error(errc::cardinality_violation, "ON CONFLICT DO UPDATE command cannot affect row a second time")
+                .with_hint(
+                    "Ensure that no rows proposed for insertion within the same command have duplicate constrained "
+                    "values.");
+        }
+        auto const stored = transaction.latest(key);
+        if (!stored) throw error(errc::serialization_failure, "could not serialize access due to concurrent delete");
+        std::string incoming;
+        table.stored->rows.encode(incoming, draft.row().values, draft.row().nulls);
+        incoming = std::string(as_read(incoming));
+        std::vector<nullable_datum> values(how.assigned.size());
+        if (!how.resolve(as_read(*stored), incoming, values)) return std::nullopt;
+        auto const new_key = update_row(key, *stored, how.assigned, values);
+        if (!new_key) return std::nullopt;
+        changed.emplace(*new_key);
+        return as_read(writer.written_row());
+    }
+
+    /// Without `members`, there is a value for each one. Returns the row's key afterwards, or nothing if a trigger leaves the row as it is.
+    std::optional<std::string_view> update_row(std::string_view key, std::string_view stored,
+                                               array_view<std::int16_t> members, array_view<nullable_datum> values) {
+        detail::row_draft before, after;
+        before.take(table, stored);
+        after.take(table, stored);
+        for (std::size_t i = 0; i < values.size(); ++i)
+            after.put(table, members.empty() ? i : static_cast<std::size_t>(members[i]), values[i]);
+        if (!passes_triggers(key, &before, &after, members)) return std::nullopt;
+        apply_rules(after);
+        return writer.update(*table.stored, key, before.row(), after.row());
     }
 
     /// The row of a key that comes for the first time.
@@ -118,15 +182,47 @@ void untyped_work::changes::insert(array_view<nullable_datum> row) {
     statement_.insert_draft();
 }
 
-std::int64_t untyped_work::changes::insert_numbered(array_view<nullable_datum> row, std::size_t generated) {
-    bound_table const& table = statement_.table;
-    statement_.draft.fill(table, row);
-    auto const column = static_cast<std::size_t>(table.columns[generated]);
-    if (row[generated].value.i == 0) {
-        statement_.draft.set(column, statement_.work.default_of(*table.stored->table, column));
-    }
+datum untyped_work::changes::insert_generated(array_view<nullable_datum> row, std::size_t generated) {
+    statement_.draft.fill(statement_.table, row);
+    statement_.generate(generated, row[generated].value);
     statement_.insert_draft();
-    return statement_.draft.row().at(column).value.i;
+    return statement_.draft.row().at(static_cast<std::size_t>(statement_.table.columns[generated])).value;
+}
+
+std::optional<std::string_view> untyped_work::changes::insert_row(exec::row_insertion const& how,
+                                                                  array_view<nullable_datum> values) {
+    bound_table const& table = statement_.table;
+    statement_.draft.clear(table);
+    for (std::size_t i = 0; i < values.size(); ++i)
+        statement_.draft.put(table, static_cast<std::size_t>(how.members[i]), values[i]);
+    for (std::size_t member = 0; values.size() < table.columns.size() && member < table.columns.size(); ++member) {
+        auto const column = static_cast<std::size_t>(table.columns[member]);
+        bool const is_computed = table.stored->table->columns[column].generated == schema::generation::always_stored;
+        if (!is_computed && std::ranges::count(how.members, static_cast<std::int16_t>(member)) == 0)
+            statement_.set_default(column);
+    }
+    if (how.is_object && !table.shape->generated.empty()) {
+        auto const member = static_cast<std::size_t>(table.shape->generated[0].column);
+        statement_.generate(member, values[member].value);
+    }
+    if (!statement_.complete_draft()) return std::nullopt;
+    bool const updates = how.conflict == query::conflict_action::update;
+    if (how.conflict != query::conflict_action::fail) {
+        if (auto const rival = statement_.find_conflict(how))
+            return updates ? statement_.resolve_conflict(how, *rival) : std::nullopt;
+    }
+    std::string_view const key = statement_.writer.insert(*table.stored, statement_.draft.row());
+    if (updates) statement_.changed.emplace(key);
+    return statement_.as_read(statement_.writer.written_row());
+}
+
+bool untyped_work::changes::lock_row(std::string_view row_key, query::lock_strength strength, query::lock_wait wait) {
+    mvcc::lock_mode const mode =
+        strength == query::lock_strength::share ? mvcc::lock_mode::share : mvcc::lock_mode::update;
+    mvcc::lock_wait const patience = wait == query::lock_wait::wait   ? mvcc::lock_wait::block
+                                     : wait == query::lock_wait::skip ? mvcc::lock_wait::skip
+                                                                      : mvcc::lock_wait::nowait;
+    return statement_.transaction.lock_row(row_key, mode, patience);
 }
 
 bool untyped_work::changes::update(array_view<nullable_datum> row) {
@@ -134,21 +230,7 @@ bool untyped_work::changes::update(array_view<nullable_datum> row) {
     std::string const key = detail::row_key_of(table, row);
     auto const stored = statement_.transaction.get(key);
     if (!stored) return false;
-    std::string const bytes(*stored);
-    detail::row_draft before, after;
-    before.take(table, bytes);
-    after.take(table, bytes);
-    after.fill(table, row);
-    if (!statement_.passes_triggers(key, &before, &after)) return false;
-    statement_.apply_rules(after);
-    statement_.writer.update(*table.stored, key, before.row(), after.row());
-    return true;
-}
-
-bool untyped_work::changes::update_members(array_view<nullable_datum> row, array_view<std::int16_t> members) {
-    std::vector<nullable_datum> values;
-    for (std::int16_t const member : members) values.push_back(row[static_cast<std::size_t>(member)]);
-    return assign(detail::row_key_of(statement_.table, row), members, values).has_value();
+    return statement_.update_row(key, std::string(*stored), {}, row).has_value();
 }
 
 bool untyped_work::changes::erase(array_view<nullable_datum> key) {
@@ -164,14 +246,28 @@ bool untyped_work::changes::erase(array_view<nullable_datum> key) {
     return true;
 }
 
-bool untyped_work::changes::lock_free_key(array_view<nullable_datum> row) {
+datum untyped_work::changes::save(array_view<nullable_datum> row, array_view<std::int16_t> members) {
+    table_shape const& shape = *statement_.table.shape;
     exec::sql_transaction& transaction = statement_.transaction;
+    std::size_t const member = shape.generated.empty() ? 0 : static_cast<std::size_t>(shape.generated[0].column);
+    datum const given = row[member].value;
     std::string const key = detail::row_key_of(statement_.table, row);
-    // If `update` found the row, a trigger has skipped it.
-    if (statement_.begun_events != 0 && transaction.get(key)) return false;
-    transaction.lock(key);
-    if (transaction.latest(key)) transaction.refuse_changed_row(true);
-    return true;
+    if (auto const stored = transaction.get(key)) {
+        std::string const bytes(*stored);
+        std::vector<nullable_datum> values;
+        for (std::int16_t const one : members) values.push_back(row[static_cast<std::size_t>(one)]);
+        statement_.update_row(key, bytes, members, members.empty() ? row : array_view<nullable_datum>(values));
+        return given;
+    }
+    // A key that the database is about to generate has no competitor, so it needs no lock.
+    if (shape.generated.empty() || !statement_.asks_for_default(member, given) ||
+        std::ranges::count(shape.keys[0].columns, shape.generated[0].column) == 0) {
+        transaction.lock(key);
+        if (transaction.latest(key)) transaction.refuse_changed_row(true);
+    }
+    if (!shape.generated.empty()) return insert_generated(row, member);
+    insert(row);
+    return given;
 }
 
 void untyped_work::changes::fire_statement_triggers(kind of, array_view<std::int16_t> members) {
@@ -189,16 +285,8 @@ void untyped_work::changes::fire_statement_triggers(kind of, array_view<std::int
 std::optional<std::string_view> untyped_work::changes::assign(std::string_view row_key,
                                                               array_view<std::int16_t> members,
                                                               array_view<nullable_datum> values) {
-    bound_table const& table = statement_.table;
     auto const bytes = statement_.take(row_key);
-    if (!bytes) return std::nullopt;
-    detail::row_draft before, after;
-    before.take(table, *bytes);
-    after.take(table, *bytes);
-    for (std::size_t i = 0; i < members.size(); ++i) after.put(table, static_cast<std::size_t>(members[i]), values[i]);
-    if (!statement_.passes_triggers(row_key, &before, &after, members)) return std::nullopt;
-    statement_.apply_rules(after);
-    statement_.writer.update(*table.stored, row_key, before.row(), after.row());
+    if (!bytes || !statement_.update_row(row_key, *bytes, members, values)) return std::nullopt;
     return statement_.as_read(statement_.writer.written_row());
 }
 
@@ -297,6 +385,10 @@ void untyped_work::rollback() {
     engine_->roll_back();
 }
 bool untyped_work::is_active() const { return engine_ && engine_->is_open(); }
+
+std::uint64_t untyped_work::savepoint() { return parts().make_savepoint(); }
+void untyped_work::rollback_to(std::uint64_t savepoint) { parts().roll_back_to(savepoint); }
+void untyped_work::release(std::uint64_t savepoint) { parts().release(savepoint); }
 
 untyped_work::engine& untyped_work::parts() const {
     if (!engine_) engine::refuse_ended_transaction();

@@ -56,6 +56,12 @@ struct untyped_work::engine {
     void commit();
     void roll_back();
 
+    /// In a program with SQL the companion keeps the savepoints, so that they also cover its settings and notifications.
+    std::uint64_t make_savepoint();
+    /// These two throw `invalid_savepoint` unless the transaction has this savepoint.
+    void roll_back_to(std::uint64_t savepoint);
+    void release(std::uint64_t savepoint);
+
     /// Returns null if the program has no SQL, or if no write to the table can fire a trigger, even by a foreign key.
     std::unique_ptr<exec::program_triggers> triggers_of(schema::table_descriptor const& table);
     exec::writer_surroundings writing(exec::trigger_events* triggers = nullptr);
@@ -105,6 +111,15 @@ struct untyped_work::engine {
     bool is_reading = false;          ///< A query is running, and may call back into the program.
 
 private:
+    struct savepoint_state {
+        std::uint64_t number = 0;
+        std::optional<transaction_context::savepoint> state;  ///< Empty if the companion has it.
+    };
+    std::vector<savepoint_state> savepoints_;
+
+    void require_between_statements() const;
+    std::size_t place_of(std::uint64_t savepoint) const;
+    void run_savepoint_command(std::string_view command, std::uint64_t savepoint);
     void lock_child(schema::table_descriptor const& table);
     std::shared_ptr<exec::table_rules const> rules_of(schema::table_descriptor const& table) const;
     template <class Use>

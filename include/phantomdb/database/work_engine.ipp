@@ -6,6 +6,8 @@
 #include <phantomdb/table/constraints/plain_default.hpp>
 
 #include <algorithm>
+#include <atomic>
+#include <string>
 
 namespace phantomdb {
 
@@ -75,6 +77,54 @@ void untyped_work::engine::refuse_running_statement() const {
     if (!is_changing && !(is_reading && companion && transaction.level() == mvcc::isolation::serializable)) return;
     throw error(errc::object_not_in_prerequisite_state, "the transaction cannot end while it runs a statement")
         .with_hint("End it after the statement has returned.");
+}
+
+// ---- savepoints ----
+
+void untyped_work::engine::require_between_statements() const {
+    require_open();
+    if (!is_changing && !is_reading) return;
+    throw error(errc::object_not_in_prerequisite_state,
+                "savepoints cannot be used while the transaction runs a statement");
+}
+
+std::size_t untyped_work::engine::place_of(std::uint64_t savepoint) const {
+    require_between_statements();
+    auto const known = std::ranges::find(savepoints_, savepoint, &savepoint_state::number);
+    if (known == savepoints_.end())
+        throw error(errc::invalid_savepoint, "the savepoint does not exist in this transaction");
+    return static_cast<std::size_t>(known - savepoints_.begin());
+}
+
+void untyped_work::engine::run_savepoint_command(std::string_view command, std::uint64_t savepoint) {
+    if (!companion) companion = transaction_companion::make(from, binding->place());
+    with_companion([&] { companion->run_command(std::string(command) + " phantomdb_" + std::to_string(savepoint)); });
+}
+
+std::uint64_t untyped_work::engine::make_savepoint() {
+    require_between_statements();
+    static constinit std::atomic<std::uint64_t> next_number{1};
+    std::uint64_t const number = next_number.fetch_add(1);
+    bool const has_sql = transaction_companion::make != nullptr;
+    if (has_sql) run_savepoint_command("savepoint", number);
+    savepoints_.push_back({number, has_sql ? std::nullopt : std::optional(context.make_savepoint())});
+    return number;
+}
+
+void untyped_work::engine::roll_back_to(std::uint64_t savepoint) {
+    savepoints_.resize(place_of(savepoint) + 1);
+    auto const& state = savepoints_.back().state;
+    if (!state) return run_savepoint_command("rollback to", savepoint);
+    if (context.catalog != state->catalog) bound.reset();
+    context.undo_to(*state);
+    context.release_locks_since(*state);
+}
+
+void untyped_work::engine::release(std::uint64_t savepoint) {
+    std::size_t const place = place_of(savepoint);
+    if (auto const& state = savepoints_[place].state) transaction.release(state->mark);
+    else run_savepoint_command("release", savepoint);
+    savepoints_.resize(place);
 }
 
 // ---- rules and triggers ----

@@ -19,6 +19,7 @@ struct planner_options {
     double wanted_share = 1;   ///< of the result
     bool may_mirror = false;   ///< whoever runs the plan has mirrored hash joins
     join_probe* probe = nullptr;
+    bool locks_lazily = false;  ///< the executor locks a row only when it is asked for
 };
 
 namespace detail {
@@ -28,6 +29,7 @@ public:
     constexpr cost_planner(query_view query, array_view<table_facts> facts, planner_options options)
         : pricing_planner(query, facts, options.wanted_share), options_(options) {
         trusts_outer_order = true;
+        locks_lazily = options.locks_lazily;
     }
 
 private:

@@ -51,6 +51,7 @@ protected:
     bool hurried = false;
     node limiting = none;  ///< where `hurried`: the limit relation above
     bool trusts_outer_order = false;
+    bool locks_lazily = false;  ///< rows are locked one at a time, so a limit above the lock stops its input
 
     /// Estimates and adds an operator that is neither a scan nor a join.
     constexpr virtual node add(plan_node p) {
@@ -181,7 +182,7 @@ protected:
         made.relation = number;
         auto saved = wanted_order;
         bool saved_hurry = hurried;
-        if (r.kind != relation_kind::project) {
+        if (r.kind != relation_kind::project && !(locks_lazily && r.kind == relation_kind::lock_rows)) {
             wanted_order = {};
             hurried = false;
         }

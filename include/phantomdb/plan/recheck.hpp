@@ -11,7 +11,7 @@
 namespace phantomdb::plan {
 
 /// Appends the columns of `sources` that an expression reads, also in its subqueries.
-inline void append_columns_read(query_view const& q, node number, source_set const& sources, std::vector<node>& to) {
+void append_columns_read(query_view const& q, node number, source_set const& sources, auto& to) {
     column_walk(q, [&](node column) {
         if (sources.has(q.expressions[column].source)) to.push_back(column);
     }).from_expression(number);

@@ -3,6 +3,7 @@
 
 #include <phantomdb/base/array_view.hpp>
 #include <phantomdb/base/error.hpp>
+#include <phantomdb/query/page_cursor.hpp>
 #include <phantomdb/query/typed_query.hpp>
 #include <phantomdb/query/value_list.hpp>
 #include <phantomdb/value/numeric.hpp>
@@ -20,6 +21,9 @@
 
 namespace phantomdb::query {
 
+/// The name of the argument that `objects` makes.
+inline constexpr fixed_string objects_name{"(objects)"};
+
 namespace detail {
 
 /// Whether a C++ value of SQL type `given` can be the value of a parameter of type `wanted` without losing meaning.
@@ -36,6 +40,7 @@ struct given_argument {
     type_id type = type_id::unknown;     ///< as one value; unknown for null
     type_id element = type_id::unknown;  ///< of the values of a list
     bool only_list = false;              ///< a container that is no value by itself, as arrays are
+    std::string_view unknown_type{};     ///< the C++ type, if no SQL type stands for it
 };
 
 template <class T>
@@ -50,15 +55,21 @@ template <container T>
 inline constexpr bool is_value_list<T> =
     is_storable<typename T::value_type> && !std::is_same_v<typename T::value_type, std::byte>;
 
+/// A `std::size_t` can be the value of any integer parameter, and its range is checked when the query runs.
+template <class T>
+inline constexpr type_id argument_type =
+    phantomdb::detail::wide_unsigned<plain_type<T>> ? type_id::int8 : sql_type_of<T>.id;
+
 template <fixed_string Name, class T>
 constexpr given_argument describe_argument(bound_argument<Name, T> const*) {
     given_argument made{Name.view()};
-    if constexpr (!std::is_same_v<T, std::nullopt_t>) {
+    if constexpr (Name.view() == objects_name.view()) {
+        made.unknown_type = record_of<typename T::record>.name;
+    } else if constexpr (!std::is_same_v<T, std::nullopt_t>) {
         made.only_list = is_value_list<T> && !is_storable<T>;
-        static_assert(is_storable<T> || is_value_list<T>,
-                      "phantomdb: an argument has a type that no SQL type stands for");
-        if constexpr (is_storable<T>) made.type = sql_type_of<T>.id;
-        if constexpr (is_value_list<T>) made.element = sql_type_of<typename T::value_type>.id;
+        if constexpr (!is_storable<T> && !is_value_list<T>) made.unknown_type = phantomdb::detail::name_of_type<T>();
+        if constexpr (is_storable<T>) made.type = argument_type<T>;
+        if constexpr (is_value_list<T>) made.element = argument_type<typename T::value_type>;
     }
     return made;
 }
@@ -66,7 +77,8 @@ constexpr given_argument describe_argument(bound_argument<Name, T> const*) {
 /// What is wrong with these arguments for a query, which may be a part of `whole`.
 constexpr wording problem_of_arguments(query_view const& q, query_view const& whole, array_view<given_argument> given) {
     for (auto const& parameter : q.parameters) {
-        std::string_view name = q.name(parameter.name), type = facts(parameter.type.id).name;
+        type_id const wanted = parameter.cursor_part == none ? parameter.type.id : type_id::text;
+        std::string_view name = q.name(parameter.name), type = facts(wanted).name;
         given_argument const* found = nullptr;
         for (auto const& one : given) {
             if (one.name != name) continue;
@@ -74,21 +86,38 @@ constexpr wording problem_of_arguments(query_view const& q, query_view const& wh
             found = &one;
         }
         if (found == nullptr) return wording("phantomdb: the query needs an argument `", name, "` (", type, ")");
+        if (!found->unknown_type.empty())
+            return wording("phantomdb: argument `", name, "` has a type that no SQL type stands for, `",
+                           found->unknown_type, "`");
         if (found->only_list && !parameter.list) {
             return wording("phantomdb: argument `", name, "` is one ", type,
                            ", not a list; lists are for in and not_in");
         }
         type_id const is = parameter.list && found->element != type_id::unknown ? found->element : found->type;
-        if (is != type_id::unknown && !fits_parameter(is, parameter.type.id)) {
+        if (is != type_id::unknown && !fits_parameter(is, wanted)) {
             return wording("phantomdb: argument `", name, "` is to be ", type, " and cannot be ", facts(is).name);
         }
     }
     for (auto const& one : given) {
-        bool known = false;
+        bool known = one.name == objects_name.view();
         for (auto const& parameter : whole.parameters) known = known || whole.name(parameter.name) == one.name;
         if (!known) return wording("phantomdb: the query has no parameter called `", one.name, "`");
     }
     return {};
+}
+
+/// `record` names the struct of the objects that the query inserts, and is empty if it takes none.
+constexpr wording problem_of_objects(std::string_view record, array_view<given_argument> given) {
+    std::size_t count = 0;
+    for (given_argument const& one : given) {
+        if (one.name != objects_name.view()) continue;
+        if (record.empty()) return wording("phantomdb: only a query that begins with insert_into takes objects");
+        if (one.unknown_type != record)
+            return wording("phantomdb: the query inserts objects of `", record, "`, not of `", one.unknown_type, "`");
+        ++count;
+    }
+    if (record.empty() || count == 1) return {};
+    return wording("phantomdb: the query needs one argument objects(...) with objects of `", record, "`");
 }
 
 template <class T>
@@ -97,6 +126,12 @@ nullable_datum argument_datum(T const& value, type_id wanted, std::string* memor
         return {};
     } else if constexpr (is_optional<T>) {
         return value ? argument_datum(*value, wanted, memory) : nullable_datum{};
+    } else if constexpr (phantomdb::detail::wide_unsigned<T>) {
+        if (value >> 63 == 0) return argument_datum(static_cast<std::int64_t>(value), wanted, memory);
+        if (is_integer(wanted))
+            throw error(errc::numeric_value_out_of_range, std::string(facts(wanted).name) + " out of range");
+        if (wanted == type_id::numeric) return column_type<T>::to_datum(value, memory);
+        return argument_datum(static_cast<double>(value), wanted, memory);
     } else {
         datum raw = column_type<T>::to_datum(value, memory);
         constexpr type_id given = sql_type_of<T>.id;
@@ -142,8 +177,9 @@ value_list list_of(T const& given, type_id wanted, std::string* memory) {
 }  // namespace detail
 
 /// The arguments of one run, in the order of the query's parameters. Borrows text from the bound arguments.
-template <std::size_t Count, std::size_t Lists = 0>
+template <std::size_t Count, std::size_t Lists = 0, bool HasCursor = false>
 struct argument_values {
+    std::array<arena, HasCursor ? 1 : 0> cursor_memory{};
     std::array<nullable_datum, Count> values{};
     std::array<std::string, Count> memory{};  // of encoded documents
     std::array<value_list, Lists> lists{};    // of the parameters that are lists, by ordinal; none where there are none
@@ -154,6 +190,11 @@ template <auto const& Query, class... Arguments>
 inline constexpr auto problem_of_arguments = make_sentence([] {
     std::array<detail::given_argument, sizeof...(Arguments)> given{
         detail::describe_argument(static_cast<Arguments const*>(nullptr))...};
+    term const& first = Query.terms[0];
+    if (wording problem =
+            detail::problem_of_objects(first.kind == term_kind::insert_into ? first.table->record->name : "", given);
+        !problem.empty())
+        return problem;
     if constexpr (requires { std::remove_cvref_t<decltype(Query)>::whole; }) {
         return detail::problem_of_arguments(lowered<Query>.view(),
                                             lowered<std::remove_cvref_t<decltype(Query)>::whole>.view(), given);
@@ -164,12 +205,18 @@ inline constexpr auto problem_of_arguments = make_sentence([] {
 
 /// Puts arguments into the order of `q.parameters`. Throws 22003 where a number is out of a parameter's range, and
 /// what `require_valid` throws.
-template <std::size_t Count, std::size_t Lists = 0, class... Arguments>
-argument_values<Count, Lists> order_arguments(query_view const& q, Arguments const&... arguments) {
-    argument_values<Count, Lists> made;
+template <std::size_t Count, std::size_t Lists = 0, bool HasCursor = false, class... Arguments>
+argument_values<Count, Lists, HasCursor> order_arguments(query_view const& q, Arguments const&... arguments) {
+    argument_values<Count, Lists, HasCursor> made;
     [[maybe_unused]] auto place = [&](auto const& argument) {
         for (std::size_t i = 0; i < q.parameters.size(); ++i) {
             if (q.name(q.parameters[i].name) != argument.name) continue;
+            if constexpr (HasCursor && std::is_convertible_v<decltype(argument.value), std::string_view>) {
+                if (q.parameters[i].cursor_part != none) {
+                    made.values[i] = cursor_value(argument.value, q.parameters, i, made.cursor_memory[0]);
+                    continue;
+                }
+            }
             if constexpr (Lists > 0) {
                 if (q.parameters[i].list) {
                     made.lists[i] = detail::list_of(argument.value, q.parameters[i].type.id, &made.memory[i]);

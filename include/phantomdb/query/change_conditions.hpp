@@ -16,7 +16,7 @@ template <class IsGiven>
 constexpr bool lost_all_conditions(array_view<term> terms, IsGiven const& is_given) {
     bool changes = false, lost_one = false;
     std::size_t at = terms.size() - 1;
-    while (terms[at].kind != term_kind::from && terms[at].kind != term_kind::set_operation) {
+    while (!starts_query(terms[at].kind)) {
         term const& verb = terms[at];
         std::size_t operands = at;  // They lie between the query so far and the verb.
         for (int i = 1; i < verb.arity; ++i) operands -= static_cast<std::size_t>(terms[operands - 1].size);
@@ -32,7 +32,7 @@ constexpr bool lost_all_conditions(array_view<term> terms, IsGiven const& is_giv
         }
         at = operands - 1;
     }
-    return changes && lost_one;
+    return changes && lost_one && terms[at].kind != term_kind::insert_into;
 }
 
 /// Throws `cardinality_violation` if the query has `lost_all_conditions`.

@@ -119,13 +119,27 @@ constexpr auto count_distinct(E const& e) {
     }
 PHANTOMDB_DSL_AGGREGATE(sum)
 PHANTOMDB_DSL_AGGREGATE(avg)
-PHANTOMDB_DSL_AGGREGATE(min)
-PHANTOMDB_DSL_AGGREGATE(max)
 PHANTOMDB_DSL_AGGREGATE(bool_and)
 PHANTOMDB_DSL_AGGREGATE(bool_or)
 PHANTOMDB_DSL_AGGREGATE(stddev)
 PHANTOMDB_DSL_AGGREGATE(variance)
 #undef PHANTOMDB_DSL_AGGREGATE
+
+template <query::dsl_expression E>
+constexpr auto min(E const& e) {
+    return query::make_expression<query::kept_cpp_type_of<E>>(query::term_of(query::term_kind::aggregate, "min"), e);
+}
+template <query::dsl_expression E>
+constexpr auto max(E const& e) {
+    return query::make_expression<query::kept_cpp_type_of<E>>(query::term_of(query::term_kind::aggregate, "max"), e);
+}
+
+/// An aggregate over the rows that satisfy a condition: `filter(count(), col<&order::total> > 100)`.
+template <query::dsl_expression Aggregate, query::dsl_value Condition>
+constexpr auto filter(Aggregate const& function, Condition const& condition) {
+    return query::make_expression<typename Aggregate::cpp_type>(query::term_of(query::term_kind::filtered), function,
+                                                                condition);
+}
 
 /// The texts of a group, one after the other.
 template <query::dsl_expression E, query::dsl_value Separator>

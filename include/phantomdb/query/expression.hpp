@@ -43,9 +43,15 @@ struct table_alias {
     static constexpr table_shape const* table = &Table::shape;
     static constexpr std::string_view name = Name.view();
     using record = typename Table::record;
+    using aliased = Table;
 
-    template <class Member>
-    constexpr auto operator()(Member record::* member) const {
+    /// A column of a view.
+    template <fixed_string Column>
+    static constexpr auto col = Table::template column<Column>(name);
+
+    template <class Member, class Owner>
+        requires std::is_base_of_v<Owner, record>
+    constexpr auto operator()(Member Owner::* member) const {
         return query::expression_of<1, Member>{
             {{query::detail::column_term<record>(phantomdb::detail::members<record>::ordinal(member), name)}}};
     }
@@ -56,6 +62,7 @@ inline constexpr table_alias<Name, Table> alias{};
 /// What a parameter is given when a query is run: made by `"min_age"_arg = 18`.
 template <fixed_string Name, class T>
 struct bound_argument {
+    static constexpr auto fixed_name = Name;
     static constexpr std::string_view name = Name.view();
     using type = T;
     T value;
@@ -88,7 +95,10 @@ struct argument : query::expression_of<1, T> {
 private:
     static constexpr query::term make() {
         auto made = query::term_of(query::term_kind::parameter, Name.view());
-        if constexpr (!std::is_void_v<T>) made.type = sql_type_of<T>, made.type.modifier = -1;
+        if constexpr (!std::is_void_v<T>) {
+            made.type = {sql_type_of<T>.id, -1};
+            query::detail::note_cpp_type<T>(made);
+        }
         return made;
     }
 };
@@ -238,9 +248,10 @@ constexpr auto between(E const& e, Low const& low, High const& high) {
     return e >= low && e <= high;
 }
 
-template <query::dsl_value... Values>
-constexpr auto coalesce(Values const&... values) {
-    return query::make_expression(query::term_of(query::term_kind::coalesce), values...);
+template <query::dsl_value First, query::dsl_value... Values>
+constexpr auto coalesce(First const& first, Values const&... values) {
+    return query::make_expression<query::kept_cpp_type_of<First>>(query::term_of(query::term_kind::coalesce), first,
+                                                                  values...);
 }
 template <query::dsl_value Left, query::dsl_value Right>
 constexpr auto nullif(Left const& left, Right const& right) {
@@ -296,6 +307,7 @@ template <class T, query::dsl_value E>
 constexpr auto cast(E const& value) {
     query::term root = query::term_of(query::term_kind::cast);
     root.type = sql_type_of<T>;
+    query::detail::note_cpp_type<T>(root);
     return query::make_expression<T>(root, value);
 }
 

@@ -34,9 +34,26 @@ struct part_of_query : std::remove_cvref_t<decltype(Whole)> {
     static constexpr auto const& whole = Whole;
 };
 
+/// Returns the query that `Query` is a part of, or `Query` itself.
+template <auto const& Query>
+constexpr auto const& whole_query() {
+    if constexpr (requires { std::remove_cvref_t<decltype(Query)>::whole; })
+        return std::remove_cvref_t<decltype(Query)>::whole;
+    else return Query;
+}
+
 namespace detail {
 
-constexpr bool is_optional_part(term const& said) { return said.kind == term_kind::where && said.flag; }
+constexpr bool is_optional_part(term const& said) {
+    return (said.kind == term_kind::where && said.flag) || said.kind == term_kind::after;
+}
+
+constexpr bool is_cursor(array_view<term> terms, std::string_view parameter) {
+    for (std::size_t i = 1; i < terms.size(); ++i) {
+        if (terms[i].kind == term_kind::after && terms[i - 1].text == parameter) return true;
+    }
+    return false;
+}
 
 template <auto const& Query>
 inline constexpr bool has_optional_parts = [] {
@@ -104,7 +121,7 @@ inline constexpr auto chosen_parts = [] {
     return made;
 }();
 
-/// An argument whose part hangs on whether it has a value: a list before others, as no condition looks at lists that may be null.
+/// An argument whose part hangs on whether it has a value: a list or a cursor before others, as no condition looks at those row by row.
 /// Behind the last where there is none.
 template <auto const& Query, bool OnlyLists, class... Arguments>
 constexpr std::size_t open_argument() {
@@ -116,7 +133,7 @@ constexpr std::size_t open_argument() {
         ++at;
     };
     (look(is_optional<typename Arguments::type> && is_optional_parameter<Query>(Arguments::name),
-          is_value_list<plain_type<typename Arguments::type>>),
+          is_value_list<plain_type<typename Arguments::type>> || is_cursor(Query.terms, Arguments::name)),
      ...);
     return list < none_is || OnlyLists ? list : value;
 }

@@ -121,6 +121,13 @@ struct expression {
     friend constexpr bool operator==(expression const&, expression const&) = default;
 };
 
+/// A typed query can select all rows of a subquery (`many`) or its only row (`one`) as a nested result. The expression is a
+/// `scalar_subquery` whose `column` has one of these values.
+inline constexpr node nested_row = 0, nested_rows = 1;
+constexpr bool is_nested_result(expression const& e) {
+    return e.kind == expression_kind::scalar_subquery && e.column != none;
+}
+
 /// One ORDER BY key.
 struct sort_key {
     node expression = none;
@@ -133,6 +140,7 @@ enum class relation_kind : std::uint8_t {
     nothing,        ///< one row without columns: SELECT without FROM
     table,          ///< `table`, `source`
     values,         ///< `expressions`: row after row, `width` each; a parameter that is a list stands for a row a value
+                    ///< In a typed query, `width` 0 stands for the objects that the caller inserts.
     function_scan,  ///< `expressions`: calls of set-returning functions, side by side: nulls after the end of shorter ones
     filter,         ///< `left`; `expressions`: conjuncts
     project,        ///< `left`; `expressions`: the columns of `source`
@@ -251,8 +259,9 @@ struct source {
 
 struct parameter {
     sql_type type{};
-    slice name{};       ///< typed queries name them; SQL numbers them
-    bool list = false;  ///< typed queries: any number of values of the type
+    slice name{};             ///< typed queries name them; SQL numbers them
+    bool list = false;        ///< typed queries: any number of values of the type
+    node cursor_part = none;  ///< typed queries: the argument is a page's cursor, and this is one of its values
     friend constexpr bool operator==(parameter const&, parameter const&) = default;
 };
 
@@ -276,10 +285,20 @@ struct query_view {
         slice s = sources[source_number].columns;
         return columns.subspan(s.first, s.count);
     }
+    /// Whether an expression is a parameter that stands for any number of values.
+    constexpr bool is_list(node number) const {
+        return expressions[number].kind == expression_kind::parameter && parameters[expressions[number].detail].list;
+    }
     constexpr bool is_row_key(expression const& e) const {
         return e.kind == expression_kind::column && e.column == sources[e.source].columns.count;
     }
 };
+
+/// The source whose columns are the result of a query.
+constexpr node result_source(query_view const& q, node number) {
+    while (q.relations[number].source == none) number = q.relations[number].left;
+    return q.relations[number].source;
+}
 
 /// A query under construction, and the form of every SQL statement. Usable in constant expressions.
 struct query_builder {
@@ -366,25 +385,33 @@ struct query_value {
     }
 };
 
+constexpr bool fits(query_sizes const& used, query_sizes const& room) {
+    return used.relations <= room.relations && used.expressions <= room.expressions && used.lists <= room.lists &&
+           used.sort_keys <= room.sort_keys && used.literals <= room.literals && used.sources <= room.sources &&
+           used.columns <= room.columns && used.parameters <= room.parameters && used.text <= room.text;
+}
+
+/// Copies the first `sizes` entries of each array of a builder or a value.
+template <class From, class To>
+constexpr void copy_query(From const& from, query_sizes const& sizes, To& to) {
+    copy_first(from.relations.data(), sizes.relations, to.relations.data());
+    copy_first(from.expressions.data(), sizes.expressions, to.expressions.data());
+    copy_first(from.lists.data(), sizes.lists, to.lists.data());
+    copy_first(from.sort_keys.data(), sizes.sort_keys, to.sort_keys.data());
+    copy_first(from.literals.data(), sizes.literals, to.literals.data());
+    copy_first(from.sources.data(), sizes.sources, to.sources.data());
+    copy_first(from.columns.data(), sizes.columns, to.columns.data());
+    copy_first(from.parameters.data(), sizes.parameters, to.parameters.data());
+    copy_first(from.text.data(), sizes.text, to.text.data());
+    to.root = from.root;
+}
+
 /// Turns what `Build{}()` returns (a `query_builder`) into a `query_value` inside the compiler.
 template <class Build>
 consteval auto freeze(Build build) {
     constexpr query_sizes sizes = sizes_of(build());
     query_value<sizes> frozen;
-    query_builder made = build();
-    auto copy = [](auto const& from, auto& to) {
-        for (std::size_t i = 0; i < from.size(); ++i) to[i] = from[i];
-    };
-    copy(made.relations, frozen.relations);
-    copy(made.expressions, frozen.expressions);
-    copy(made.lists, frozen.lists);
-    copy(made.sort_keys, frozen.sort_keys);
-    copy(made.literals, frozen.literals);
-    copy(made.sources, frozen.sources);
-    copy(made.columns, frozen.columns);
-    copy(made.parameters, frozen.parameters);
-    copy(made.text, frozen.text);
-    frozen.root = made.root;
+    copy_query(build(), sizes, frozen);
     return frozen;
 }
 

@@ -1,15 +1,21 @@
-/// @file Defines how `lowering` puts the clauses of a typed query above its rows: groups, selection, order, limits, changes.
+/// @file Defines how `lowering` puts the clauses of a typed query above its rows: groups, selection, order and limits.
 ///
 /// The relations of one query lie above each other in this order, those that are not asked for left out:
-///     table and join · filter (where) · aggregate · filter (having) · sort · project · distinct · limit
+///     table and join · filter (where) · aggregate · filter (having) · windows · sort · lock · project · distinct · limit
 /// With `distinct`, and over set operations, the sort is above them and refers to their columns.
 #pragma once
 
 #include <phantomdb/base/array_view.hpp>
 #include <phantomdb/base/growing_array.hpp>
+#include <phantomdb/query/inherited_members.hpp>
 #include <phantomdb/query/lower_call.hpp>
+#include <phantomdb/query/lower_changes.hpp>
+#include <phantomdb/query/lower_common_tables.hpp>
 #include <phantomdb/query/lower_expression.hpp>
+#include <phantomdb/query/lower_shaped.hpp>
 #include <phantomdb/query/lower_sources.hpp>
+#include <phantomdb/query/lower_window.hpp>
+#include <phantomdb/query/query_warnings.hpp>
 #include <phantomdb/query/verbs.hpp>
 
 namespace phantomdb::query {
@@ -20,27 +26,33 @@ constexpr clauses lowering::clauses_of(node root) {
     growing_array<node> verbs;
     for (node at = root;;) {
         verbs.push_back(at);
-        if (terms_[at].kind == term_kind::from || terms_[at].kind == term_kind::set_operation) break;
+        if (starts_query(terms_[at].kind)) break;
         at = children(at)[0];
     }
     bool combined = terms_[verbs.back()].kind == term_kind::set_operation;
     for (std::size_t i = verbs.size(); i-- > 0;) {
         node at = verbs[i];
         term const& verb = terms_[at];
-        if (verb.absent && verb.kind != term_kind::join) continue;
+        if (verb.absent && verb.kind != term_kind::join && verb.kind != term_kind::after) continue;
         auto parts = children(at);
         auto append = [&](growing_array<node>& into) { into.append(array_view(parts).subspan(1)); };
         if (combined && verb.kind != term_kind::set_operation && verb.kind != term_kind::order_by &&
-            verb.kind != term_kind::take && verb.kind != term_kind::skip) {
+            verb.kind != term_kind::take && verb.kind != term_kind::skip && verb.kind != term_kind::with &&
+            verb.kind != term_kind::skip_rewrites) {
             fail("only order_by, take and skip may follow a union, intersection or difference");
             return said;
         }
         switch (verb.kind) {
             case term_kind::from:
             case term_kind::set_operation:
+            case term_kind::insert_into:
             case term_kind::join: said.sources.push_back(at); break;
             case term_kind::where:
                 if (said.grouped) fail("where stands after group_by; conditions on groups belong into having");
+                if (said.take != none || said.skip != none)
+                    warn(
+                        "where follows take or skip, but is applied before them; put it first, or read the query as a "
+                        "view");
                 if (verb.flag && parameters_of(at).empty()) fail("where_given needs an argument in its conditions");
                 if (verb.flag && verb.ordinal == 1) said.loose.push_back(at);
                 else append(said.where);
@@ -63,9 +75,23 @@ constexpr clauses lowering::clauses_of(node root) {
             case term_kind::distinct: said.distinct = true; break;
             case term_kind::assign: said.assigned.push_back(at); break;
             case term_kind::erase: said.erases = true; break;
-            case term_kind::with:
-                fail("common table expressions are for queries that are run as a value, run(query)");
+            case term_kind::with: said.common_tables.push_back(at); break;
+            case term_kind::related: said.related = at; break;
+            case term_kind::after:
+                if (said.after != none) fail("after is said twice");
+                said.after = at;
                 break;
+            case term_kind::lock:
+                if (said.lock != none) fail("a query locks its rows once");
+                said.lock = at;
+                break;
+            case term_kind::on_conflict:
+                if (said.on_conflict != none) fail("on_conflict is said twice");
+                if (terms_[verbs.back()].kind != term_kind::insert_into) fail("on_conflict follows insert_into");
+                said.on_conflict = at;
+                break;
+            case term_kind::skip_rewrites: out_.skipped_rewrites = verb.text; break;
+            case term_kind::frame: fail("a frame stands in over"); break;
             default: break;
         }
     }
@@ -89,7 +115,7 @@ constexpr void lowering::begin_groups(clauses const& said, query_scope& scope) {
     }
     // Where the primary key is among the keys, the table's other columns have one value a group and may be used.
     for (auto const& table : scope.tables) {
-        if (!table.table->has_primary_key() || table.absent) continue;
+        if (!table.table->has_primary_key() || table.absent || table.is_derived) continue;
         key_shape const& primary = table.table->keys.front();
         std::size_t found = 0;
         for (std::int16_t column : primary.columns) {
@@ -101,20 +127,21 @@ constexpr void lowering::begin_groups(clauses const& said, query_scope& scope) {
             }
         }
         if (found < primary.columns.size()) continue;
-        for (node i = 0; i < static_cast<node>(terms_.size()); ++i) {
-            term const& t = terms_[i];
-            if (t.kind != term_kind::column || !is_same(*t.record, *table.table->record) || t.text != table.alias)
+        auto const add_key = [&](int ordinal) {
+            auto const is_it = [&](node e) {
+                return at(e).kind == expression_kind::column && at(e).source == table.source && at(e).column == ordinal;
+            };
+            if (holds_for_any(groups.key_expressions, is_it)) return;
+            groups.keys.push_back(none);
+            groups.key_expressions.push_back(column_of(scope, table, ordinal));
+        };
+        for (term const& t : terms_) {
+            if (t.kind == term_kind::column && t.ordinal >= 0 && is_same(*t.record, *table.table->record) &&
+                t.text == table.alias)
+                add_key(t.ordinal);
+            if (t.kind != term_kind::related && (t.kind != term_kind::whole || !is_same(*t.table, *table.table)))
                 continue;
-            bool known = false;
-            for (node e : groups.key_expressions) {
-                known = known || (at(e).kind == expression_kind::column && at(e).source == table.source &&
-                                  at(e).column == t.ordinal);
-            }
-            if (known) continue;
-            node made = lower_column(i, scope);
-            if (failed()) return;
-            groups.keys.push_back(i);
-            groups.key_expressions.push_back(made);
+            for (std::size_t i = 0; i < table.table->record->members.size(); ++i) add_key(static_cast<int>(i));
         }
     }
     groups.source = static_cast<node>(out_.ir.sources.size());
@@ -128,7 +155,9 @@ constexpr node lowering::end_groups(node below, grouping const& groups) {
     auto add_columns = [&](growing_array<node> const& said, growing_array<node> const& made) {
         for (std::size_t i = 0; i < made.size(); ++i) {
             expression const& e = at(made[i]);
-            columns.push_back({e.type, e.nullable, out_.ir.add_text(name_of_value(said[i]))});
+            slice const name = said[i] == none ? out_.ir.view().columns_of(e.source)[e.column].name
+                                               : out_.ir.add_text(name_of_value(said[i]));
+            columns.push_back({e.type, e.nullable, name});
         }
     };
     add_columns(groups.keys, groups.key_expressions);
@@ -165,123 +194,141 @@ constexpr std::string_view lowering::name_of_value(node root) const {
         case term_kind::greatest: return "greatest";
         case term_kind::least: return "least";
         case term_kind::exists: return "exists";
+        case term_kind::window:
+        case term_kind::filtered: return name_of_value(children(root)[0]);
         default: return "?column?";
     }
 }
 
+constexpr growing_array<std::string_view> lowering::column_names(node root) const {
+    growing_array<node> values;  // tables, until a select is found
+    for (;; root = children(root)[0]) {
+        if (terms_[root].kind == term_kind::select) {
+            values.clear();
+            values.append(array_view(children(root)).subspan(1));
+            break;
+        }
+        if (!names_table(terms_[root])) continue;
+        growing_array<node> const later = std::exchange(values, {root});
+        values.append(later);
+        if (starts_query(terms_[root].kind)) break;
+    }
+    growing_array<std::string_view> names;
+    for (node const value : values) {
+        if (terms_[value].kind != term_kind::whole && !names_table(terms_[value]))
+            names.push_back(name_of_value(value));
+        else
+            for (member_shape const& member : terms_[value].table->record->members) names.push_back(member.name);
+    }
+    return names;
+}
+
+constexpr void lowering::add_whole(query_scope& scope, visible_table const& table,
+                                   growing_array<selected_value>& into) {
+    auto const& members = table.table->record->members;
+    for (std::size_t i = 0; i < members.size(); ++i)
+        into.push_back({column_of(scope, table, static_cast<int>(i)), none, members[i].name});
+}
+
 /// The selected values, or every column of every table.
-constexpr growing_array<node> lowering::lower_values(clauses const& said, query_scope& scope) {
-    growing_array<node> values;
+constexpr growing_array<selected_value> lowering::lower_values(clauses const& said, query_scope& scope) {
+    growing_array<selected_value> values;
     scope.clause = "select";
     for (node root : said.select) {
-        node value = lower(root, scope);
+        if (term const& whole = terms_[root]; whole.kind == term_kind::whole) {
+            std::size_t const before = values.size();
+            for (visible_table const& table : scope.tables) {
+                if (is_same(*table.table, *whole.table) && table.alias == whole.text) add_whole(scope, table, values);
+            }
+            if (values.size() == before)
+                fail("table `", whole.text.empty() ? whole.table->name : whole.text,
+                     "` is not in this query; add it with from or join");
+            continue;
+        }
+        node const unnamed = terms_[root].kind == term_kind::named ? root - 1 : root;
+        bool const is_nested = terms_[unnamed].kind == term_kind::nested;
+        if (is_nested && (said.distinct || !scope.is_result))
+            fail("many and one cannot be selected with distinct, or by a query that another query reads");
+        node value = is_nested ? lower_nested(unnamed, scope) : lower(root, scope);
         if (failed()) return values;
-        if (type_at(value) == type_id::unknown && at(value).kind != expression_kind::parameter) {
+        if (!is_nested && type_at(value) == type_id::unknown && at(value).kind != expression_kind::parameter) {
             value = coerce(value, detail::text_type);
         }
-        values.push_back(value);
+        values.push_back({value, unnamed, name_of_value(root)});
     }
     if (said.selected) return values;
-    for (auto const& table : scope.tables) {
-        auto const& members = table.table->record->members;
-        for (std::size_t i = 0; i < members.size(); ++i) {
-            if (table.absent) {
-                values.push_back(null_of(members[i].type));
-                continue;
-            }
-            expression made;
-            made.kind = expression_kind::column;
-            made.type = members[i].type;
-            made.nullable = !members[i].not_null || table.nullable;
-            made.source = table.source;
-            made.column = static_cast<node>(i);
-            values.push_back(out_.ir.add(made));
-        }
-    }
+    for (auto const& table : scope.tables) add_whole(scope, table, values);
     return values;
 }
 
-constexpr lowering::rows lowering::lower_select(clauses const& said, node below, query_scope& scope,
-                                                array_view<node> values) {
+constexpr lowering::rows lowering::lower_select(node below, array_view<selected_value> values) {
+    if (failed()) return {};
     growing_array<column> columns;
-    for (std::size_t i = 0; i < values.size(); ++i) {
-        std::string_view name;
-        if (said.selected) {
-            name = name_of_value(said.select[i]);
-        } else {
-            std::size_t at_member = i;
-            for (auto const& table : scope.tables) {
-                auto const& members = table.table->record->members;
-                if (at_member < members.size()) {
-                    name = members[at_member].name;
-                    break;
-                }
-                at_member -= members.size();
-            }
-        }
-        columns.push_back({at(values[i]).type, at(values[i]).nullable, out_.ir.add_text(name)});
+    growing_array<node> expressions;
+    for (selected_value const& value : values) {
+        columns.push_back({at(value.expression).type, at(value.expression).nullable, out_.ir.add_text(value.name)});
+        expressions.push_back(value.expression);
     }
     relation made;
     made.kind = relation_kind::project;
     made.left = below;
-    made.expressions = out_.ir.add_list(values);
+    made.expressions = out_.ir.add_list(expressions);
     node number = out_.ir.add(made);
     node source = out_.ir.add_source("", columns, number);
     out_.ir.relations[number].source = source;
     return {number, source};
 }
 
+/// Returns a sort key without its expression, and moves `key_term` to the value that is sorted by.
+constexpr sort_key lowering::direction_of(node& key_term) const {
+    sort_key key;
+    int nulls = 0;
+    for (;; --key_term) {
+        term_kind const kind = terms_[key_term].kind;
+        if (kind == term_kind::descending) key.descending = true;
+        else if (kind != term_kind::nulls_first && kind != term_kind::nulls_last) break;
+        else if (nulls == 0) nulls = kind == term_kind::nulls_first ? 1 : -1;
+    }
+    key.nulls_first = nulls == 0 ? key.descending : nulls > 0;
+    return key;
+}
+
 /// The sort over `below`. `over`: the source that keys refer to when they must be selected values, or none.
-constexpr node lowering::lower_order(clauses const& said, node below, query_scope& scope, array_view<node> values,
-                                     node over) {
+constexpr node lowering::lower_order(clauses const& said, node below, query_scope& scope,
+                                     array_view<selected_value> values, node over) {
     if (said.order_by.empty()) return below;
     growing_array<sort_key> keys;
     scope.clause = "order_by";
     for (node root : said.order_by) {
-        sort_key key;
-        int nulls = 0;
-        while (terms_[root].kind == term_kind::descending || terms_[root].kind == term_kind::nulls_first ||
-               terms_[root].kind == term_kind::nulls_last) {
-            if (terms_[root].kind == term_kind::descending) key.descending = true;
-            if (terms_[root].kind == term_kind::nulls_first && nulls == 0) nulls = 1;
-            if (terms_[root].kind == term_kind::nulls_last && nulls == 0) nulls = -1;
-            --root;
-        }
-        key.nulls_first = nulls == 0 ? key.descending : nulls > 0;
+        sort_key key = direction_of(root);
         term const& what = terms_[root];
         int selected = -1;
-        for (std::size_t i = 0; i < said.select.size(); ++i) {
-            node value = said.select[i];
-            bool same = what.kind == term_kind::output
-                            ? name_of_value(value) == what.text
-                            : says_same(root, terms_[value].kind == term_kind::named ? value - 1 : value);
-            if (same && selected < 0) selected = static_cast<int>(i);
+        for (std::size_t i = values.size(); i-- > 0;) {
+            bool same = what.kind == term_kind::output ? values[i].name == what.text
+                                                       : values[i].term != none && says_same(root, values[i].term);
+            if (same) selected = static_cast<int>(i);
         }
         if (what.kind == term_kind::output && selected < 0) {
             return fail("nothing that is selected is called `", what.text, "`");
         }
         if (over != none) {
-            if (selected < 0 && !said.selected && what.kind == term_kind::column) {
+            if (selected < 0 && what.kind == term_kind::column && !scope.tables.empty()) {
                 node e = lower_column(root, scope);
-                for (std::size_t i = 0; i < values.size(); ++i) {
-                    if (at(values[i]).source == at(e).source && at(values[i]).column == at(e).column) {
+                for (std::size_t i = 0; !failed() && i < values.size(); ++i) {
+                    if (at(values[i].expression).source == at(e).source &&
+                        at(values[i].expression).column == at(e).column) {
                         selected = static_cast<int>(i);
                     }
                 }
             }
             if (selected < 0) return fail("with distinct, order_by takes selected values only");
             column const from = out_.ir.columns[out_.ir.sources[over].columns.first + selected];
-            expression column_of;
-            column_of.kind = expression_kind::column;
-            column_of.type = from.type;
-            column_of.nullable = from.nullable;
-            column_of.source = over;
-            column_of.column = selected;
-            key.expression = out_.ir.add(column_of);
+            key.expression = add_column(over, selected, from.type, from.nullable);
         } else {
-            key.expression = selected >= 0 ? values[static_cast<std::size_t>(selected)] : lower(root, scope);
+            key.expression = selected >= 0 ? values[static_cast<std::size_t>(selected)].expression : lower(root, scope);
         }
         if (failed()) return 0;
+        if (is_nested_result(at(key.expression))) return fail("order_by cannot sort by many or one");
         keys.push_back(key);
     }
     relation made;
@@ -317,70 +364,6 @@ constexpr node lowering::lower_limits(clauses const& said, node below, query_sco
     return failed() ? 0 : out_.ir.add(made);
 }
 
-/// What an update assigns: columns and values, over the rows as they were.
-constexpr void lowering::lower_assignments(clauses const& said, query_scope& scope, relation& into) {
-    growing_array<node> columns, values;
-    scope.clause = "assign";
-    for (node at_verb : said.assigned) {
-        term const& verb = terms_[at_verb];
-        auto const& target = *scope.tables.front().table;
-        if (!is_same(*target.record, *verb.record) || verb.ordinal < 0) {
-            fail("assign changes members of the first table, `", target.name, "`");
-            return;
-        }
-        auto const& member = target.record->members[verb.ordinal];
-        for (node column : columns) {
-            if (column == verb.ordinal) fail("`", member.name, "` is assigned twice");
-        }
-        node value = lower(at_verb - 1, scope);
-        if (failed()) return;
-        bool const null = at(value).kind == expression_kind::literal && out_.ir.literals[at(value).detail].null;
-        if (null && member.not_null) {
-            fail("column `", member.name, "` cannot be null");
-            return;
-        }
-        if (type_at(value) != type_id::unknown && type_at(value) != member.type.id &&
-            castable(type_at(value), member.type.id) < cast_context::assignment) {
-            fail("column `", member.name, "` (", facts(member.type.id).name, ") cannot be assigned ", describe(value));
-            return;
-        }
-        columns.push_back(verb.ordinal);
-        values.push_back(coerce(value, {member.type.id, -1}));
-    }
-    into.assigned = out_.ir.add_list(columns);
-    into.expressions = out_.ir.add_list(values);
-}
-
-/// An update or a removal of what is `below`. What is selected sees the first table's rows as they are after an update.
-constexpr lowering::rows lowering::lower_change(clauses const& said, node below, query_scope& scope) {
-    if (scope.outer != nullptr) fail("assign and erase change rows, so they cannot stand in a query within a query");
-    if (said.erases && !said.assigned.empty()) fail("a query assigns or erases, not both");
-    if (said.grouped || said.distinct || !said.order_by.empty() || said.take != none || said.skip != none) {
-        fail("only join, where and select go with assign and erase");
-    }
-    for (node source : said.sources) {
-        if (terms_[source].join != join_kind::inner || terms_[source].absent) {
-            fail("only inner joins go with assign and erase");
-        }
-    }
-    if (failed()) return {};
-    relation made;
-    made.kind = said.erases ? relation_kind::erase : relation_kind::update;
-    made.left = below;
-    made.target = scope.tables.front().source;
-    made.table = out_.ir.relations[out_.ir.sources[made.target].relation].table;
-    lower_assignments(said, scope, made);
-    if (failed()) return {};
-    out_.change = out_.ir.add(made);
-    slice const stored = out_.ir.sources[made.target].columns;
-    growing_array<column> columns;
-    for (node i = 0; i < stored.count; ++i) columns.push_back(out_.ir.columns[stored.first + i]);
-    scope.tables.front().source = out_.ir.add_source(scope.tables.front().name(), columns, out_.change);
-    out_.ir.relations[out_.change].source = scope.tables.front().source;
-    if (!said.selected) return {out_.change, none};
-    return lower_select(said, out_.change, scope, lower_values(said, scope));
-}
-
 constexpr lowering::rows lowering::lower_set_operation(node root, clauses const& said, query_scope* outer) {
     auto sides = children(root);
     rows left = lower_query(sides[0], outer), right = lower_query(sides[1], outer);
@@ -406,6 +389,7 @@ constexpr lowering::rows lowering::lower_set_operation(node root, clauses const&
     }
     relation made;
     made.kind = relation_kind::set_operation;
+    out_.is_basic = false;
     made.set = static_cast<set_kind>(terms_[root].ordinal);
     made.all = terms_[root].flag;
     made.left = left.relation;
@@ -416,56 +400,55 @@ constexpr lowering::rows lowering::lower_set_operation(node root, clauses const&
 
     query_scope scope;
     scope.outer = outer;
-    clauses named = said;
-    for (node at = sides[0]; said.select.empty();) {  // names come from the left side's selection
-        if (terms_[at].kind == term_kind::select) {
-            named.select.append(array_view(children(at)).subspan(1));
-            break;
+    growing_array<selected_value> values;  // Sort keys name the left side's selection.
+    node first_select = sides[0];
+    while (terms_[first_select].kind != term_kind::select) first_select = children(first_select)[0];
+    growing_array<node> const selected = children(first_select);
+    for (node const value : array_view(selected).subspan(1)) {
+        if (terms_[value].kind != term_kind::whole) {
+            values.push_back({none, terms_[value].kind == term_kind::named ? value - 1 : value, name_of_value(value)});
+            continue;
         }
-        at = children(at)[0];
+        for (member_shape const& member : terms_[value].table->record->members)
+            values.push_back({none, none, member.name});
     }
-    node top = lower_order(named, number, scope, {}, source);
+    node top = lower_order(said, number, scope, values, source);
     return {lower_limits(said, top, scope), source};
 }
 
-constexpr lowering::rows lowering::lower_query(node root, query_scope* outer) {
-    if (failed()) return {};
-    clauses said = clauses_of(root);
-    if (failed()) return {};
-    if (terms_[said.sources.front()].kind == term_kind::set_operation) {
-        return lower_set_operation(said.sources.front(), said, outer);
-    }
-    query_scope scope;
-    scope.outer = outer;
-    grouping groups;
-    scope.groups = said.grouped ? &groups : nullptr;
+constexpr lowering::rows lowering::lower_clauses(clauses const& said, query_scope& scope) {
     node below = lower_sources(said, scope);
     scope.clause = "where";
     below = lower_conditions(said, below, scope);
     if (failed()) return {};
     if (said.change_rows()) return lower_change(said, below, scope);
     if (said.grouped) begin_groups(said, scope);
+    growing_array<window_group> windows;
+    scope.windows = &windows;
     auto values = lower_values(said, scope);
     // What sits on the groups is lowered before them: it says which aggregates there are.
     growing_array<node> conjuncts;
     scope.clause = "having";
+    scope.windows = nullptr;
     for (node at : said.having) add_conjuncts(at, scope, conjuncts);
     if (failed()) return {};
+    scope.windows = &windows;
     node sorted = said.distinct ? none : lower_order(said, none, scope, values, none);
+    scope.windows = nullptr;
+    if (said.lock != none && (said.grouped || said.distinct || !windows.empty()))
+        fail("for_update and for_share cannot be combined with groups, distinct or windows");
+    if (said.after != none && (said.distinct || !windows.empty()))
+        fail("after cannot be combined with distinct or windows; read such a query as a view");
     if (failed()) return {};
-    if (said.grouped) below = end_groups(below, groups);
-    if (!conjuncts.empty()) {
-        relation filter;
-        filter.kind = relation_kind::filter;
-        filter.left = below;
-        filter.expressions = out_.ir.add_list(conjuncts);
-        below = out_.ir.add(filter);
-    }
+    if (said.grouped) below = end_groups(below, *scope.groups);
+    below = end_windows(filtered(below, conjuncts), windows);
+    if (said.after != none) below = lower_after(said, below, sorted, scope, values);
     if (sorted != none) {
         out_.ir.relations[sorted].left = below;
         below = sorted;
     }
-    rows made = lower_select(said, below, scope, values);
+    rows made = lower_select(lower_lock(said, below, scope), values);
+    if (failed()) return {};
     if (said.distinct) {
         relation distinct;
         distinct.kind = relation_kind::distinct;
@@ -474,6 +457,29 @@ constexpr lowering::rows lowering::lower_query(node root, query_scope* outer) {
         made.relation = lower_order(said, made.relation, scope, values, made.source);
     }
     return {lower_limits(said, made.relation, scope), made.source};
+}
+
+constexpr lowering::rows lowering::lower_query(node root, query_scope* outer, bool is_result) {
+    if (failed()) return {};
+    clauses const said = clauses_of(root);
+    if (failed()) return {};
+    std::size_t const outer_tables = common_tables_.size();
+    define_common_tables(said);
+    ++depth_;
+    query_scope scope;
+    scope.outer = outer;
+    scope.is_result = is_result;
+    grouping groups;
+    scope.groups = said.grouped ? &groups : nullptr;
+    term_kind const first = terms_[said.sources.front()].kind;
+    rows const made = first == term_kind::set_operation ? lower_set_operation(said.sources.front(), said, outer)
+                      : first == term_kind::insert_into ? lower_insert(said, scope)
+                                                        : lower_clauses(said, scope);
+    had_partner_ = scope.has_partner && said.sources.size() == 1 && said.where.empty() && said.loose.empty() &&
+                   !said.grouped && said.take == none && said.skip == none;
+    --depth_;
+    common_tables_.resize(outer_tables);
+    return made;
 }
 
 /// Parameters whose type was found after their first use.
@@ -491,8 +497,15 @@ constexpr void lowering::settle_types() {
 }
 
 constexpr lowered_query lowering::run() && {
-    rows made = lower_query(static_cast<node>(terms_.size()) - 1, nullptr);
+    if (has_inherited_members(terms_)) {
+        resolved_terms_.append(terms_);
+        out_.problem = resolve_inherited(resolved_terms_);
+        terms_ = resolved_terms_;
+    }
+    rows made = lower_query(static_cast<node>(terms_.size()) - 1, nullptr, true);
     if (!failed()) settle_types();
+    if (!failed() && out_.warning.empty()) out_.warning = cpp_type_checker(terms_).run();
+    out_.has_warning = !out_.warning.empty();
     out_.ir.root = made.relation;
     out_.result = made.source;
     return std::move(out_);

@@ -9,6 +9,15 @@
 
 namespace phantomdb::query {
 
+constexpr window_function window_function_named(std::string_view name) {
+    constexpr std::string_view names[] = {"row_number", "rank", "dense_rank",  "percent_rank", "cume_dist", "ntile",
+                                          "lag",        "lead", "first_value", "last_value",   "nth_value"};
+    for (std::size_t i = 0; i < std::size(names); ++i) {
+        if (names[i] == name) return static_cast<window_function>(i + 1);
+    }
+    return window_function::no_function;
+}
+
 /// The overload that `name` over these arguments means, with casts where needed.
 constexpr node lowering::call(std::string_view name, bool is_operator, growing_array<node> arguments) {
     if (failed()) return 0;
@@ -55,6 +64,8 @@ constexpr bool lowering::must_not_have_null(node root, array_view<node> compared
 
 constexpr node lowering::lower_call(node root, query_scope& scope) {
     term const& said = terms_[root];
+    if (!said.flag && window_function_named(said.text) != window_function::no_function)
+        return fail("`", said.text, "` is a window function; write over(", said.text, "(…), order_by(…))");
     growing_array<node> arguments;
     for (node child : children(root)) arguments.push_back(lower(child, scope));
     if (failed()) return 0;
@@ -69,9 +80,43 @@ constexpr node lowering::lower_call(node root, query_scope& scope) {
     return call(said.text, said.flag, std::move(arguments));
 }
 
-constexpr node lowering::lower_aggregate(node root, query_scope& scope) {
+/// The call of an aggregate, with its filter. `has_rows`: it is never computed over no rows.
+constexpr node lowering::aggregate_call(node root, query_scope& scope, bool has_rows) {
+    node const condition = terms_[root].kind == term_kind::filtered ? root - 1 : none;
+    if (condition != none) root = children(root)[0];
     term const& said = terms_[root];
+    if (said.kind != term_kind::aggregate) return fail("filter takes an aggregate and a condition");
+    growing_array<node> arguments;
+    growing_array<type_id> types;
+    for (node child : children(root)) {
+        arguments.push_back(lower(child, scope));
+        if (failed()) return 0;
+        types.push_back(type_at(arguments.back()));
+    }
+    node const filter = condition == none ? none : lower(condition, scope);
+    if (filter != none && !must_be_condition(filter, "filter")) return 0;
+    auto found = resolve<aggregate_id>(said.text, types);
+    if (!found) {
+        return arguments.empty() ? fail("there is no aggregate `", said.text, "` without arguments")
+                                 : fail("there is no aggregate `", said.text, "` of ", describe(arguments[0]));
+    }
+    auto const& signature = signature_of(found.id);
+    for (std::size_t i = 0; i < arguments.size(); ++i) {
+        arguments[i] = coerce(arguments[i], {found.target(i, types[i]), -1});
+    }
+    bool nullable = said.text != "count" && (!has_rows || filter != none || any_nullable(arguments) ||
+                                             !detail::never_null_over_values(said.text));
+    node made = add(expression_kind::aggregate, {signature.result, -1}, arguments, nullable);
+    out_.ir.expressions[made].aggregate = found.id;
+    out_.ir.expressions[made].flag = said.flag;
+    out_.ir.expressions[made].filter = filter;
+    return made;
+}
+
+constexpr node lowering::lower_aggregate(node root, query_scope& scope) {
     if (scope.groups == nullptr || !scope.groups->active) {
+        term const& said = terms_[terms_[root].kind == term_kind::filtered ? children(root)[0] : root];
+        if (said.kind != term_kind::aggregate) return fail("filter takes an aggregate and a condition");
         return fail("`", said.text, "` is an aggregate and cannot stand in ", scope.clause,
                     scope.clause == "where" ? "; conditions on groups belong into having" : "");
     }
@@ -83,31 +128,13 @@ constexpr node lowering::lower_aggregate(node root, query_scope& scope) {
         }
     }
     groups.active = false;
-    std::string_view clause = scope.clause;
-    scope.clause = "another aggregate";
-    growing_array<node> arguments;
-    growing_array<type_id> types;
-    for (node child : children(root)) {
-        arguments.push_back(lower(child, scope));
-        if (failed()) return 0;
-        types.push_back(type_at(arguments.back()));
-    }
+    std::string_view const clause = std::exchange(scope.clause, "another aggregate");
+    auto* const windows = std::exchange(scope.windows, nullptr);
+    node const made = aggregate_call(root, scope, keys != 0);
+    if (failed()) return 0;
+    scope.windows = windows;
     scope.clause = clause;
     groups.active = true;
-    auto found = resolve<aggregate_id>(said.text, types);
-    if (!found) {
-        return arguments.empty() ? fail("there is no aggregate `", said.text, "` without arguments")
-                                 : fail("there is no aggregate `", said.text, "` of ", describe(arguments[0]));
-    }
-    auto const& signature = signature_of(found.id);
-    for (std::size_t i = 0; i < arguments.size(); ++i) {
-        arguments[i] = coerce(arguments[i], {found.target(i, types[i]), -1});
-    }
-    bool nullable =
-        said.text != "count" && (keys == 0 || any_nullable(arguments) || !detail::never_null_over_values(said.text));
-    node made = add(expression_kind::aggregate, {signature.result, -1}, arguments, nullable);
-    out_.ir.expressions[made].aggregate = found.id;
-    out_.ir.expressions[made].flag = said.flag;
     groups.aggregates.push_back(root);
     groups.aggregate_expressions.push_back(made);
     return group_column(scope, keys + static_cast<node>(groups.aggregates.size()) - 1, at(made));

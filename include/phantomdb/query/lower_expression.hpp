@@ -69,8 +69,18 @@ constexpr bool lowering::says_same(node left, node right) const {
 constexpr bool lowering::has_aggregate(node root) const {
     term const& said = terms_[root];
     if (said.kind == term_kind::aggregate) return true;
-    if (said.kind == term_kind::exists || said.kind == term_kind::subquery) return false;
+    if (said.kind == term_kind::exists || said.kind == term_kind::subquery || said.kind == term_kind::nested)
+        return false;
+    node const function = said.kind == term_kind::window ? children(root)[0] : none;
+    // The function of a window is no aggregate of the query, but its arguments and its condition can hold one.
+    node const call =
+        function != none && terms_[function].kind == term_kind::filtered ? children(function)[0] : function;
+    if (call != function && has_aggregate(function - 1)) return true;
     for (node child : children(root)) {
+        if (child == function) {
+            if (holds_for_any(children(call), [&](node argument) { return has_aggregate(argument); })) return true;
+            continue;
+        }
         if (said.kind == term_kind::in_query && child == root - 1) continue;
         if (has_aggregate(child)) return true;
     }
@@ -83,7 +93,7 @@ constexpr node lowering::lower(node root, query_scope& scope) {
     if (scope.groups != nullptr && scope.groups->active) {
         auto const& keys = scope.groups->keys;
         for (std::size_t i = 0; i < keys.size(); ++i) {
-            if (says_same(root, keys[i])) {
+            if (keys[i] != none && says_same(root, keys[i])) {
                 return group_column(scope, static_cast<node>(i), at(scope.groups->key_expressions[i]));
             }
         }
@@ -99,8 +109,11 @@ constexpr node lowering::lower(node root, query_scope& scope) {
         case term_kind::null: return null_of({});
         case term_kind::parameter: return lower_parameter(said);
         case term_kind::call: return lower_call(root, scope);
+        case term_kind::filtered:
         case term_kind::aggregate: return lower_aggregate(root, scope);
-        case term_kind::window: return fail("windows are for queries that are run as a value, run(query)");
+        case term_kind::window: return lower_window(root, scope);
+        case term_kind::whole: return fail("whole stands in select by itself, without a name");
+        case term_kind::nested: return fail("many and one stand in select only, and not inside of other values");
         case term_kind::logical_and:
         case term_kind::logical_or:
         case term_kind::logical_not: {
@@ -176,39 +189,46 @@ constexpr node lowering::lower_column(node root, query_scope& scope) {
             }
         }
         if (found == nullptr) continue;
-        auto const& member = said.record->members[said.ordinal];
-        if (found->absent) return null_of(member.type);
-        expression made;
-        made.kind = expression_kind::column;
-        made.type = member.type;
-        made.nullable = !member.not_null || found->nullable;
-        made.source = found->source;
-        made.column = said.ordinal;
-        if (where->groups != nullptr && where->groups->active) {
-            auto const& groups = *where->groups;
-            for (std::size_t i = 0; i < groups.key_expressions.size(); ++i) {
-                expression const& key = at(groups.key_expressions[i]);
-                if (key.kind == expression_kind::column && key.source == made.source && key.column == made.column) {
-                    return group_column(*where, static_cast<node>(i), key);
-                }
-            }
-            return fail("column `", name, "` must be in group_by or inside an aggregate");
+        if (said.flag) {
+            if (where->incoming == none) continue;
+            member_shape const& member = said.record->members[said.ordinal];
+            return add_column(where->incoming, said.ordinal, member.type, !member.not_null);
         }
-        return out_.ir.add(made);
+        return column_of(*where, *found, said.ordinal);
     }
+    if (said.flag) return fail("incoming stands after on_conflict, for a member of the inserted struct");
     if (!said.text.empty()) return fail("alias `", said.text, "` is not in this query; add it with join");
     return fail("column `", name, "` of struct `", said.record->name,
                 "` is not in this query; add its table with from or join");
 }
 
+/// A column of a table of `scope`; of its group, once the query is grouped.
+constexpr node lowering::column_of(query_scope& scope, visible_table const& table, int ordinal) {
+    member_shape const& member = table.table->record->members[ordinal];
+    if (table.absent) return null_of(member.type);
+    if (scope.groups == nullptr || !scope.groups->active)
+        return add_column(table.source, ordinal, member.type, !member.not_null || table.nullable);
+    auto const& keys = scope.groups->key_expressions;
+    for (std::size_t i = 0; i < keys.size(); ++i) {
+        expression const& key = at(keys[i]);
+        if (key.kind == expression_kind::column && key.source == table.source && key.column == ordinal)
+            return group_column(scope, static_cast<node>(i), key);
+    }
+    return fail("column `", member.name, "` must be in group_by or inside an aggregate");
+}
+
+constexpr node lowering::add_column(node source, node ordinal, sql_type type, bool nullable) {
+    expression column;
+    column.kind = expression_kind::column;
+    column.type = type;
+    column.nullable = nullable;
+    column.source = source;
+    column.column = ordinal;
+    return out_.ir.add(column);
+}
+
 constexpr node lowering::group_column(query_scope& scope, node ordinal, expression const& of) {
-    expression made;
-    made.kind = expression_kind::column;
-    made.type = of.type;
-    made.nullable = of.nullable;
-    made.source = scope.groups->source;
-    made.column = ordinal;
-    return out_.ir.add(made);
+    return add_column(scope.groups->source, ordinal, of.type, of.nullable);
 }
 
 constexpr node lowering::null_of(sql_type type) {
@@ -396,29 +416,10 @@ constexpr bool lowering::must_be_condition(node e, std::string_view clause) {
 constexpr node lowering::lower_subquery(node root, query_scope& scope) {
     term const& said = terms_[root];
     node tested = said.kind == term_kind::in_query ? lower(children(root)[0], scope) : none;
-    std::size_t const first_expression = out_.ir.expressions.size();
-    auto const first_source = static_cast<node>(out_.ir.sources.size());
     rows below = lower_query(root - 1, &scope);
     if (failed()) return 0;
-    node innermost_source = none;  // of those outside the subquery that it reads
-    bool is_volatile = false;
-    for (std::size_t i = first_expression; i < out_.ir.expressions.size(); ++i) {
-        expression const& e = out_.ir.expressions[i];
-        if (e.kind == expression_kind::column && e.source < first_source && e.source > innermost_source)
-            innermost_source = e.source;
-        is_volatile |= e.kind == expression_kind::call && signature_of(e.function).changes() == volatility::volatile_;
-    }
-    node unread_levels = 0;
-    for (query_scope const* around = &scope; around != nullptr; around = around->outer, ++unread_levels) {
-        bool is_read = false;
-        for (visible_table const& table : around->tables)
-            is_read |= table.source != none && table.source <= innermost_source;
-        if (is_read) break;
-    }
     expression made;
     made.relation = below.relation;
-    // A volatile subquery runs once for a run of the queries around it that it does not read (exec/typed/subquery_cache.hpp).
-    made.detail = is_volatile && unread_levels > 0 ? unread_levels : none;
     made.type = detail::boolean_type;
     made.flag = said.flag;
     if (said.kind == term_kind::exists) {
@@ -439,12 +440,7 @@ constexpr node lowering::lower_subquery(node root, query_scope& scope) {
         return out_.ir.add(made);
     }
     // The comparison is found as if the column stood there; its type must come out as it is.
-    expression column_of;
-    column_of.kind = expression_kind::column;
-    column_of.type = only.type;
-    column_of.source = below.source;
-    column_of.column = 0;
-    node equal = call(said.flag ? "<>" : "=", true, {tested, out_.ir.add(column_of)});
+    node equal = call(said.flag ? "<>" : "=", true, {tested, add_column(below.source, 0, only.type, true)});
     if (failed()) return 0;
     node left = out_.ir.lists[at(equal).arguments.first], right = out_.ir.lists[at(equal).arguments.first + 1];
     if (at(right).kind == expression_kind::cast) {
@@ -457,7 +453,6 @@ constexpr node lowering::lower_subquery(node root, query_scope& scope) {
     x.flag = said.flag;
     x.function = at(equal).function;
     x.relation = below.relation;
-    x.detail = made.detail;
     return result;
 }
 

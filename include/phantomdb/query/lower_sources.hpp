@@ -9,6 +9,31 @@
 
 namespace phantomdb::query {
 
+constexpr node lowering::table_ordinal(table_shape const& table) {
+    for (std::size_t i = 0; i < out_.tables.size(); ++i) {
+        if (is_same(*out_.tables[i], table)) return static_cast<node>(i);
+    }
+    for (key_shape const& key : table.keys) out_.is_basic = out_.is_basic && !key.is_partial();
+    out_.tables.push_back(&table);
+    return static_cast<node>(out_.tables.size() - 1);
+}
+
+constexpr node lowering::add_table_source(table_shape const& table, std::string_view name, node relation) {
+    growing_array<column> columns;
+    for (auto const& member : table.record->members)
+        columns.push_back({member.type, !member.not_null, out_.ir.add_text(member.name)});
+    return out_.ir.add_source(name, columns, relation);
+}
+
+constexpr node lowering::filtered(node below, array_view<node> conjuncts) {
+    if (conjuncts.empty()) return below;
+    relation filter;
+    filter.kind = relation_kind::filter;
+    filter.left = below;
+    filter.expressions = out_.ir.add_list(conjuncts);
+    return out_.ir.add(filter);
+}
+
 /// The tables of a query, joined from left to right.
 constexpr node lowering::lower_sources(clauses const& said, query_scope& scope) {
     node joined = none;
@@ -27,21 +52,21 @@ constexpr node lowering::lower_sources(clauses const& said, query_scope& scope) 
             scope.tables.push_back(made);
             continue;
         }
-        relation table;
-        table.kind = relation_kind::table;
-        while (table.table < 0) {
-            for (std::size_t i = 0; i < out_.tables.size(); ++i) {
-                if (is_same(*out_.tables[i], *verb.table)) table.table = static_cast<node>(i);
-            }
-            if (table.table < 0) out_.tables.push_back(verb.table);
+        node number = none;
+        if (node const derived = find_common_table(*verb.table); derived != none) {
+            rows const read = read_common_table(derived);
+            if (failed()) return 0;
+            number = read.relation;
+            made.source = read.source;
+            made.is_derived = true;
+            out_.ir.sources[read.source].name = out_.ir.add_text(made.name());
+        } else {
+            relation table;
+            table.kind = relation_kind::table;
+            table.table = table_ordinal(*verb.table);
+            number = out_.ir.add(table);
+            made.source = out_.ir.relations[number].source = add_table_source(*verb.table, made.name(), number);
         }
-        growing_array<column> columns;
-        for (auto const& member : verb.table->record->members) {
-            columns.push_back({member.type, !member.not_null, out_.ir.add_text(member.name)});
-        }
-        node number = out_.ir.add(table);
-        made.source = out_.ir.add_source(made.name(), columns, number);
-        out_.ir.relations[number].source = made.source;
         scope.tables.push_back(made);
         if (joined == none) {
             joined = number;
@@ -93,15 +118,7 @@ constexpr void lowering::lower_join_keys(query_scope& scope, growing_array<node>
              "` with this query; specify the condition of the join");
         return;
     }
-    auto column = [&](visible_table const& of, std::int16_t ordinal) {
-        expression made;
-        made.kind = expression_kind::column;
-        made.type = of.table->record->members[ordinal].type;
-        made.nullable = !of.table->record->members[ordinal].not_null || of.nullable;
-        made.source = of.source;
-        made.column = ordinal;
-        return out_.ir.add(made);
-    };
+    auto column = [&](visible_table const& of, std::int16_t ordinal) { return column_of(scope, of, ordinal); };
     for (std::size_t i = 0; i < only.key->columns.size(); ++i) {
         conditions.push_back(call(
             "=", true, {column(*only.from, only.key->columns[i]), column(*only.to, only.key->referenced_columns[i])}));
@@ -155,7 +172,7 @@ constexpr bool lowering::join_list(node condition, query_scope& scope, node& bel
     if (at(list).kind != expression_kind::parameter || !out_.ir.parameters[at(list).detail].list) return false;
     if (at(tested).kind != expression_kind::column) return false;
     for (auto const& table : scope.tables) {
-        if (table.source != at(tested).source || table.nullable) continue;
+        if (table.source != at(tested).source || table.nullable || table.is_derived) continue;
         node const read = out_.ir.sources[table.source].relation;
         column const value{at(list).type, false, out_.ir.add_text("value")};
         std::array<column, 1> const columns{value};
@@ -191,8 +208,9 @@ constexpr bool lowering::join_list(node condition, query_scope& scope, node& bel
 }
 
 constexpr node lowering::lower_conditions(clauses const& said, node below, query_scope& scope) {
-    if (said.where.empty() && said.loose.empty()) return below;
+    if (said.where.empty() && said.loose.empty() && said.related == none) return below;
     growing_array<node> all, conjuncts;
+    if (said.related != none) lower_related(terms_[said.related], scope, conjuncts);
     for (node at : said.where) add_conjuncts(at, scope, all);
     for (node at : said.loose) conjuncts.push_back(lower_loose(at, scope));
     if (failed()) return 0;
@@ -200,12 +218,7 @@ constexpr node lowering::lower_conditions(clauses const& said, node below, query
         if (!join_list(condition, scope, below)) conjuncts.push_back(condition);
     }
     if (failed()) return 0;
-    if (conjuncts.empty()) return below;
-    relation made;
-    made.kind = relation_kind::filter;
-    made.left = below;
-    made.expressions = out_.ir.add_list(conjuncts);
-    return out_.ir.add(made);
+    return filtered(below, conjuncts);
 }
 
 }  // namespace phantomdb::query

@@ -41,18 +41,11 @@ public:
 protected:
     ~sql_expressions() = default;
     virtual void write_query(node root) = 0;
+    virtual void write_nested(node root) = 0;
 
     using scope = growing_array<term const*>;  // the from and join terms
 
-    growing_array<node> children(node at) const {
-        growing_array<node> made(static_cast<std::size_t>(terms_[at].arity));
-        node next = at - 1;
-        for (std::size_t i = made.size(); i-- > 0;) {
-            made[i] = next;
-            next -= terms_[next].size;
-        }
-        return made;
-    }
+    growing_array<node> children(node at) const { return children_of(terms_, at); }
 
     void add_name(std::string_view name) {
         bool plain = !given_ && !name.empty() && !(name[0] >= '0' && name[0] <= '9') && !is_reserved(name);
@@ -159,6 +152,12 @@ protected:
             case term_kind::null: out_ += "null"; break;
             case term_kind::parameter: write_parameter(said); break;
             case term_kind::window: write_window(parts, tables); break;
+            case term_kind::filtered:
+                write(parts[0], tables), out_ += " filter (where ";
+                write(parts[1], tables), out_ += ')';
+                break;
+            case term_kind::whole: write_whole(said); break;
+            case term_kind::nested: write_nested(at); break;
             case term_kind::call:
                 if (said.text == "extract") {
                     out_ += "extract(" + std::string(terms_[parts[0]].text) + " from ";
@@ -311,7 +310,33 @@ protected:
                 list(children(parts[i]), 0, ", ", [&](node key) { write(key, tables); });
             }
         }
+        for (node const part : parts) {
+            if (terms_[part].kind != term_kind::frame) continue;
+            static constexpr std::string_view units[] = {"range", "rows", "groups"};
+            static constexpr std::string_view bounds[] = {"unbounded preceding", " preceding", "current row",
+                                                          " following", "unbounded following"};
+            out_ += before, out_ += units[terms_[part].ordinal], out_ += " between ";
+            list(children(part), 0, " and ", [&](node end) {
+                if (terms_[end].arity > 0) write(end - 1, tables, binding::postfix);
+                out_ += bounds[terms_[end].ordinal];
+            });
+        }
         out_ += ')';
+    }
+
+    static std::string_view name_of_source(term const& source) {
+        return source.text.empty() ? source.table->name : source.text;
+    }
+
+    /// Writes all columns of a table in the order of its struct.
+    void write_whole(term const& source) {
+        bool const is_absent = std::ranges::any_of(
+            switched_off_, [&](term const* join) { return name_of_source(*join) == name_of_source(source); });
+        for (std::size_t i = 0; i < source.table->record->members.size(); ++i) {
+            if (i > 0) out_ += ", ";
+            if (is_absent) write_null(source.table->record->members[i]);
+            else add_name(name_of_source(source)), out_ += '.', add_name(source.table->column_name(i));
+        }
     }
 
     /// Whether an `in` names a parameter that is a list.
@@ -342,20 +367,25 @@ protected:
         std::size_t here = 0;
         for (term const* one : tables) {
             if (!is_same(*one->table->record, *said.record)) continue;
-            ++here;
-            if (table.empty()) table = one->text.empty() ? one->table->name : one->text;
+            if (said.text.empty() || one->text == said.text) ++here;
         }
-        for (auto const* outer : scopes_) {  // a column of the query around this one
-            for (term const* one : *outer) {
-                if (table.empty() && is_same(*one->table->record, *said.record)) {
-                    table = one->text.empty() ? one->table->name : one->text;
-                }
+        // As in the lowering, the innermost query comes first, and in it a table without an alias.
+        for (std::size_t depth = scopes_.size(); table.empty() && depth-- > 0;) {
+            for (term const* one : *scopes_[depth]) {
+                if (is_same(*one->table->record, *said.record) && (table.empty() || one->text.empty()))
+                    table = name_of_source(*one);
             }
         }
         std::size_t visible = 0;
         for (auto const* one : scopes_) visible += one->size();
         if (here == 0 && is_switched_off(said)) return write_null(said.record->members[said.ordinal]);
-        if (visible > 1 || here == 0) add_name(table), out_ += '.';
+        if (table.empty()) {
+            throw error(errc::undefined_table, "phantomdb: column `" + std::string(name) + "` of struct `" +
+                                                   std::string(said.record->name) +
+                                                   "` is not in this query; add its table with from or join");
+        }
+        if (said.flag) out_ += "excluded.";
+        else if (visible > 1 || here == 0 || is_in_conflict_) add_name(table), out_ += '.';
         add_name(name);
     }
 
@@ -373,6 +403,7 @@ protected:
     growing_array<std::uint8_t> lists_;  // by parameter: whether it is one
     growing_array<scope const*> scopes_;
     growing_array<term const*> switched_off_;  // joins
+    bool is_in_conflict_ = false;              // ON CONFLICT also sees the incoming row.
     std::string out_;
 };
 

@@ -26,7 +26,7 @@ namespace phantomdb::query {
 
 enum class term_kind : std::uint8_t {
     // values
-    column,     ///< `record`, `ordinal`; `text`: the alias it was asked from, or empty
+    column,     ///< `record`, `ordinal`; `text`: the alias it was asked from, or empty; `flag`: of the incoming row
     output,     ///< `text`: the name of a selected expression
     literal,    ///< `type`, `low`, `high`, or `text`
     null,       ///< NULL
@@ -55,6 +55,11 @@ enum class term_kind : std::uint8_t {
     descending,  ///< one child, for sorting
     nulls_first,
     nulls_last,
+    filtered,     ///< an aggregate, and the condition on its rows
+    frame,        ///< of a window: two bounds; `ordinal` is a `frame_unit`
+    frame_bound,  ///< `ordinal` is a `frame_bound`; the child is its offset
+    whole,        ///< all columns of `table`; `text`: alias
+    nested,       ///< the child is a query whose rows (`flag`) or only row are selected
     // verbs: the first child is the query so far
     from,  ///< no child; `table`, `text`: alias
     join,  ///< `table`, `text`, `join`; then the conditions
@@ -69,9 +74,20 @@ enum class term_kind : std::uint8_t {
     set_operation,  ///< two queries; `ordinal` is a `set_kind`, `flag` for ALL
     assign,         ///< member `ordinal` of `record` gets the value after the query
     erase,
-    with,  ///< a query under the name of `table`; `flag` for RECURSIVE
+    with,  ///< a query under the name of `table`; `flag` for RECURSIVE; `ordinal` 1 for a view
     allow_all_rows,
+    related,        ///< the rows that a foreign key connects with the outer query; `flag`: only those that refer to it
+    after,          ///< the child is the parameter with a page's cursor
+    lock,           ///< `ordinal` is a `lock_strength`, `low` a `lock_wait`
+    insert_into,    ///< `table`; the child is a query, or the caller passes objects
+    on_conflict,    ///< the children are the columns of a unique key
+    skip_rewrites,  ///< `text`: their names
 };
+
+/// Whether a verb is the first of its query. Each of the others has the query so far as its first child.
+constexpr bool starts_query(term_kind kind) {
+    return kind == term_kind::from || kind == term_kind::set_operation || kind == term_kind::insert_into;
+}
 
 struct term {
     term_kind kind = term_kind::literal;
@@ -96,11 +112,23 @@ struct term {
             return false;
         }
         if (a.kind == term_kind::column || a.kind == term_kind::path) return is_same(*a.record, *b.record);
-        if (a.kind == term_kind::from || a.kind == term_kind::join || a.kind == term_kind::with)
+        if (a.kind == term_kind::from || a.kind == term_kind::join || a.kind == term_kind::with ||
+            a.kind == term_kind::whole)
             return is_same(*a.table, *b.table);
         return true;
     }
 };
+
+/// Returns the children of a term, in order.
+constexpr growing_array<node> children_of(array_view<term> terms, node at) {
+    growing_array<node> children(static_cast<std::size_t>(terms[at].arity), none);
+    node next = at - 1;
+    for (std::size_t i = children.size(); i-- > 0;) {
+        children[i] = next;
+        next -= terms[next].size;
+    }
+    return children;
+}
 
 /// `N` terms, the root last.
 template <std::size_t N>
@@ -130,7 +158,24 @@ constexpr auto combine(term root, fragment<Ns> const&... parts) {
 template <std::size_t N, class Type = void>
 struct expression_of : fragment<N> {
     using cpp_type = Type;
+
+    template <class Value>
+    constexpr expression_of operator=(Value const&) const {  // NOLINT: it only gives the diagnostic
+        static_assert(std::is_void_v<Value>,
+                      "phantomdb: compare with ==, and change a column with assign<&row::member>(value)");
+        return *this;
+    }
 };
+
+/// As a `cpp_type`, it stands for `Type` in a strict schema, and otherwise for what the SQL type suggests.
+template <class Type>
+struct if_strict {};
+/// The `cpp_type` of `whole<Table>`.
+template <class Table>
+struct whole_of {};
+/// The `cpp_type` of `many` and `one`; the parameters are those of their query.
+template <class Slots, class Selected>
+struct nested_of {};
 
 template <class Type = void, std::size_t N>
 constexpr expression_of<N, Type> as_expression_of(fragment<N> const& terms) {
@@ -150,11 +195,28 @@ std::string_view owned_bytes(T const& value, owned_text& owner) {
     return owner.add(column_type<T>::to_datum(value, &encoded).t);
 }
 
+template <class T>
+inline constexpr record_shape name_holder{phantomdb::detail::name_of_type<T>(), {}};
+
+/// Gives a literal, parameter or cast the name of its C++ type, if that is checked (query/query_warnings.hpp). `record`
+/// then has the name, and `ordinal` is 1 for an enumeration and 0 for a class.
+template <class T>
+constexpr void note_cpp_type(term& value) {
+    if constexpr (phantomdb::detail::is_distinct_type<plain_type<T>>()) {
+        value.record = &name_holder<plain_type<T>>;
+        value.ordinal = std::is_enum_v<plain_type<T>> ? 1 : 0;
+    }
+}
+
 /// An empty optional is NULL. At run time, text is copied into `owner`.
 template <class T>
 constexpr term literal_term(T const& value, owned_text& owner) {
     using plain = std::remove_cvref_t<T>;
     term made;
+    note_cpp_type<plain>(made);
+    if constexpr (phantomdb::detail::wide_unsigned<plain>) {  // A bigint can use the index of an integer column.
+        if (value >> 63 == 0) return literal_term(static_cast<std::int64_t>(value), owner);
+    }
     if constexpr (is_optional<plain>) {
         if (value) return literal_term(*value, owner);
         made.kind = term_kind::null;
@@ -186,14 +248,16 @@ template <class T>
 concept dsl_constant = !dsl_expression<T> && (std::is_convertible_v<T, std::string_view> || is_storable<T>);
 
 template <class T>
-concept dsl_value = dsl_expression<T> || dsl_constant<T> || std::same_as<std::remove_cvref_t<T>, std::nullopt_t>;
+concept dsl_value = dsl_expression<T> || dsl_constant<T> || std::is_member_object_pointer_v<T> ||
+                    std::same_as<std::remove_cvref_t<T>, std::nullopt_t>;
 
 /// Any value as an expression.
 template <dsl_value T>
 constexpr auto to_expression(T const& value) {
     if constexpr (dsl_expression<T>) {
         return value;
-    } else if constexpr (std::same_as<T, std::nullopt_t>) {
+    } else if constexpr (std::same_as<T, std::nullopt_t> || std::is_member_object_pointer_v<T>) {
+        static_assert(!std::is_member_object_pointer_v<T>, "phantomdb: a column is written col<&row::member>");
         term made;
         made.kind = term_kind::null;
         return expression_of<1>{{{made}}};
@@ -209,6 +273,24 @@ template <class Type = void, class... Parts>
 constexpr auto make_expression(term const& root, Parts const&... parts) {
     return as_expression_of<Type>(combine(root, to_expression(parts)...));
 }
+
+/// The `cpp_type` of a function that returns one of its arguments, the first of which is an `Expression`.
+template <class Expression>
+constexpr auto kept_cpp_type() {
+    if constexpr (dsl_expression<Expression>) {
+        using type = plain_type<typename Expression::cpp_type>;
+        if constexpr (requires { requires column_type<type>::storable; }) {
+            if constexpr (phantomdb::detail::is_distinct_type<type>()) return std::type_identity<if_strict<type>>{};
+            else return std::type_identity<void>{};
+        } else {
+            return std::type_identity<void>{};
+        }
+    } else {
+        return std::type_identity<void>{};
+    }
+}
+template <class Expression>
+using kept_cpp_type_of = typename decltype(kept_cpp_type<Expression>())::type;
 
 constexpr term term_of(term_kind kind, std::string_view text = {}, bool flag = false) {
     term made;

@@ -12,6 +12,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <string_view>
+#include <utility>
 
 namespace phantomdb::query {
 
@@ -41,6 +42,17 @@ public:
             if (use_set const set = use_by(e)) add_operands(query, e, set);
         }
         for (relation const& r : query.relations) {
+            for (node const key : query.list(r.partition)) add(query, key, &text_uses::compared);
+            bool const combines = r.kind == relation_kind::set_operation || r.kind == relation_kind::recursive;
+            if (combines && (!r.all || r.set != set_kind::union_)) {
+                node ordinal = 0;
+                for (column const& output : query.columns_of(r.source)) {
+                    if (is_string(output.type.id) &&
+                        !add_output(query, query.sources[r.source].relation, ordinal, &text_uses::compared))
+                        mark(Tables, 0, &text_uses::compared);
+                    ++ordinal;
+                }
+            }
             if (r.kind != relation_kind::aggregate && r.kind != relation_kind::distinct) continue;
             slice const keys = (r.kind == relation_kind::distinct ? query.relations[r.left] : r).expressions;
             for (node const key : query.list(keys)) add(query, key, &text_uses::compared);
@@ -70,6 +82,9 @@ private:
             case expression_kind::nullif:
             case expression_kind::in_list:
             case expression_kind::quantified: return &text_uses::compared;
+            case expression_kind::window_call:
+                if (e.window != window_function::no_function) return nullptr;
+                [[fallthrough]];
             case expression_kind::aggregate: {
                 std::string_view const name = signature_of(e.aggregate).name;
                 if (name == "min" || name == "max") return &text_uses::ordered;
@@ -101,6 +116,10 @@ private:
         if (!is_text(query, at)) return false;
         expression const& e = query.expressions[at];
         if (e.kind != expression_kind::column) return add_columns_below(query, e, set);
+        for (std::size_t i = 0; query.sources[e.source].relation == none && i < query.relations.size(); ++i) {
+            if (query.relations[i].kind == relation_kind::insert)
+                return add_output(query, static_cast<node>(i), e.column, set);
+        }
         return add_output(query, query.sources[e.source].relation, e.column, set);
     }
     constexpr bool add_columns_below(query_view const& query, expression const& e, use_set set) {
@@ -113,10 +132,27 @@ private:
         relation const& r = query.relations[at];
         switch (r.kind) {
             case relation_kind::table:
+            case relation_kind::insert:
             case relation_kind::update:
             case relation_kind::erase:
                 mark(static_cast<std::size_t>(r.table), static_cast<std::size_t>(ordinal), set);
                 return true;
+            case relation_kind::set_operation:
+            case relation_kind::recursive: {
+                bool const has_left = add_output(query, r.left, ordinal, set);
+                return add_output(query, r.right, ordinal, set) || has_left;
+            }
+            case relation_kind::working: {  // Its rows come from the first part of its recursion, or from the step.
+                if (std::exchange(is_in_recursion_, true)) return true;
+                bool has_column = false;
+                for (std::size_t i = 0; i < query.relations.size(); ++i) {
+                    if (query.relations[i].kind == relation_kind::recursive && query.relations[i].detail == r.detail)
+                        has_column = add_output(query, static_cast<node>(i), ordinal, set);
+                }
+                is_in_recursion_ = false;
+                return has_column;
+            }
+            case relation_kind::window:
             case relation_kind::project:
             case relation_kind::aggregate: {
                 node const keys = r.expressions.count;
@@ -132,7 +168,7 @@ private:
     }
 
     std::array<text_uses, Tables + 1> uses_{};
-    bool is_used_ = false;
+    bool is_used_ = false, is_in_recursion_ = false;
 };
 
 }  // namespace phantomdb::query

@@ -17,6 +17,9 @@ namespace phantomdb::query {
 /// The SQL of a query without problems; `lowered` is what it was lowered to.
 std::string sql_text(array_view<term> terms, query_view const& lowered);
 
+/// The SQL of the predicate in `from<table> | where(predicate)`.
+std::string predicate_text(array_view<term> terms);
+
 /// What a query that is put together at run time is run with.
 struct composed_argument {
     std::string_view name;

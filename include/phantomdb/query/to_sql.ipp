@@ -26,13 +26,29 @@ class sql_writer final : public sql_expressions {
 public:
     using sql_expressions::sql_expressions;
 
+    /// The terms are `from<table> | where(predicate)`.
+    std::string predicate() {
+        scope const tables{&terms_[0]};
+        scopes_.push_back(&tables);
+        write(static_cast<node>(terms_.size()) - 2, tables);
+        scopes_.clear();
+        return std::move(out_);
+    }
+
     std::string run() {
         write_query(static_cast<node>(terms_.size()) - 1);
         return std::move(out_);
     }
 
 private:
-    static bool is_source(term const& verb) { return verb.kind == term_kind::from || verb.kind == term_kind::join; }
+    bool has_views_ = false;  // The views have been written.
+
+    static bool is_source(term const& verb) { return names_table(verb); }
+    node find_verb(growing_array<node> const& verbs, term_kind kind) const {
+        auto const at =
+            std::ranges::find_if(verbs, [&](node verb) { return terms_[verb].kind == kind && !terms_[verb].absent; });
+        return at == verbs.end() ? none : *at;
+    }
 
     /// All columns of all tables, each table's in the order of its struct.
     void write_all_columns(growing_array<node> const& verbs) {
@@ -40,24 +56,28 @@ private:
         for (node at : verbs) {
             term const& said = terms_[at];
             if (!is_source(said)) continue;
-            for (std::size_t i = 0; i < said.table->record->members.size(); ++i) {
-                out_ += std::exchange(before, ", ");
-                if (said.absent) {
-                    write_null(said.table->record->members[i]);
-                    continue;
-                }
-                add_name(said.text.empty() ? said.table->name : said.text), out_ += '.';
-                add_name(said.table->column_name(i));
-            }
+            out_ += std::exchange(before, ", ");
+            write_whole(said);
         }
     }
 
+    /// The outermost query defines each view once, before the CTEs.
     void write_common_tables(growing_array<node> const& verbs) {
-        auto const is_there = [&](node at) { return terms_[at].kind == term_kind::with && !terms_[at].absent; };
-        bool const recursive = std::ranges::any_of(verbs, [&](node at) { return is_there(at) && terms_[at].flag; });
-        std::string_view before = recursive ? "with recursive " : "with ";
+        growing_array<node> definitions;
+        for (node at = 0; !has_views_ && at < static_cast<node>(terms_.size()); ++at) {
+            if (terms_[at].kind != term_kind::with || terms_[at].ordinal != 1) continue;
+            if (!holds_for_any(definitions,
+                               [&](node other) { return is_same(*terms_[other].table, *terms_[at].table); }))
+                definitions.push_back(at);
+        }
+        has_views_ = true;
         for (node at : verbs) {
-            if (!is_there(at)) continue;
+            if (terms_[at].kind == term_kind::with && !terms_[at].absent && terms_[at].ordinal != 1)
+                definitions.push_back(at);
+        }
+        std::string_view before =
+            holds_for_any(definitions, [&](node at) { return terms_[at].flag; }) ? "with recursive " : "with ";
+        for (node at : definitions) {
             table_shape const& table = *terms_[at].table;
             out_ += std::exchange(before, ", "), add_name(table.name), out_ += " (";
             for (std::size_t i = 0; i < table.record->members.size(); ++i) {
@@ -73,6 +93,14 @@ private:
         if (before == ", ") out_ += ' ';
     }
 
+    /// `many` is an array of rows, and `one` a row.
+    void write_nested(node root) override {
+        if (given_) refuse("many and one stand in constant queries only");
+        out_ += terms_[root].flag ? "array(select nested from (" : "(select nested from (";
+        write_query(root - 1);
+        out_ += ") as nested)";
+    }
+
     /// A side of a union and its like: what binds less than that gets parentheses.
     void write_side(node root) {
         bool stands_alone = true;
@@ -80,7 +108,7 @@ private:
             term_kind const verb = terms_[at].kind;
             stands_alone = stands_alone && verb != term_kind::set_operation && verb != term_kind::order_by &&
                            verb != term_kind::take && verb != term_kind::skip && verb != term_kind::with;
-            if (verb == term_kind::from || verb == term_kind::set_operation) break;
+            if (starts_query(verb)) break;
         }
         if (!stands_alone) out_ += '(';
         write_query(root);
@@ -100,13 +128,17 @@ private:
             if (changes && said.kind == term_kind::join && (said.join != join_kind::inner || said.absent))
                 refuse("only inner joins go with assign and erase");
             if (said.absent) continue;
+            if (said.kind == term_kind::after || (said.kind == term_kind::insert_into && said.arity == 0))
+                refuse("after, and an insert_into of objects, stand in constant queries only");
             takes += said.kind == term_kind::take, skips += said.kind == term_kind::skip;
             selects += said.kind == term_kind::select;
             bool const goes_with_changes = is_source(said) || said.kind == term_kind::where ||
                                            said.kind == term_kind::select || said.kind == term_kind::assign ||
                                            said.kind == term_kind::erase || said.kind == term_kind::with ||
-                                           said.kind == term_kind::allow_all_rows;
-            if (changes && !goes_with_changes) refuse("only join, where and select go with assign and erase");
+                                           said.kind == term_kind::allow_all_rows ||
+                                           said.kind == term_kind::on_conflict || said.kind == term_kind::skip_rewrites;
+            if (changes && !goes_with_changes && find_verb(verbs, term_kind::lock) == none)
+                refuse("only join, where and select go with assign and erase");
         }
         if (takes > 1) refuse("take is said twice");
         if (skips > 1) refuse("skip is said twice");
@@ -121,7 +153,7 @@ private:
         growing_array<node> verbs;
         for (node at = root;; at = children(at)[0]) {
             verbs.push_back(at);
-            if (terms_[at].kind == term_kind::from || terms_[at].kind == term_kind::set_operation) break;
+            if (starts_query(terms_[at].kind)) break;
         }
         std::reverse(verbs.begin(), verbs.end());
         scope tables;
@@ -139,8 +171,10 @@ private:
             assigns = assigns || (terms_[at].kind == term_kind::assign && !terms_[at].absent);
         }
         if (given_) require_sense(verbs, erases, assigns);
-        if (erases || assigns) {
-            write_change(verbs, tables, erases);
+        if (bool const inserts = terms_[verbs.front()].kind == term_kind::insert_into; inserts || erases || assigns) {
+            if (inserts) write_insert(verbs, tables);
+            else write_change(verbs, tables, erases);
+            write_returning(verbs, tables);
             leave_query(joins_before);
             return;
         }
@@ -155,16 +189,28 @@ private:
             write_selection(verbs, tables);
             write_sources(verbs, tables);
         }
+        write_clauses(verbs, tables);
+        leave_query(joins_before);
+    }
+
+    /// Writes WHERE and all that follows it.
+    void write_clauses(growing_array<node> const& verbs, scope const& tables) {
+        bool const is_grouped = find_verb(verbs, term_kind::group_by) != none;
+        node const after = find_verb(verbs, term_kind::after), related = find_verb(verbs, term_kind::related);
         auto clause = [&](term_kind kind, std::string_view word, std::string_view between, binding place) {
             growing_array<node> said;
             for (node at : verbs) {
                 if (terms_[at].kind != kind || terms_[at].absent) continue;
                 said.append(array_view(children(at)).subspan(1));
             }
-            for (std::size_t i = 0; i < said.size(); ++i) {
-                out_ += i == 0 ? word : between;
-                write(said[i], tables, said.size() > 1 ? place : binding::any);
+            bool const is_related = related != none && kind == term_kind::where;
+            bool const is_paged = after != none && kind == (is_grouped ? term_kind::having : term_kind::where);
+            if (is_related) out_ += std::exchange(word, between), write_related(terms_[related], *tables[0]);
+            for (node const part : said) {
+                out_ += std::exchange(word, between);
+                write(part, tables, said.size() > 1 || is_related || is_paged ? place : binding::any);
             }
+            if (is_paged) out_ += word, write_after(verbs, tables, number_of(terms_[after - 1].text));
         };
         clause(term_kind::where, " where ", " and ", binding::and_);
         clause(term_kind::group_by, " group by ", ", ", binding::any);
@@ -172,17 +218,62 @@ private:
         clause(term_kind::order_by, " order by ", ", ", binding::any);
         clause(term_kind::take, " limit ", "", binding::any);
         clause(term_kind::skip, " offset ", "", binding::any);
-        leave_query(joins_before);
+        if (node const lock = find_verb(verbs, term_kind::lock); lock != none) {
+            static constexpr std::string_view waits[] = {"", " skip locked", " nowait"};
+            out_ +=
+                static_cast<lock_strength>(terms_[lock].ordinal) == lock_strength::share ? " for share" : " for update";
+            if (tables.size() > 1) out_ += " of ", add_name(name_of_source(*tables[0]));
+            out_ += waits[terms_[lock].low];
+        }
     }
 
-    /// UPDATE and DELETE: joined tables stand behind FROM and USING, what they are joined by among the conditions.
-    void write_change(growing_array<node> const& verbs, scope const& tables, bool erases) {
-        auto add_table = [&](term const& said) {
-            add_name(said.table->name);
-            if (!said.text.empty()) out_ += " as ", add_name(said.text);
-        };
-        out_ += erases ? "delete from " : "update ";
-        add_table(*tables[0]);
+    /// The values of the cursor are the parameters from number `first` on.
+    void write_after(growing_array<node> const& verbs, scope const& tables, std::size_t first) {
+        growing_array<node> keys, selected;
+        for (node const at : verbs) {
+            if (terms_[at].kind == term_kind::order_by && !terms_[at].absent)
+                keys.append(array_view(children(at)).subspan(1));
+            if (terms_[at].kind == term_kind::select) selected = children(at);
+        }
+        for (std::size_t i = 0; i < keys.size(); ++i) {
+            node key = keys[i];
+            bool is_descending = false;
+            for (; terms_[key].kind >= term_kind::descending && terms_[key].kind <= term_kind::nulls_last; --key)
+                is_descending = is_descending || terms_[key].kind == term_kind::descending;
+            for (node const value : selected) {
+                if (terms_[key].kind == term_kind::output && terms_[value].kind == term_kind::named &&
+                    terms_[value].text == terms_[key].text)
+                    key = value - 1;
+            }
+            auto const compare = [&](std::string_view suffix) {
+                write(key, tables, binding::operators);
+                out_ += is_descending ? " <" : " >", out_ += suffix, out_ += " $" + std::to_string(first + i);
+            };
+            if (i + 1 == keys.size()) compare("");
+            else compare("="), out_ += " and (", compare(""), out_ += " or ";
+        }
+        out_.append(keys.size() - 1, ')');
+    }
+
+    /// The lowering has made sure that one foreign key connects `inner` with the query around it.
+    void write_related(term const& verb, term const& inner) {
+        for (bool const is_outer_key : {true, false}) {
+            for (term const* const outer : *scopes_[scopes_.size() - 2]) {
+                term const &from = is_outer_key ? *outer : inner, &to = is_outer_key ? inner : *outer;
+                for (foreign_key_shape const& key : from.table->foreign_keys) {
+                    if (!(is_outer_key && verb.flag) && is_same(*key.referenced, *to.table->record))
+                        return write_key(from, to, key);
+                }
+            }
+        }
+    }
+
+    void write_source(term const& source) {
+        add_name(source.table->name);
+        if (!source.text.empty()) out_ += " as ", add_name(source.text);
+    }
+
+    void write_assignments(growing_array<node> const& verbs, scope const& tables) {
         std::string_view before = " set ";
         for (node at : verbs) {
             if (terms_[at].kind != term_kind::assign || terms_[at].absent) continue;
@@ -191,10 +282,79 @@ private:
             out_ += " = ";
             write(at - 1, tables);
         }
-        before = erases ? " using " : " from ";
+    }
+
+    /// Objects are written as one row of parameters, which follow those of the query.
+    void write_insert(growing_array<node> const& verbs, scope const& tables) {
+        table_shape const& table = *tables[0]->table;
+        bool const has_query = tables[0]->arity > 0;
+        growing_array<node> members;
+        for (std::string_view const name :
+             has_query ? lowering(terms_).column_names(verbs.front() - 1) : growing_array<std::string_view>()) {
+            members.push_back(table.record->find(name));
+            if (members.back() < 0)
+                refuse("table `" + std::string(table.name) + "` has no member `" + std::string(name) +
+                       "`; name the selected value with as");
+        }
+        while (!has_query && members.size() < table.record->members.size())
+            members.push_back(static_cast<node>(members.size()));
+        out_ += "insert into ", write_source(*tables[0]), out_ += " (";
+        list(members, 0, ", ", [&](node member) { add_name(table.column_name(static_cast<std::size_t>(member))); });
+        out_ += ") ";
+        if (has_query) {
+            auto const outside = std::exchange(scopes_, {});
+            write_query(verbs.front() - 1);
+            scopes_ = outside;
+        } else {
+            out_ += "values (";
+            list(members, 0, ", ", [&](node member) {
+                out_ += '$' + std::to_string(parameters_.size() + 1 + static_cast<std::size_t>(member));
+            });
+            out_ += ')';
+        }
+        node const conflict = find_verb(verbs, term_kind::on_conflict);
+        if (conflict == none) return;
+        out_ += " on conflict";
+        if (terms_[conflict].arity > 1) {
+            out_ += " (";
+            list(children(conflict), 1, ", ",
+                 [&](node key) { add_name(table.column_name(static_cast<std::size_t>(terms_[key].ordinal))); });
+            out_ += ')';
+        }
+        if (find_verb(verbs, term_kind::assign) == none) return void(out_ += " do nothing");
+        out_ += " do update";
+        is_in_conflict_ = true;
+        write_assignments(verbs, tables);
+        write_clauses(verbs, tables);
+        is_in_conflict_ = false;
+    }
+
+    /// The rows that a change locks first are found by their primary key.
+    void write_locked_rows(growing_array<node> const& verbs, scope const& tables) {
+        table_shape const& table = *tables[0]->table;
+        if (tables.size() > 1 || !table.has_primary_key())
+            refuse("a query that locks and changes rows reads one table, which has a primary key");
+        std::string_view before = " where (";
+        for (std::string_view const next : {") in (select ", " from "}) {
+            for (std::int16_t const member : table.keys[0].columns)
+                out_ += std::exchange(before, ", "), add_name(table.column_name(static_cast<std::size_t>(member)));
+            before = next;
+        }
+        out_ += before, write_source(*tables[0]);
+        write_clauses(verbs, tables);
+        out_ += ')';
+    }
+
+    /// UPDATE and DELETE: joined tables stand behind FROM and USING, what they are joined by among the conditions.
+    void write_change(growing_array<node> const& verbs, scope const& tables, bool erases) {
+        out_ += erases ? "delete from " : "update ";
+        write_source(*tables[0]);
+        write_assignments(verbs, tables);
+        if (find_verb(verbs, term_kind::lock) != none) return write_locked_rows(verbs, tables);
+        std::string_view before = erases ? " using " : " from ";
         for (std::size_t i = 1; i < tables.size(); ++i) {
             out_ += std::exchange(before, ", ");
-            add_table(*tables[i]);
+            write_source(*tables[i]);
         }
         before = " where ";
         scope so_far;
@@ -212,6 +372,9 @@ private:
             }
             if (is_source(said)) so_far.push_back(&said);
         }
+    }
+
+    void write_returning(growing_array<node> const& verbs, scope const& tables) {
         bool selected = false;
         for (node at : verbs) {
             if (terms_[at].kind != term_kind::select) continue;
@@ -234,7 +397,8 @@ private:
             list(children(at), 1, ", ", [&](node part) { write(part, tables); });
         }
         if (selected) return;
-        if (given_) write_all_columns(verbs);
+        if (given_ || (scopes_.size() == 1 && &terms_[verbs.back()] != &terms_.back()))
+            write_all_columns(verbs);  // Its reader counts columns.
         else out_ += '*';
     }
 
@@ -245,8 +409,7 @@ private:
             if (!is_source(said) || said.absent) continue;
             static constexpr std::string_view words[] = {" join ", " left join ", " right join ", " full join "};
             out_ += said.kind == term_kind::from ? " from " : words[static_cast<int>(said.join)];
-            add_name(said.table->name);
-            if (!said.text.empty()) out_ += " as ", add_name(said.text);
+            write_source(said);
             if (said.kind == term_kind::join) {
                 out_ += " on ";
                 auto parts = children(at);
@@ -263,19 +426,19 @@ private:
         }
     }
 
+    void write_key(term const& from, term const& to, foreign_key_shape const& key) {
+        for (std::size_t i = 0; i < key.columns.size(); ++i) {
+            if (i > 0) out_ += " and ";
+            add_name(name_of_source(from)), out_ += '.',
+                add_name(from.table->column_name(static_cast<std::size_t>(key.columns[i])));
+            out_ += " = ";
+            add_name(name_of_source(to)), out_ += '.',
+                add_name(to.table->column_name(static_cast<std::size_t>(key.referenced_columns[i])));
+        }
+    }
+
     /// A join along a foreign key: the lowering has made sure that there is exactly one.
     void write_join_keys(term const& newest, scope const& others) {
-        auto name = [](term const& table) { return table.text.empty() ? table.table->name : table.text; };
-        auto write_key = [&](term const& from, term const& to, foreign_key_shape const& key) {
-            for (std::size_t i = 0; i < key.columns.size(); ++i) {
-                if (i > 0) out_ += " and ";
-                add_name(name(from)), out_ += '.',
-                    add_name(from.table->column_name(static_cast<std::size_t>(key.columns[i])));
-                out_ += " = ";
-                add_name(name(to)), out_ += '.',
-                    add_name(to.table->column_name(static_cast<std::size_t>(key.referenced_columns[i])));
-            }
-        };
         struct candidate {
             term const *from = nullptr, *to = nullptr;
             foreign_key_shape const* key = nullptr;
@@ -291,11 +454,18 @@ private:
         }
         if (count != 1) {
             refuse((count == 0 ? "no foreign key connects table `" : "several foreign keys connect table `") +
-                   std::string(name(newest)) + "` with this query; specify the condition of the join");
+                   std::string(name_of_source(newest)) + "` with this query; specify the condition of the join");
         }
         write_key(*only.from, *only.to, *only.key);
     }
 };
+
+inline growing_array<term> with_resolved_members(array_view<term> terms) {
+    growing_array<term> resolved(terms);
+    if (wording const problem = resolve_inherited(resolved); !problem.empty())
+        throw error(errc::ambiguous_column, std::string(problem.view()));
+    return resolved;
+}
 
 }  // namespace detail
 
@@ -306,11 +476,15 @@ std::string sql_text(array_view<term> terms, query_view const& lowered) {
         names.push_back(lowered.name(parameter.name));
         lists.push_back(parameter.list);
     }
-    return detail::sql_writer(terms, std::move(names), std::move(lists)).run();
+    return detail::sql_writer(detail::with_resolved_members(terms), std::move(names), std::move(lists)).run();
+}
+
+std::string predicate_text(array_view<term> terms) {
+    return detail::sql_writer(detail::with_resolved_members(terms), {}, {}).predicate();
 }
 
 composed_sql sql_of(array_view<term> terms, array_view<composed_argument> arguments) {
-    std::vector<term> said(terms.begin(), terms.end());
+    growing_array<term> said = detail::with_resolved_members(terms);
     auto const given = [&](std::string_view name) {
         return std::ranges::find(arguments, name, &composed_argument::name);
     };

@@ -6,6 +6,7 @@
 
 #include <phantomdb/base/array_view.hpp>
 #include <phantomdb/query/lower.hpp>
+#include <phantomdb/query/row_type.hpp>
 
 #include <array>
 #include <cstddef>
@@ -32,34 +33,34 @@ struct lowered_value {
     std::array<char, Sizes.problem> problem{};
     node result = none;
     node change = none;
+    node cursor_width = 0;
+    bool is_basic = true, has_warning = false;
+    std::string_view skipped_rewrites;
 
     constexpr query_view view() const { return ir.view(); }
 };
 
 namespace detail {
 
-/// Copies the first `sizes` entries of each array.
+/// Copies a lowered query; `sizes` are those of its arrays.
 template <class From, class To>
 constexpr void copy_lowered(From const& from, lowered_sizes const& sizes, To& to) {
-    copy_first(from.ir.relations.data(), sizes.ir.relations, to.ir.relations.data());
-    copy_first(from.ir.expressions.data(), sizes.ir.expressions, to.ir.expressions.data());
-    copy_first(from.ir.lists.data(), sizes.ir.lists, to.ir.lists.data());
-    copy_first(from.ir.sort_keys.data(), sizes.ir.sort_keys, to.ir.sort_keys.data());
-    copy_first(from.ir.literals.data(), sizes.ir.literals, to.ir.literals.data());
-    copy_first(from.ir.sources.data(), sizes.ir.sources, to.ir.sources.data());
-    copy_first(from.ir.columns.data(), sizes.ir.columns, to.ir.columns.data());
-    copy_first(from.ir.parameters.data(), sizes.ir.parameters, to.ir.parameters.data());
-    copy_first(from.ir.text.data(), sizes.ir.text, to.ir.text.data());
+    copy_query(from.ir, sizes.ir, to.ir);
     copy_first(from.tables.data(), sizes.tables, to.tables.data());
-    to.ir.root = from.ir.root;
     to.result = from.result;
     to.change = from.change;
+    to.cursor_width = from.cursor_width;
+    to.is_basic = from.is_basic;
+    to.has_warning = from.has_warning;
+    to.skipped_rewrites = from.skipped_rewrites;
 }
 
 /// A constant cannot keep memory, and its sizes are part of its type. So that most queries are lowered once only, the run that finds the
 /// sizes keeps its result in arrays with room to spare.
+template <bool IsLong>
 struct lowered_draft {
-    static constexpr query_sizes room{12, 48, 64, 8, 12, 8, 64, 8, 512};
+    static constexpr query_sizes room =
+        IsLong ? query_sizes{48, 256, 320, 16, 64, 32, 160, 16, 2048} : query_sizes{12, 48, 64, 8, 12, 8, 64, 8, 512};
 
     lowered_sizes sizes;
     bool is_whole = false;
@@ -70,16 +71,13 @@ struct lowered_draft {
         if (sizes.problem != 0) return;
         query_sizes const used = sizes_of(made.ir);
         sizes = {used, made.tables.size(), 0};
-        is_whole = used.relations <= room.relations && used.expressions <= room.expressions &&
-                   used.lists <= room.lists && used.sort_keys <= room.sort_keys && used.literals <= room.literals &&
-                   used.sources <= room.sources && used.columns <= room.columns && used.parameters <= room.parameters &&
-                   used.text <= room.text && sizes.tables <= room.relations;
+        is_whole = fits(used, room) && sizes.tables <= room.relations;
         if (is_whole) copy_lowered(made, sizes, value);
     }
 };
 
 template <auto const& Query>
-inline constexpr lowered_draft draft_of(lower(Query));
+inline constexpr lowered_draft<(Query.count > 28)> draft_of(lower(Query));
 
 template <auto const& Query>
 consteval auto freeze_lowered() {
@@ -94,19 +92,6 @@ consteval auto freeze_lowered() {
     }
     return frozen;
 }
-
-/// The C++ type of result column `I`: as the query says where it does, else as the SQL type suggests; optional if it can
-/// be null.
-template <class Said, type_id Sql, bool Nullable>
-struct result_type {
-    using plain = plain_type<std::conditional_t<std::is_void_v<Said>, cpp_type<Sql>, Said>>;
-    using type = std::conditional_t<Nullable, std::optional<plain>, plain>;
-};
-
-template <class Record, bool Optional>
-struct whole_row {
-    using type = std::conditional_t<Optional, std::optional<Record>, Record>;
-};
 
 }  // namespace detail
 
@@ -133,42 +118,21 @@ struct compiled {
     static constexpr bool whole_rows = std::is_void_v<selected>;
     static constexpr array_view<column> columns =
         value.result == none ? array_view<column>{} : value.ir.view().columns_of(value.result);
-    static constexpr std::size_t width = columns.size();
-    /// Whether running it changes rows.
+    static constexpr std::size_t width = columns.size() - static_cast<std::size_t>(value.cursor_width);
+    static constexpr bool has_nested_results = holds_for_any(value.ir.expressions, is_nested_result);
+    /// Whether each selected value is one column, as `whole` is not.
+    static constexpr bool selects_values =
+        !holds_for_any(Query.terms, [](term const& said) { return said.kind == term_kind::whole; });
+    /// Whether running it changes or locks rows.
     static constexpr bool changes = value.change != none;
 
     static constexpr std::string_view column_name(std::size_t i) { return value.view().name(columns[i].name); }
 
-private:
-    template <class Slots>
-    struct rows_of;
-    template <class... Slots>
-    struct rows_of<type_list<Slots...>> {
-        using type = std::tuple<typename detail::whole_row<typename Slots::record, Slots::optional>::type...>;
-    };
-    template <class Slot>
-    struct rows_of<type_list<Slot>> {
-        using type = typename Slot::record;
-    };
-    template <class Said, class Ordinals>
-    struct cells_of;
-    template <class... Said, std::size_t... I>
-    struct cells_of<type_list<Said...>, std::index_sequence<I...>> {
-        using type = std::tuple<typename detail::result_type<Said, columns[I].type.id, columns[I].nullable>::type...>;
-    };
-    static auto row_type() {
-        if constexpr (width == 0) {
-            return std::type_identity<std::tuple<>>{};
-        } else if constexpr (whole_rows) {
-            return std::type_identity<typename rows_of<slots>::type>{};
-        } else {
-            return std::type_identity<typename cells_of<selected, std::make_index_sequence<width>>::type>{};
-        }
-    }
-
-public:
     /// What a row of the result is: a tuple of the selected values, or the tables' structs.
-    using row = typename decltype(row_type())::type;
+    template <bool IsStrict>
+    using row_in =
+        typename detail::row_type<lowered_ir<Query>, width == 0 ? none : value.result, slots, selected, IsStrict>::type;
+    using row = row_in<false>;
 };
 
 }  // namespace phantomdb::query
@@ -180,8 +144,8 @@ template <auto const& Query>
 inline constexpr std::string_view problem_of_query{query::lowered<Query>.problem.data(),
                                                    query::lowered<Query>.problem.size()};
 
-/// The type of a query's rows.
-template <auto const& Query>
-using row_of = typename query::compiled<Query>::row;
+/// The type of a query's rows in a database of `Schema`. Only a `strict_schema_of` makes a difference.
+template <auto const& Query, class Schema = schema_of<>>
+using row_of = typename query::compiled<Query>::template row_in<Schema::is_strict>;
 
 }  // namespace phantomdb

@@ -79,7 +79,7 @@ struct may_join : joins<Record, join_kind::left_outer> {};
 template <class T>
 concept dsl_query = decltype(detail::is_query(static_cast<std::remove_cvref_t<T>*>(nullptr)))::value;
 
-/// A verb waiting for its query: its terms but the query's, and what it does to the types.
+/// A verb waiting for its query: its terms but the query's, and what it does to the types. It may be several verbs in a row.
 template <std::size_t N, class Change = detail::keeps>
 struct verb : fragment<N> {
     using change = Change;
@@ -94,8 +94,10 @@ constexpr auto operator|(query_of<N, Slots, Selected> const& query, verb<M, Chan
     for (std::size_t i = 0; i < M; ++i) made.terms[N + i] = next.terms[i];
     made.constants.share(query.constants);
     made.constants.share(next.constants);
-    ++made.terms[N + M - 1].arity;
-    made.terms[N + M - 1].size += static_cast<std::int32_t>(N);
+    for (std::size_t end = M; end > 0; end -= static_cast<std::size_t>(next.terms[end - 1].size)) {
+        ++made.terms[N + end - 1].arity;
+        made.terms[N + end - 1].size = static_cast<std::int32_t>(N + end);
+    }
     return made;
 }
 
@@ -155,9 +157,41 @@ constexpr term source_term(term_kind kind, join_kind join = join_kind::inner) {
     }
 }
 
+/// The table that an alias stands for, or the table itself.
+template <class Table>
+struct unaliased {
+    using type = Table;
+};
+template <alias_of_table Alias>
+struct unaliased<Alias> {
+    using type = typename Alias::aliased;
+};
+/// A view brings its query along as a `with` verb (query/views.hpp).
+template <class Table>
+concept names_view = requires { unaliased<Table>::type::definition; };
+
+template <class Table>
+constexpr auto from_table() {
+    query_of<1, type_list<row_slot<typename source_of<Table>::record, false>>, void> const rows{
+        {{source_term<Table>(term_kind::from)}}};
+    if constexpr (names_view<Table>) return rows | unaliased<Table>::type::definition;
+    else return rows;
+}
+
 template <join_kind Kind, class Table, class... Conditions>
 constexpr auto join_table(Conditions const&... on) {
-    return make_verb<joins<typename source_of<Table>::record, Kind>>(source_term<Table>(term_kind::join, Kind), on...);
+    using change = joins<typename source_of<Table>::record, Kind>;
+    auto const join = make_verb<change>(source_term<Table>(term_kind::join, Kind), on...);
+    if constexpr (names_view<Table>) {
+        auto const& definition = unaliased<Table>::type::definition;
+        verb<unaliased<Table>::type::definition.count + join.count, change> both;
+        copy_first(definition.terms.data(), definition.count, both.terms.data());
+        copy_first(join.terms.data(), join.count, both.terms.data() + definition.count);
+        both.constants.share(join.constants);
+        return both;
+    } else {
+        return join;
+    }
 }
 
 /// Marks every verb of a query part as switched on or off.
@@ -173,9 +207,7 @@ constexpr auto switched(bool on, verb<M, Change> next) {
 
 /// The rows of a table (or of a table alias' type).
 template <class Table>
-inline constexpr auto from =
-    query::query_of<1, type_list<query::row_slot<typename query::detail::source_of<Table>::record, false>>, void>{
-        {{query::detail::source_term<Table>(query::term_kind::from)}}};
+inline constexpr auto from = query::detail::from_table<Table>();
 
 // Joins name a table by type or an alias by value. Without a condition they follow the one foreign key there is.
 // With a left join the right side's columns are optional; right and full joins likewise for theirs.
@@ -253,6 +285,12 @@ constexpr auto erase() { return query::detail::make_verb(query::term_of(query::t
 constexpr auto allow_all_rows() { return query::detail::make_verb(query::term_of(query::term_kind::allow_all_rows)); }
 /// Every row once.
 constexpr auto distinct() { return query::detail::make_verb(query::term_of(query::term_kind::distinct)); }
+
+/// Plans the query without the rewrites that `phantomdb.skip_rewrites` would name, or without "all".
+template <fixed_string Names>
+constexpr auto skip_rewrites() {
+    return query::detail::make_verb(query::term_of(query::term_kind::skip_rewrites, Names.view()));
+}
 
 // Dynamic parts: what is switched off at run time vanishes from the query before it is planned.
 

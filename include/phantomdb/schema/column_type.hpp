@@ -3,6 +3,7 @@
 ///     C++                         SQL
 ///     bool                        boolean
 ///     std::int16_t, 32, 64        smallint, integer, bigint       (and enumerations, as their underlying type)
+///     std::uint8_t, 16, 32, 64    smallint, integer, bigint, numeric(20)
 ///     float, double               real, double precision
 ///     std::string                 text
 ///     decimal<P, S>, numeric      numeric(P, S), numeric
@@ -10,6 +11,8 @@
 ///       timestamp, timestamptz
 ///     std::chrono::sys_time<D>,   timestamptz,
 ///       local_time<D>               timestamp
+///     a chrono duration,          interval,
+///       year_month_day, hh_mm_ss    date, time
 ///     interval, uuid              interval, uuid
 ///     std::vector<std::byte>      bytea
 ///     std::vector<T>              an array; NULLs among its elements need std::vector<std::optional<T>>
@@ -132,6 +135,40 @@ struct column_type<T, std::enable_if_t<(std::is_integral_v<T> && std::is_signed_
                                        std::is_enum_v<T>>>
     : detail::integer_column<T, detail::integer_of_size(sizeof(T))> {};
 
+namespace detail {
+
+template <class T>
+concept unsigned_number =
+    std::is_same_v<T, unsigned char> || std::is_same_v<T, unsigned short> || std::is_same_v<T, unsigned> ||
+    std::is_same_v<T, unsigned long> || std::is_same_v<T, unsigned long long>;
+/// No SQL integer holds all values of such a type.
+template <class T>
+concept wide_unsigned = unsigned_number<T> && sizeof(T) == 8;
+
+}  // namespace detail
+
+template <detail::unsigned_number T>
+struct column_type<T> {
+    static constexpr bool storable = true;
+    static constexpr sql_type sql =
+        sizeof(T) == 8 ? numeric_type(20, 0) : sql_type{detail::integer_of_size(2 * sizeof(T)), -1};
+    static constexpr datum to_datum(T value, std::string*) {
+        if constexpr (sizeof(T) == 8) return datum{numeric::from(value)};
+        else return datum{std::int64_t{value}};
+    }
+    static constexpr T from_datum(datum raw) {
+        if constexpr (sizeof(T) == 8) {
+            auto const value = static_cast<T>(raw.n);
+            if (raw.n.tag() != 0) detail::require_same_number(numeric::from(value), raw.n);
+            return value;
+        } else {
+            if (static_cast<T>(raw.i) != raw.i)
+                raise(errc::numeric_value_out_of_range, "value out of range for an unsigned member");
+            return static_cast<T>(raw.i);
+        }
+    }
+};
+
 template <>
 struct column_type<float> : detail::floating_column<float, type_id::float4> {};
 template <>
@@ -166,6 +203,78 @@ template <chrono_system_time Time>
 struct column_type<Time> : detail::chrono_column<Time, timestamptz> {};
 template <chrono_local_time Time>
 struct column_type<Time> : detail::chrono_column<Time, timestamp> {};
+
+/// `std::chrono::months` and `years` are calendar units. All other durations are exact, and rounded down to microseconds.
+template <chrono_duration Duration>
+struct column_type<Duration> {
+    static constexpr bool storable = true;
+    static constexpr sql_type sql{type_id::interval, -1};
+
+    static constexpr datum to_datum(Duration const& value, std::string*) {
+        interval span;
+        if constexpr (counts_months) {
+            if (__builtin_mul_overflow(value.count(), Duration::period::num / month_s, &span.months)) refuse();
+        } else {
+            if (__builtin_add_overflow(whole_count_in<1'000'000>(value), 0, &span.microseconds)) refuse();
+        }
+        return datum{span};
+    }
+    static constexpr Duration from_datum(datum raw) {
+        Duration value{};
+        std::int64_t span_us = 0;
+        if constexpr (counts_months) {
+            if (raw.v.days != 0 || raw.v.microseconds != 0 || !to_duration<1>(raw.v.months * month_s, value)) refuse();
+        } else if (raw.v.months != 0 ||
+                   __builtin_add_overflow(wide_count{raw.v.days} * 24 * microseconds_per_hour, raw.v.microseconds,
+                                          &span_us) ||
+                   !to_duration<1'000'000>(span_us, value)) {
+            refuse();
+        }
+        return value;
+    }
+
+private:
+    static constexpr std::int64_t month_s = 2'629'746;
+    static constexpr bool counts_months = std::is_integral_v<typename Duration::rep> && Duration::period::den == 1 &&
+                                          Duration::period::num % month_s == 0;
+
+    static void refuse() { raise(errc::interval_field_overflow, "interval does not fit its duration"); }
+};
+
+template <chrono_civil_date Day>
+    requires requires(Day day) { Day(day.year(), day.month(), day.day()); }
+struct column_type<Day> {
+    static constexpr bool storable = true;
+    static constexpr sql_type sql{type_id::date, -1};
+    static constexpr datum to_datum(Day const& value, std::string*) { return datum{std::int64_t{date(value).days}}; }
+    static constexpr Day from_datum(datum raw) {
+        date const stored(static_cast<std::int32_t>(raw.i));
+        if (!stored.is_finite() || stored.civil().year > 32'767) throw_date_out_of_range();
+        auto const [year, month, day] = stored.civil();
+        return Day(decltype(Day().year())(static_cast<int>(year)),
+                   decltype(Day().month())(static_cast<unsigned>(month)),
+                   decltype(Day().day())(static_cast<unsigned>(day)));
+    }
+};
+
+/// `std::chrono::hh_mm_ss`
+template <class Time>
+    requires requires(Time const& time) { time.subseconds(), time.to_duration(); }
+struct column_type<Time> {
+    static constexpr bool storable = true;
+    static constexpr sql_type sql{type_id::time, -1};
+    static constexpr datum to_datum(Time const& value, std::string*) {
+        wide_count const time_us = whole_count_in<1'000'000>(value.to_duration());
+        if (time_us < 0 || time_us > wide_count{24} * microseconds_per_hour)
+            raise(errc::datetime_field_overflow, "time out of range");
+        return datum{static_cast<std::int64_t>(time_us)};
+    }
+    static constexpr Time from_datum(datum raw) {
+        typename Time::precision time{};
+        if (!to_duration<1'000'000>(raw.i, time)) raise(errc::datetime_field_overflow, "time out of range");
+        return Time(time);
+    }
+};
 
 template <>
 struct column_type<std::string> {

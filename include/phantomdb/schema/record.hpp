@@ -27,6 +27,11 @@ struct member_shape {
     sql_type type{};
     bool not_null = true;
     bool storable = true;
+    bool is_enum = false;
+    std::string_view cpp_type{};   ///< empty unless the type `is_distinct_type`
+    std::string_view base{};       ///< the base class that declares the member; empty for the struct itself
+    std::string_view enum_name{};  ///< of a `sql_enum`, as are the labels
+    array_view<std::string_view> labels{};
 };
 
 /// A struct as a row. There is one object a struct; its address is the struct's identity.
@@ -74,26 +79,51 @@ struct member_pointer<Member Class::*> {
     using type = Member;
 };
 
+/// Whether queries tell `T` from other types that have its SQL type: an enumeration, or a class of the program.
+template <class T>
+constexpr bool is_distinct_type() {
+    if constexpr (std::is_class_v<T> && is_storable<T>) {
+        return !name_of_type<T>().starts_with("std::") && !name_of_type<T>().starts_with("phantomdb::");
+    } else {
+        return std::is_enum_v<T>;
+    }
+}
+
 template <class Type>
-constexpr member_shape shape_of_member(std::string_view name) {
+constexpr member_shape shape_of_member(std::string_view name, std::string_view base = {}) {
+    using plain = plain_type<Type>;
     member_shape made;
     made.name = name;
     made.not_null = !is_optional<Type>;
     made.storable = is_storable<Type>;
     if constexpr (is_storable<Type>) made.type = sql_type_of<Type>;
+    made.is_enum = std::is_enum_v<plain>;
+    if constexpr (is_distinct_type<plain>()) made.cpp_type = name_of_type<plain>();
+    if constexpr (requires { column_type<plain>::enum_name; }) {
+        made.enum_name = column_type<plain>::enum_name;
+        made.labels = column_type<plain>::labels;
+    }
+    made.base = base;
     return made;
 }
 
 /// What Hana was told of a struct.
-template <class Accessors>
+template <class T, class Accessors>
 struct adapted_members;
 
-template <class... Names, class... Pointers, Pointers... Members>
+template <class T, class Owner>
+constexpr std::string_view name_of_base() {
+    if constexpr (std::is_same_v<T, Owner>) return {};
+    else return name_of_type<Owner>();
+}
+
+template <class T, class... Names, class... Pointers, Pointers... Members>
 struct adapted_members<
-    boost::hana::tuple<boost::hana::pair<Names, boost::hana::struct_detail::member_ptr<Pointers, Members>>...>> {
+    T, boost::hana::tuple<boost::hana::pair<Names, boost::hana::struct_detail::member_ptr<Pointers, Members>>...>> {
     using types = type_list<typename member_pointer<Pointers>::type...>;
     static constexpr std::array<member_shape, sizeof...(Members)> shapes{
-        shape_of_member<typename member_pointer<Pointers>::type>(Names::c_str())...};
+        shape_of_member<typename member_pointer<Pointers>::type>(
+            Names::c_str(), name_of_base<T, typename member_pointer<Pointers>::owner>())...};
 
     /// Calls `use` with references to all members.
     template <class Object, class Use>
@@ -142,6 +172,7 @@ struct plain_members {
     static constexpr int ordinal(Member T::* wanted) {
         return ordinal_in_struct(wanted);
     }
+    static constexpr int ordinal(...) { return -1; }  // a member of another struct
 };
 
 /// What is no record has no members; a sentence says so where one is needed.
@@ -157,7 +188,7 @@ struct no_members {
 template <class T>
 constexpr auto choose_members() {
     if constexpr (adapted<T>)
-        return std::type_identity<adapted_members<decltype(boost::hana::accessors_impl<T>::apply())>>{};
+        return std::type_identity<adapted_members<T, decltype(boost::hana::accessors_impl<T>::apply())>>{};
     else if constexpr (plain_struct<T>) return std::type_identity<plain_members<T>>{};
     else return std::type_identity<no_members>{};
 }
@@ -199,6 +230,10 @@ using type_of = typename detail::member_pointer<decltype(Member)>::type;
 /// The ordinal of a member in its struct, or -1 where an adaptation leaves it out.
 template <auto Member>
 inline constexpr int ordinal_of = detail::members<owner_of<Member>>::ordinal(Member);
+
+/// The ordinal of a member in `Record`, which may inherit it.
+template <class Record, auto Member>
+inline constexpr int ordinal_in = detail::members<Record>::ordinal(Member);
 
 /// Calls `visit(integral constant ordinal, member)` for every member of an object, in order.
 template <class T, class Visit>

@@ -108,4 +108,21 @@ struct say<Sentence, false> : wrong_program<Sentence> {
     static constexpr bool done = true;
 };
 
+// The warning stays a warning under -Werror.
+#pragma GCC diagnostic push
+#pragma GCC diagnostic warning "-Wdeprecated-declarations"
+
+template <auto Sentence>
+struct doubtful_program {
+    [[deprecated("phantomdb: this query is probably a mistake")]] static constexpr bool warning() { return true; }
+};
+
+/// Has the compiler print the sentence as a warning.
+template <auto Sentence>
+constexpr bool warn() {
+    return doubtful_program<Sentence>::warning();
+}
+
+#pragma GCC diagnostic pop
+
 }  // namespace phantomdb

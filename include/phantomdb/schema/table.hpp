@@ -26,6 +26,10 @@
 
 namespace phantomdb {
 
+namespace query {
+struct term;  // query/term.hpp
+}
+
 /// A key or index of a table, by ordinals of members. `name` is empty where PostgreSQL's convention names it.
 struct key_shape {
     std::string_view name;
@@ -34,7 +38,9 @@ struct key_shape {
     bool primary = false;
     std::optional<schema::engine> method{};  ///< nothing: the program does not mind
     std::string_view path{};                 ///< of a path index, into its one column
+    array_view<query::term> predicate{};     ///< of a partial index
 
+    constexpr bool is_partial() const { return !predicate.empty(); }
     constexpr bool is_hashed() const { return method == schema::engine::hash; }
 };
 
@@ -56,6 +62,12 @@ struct generated_shape {
     std::int16_t column = -1;
 };
 
+/// A CHECK constraint.
+struct check_shape {
+    std::string_view name;
+    array_view<query::term> predicate;
+};
+
 /// A member whose column has another name.
 struct renamed_shape {
     std::int16_t column = -1;
@@ -74,6 +86,7 @@ struct table_shape {
     std::optional<schema::engine> method{};  ///< nothing: the program does not mind
     std::size_t engines_said = 0;
     array_view<fact_shape> stated{};  ///< for the planner, in the order of the options
+    array_view<check_shape> checks{};
 
     constexpr bool has_primary_key() const { return !keys.empty() && keys.front().primary; }
     /// What the column of a member (by ordinal) is called.
@@ -96,76 +109,122 @@ template <auto... Members>
 inline constexpr std::array<std::int16_t, sizeof...(Members)> ordinals{
     static_cast<std::int16_t>(ordinal_of<Members>)...};
 
+template <class Record, auto... Members>
+inline constexpr std::array<std::int16_t, sizeof...(Members)> ordinals_in{
+    static_cast<std::int16_t>(ordinal_in<Record, Members>)...};
+
 /// The owners of all members, to check that they are the table's struct.
 template <auto... Members>
 using owners = type_list<owner_of<Members>...>;
 
 }  // namespace detail
 
+namespace detail {
+
+/// The base of the options for keys. An option's `shape_in<Record>` counts members in the table's struct, which may
+/// inherit them.
+template <fixed_string Name, bool Unique, bool Primary, auto... Members>
+struct key_option {
+    using owners = detail::owners<Members...>;
+    static constexpr key_shape shape{Name.view(), ordinals<Members...>, Unique, Primary};
+    template <class Record>
+    static constexpr key_shape shape_in{Name.view(), ordinals_in<Record, Members...>, Unique, Primary};
+};
+
+/// The base of the options about one member, whose `Shape` begins with the member's ordinal.
+template <class Shape, auto Member, fixed_string... Text>
+struct member_option {
+    using owners = detail::owners<Member>;
+    static constexpr Shape shape{static_cast<std::int16_t>(ordinal_of<Member>), Text.view()...};
+    template <class Record>
+    static constexpr Shape shape_in{static_cast<std::int16_t>(ordinal_in<Record, Member>), Text.view()...};
+};
+
+template <class Record, auto... Members>
+struct member_list {
+    using record = Record;
+    using owners = type_list<Record>;
+    template <class In>
+    static constexpr array_view<std::int16_t> columns = ordinals_in<In, Members...>;
+};
+
+/// One side of a foreign key.
+template <auto Side>
+constexpr auto as_member_list() {
+    if constexpr (std::is_member_pointer_v<decltype(Side)>) return member_list<owner_of<Side>, Side>{};
+    else return Side;
+}
+
+}  // namespace detail
+
+/// One side of a foreign key that has several columns, or whose column `Record` inherits.
+template <class Record, auto... Members>
+inline constexpr detail::member_list<Record, Members...> members_of{};
+
 /// Option of a table: the columns that identify a row. Rows are kept in the order of this key.
 template <auto... Members>
-struct primary_key {
-    using owners = detail::owners<Members...>;
-    static constexpr key_shape shape{{}, detail::ordinals<Members...>, true, true};
-};
+struct primary_key : detail::key_option<"", true, true, Members...> {};
 
 /// Option of a table: no two rows have the same values here (nulls aside).
 template <auto... Members>
-struct unique {
-    using owners = detail::owners<Members...>;
-    static constexpr key_shape shape{{}, detail::ordinals<Members...>, true, false};
-};
+struct unique : detail::key_option<"", true, false, Members...> {};
 
 /// Option of a table: an index to find rows by these columns, or by the first of them.
 template <fixed_string Name, auto... Members>
-struct index {
-    using owners = detail::owners<Members...>;
-    static constexpr key_shape shape{Name.view(), detail::ordinals<Members...>, false, false};
-};
+struct index : detail::key_option<Name, false, false, Members...> {};
 template <fixed_string Name, auto... Members>
-struct unique_index {
-    using owners = detail::owners<Members...>;
-    static constexpr key_shape shape{Name.view(), detail::ordinals<Members...>, true, false};
-};
+struct unique_index : detail::key_option<Name, true, false, Members...> {};
 
 /// Option of a table: `Member` is null or the value of `Referenced` in a row of the referenced struct's table.
+/// Either may be a `members_of`.
 template <auto Member, auto Referenced>
 struct foreign_key {
-    using owners = detail::owners<Member>;
-    using referenced = owner_of<Referenced>;
-    static constexpr foreign_key_shape shape{detail::ordinals<Member>, &record_of<referenced>,
-                                             detail::ordinals<Referenced>};
+private:
+    using from = decltype(detail::as_member_list<Member>());
+    using to = decltype(detail::as_member_list<Referenced>());
+
+public:
+    using owners = typename from::owners;
+    using referenced = typename to::record;
+    template <class Record>
+    static constexpr foreign_key_shape shape_in{from::template columns<Record>, &record_of<referenced>,
+                                                to::template columns<referenced>};
+    static constexpr foreign_key_shape shape = shape_in<typename from::record>;
 };
+
+namespace detail {
+
+template <class ForeignKey, schema::referential_action OnDelete>
+struct with_action : ForeignKey {
+    static constexpr foreign_key_shape acting(foreign_key_shape key) { return key.on_delete = OnDelete, key; }
+    static constexpr foreign_key_shape shape = acting(ForeignKey::shape);
+    template <class Record>
+    static constexpr foreign_key_shape shape_in = acting(ForeignKey::template shape_in<Record>);
+};
+
+}  // namespace detail
+
 /// A foreign key whose rows go when the row they refer to goes.
 template <auto Member, auto Referenced>
-struct cascading_foreign_key : foreign_key<Member, Referenced> {
-    static constexpr foreign_key_shape shape{
-        foreign_key<Member, Referenced>::shape.columns, &record_of<owner_of<Referenced>>,
-        foreign_key<Member, Referenced>::shape.referenced_columns, schema::referential_action::cascade};
-};
+struct cascading_foreign_key
+    : detail::with_action<foreign_key<Member, Referenced>, schema::referential_action::cascade> {};
+/// A foreign key whose members become null when the row they refer to is deleted: `on_delete_set_null<foreign_key<…>>`.
+template <class ForeignKey>
+struct on_delete_set_null : detail::with_action<ForeignKey, schema::referential_action::set_null> {};
 
 /// Option of a table: what rows hold that were stored before the member existed, as SQL text: `default_value<&user::age, "18">`.
 template <auto Member, fixed_string Expression>
-struct default_value {
-    using owners = detail::owners<Member>;
-    static constexpr default_shape shape{static_cast<std::int16_t>(ordinal_of<Member>), Expression.view()};
-};
+struct default_value : detail::member_option<default_shape, Member, Expression> {};
 
 /// Option of a table: the member's column is called `Name`, as it was before the member got another name:
 /// `renamed<&user::mail, "email">`.
 template <auto Member, fixed_string Name>
-struct renamed {
-    using owners = detail::owners<Member>;
-    static constexpr renamed_shape shape{static_cast<std::int16_t>(ordinal_of<Member>), Name.view()};
-};
+struct renamed : detail::member_option<renamed_shape, Member, Name> {};
 
 /// Option of a table: an object that is inserted with 0 here gets the next number, which `insert` returns. SQL sees the column as
-/// GENERATED BY DEFAULT AS IDENTITY, and numbers from the same sequence.
+/// GENERATED BY DEFAULT AS IDENTITY, and numbers from the same sequence. A nil `uuid` gets a random one.
 template <auto Member>
-struct generated {
-    using owners = detail::owners<Member>;
-    static constexpr generated_shape shape{static_cast<std::int16_t>(ordinal_of<Member>)};
-};
+struct generated : detail::member_option<generated_shape, Member> {};
 
 /// Options of a table: what keeps its rows (codec/engine.hpp has what each is good at). A table that names none is made with
 /// `btree`, and may be kept by any later.
@@ -184,15 +243,35 @@ struct hybrid {
 };
 }  // namespace engine
 
+namespace detail {
+
+template <class Record, class Option>
+constexpr auto shape_of_option() {
+    if constexpr (requires { Option::template shape_in<Record>; }) return Option::template shape_in<Record>;
+    else return Option::shape;
+}
+
+/// An option with a predicate checks it against the table (query/table_predicates.hpp).
+template <class Option>
+constexpr wording problem_of_option(table_shape const& table) {
+    if constexpr (requires { Option::problem_in(table); }) return Option::problem_in(table);
+    else return {};
+}
+
+}  // namespace detail
+
 /// Option of a table: a key or index kept by an engine of its own, as in `kept_by<engine::lsm, unique<&user::name>>`.
 template <class Engine, class Key>
 struct kept_by {
     using owners = typename Key::owners;
-    static constexpr key_shape shape = [] {
-        key_shape made = Key::shape;
-        made.method = Engine::shape;
-        return made;
-    }();
+    static constexpr key_shape kept(key_shape key) {
+        key.method = Engine::shape;
+        return key;
+    }
+    static constexpr key_shape shape = kept(Key::shape);
+    template <class Record>
+    static constexpr key_shape shape_in = kept(detail::shape_of_option<Record, Key>());
+    static constexpr wording problem_in(table_shape const& table) { return detail::problem_of_option<Key>(table); }
 };
 
 /// Option of a table: an index that finds rows by the value of one column, in one step, and in no order.
@@ -205,12 +284,12 @@ template <class Wanted, class Option>
 constexpr bool option_is = std::is_same_v<std::remove_cvref_t<decltype(Option::shape)>, Wanted>;
 
 /// The shapes of one kind among the options, the primary key first.
-template <class Shape, class... Options>
+template <class Shape, class Record, class... Options>
 constexpr auto shapes_among() {
     std::array<Shape, (std::size_t{option_is<Shape, Options>} + ... + 0)> made{};
     [[maybe_unused]] std::size_t at = 0;
     [[maybe_unused]] auto take = [&]<class Option>(type_list<Option>) {
-        if constexpr (option_is<Shape, Option>) made[at++] = Option::shape;
+        if constexpr (option_is<Shape, Option>) made[at++] = shape_of_option<Record, Option>();
     };
     (take(type_list<Options>{}), ...);
     if constexpr (std::is_same_v<Shape, key_shape>) {
@@ -237,12 +316,14 @@ template <class Record, class Option>
 constexpr bool owns_members_of() {
     if constexpr (requires { typename Option::owners; }) {
         return []<class... Owners>(type_list<Owners...>) {
-            return (std::is_same_v<Owners, Record> && ...);
+            return (std::is_base_of_v<Owners, Record> && ...);
         }(typename Option::owners{});
     } else {
         return true;
     }
 }
+
+constexpr wording problem_of_table(table_shape const& table, bool owns_all_members);
 
 constexpr std::optional<schema::engine> engine_among(array_view<schema::engine> said) {
     return said.empty() ? std::nullopt : std::optional(said.front());
@@ -254,24 +335,36 @@ constexpr std::optional<schema::engine> engine_among(array_view<schema::engine> 
 template <fixed_string Name, class Record, class... Options>
 struct table : private detail::must_be_record<Record> {
     using record = Record;
-    static constexpr auto keys = detail::shapes_among<key_shape, Options...>();
-    static constexpr auto foreign_keys = detail::shapes_among<foreign_key_shape, Options...>();
-    static constexpr auto defaults = detail::shapes_among<default_shape, Options...>();
-    static constexpr auto numbered = detail::shapes_among<generated_shape, Options...>();
-    static constexpr auto names = detail::shapes_among<renamed_shape, Options...>();
-    static constexpr auto engines = detail::shapes_among<schema::engine, Options...>();
-    static constexpr auto stated = detail::shapes_among<fact_shape, Options...>();
+    static constexpr auto keys = detail::shapes_among<key_shape, Record, Options...>();
+    static constexpr auto foreign_keys = detail::shapes_among<foreign_key_shape, Record, Options...>();
+    static constexpr auto defaults = detail::shapes_among<default_shape, Record, Options...>();
+    static constexpr auto numbered = detail::shapes_among<generated_shape, Record, Options...>();
+    static constexpr auto names = detail::shapes_among<renamed_shape, Record, Options...>();
+    static constexpr auto engines = detail::shapes_among<schema::engine, Record, Options...>();
+    static constexpr auto stated = detail::shapes_among<fact_shape, Record, Options...>();
+    static constexpr auto checks = detail::shapes_among<check_shape, Record, Options...>();
     static constexpr table_shape shape{Name.view(),    &record_of<Record>,
                                        keys,           foreign_keys,
                                        defaults,       numbered,
                                        names,          detail::engine_among(engines),
-                                       engines.size(), stated};
+                                       engines.size(), stated,
+                                       checks};
 
     /// The member that the database numbers, or null.
     static constexpr auto generated_member = detail::generated_among<Options...>::member;
 
     /// Whether every option is about members of `Record`.
     static constexpr bool owns_all_members = (detail::owns_members_of<Record, Options>() && ...);
+
+    /// Returns what is wrong with the table or with the predicate of one of its options.
+    static constexpr wording first_problem() {
+        wording problem = detail::problem_of_table(shape, owns_all_members);
+        [[maybe_unused]] auto const check = [&]<class Option>(type_list<Option>) {
+            if (problem.empty()) problem = detail::problem_of_option<Option>(shape);
+        };
+        (check(type_list<Options>{}), ...);
+        return problem;
+    }
 };
 
 template <class T>
@@ -337,7 +430,7 @@ constexpr wording problem_of_table(table_shape const& table, bool owns_all_membe
     for (auto const& one : table.generated) {
         if (one.column < 0) return wording("phantomdb: the generated member of table `", name, "` is not adapted");
         auto const& member = members[static_cast<std::size_t>(one.column)];
-        if (!is_integer(member.type.id) || !member.not_null) {
+        if ((!is_integer(member.type.id) && member.type.id != type_id::uuid) || !member.not_null) {
             return wording("phantomdb: generated member `", member.name, "` of table `", name,
                            "` must be a whole number that is not optional");
         }
@@ -368,8 +461,15 @@ constexpr wording problem_of_table(table_shape const& table, bool owns_all_membe
     }
     for (auto const& key : table.foreign_keys) {
         if (auto wrong = wrong_key(table, key.columns); !wrong.empty()) return wrong;
+        if (key.columns.empty() || key.columns.size() != key.referenced_columns.size())
+            return wording("phantomdb: the two sides of a foreign key of table `", name,
+                           "` differ in their number of members");
         for (std::size_t i = 0; i < key.columns.size(); ++i) {
             auto const& from = members[key.columns[i]];
+            if (key.on_delete == schema::referential_action::set_null && from.not_null) {
+                return wording("phantomdb: foreign key `", from.name, "` of table `", name,
+                               "` must be optional for on_delete_set_null");
+            }
             if (key.referenced_columns[i] < 0) {
                 return wording("phantomdb: foreign key `", from.name, "` of table `", name,
                                "` refers to a member that is not adapted");
@@ -390,7 +490,7 @@ constexpr std::size_t referenced_table(array_view<table_shape const*> tables, fo
     for (std::size_t i = 0; i < tables.size(); ++i) {
         if (!is_same(*tables[i]->record, *key.referenced)) continue;
         for (auto const& candidate : tables[i]->keys) {
-            if (candidate.unique && candidate.columns == key.referenced_columns) return i;
+            if (candidate.unique && !candidate.is_partial() && candidate.columns == key.referenced_columns) return i;
         }
     }
     return tables.size();
@@ -424,15 +524,23 @@ struct schema_of {
     using tables = type_list<Tables...>;
     static constexpr std::array<table_shape const*, sizeof...(Tables)> shapes{&Tables::shape...};
 
+    static constexpr bool is_strict = false;
+
     template <class Table>
     static constexpr bool has = (std::is_same_v<Tables, Table> || ...);
+};
+
+/// The same, but a query that mixes C++ types does not compile, and `min`, `max` and `coalesce` keep the type of a member.
+template <class... Tables>
+struct strict_schema_of : schema_of<Tables...> {
+    static constexpr bool is_strict = true;
 };
 
 /// What is wrong with a table or schema, as a `sentence`; empty for a sound one. No error is raised.
 template <class T>
 inline constexpr auto problem_of = make_sentence([] {
     if constexpr (is_table<T>) {
-        return detail::problem_of_table(T::shape, T::owns_all_members);
+        return T::first_problem();
     } else {
         return detail::problem_of_tables(T::shapes);
     }
@@ -447,5 +555,7 @@ template <class... Tables>
 struct must_be_sound<schema_of<Tables...>> {
     static constexpr bool done = (must_be_sound<Tables>::done && ... && say<problem_of<schema_of<Tables...>>>::done);
 };
+template <class... Tables>
+struct must_be_sound<strict_schema_of<Tables...>> : must_be_sound<schema_of<Tables...>> {};
 
 }  // namespace phantomdb

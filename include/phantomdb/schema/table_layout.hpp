@@ -85,7 +85,15 @@ struct row_reference {
 struct row_order {
     std::vector<std::int16_t> columns;  ///< by place in the program's rows: the table's column; empty: the same order
     codec::row_layout rows;
+    /// By place: the type of an enum column, which the program reads as text, or null. Empty without such columns.
+    std::vector<std::shared_ptr<enum_type const>> enums{};
+
+    enum_type const* enum_at(std::size_t place) const { return enums.empty() ? nullptr : enums[place].get(); }
 };
+
+/// Returns the stored value of a label. Throws `invalid_text_representation` if the type does not have it.
+datum value_of_label(enum_type const& type, std::string_view label);
+datum label_of_value(enum_type const& type, datum value);
 
 /// Immutable once made; read from any thread. Making one is O(columns): keep it for as long as the descriptor is current.
 struct table_layout {
@@ -143,7 +151,8 @@ inline void put_in_order(table_layout const& layout, std::string_view row, std::
     std::vector<std::uint8_t> nulls(width);
     for (std::size_t i = 0; i < width; ++i) {
         nullable_datum const cell = layout.read(row, static_cast<std::size_t>(layout.order.columns[i]));
-        values[i] = cell.value;
+        enum_type const* const type = cell.null ? nullptr : layout.order.enum_at(i);
+        values[i] = type == nullptr ? cell.value : label_of_value(*type, cell.value);
         nulls[i] = cell.null;
     }
     into.clear();

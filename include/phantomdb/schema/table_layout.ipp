@@ -1,6 +1,7 @@
 /// @file Computes the layout of a table from its descriptor.
 #pragma once
 
+#include <phantomdb/base/error.hpp>
 #include <phantomdb/schema/table_layout.hpp>
 
 namespace phantomdb::schema {
@@ -14,6 +15,17 @@ table_layout::table_layout(std::shared_ptr<table_descriptor const> described) : 
                            one.method == engine::hash, one.is_partial(), one.is_computed(), one.nulls_not_distinct,
                            one.deferrable, paths_of(one)});
     if (auto const* primary = table->primary_key()) row_key = key_parts(*table, *primary);
+}
+
+datum value_of_label(enum_type const& type, std::string_view label) {
+    if (auto const* const known = type.find(label)) return datum{std::int64_t{known->value}};
+    throw error(errc::invalid_text_representation,
+                "invalid input value for enum " + type.name + ": \"" + std::string(label) + "\"");
+}
+
+datum label_of_value(enum_type const& type, datum value) {
+    if (auto const* const known = type.find(value.i)) return datum{std::string_view(known->name)};
+    throw error(errc::data_corrupted, "invalid internal value for enum " + type.name);
 }
 
 }  // namespace phantomdb::schema

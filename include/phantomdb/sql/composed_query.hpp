@@ -1,15 +1,17 @@
-/// @file Defines how queries that are put together at run time are run, and the verbs that they alone have.
+/// @file Defines how queries that are put together at run time are run.
 ///
 ///     auto list = pdb::from<tasks> | pdb::where_if(urgent, pdb::col<&task::priority> > 8) | pdb::order_by(pdb::col<&task::id>);
 ///     for (task const& one : db.run(list)) …
 ///
-/// The same words as in constant queries, and beyond them outer joins of both sides, unions and their like, windows (`over`) and common
-/// table expressions (`with`). Such a query becomes SQL, and what is wrong with it is an error of that. The query owns copies
+/// They use the same words as constant queries, except `many`, `one`, `after` and `objects`.
+/// Such a query becomes SQL, and what is wrong with it is an error of that. The query owns copies
 /// of its text constants.
 #pragma once
 
 #include <phantomdb/query/to_sql.hpp>
 #include <phantomdb/query/verbs.hpp>
+#include <phantomdb/query/views.hpp>
+#include <phantomdb/query/windows.hpp>
 #include <phantomdb/sql/connection.hpp>
 
 #include <array>
@@ -23,47 +25,23 @@
 
 namespace phantomdb {
 
-// ---- windows ----
-
-/// What the rows of a window have in common, for `over`.
-template <query::dsl_value... Keys>
-constexpr auto partition_by(Keys const&... keys) {
-    return query::detail::make_verb(query::term_of(query::term_kind::group_by), keys...);
-}
-/// A function over the rows around each row: `over(sum(col<&sale::quantity>), partition_by(…), order_by(…))`.
-template <query::dsl_expression Function, std::size_t... N, class... Change>
-constexpr auto over(Function const& function, query::verb<N, Change> const&... window) {
-    return query::as_expression_of<typename Function::cpp_type>(
-        query::combine(query::term_of(query::term_kind::window), function, window...));
-}
-constexpr auto row_number() {
-    return query::make_expression<std::int64_t>(query::term_of(query::term_kind::call, "row_number"));
-}
-constexpr auto rank() { return query::make_expression<std::int64_t>(query::term_of(query::term_kind::call, "rank")); }
-constexpr auto dense_rank() {
-    return query::make_expression<std::int64_t>(query::term_of(query::term_kind::call, "dense_rank"));
-}
-
-// ---- common table expressions ----
-
-/// Lets a query read another one as if it was `Table`, whose struct says what its columns are: `from<totals> | with<totals>(…)`.
-template <class Table, query::dsl_query Query>
-constexpr auto with(Query const& rows) {
-    auto const root = query::detail::source_term<Table>(query::term_kind::with);
-    auto const terms = query::combine(root, rows);
-    return query::verb<terms.count>{terms};
-}
-/// The same for one that reads itself, as a `union_all` of where it begins and how it goes on.
-template <class Table, query::dsl_query Query>
-constexpr auto with_recursive(Query const& rows) {
-    auto made = with<Table>(rows);
-    made.terms.back().flag = true;
-    return made;
-}
-
-// ---- running ----
-
 namespace detail {
+
+/// The type of a selected value, or void if only the query's value tells it.
+template <class Said>
+struct composed_cell {
+    using type = Said;
+};
+template <class Said>
+struct composed_cell<query::if_strict<Said>> : composed_cell<void> {};
+template <class Slots, class Selected>
+struct composed_cell<query::nested_of<Slots, Selected>> : composed_cell<void> {};
+template <class Table>
+struct composed_cell<query::whole_of<Table>> : composed_cell<typename Table::record> {};
+template <class Said>
+struct composed_cell<std::optional<query::if_strict<Said>>> : composed_cell<void> {};
+template <class Table>
+struct composed_cell<std::optional<query::whole_of<Table>>> : composed_cell<std::optional<typename Table::record>> {};
 
 /// What a row of a query is, as far as the compiler knows it without the query's value.
 template <class Slots, class Selected>
@@ -78,12 +56,12 @@ struct composed_row<type_list<Slots...>, void> {
 };
 template <class... Slots, class... Said>
 struct composed_row<type_list<Slots...>, type_list<Said...>> {
-    static constexpr bool known = (... && !std::is_void_v<Said>);
+    static constexpr bool known = (... && !std::is_void_v<typename composed_cell<Said>::type>);
     static constexpr bool may_miss = (... || Slots::optional);
     template <class T>
     using cell = std::conditional_t<may_miss && !is_optional<T>, std::optional<T>, T>;
     static auto choose() {
-        if constexpr (known) return std::type_identity<std::tuple<cell<Said>...>>{};
+        if constexpr (known) return std::type_identity<std::tuple<cell<typename composed_cell<Said>::type>...>>{};
         else return std::type_identity<std::tuple<>>{};
     }
     static_assert(
@@ -104,14 +82,18 @@ T read_exactly(sql_cell const& cell) {
 
 template <class Target>
 Target read_columns(sql_row const& row, std::size_t& at) {
-    if constexpr (is_record<Target>) {
+    if constexpr (is_tuple<Target>) {  // the row of a view
+        return [&]<class... Parts>(std::type_identity<std::tuple<Parts...>>) {
+            return Target{read_columns<Parts>(row, at)...};
+        }(std::type_identity<Target>{});
+    } else if constexpr (is_record<Target>) {
         Target made{};
         each_member(made, [&](auto, auto& member) {
             member = read_exactly<std::remove_reference_t<decltype(member)>>(row[at++]);
         });
         return made;
-    } else if constexpr (is_optional<Target> && is_record<plain_type<Target>>) {
-        std::size_t const width = record_of<plain_type<Target>>.members.size();
+    } else if constexpr (is_optional<Target> && (is_record<plain_type<Target>> || is_tuple<plain_type<Target>>)) {
+        std::size_t const width = flat_width<plain_type<Target>>;
         bool there = false;
         for (std::size_t i = at; i < at + width; ++i) there = there || !row[i].is_null();
         if (there) return read_columns<plain_type<Target>>(row, at);

@@ -103,7 +103,7 @@ public:
         constexpr std::size_t most_idle = 64;
         if (is_terminated_) return;
         try {
-            if (takes_statements || rules_left_state_) reset();
+            if (takes_statements || rules_left_state_) run_command("discard all");
             std::lock_guard const hold(open_.idle_mutex);
             if (open_.idle_sessions.size() < most_idle) open_.idle_sessions.emplace(place_, std::move(session_));
         } catch (std::exception const&) {  // what cannot be reset is not used again
@@ -114,6 +114,13 @@ public:
     void detach() noexcept override { session_->detach(); }
     void commit() override { session_->end_attached(true); }
     void rollback() override { session_->end_attached(false); }
+    void run_command(std::string const& text) override {
+        struct silent final : sql::result_sink {
+            void begin_rows(std::vector<sql::result_column> const&) override {}
+            bool rows(sql::row_block const&) override { return true; }
+        } sink;
+        session_->run(text, sink);
+    }
     void terminate() noexcept override {
         is_terminated_ = true;
         session_->terminate();
@@ -144,14 +151,6 @@ private:
             if (name == "set_config" || name.ends_with("advisory_lock")) rules_left_state_ = true;
         }
     }
-    void reset() {
-        struct silent final : sql::result_sink {
-            void begin_rows(std::vector<sql::result_column> const&) override {}
-            bool rows(sql::row_block const&) override { return true; }
-        } sink;
-        session_->run("discard all", sink);
-    }
-
     sql::instance::shared_state& open_;
     std::string place_;
     std::unique_ptr<sql::session> session_;

@@ -35,15 +35,13 @@ constexpr wording way_of_reading(table_shape const& table, plan::plan_node const
 /// Null for what is no scan of a stored table.
 template <auto const& Query>
 constexpr table_shape const* const* table_of_scan(plan::plan_node const& node) {
-    auto const& lowered = query::lowered<Query>;
     if (node.kind != plan::operator_kind::table_scan) return nullptr;
-    auto const table = lowered.ir.relations[node.relation].table;
-    return table >= 0 ? &lowered.tables[table] : nullptr;
+    return &query::lowered<Query>.tables[phantomdb::detail::planned<Query>::query.relations[node.relation].table];
 }
 
 template <auto const& Query>
 constexpr wording why_too_large(array_view<measured_table> tables, std::string_view schema, std::uint64_t most_rows) {
-    for (auto const& node : phantomdb::detail::frozen_plan<Query>.nodes) {
+    for (auto const& node : phantomdb::detail::planned<Query>::plan.nodes) {
         auto const* const table = table_of_scan<Query>(node);
         if (!table || node.access != plan::access::full) continue;
         double const rows = production_facts_of(**table, tables, schema).rows;
@@ -57,16 +55,23 @@ constexpr wording why_too_large(array_view<measured_table> tables, std::string_v
 template <auto const& Query>
 constexpr wording why_unsuited(array_view<measured_table> tables, std::string_view schema) {
     auto const& lowered = query::lowered<Query>;
-    growing_array<plan::table_facts> facts;
-    for (table_shape const* table : lowered.tables) facts.push_back(production_facts_of(*table, tables, schema));
-    plan::plan const cheapest = plan::make_cheapest_plan(lowered.view(), facts);
-    for (auto const& node : phantomdb::detail::frozen_plan<Query>.nodes) {
+    query::query_view const q = phantomdb::detail::planned<Query>::query.view();
+    phantomdb::detail::typed_facts production(lowered.tables);
+    growing_array<plan::table_facts>& facts = production.tables;
+    for (std::size_t i = 0; i < facts.size(); ++i) facts[i] = production_facts_of(*lowered.tables[i], tables, schema);
+    production.is_stated = true;
+    // The compiled plan of a basic query can be the one by rule, which uses no lists of keys and no mirrored joins.
+    if (!lowered.is_basic) production.complete(q);
+    plan::plan const cheapest = plan::make_cheapest_plan(q, facts);
+    for (auto const& node : phantomdb::detail::planned<Query>::plan.nodes) {
         auto const* const table = table_of_scan<Query>(node);
-        if (!table || facts[lowered.ir.relations[node.relation].table].rows == 0) continue;
+        if (!table || facts[q.relations[node.relation].table].rows == 0) continue;
         for (plan::plan_node const& other : cheapest.nodes) {
             if (other.kind != plan::operator_kind::table_scan || other.relation != node.relation) continue;
             wording const is = way_of_reading(**table, node), should = way_of_reading(**table, other);
-            if (is.view() == should.view()) continue;
+            if (is.view() == should.view() ||
+                (node.access != plan::access::full && other.access == plan::access::full && node.any_of != plan::none))
+                continue;
             return wording("phantomdb: the plan reads table `", (*table)->name, "` ", is,
                            "; in production it is cheaper ", should);
         }

@@ -25,7 +25,7 @@ struct typed_aggregate {
 
     template <class Context, class Row>
     static void add(Context& context, state& into, Row const& row) {
-        if constexpr (e.filter != none) {
+        if constexpr (e.filter != none && !e.flag) {  // With DISTINCT it was tested before.
             if (!holds(evaluate<Scope, e.filter>(context, row))) return;
         }
         with_arguments<Scope, E>(
@@ -120,6 +120,9 @@ struct typed_aggregates {
             }
             decltype(with_arguments<Scope, E>([]<node... Arg>() { return make<Arg...>(); })) table;
             bool fresh(Context& context, std::uint32_t group, Row const& row) {
+                if constexpr (constexpr node filter = expression_at<Scope, E>.filter; filter != none) {
+                    if (!holds(evaluate<Scope, filter>(context, row))) return false;
+                }
                 return with_arguments<Scope, E>([&]<node... Arg>() {
                     return table.insert(std::make_tuple(std::int64_t{group}, evaluate<Scope, Arg>(context, row)...))
                         .second;

@@ -72,10 +72,12 @@ struct empty_row {
     static constexpr bool has = false;
 };
 
+inline empty_row kept(arena&, empty_row) { return {}; }
+
 template <class Scope, node E, class Context, class Row>
 auto evaluate(Context& context, Row const& row);
 
-/// Subqueries run operators: defined in exec/typed/plan.hpp.
+/// Subqueries run operators: defined in exec/typed/subquery.hpp.
 template <class Scope, node E>
 struct typed_subquery;
 

@@ -18,11 +18,15 @@
 #include <phantomdb/exec/operators/table_scan.hpp>
 #include <phantomdb/exec/typed/aggregates.hpp>
 #include <phantomdb/exec/typed/change.hpp>
+#include <phantomdb/exec/typed/derived_tables.hpp>
 #include <phantomdb/exec/typed/expression.hpp>
+#include <phantomdb/exec/typed/flagging_joiner.hpp>
 #include <phantomdb/exec/typed/key_reader.hpp>
+#include <phantomdb/exec/typed/narrowing.hpp>
 #include <phantomdb/exec/typed/rows.hpp>
 #include <phantomdb/exec/typed/scan.hpp>
-#include <phantomdb/exec/typed/subquery_cache.hpp>
+#include <phantomdb/exec/typed/subquery.hpp>
+#include <phantomdb/exec/typed/window.hpp>
 
 #include <type_traits>
 #include <utility>
@@ -100,8 +104,10 @@ auto make_source(Context& context) {
         return memory_scan<Scope, r.source, r.table, Context>{};
     } else {
         using reader = typename Scope::tables::reader;
-        return table_scan<reader, scan_start<Scope, N>, stored_rows<Scope, r.source>>{
-            reader(*context.layouts[static_cast<std::size_t>(r.table)], p.access, p.index, p.reverse), {}, {}};
+        using scan = table_scan<reader, scan_start<Scope, N>, stored_rows<Scope, r.source>>;
+        schema::table_layout const& layout = *context.layouts[static_cast<std::size_t>(r.table)];
+        if constexpr (p.any_of == none) return scan{reader(layout, p.access, p.index, p.reverse), {}, {}};
+        else return scan_for_each_key<Scope, N, scan>{{reader(layout, p.access, p.index, p.reverse), {}, {}}};
     }
 }
 
@@ -116,13 +122,38 @@ inline constexpr bool masks_its_scan = [] {
     else return masks_all<Scope, p.relation>;
 }();
 
-/// Always called without its namespace: exec/typed/watched.hpp adds an overload, which is found through the context.
 template <class Scope, node N, class Context>
-auto make_operator(Context& context);
-
-/// The operator of plan node N.
-template <class Scope, node N, class Context>
-using operator_of = decltype(make_operator<Scope, N>(std::declval<Context&>()));
+auto make_join(Context& context) {
+    constexpr auto const& p = plan_at<Scope, N>;
+    constexpr bool narrows = can_narrow<Scope, p.right>;
+    auto const build_side = [&] {
+        if constexpr (narrows)
+            return narrowing<Scope, operator_of<Scope, p.right, Context>>{make_operator<Scope, p.right>(context)};
+        else return make_operator<Scope, p.right>(context);
+    };
+    using left = operator_of<Scope, p.left, Context>;
+    using right = decltype(build_side());
+    using left_row = typename left::flow::row;
+    using right_row = typename right::flow::row;
+    using condition = typed_condition<Scope, p.filter>;
+    constexpr bool keeps_right = p.mirrored || p.join == query::join_kind::full_outer;
+    using pairs = std::conditional_t<keeps_right, flagging_joiners<p.join, left_row, right_row, condition>,
+                                     row_joiners<p.join, left_row, right_row, condition>>;
+    using rows = typename row_flow<right_row>::row_stores;
+    if constexpr (p.kind == plan::operator_kind::loop_join) {
+        return loop_join<left, right, rows, pairs>{
+            make_operator<Scope, p.left>(context), build_side(), {}, {}, keeps_right};
+    } else {
+        auto left_keys = with_nodes<Scope::plan.lists, p.left_keys>(
+            []<node... E>() { return typed_key_reader<Scope, Context, left_row, E...>{}; });
+        auto right_keys = with_nodes<Scope::plan.lists, p.right_keys>(
+            []<node... E>() { return typed_key_reader<Scope, Context, right_row, E...>{}; });
+        using left_reader = join_key_reader<decltype(left_keys), decltype(right_keys)>;
+        using right_reader = join_key_reader<decltype(right_keys), decltype(left_keys)>;
+        return hash_join<left, right, left_reader, right_reader, rows, pairs>{
+            make_operator<Scope, p.left>(context), build_side(), {}, {}, {}, {}, keeps_right};
+    }
+}
 
 /// Builds the operator of plan node N, each below in its place: nothing is moved, so the compiler makes no constructors for that.
 template <class Scope, node N, class Context>
@@ -156,25 +187,7 @@ auto make_operator(Context& context) {
             lookup{{*context.layouts[static_cast<std::size_t>(r.table)], inner.access, inner.index, inner.reverse}, {}},
             {}};
     } else if constexpr (p.kind == operator_kind::hash_join || p.kind == operator_kind::loop_join) {
-        using left = operator_of<Scope, p.left, Context>;
-        using right = operator_of<Scope, p.right, Context>;
-        using left_row = typename left::flow::row;
-        using right_row = typename right::flow::row;
-        using pairs = row_joiners<p.join, left_row, right_row, typed_condition<Scope, p.filter>>;
-        using rows = typename row_flow<right_row>::row_stores;
-        if constexpr (p.kind == operator_kind::loop_join) {
-            return loop_join<left, right, rows, pairs>{
-                make_operator<Scope, p.left>(context), make_operator<Scope, p.right>(context), {}, {}};
-        } else {
-            auto left_keys = with_nodes<Scope::plan.lists, p.left_keys>(
-                []<node... E>() { return typed_key_reader<Scope, Context, left_row, E...>{}; });
-            auto right_keys = with_nodes<Scope::plan.lists, p.right_keys>(
-                []<node... E>() { return typed_key_reader<Scope, Context, right_row, E...>{}; });
-            using left_reader = join_key_reader<decltype(left_keys), decltype(right_keys)>;
-            using right_reader = join_key_reader<decltype(right_keys), decltype(left_keys)>;
-            return hash_join<left, right, left_reader, right_reader, rows, pairs>{
-                make_operator<Scope, p.left>(context), make_operator<Scope, p.right>(context), {}, {}, {}, {}};
-        }
+        return make_join<Scope, N>(context);
     } else if constexpr (p.kind == operator_kind::aggregate) {
         constexpr auto const& r = relation_at<Scope, p.relation>;
         constexpr bool masks = masks_its_scan<Scope, N>;
@@ -204,6 +217,11 @@ auto make_operator(Context& context) {
         using child = operator_of<Scope, p.left, Context>;
         return limit<child, typed_count<Scope, r.offset, true>, typed_count<Scope, r.limit, false>>{
             make_operator<Scope, p.left>(context), {}, {}};
+    } else if constexpr (p.kind == operator_kind::distinct && p.left_keys.count != 0) {
+        using child = operator_of<Scope, p.left, Context>;
+        auto keys = with_nodes<Scope::plan.lists, p.left_keys>(
+            []<node... E>() { return typed_key_reader<Scope, Context, typename child::flow::row, E...>{}; });
+        return distinct<child, decltype(keys)>{make_operator<Scope, p.left>(context), {}};
     } else if constexpr (p.kind == operator_kind::distinct) {
         constexpr auto const& r = relation_at<Scope, p.relation>;
         using child = operator_of<Scope, p.left, Context>;
@@ -220,13 +238,32 @@ auto make_operator(Context& context) {
             return distinct<child, keys>{make_operator<Scope, p.left>(context), {}};
         }
     } else if constexpr (p.kind == operator_kind::values) {
-        return typed_list_rows<Scope, p.relation>{};
+        if constexpr (relation_at<Scope, p.relation>.width == 0) return typed_objects<Scope, p.relation>{};
+        else return typed_list_rows<Scope, p.relation>{};
+    } else if constexpr (p.kind == operator_kind::window) {
+        return typed_window<Scope, p.relation, Context, operator_of<Scope, p.left, Context>>{
+            make_operator<Scope, p.left>(context)};
+    } else if constexpr (p.kind == operator_kind::set_operation || p.kind == operator_kind::recursive) {
+        using left = operator_of<Scope, p.left, Context>;
+        using right = operator_of<Scope, p.right, Context>;
+        using both =
+            std::conditional_t<p.kind == operator_kind::recursive, typed_recursion<Scope, p.relation, left, right>,
+                               typed_set_operation<Scope, p.relation, left, right>>;
+        return both{make_operator<Scope, p.left>(context), make_operator<Scope, p.right>(context)};
+    } else if constexpr (p.kind == operator_kind::working) {
+        return typed_working_rows<Scope, p.relation>{};
+    } else if constexpr (p.kind == operator_kind::common) {
+        return typed_common_rows<Scope, p.relation>{};
+    } else if constexpr (p.kind == operator_kind::lock_rows) {
+        return typed_lock<Scope, p.relation, operator_of<Scope, p.left, Context>>{
+            make_operator<Scope, p.left>(context)};
+    } else if constexpr (p.kind == operator_kind::insert) {
+        return typed_insert<Scope, p.relation, operator_of<Scope, p.left, Context>>{
+            make_operator<Scope, p.left>(context)};
     } else if constexpr (p.kind == operator_kind::update || p.kind == operator_kind::erase) {
         using child = operator_of<Scope, p.left, Context>;
         return typed_change<Scope, p.relation, child>{make_operator<Scope, p.left>(context)};
     } else {
-        static_assert(p.kind != operator_kind::set_operation,
-                      "phantomdb: typed queries do not run unions, intersections and differences, SQL does");
         static_assert(p.kind == operator_kind::one_row, "phantomdb: this operator is not typed");
         return typed_one_row{};
     }
@@ -242,121 +279,6 @@ struct typed_plan {
         using detail::make_operator;
         auto root = make_operator<Scope, Scope::plan.root>(context);
         return root.run(context, sink);
-    }
-};
-
-template <class Scope, node E>
-struct typed_subquery {
-    static constexpr auto const& e = detail::expression_at<Scope, E>;
-    static constexpr node root = Scope::plan.view().subplan_of(e.relation);
-
-    /// The source of a subquery's one column: that of the project on top.
-    static constexpr node result_source() {
-        node r = e.relation;
-        while (Scope::query.relations[static_cast<std::size_t>(r)].source == none) {
-            r = Scope::query.relations[static_cast<std::size_t>(r)].left;
-        }
-        return Scope::query.relations[static_cast<std::size_t>(r)].source;
-    }
-
-    template <class Context, class Row, class F>
-    static void run(Context& context, Row const& row, F&& f) {
-        using link = outer_link<Row, std::remove_cvref_t<decltype(context.outer)>>;
-        link outer{row, context.outer};
-        arena scratch;
-        typed_context<std::remove_cvref_t<decltype(context.view)>, std::remove_cvref_t<decltype(context.arguments)>,
-                      link>
-            inner{context.view, context.layouts,   context.arguments, context.call.with_memory(scratch),
-                  outer,        context.subqueries};
-        using detail::make_operator;
-        if constexpr (needs_subquery_cache(Scope::query.expressions)) {
-            subquery_cache nested(context.subqueries);
-            inner.subqueries = &nested;
-            auto operators = make_operator<Scope, root>(inner);
-            operators.run(inner, f);
-        } else {
-            auto operators = make_operator<Scope, root>(inner);
-            operators.run(inner, f);
-        }
-    }
-
-    /// Runs the subquery, and copies as many of its values as an answer can need.
-    template <class Context, class Row>
-    static std::vector<nullable_datum> materialize(Context& context, Row const& row, arena& memory) {
-        std::vector<nullable_datum> values;
-        run(context, row, [&]([[maybe_unused]] auto& inner) {
-            if constexpr (e.kind == query::expression_kind::exists) {
-                values.emplace_back();
-                return flow_signal::stop;
-            } else {
-                values.push_back(to_nullable_datum(detail::copied(memory, inner.template get<result_source(), 0>())));
-                return e.kind == query::expression_kind::quantified || values.size() < 2 ? flow_signal::more
-                                                                                         : flow_signal::stop;
-            }
-        });
-        return values;
-    }
-
-    /// Calls `f` with each row of the subquery, from the cache if it must run only once.
-    template <class Context, class Row, class F>
-    static void each(Context& context, Row const& row, F&& f) {
-        if constexpr (runs_once(e)) {
-            constexpr type_id type = [] {
-                if (e.kind == query::expression_kind::exists) return type_id::boolean;
-                auto const& source = Scope::query.sources[static_cast<std::size_t>(result_source())];
-                return Scope::query.columns[static_cast<std::size_t>(source.columns.first)].type.id;
-            }();
-            auto const compute = [&](arena& memory) { return materialize(context, row, memory); };
-            for (nullable_datum const& cell :
-                 context.subqueries->outermost_of(e.detail).values_of(e.relation, compute)) {
-                cached_row<physical_type<type>> const cached{cell};
-                if (f(cached) == flow_signal::stop) return;
-            }
-        } else {
-            run(context, row, f);
-        }
-    }
-
-    template <class Context, class Row>
-    static auto answer(Context& context, Row const& row) {
-        using query::expression_kind;
-        if constexpr (e.kind == expression_kind::exists) {
-            bool found = false;
-            each(context, row, [&](auto&) {
-                found = true;
-                return flow_signal::stop;
-            });
-            return found != e.flag;
-        } else if constexpr (e.kind == expression_kind::quantified) {
-            auto left = evaluate<Scope, detail::argument_at<Scope, E, 0>>(context, row);
-            nullable<bool> result(e.flag);
-            each(context, row, [&](auto& inner) {
-                auto right = inner.template get<result_source(), 0>();
-                if (missing(left) || missing(right)) {
-                    result = nullable<bool>();
-                    return flow_signal::more;
-                }
-                bool held = plain(detail::call_function<Scope, E>(context.call, plain(left), plain(right)));
-                if (held == e.flag) return flow_signal::more;
-                result = nullable<bool>(!e.flag);
-                return flow_signal::stop;
-            });
-            return result;
-        } else {
-            using T = physical_type<e.type.id>;
-            nullable<T> found;
-            std::size_t rows = 0;
-            each(context, row, [&](auto& inner) {
-                if (++rows > 1) {
-                    throw error(errc::cardinality_violation,
-                                "more than one row returned by a subquery used as an expression");
-                }
-                auto v = inner.template get<result_source(), 0>();
-                if (!missing(v)) found = nullable<T>(detail::copied(context.call.memory, plain(v)));
-                return flow_signal::more;
-            });
-            return found;
-        }
     }
 };
 

@@ -234,8 +234,7 @@ struct row_flow {
 template <query::join_kind Kind, class Left, class Right, class Condition>
 class row_joiner {
     static constexpr bool existence = Kind == query::join_kind::semi || Kind == query::join_kind::anti;
-    static constexpr bool optional_right = Kind == query::join_kind::left_outer || Kind == query::join_kind::full_outer;
-    static_assert(Kind != query::join_kind::full_outer, "phantomdb: full outer joins are not typed");
+    static constexpr bool optional_right = Kind == query::join_kind::left_outer;
 
 public:
     using row = std::conditional_t<

@@ -38,13 +38,11 @@ struct row_codec_of {
     using type = decltype(pick(std::make_index_sequence<static_cast<std::size_t>(columns.count)>{}));
 };
 
-/// Whether a query changes the rows of a source, and so needs their keys.
+/// Whether a query changes or locks the rows of a source, and so needs their keys.
 template <class Scope, node Source>
 inline constexpr bool is_changed = [] {
     for (auto const& relation : Scope::query.relations) {
-        bool const changes =
-            relation.kind == query::relation_kind::update || relation.kind == query::relation_kind::erase;
-        if (changes && relation.target == Source) return true;
+        if (query::has_recheck(relation) && relation.target == Source) return true;
     }
     return false;
 }();

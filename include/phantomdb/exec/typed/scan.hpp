@@ -4,6 +4,8 @@
 #include <phantomdb/exec/operators/aggregate.hpp>
 #include <phantomdb/exec/typed/rows.hpp>
 #include <phantomdb/exec/typed/stored_reader.hpp>
+#include <phantomdb/plan/index_conditions.hpp>
+#include <phantomdb/query/value_list.hpp>
 
 #include <algorithm>
 #include <array>
@@ -25,9 +27,11 @@ namespace detail {
 template <class Scope, node N>
 struct typed_bounds {
     static constexpr auto const& p = plan_at<Scope, N>;
-    std::array<nullable_datum, static_cast<std::size_t>(p.equal.count)> equal{};
+    /// With `any_of`, the caller puts the current value of the list into the last place.
+    std::array<nullable_datum, static_cast<std::size_t>(p.equal.count) + (p.any_of == none ? 0 : 1)> equal{};
 
-    static constexpr bool none_at_all = p.equal.count == 0 && p.lower.expression == none && p.upper.expression == none;
+    static constexpr bool none_at_all =
+        p.equal.count == 0 && p.any_of == none && p.lower.expression == none && p.upper.expression == none;
 
     template <class Context, class Row>
     scan_bounds at(Context& context, Row const& row) {
@@ -59,6 +63,54 @@ struct scan_start : typed_bounds<Scope, N> {
     scan_bounds evaluate(Context& context) {
         if constexpr (typed_bounds<Scope, N>::none_at_all) return {};
         else return this->evaluate_alone(context);
+    }
+};
+
+/// Calls `use` with each distinct value that the `any_of` of a scan lists for a row, until it answers stop.
+template <class Scope, node N, class Context, class Row, class Use>
+flow_signal for_each_listed_key(Context& context, Row const& row, Use const& use) {
+    constexpr auto const& p = plan_at<Scope, N>;
+    constexpr auto listed = [] {
+        return plan::listed_values(Scope::query.view(), p.any_of, relation_at<Scope, p.relation>.source);
+    };
+    arena memory;
+    std::vector<nullable_datum> values;
+    auto const add = [&]<node E>(std::integral_constant<node, E>) {
+        if constexpr (Scope::query.view().is_list(E)) {
+            for (datum const& value : evaluate<Scope, E>(context, row)->values()) values.emplace_back(value);
+        } else {
+            values.push_back(to_nullable_datum(copied(memory, evaluate<Scope, E>(context, row))));
+        }
+    };
+    constexpr std::size_t count = listed().first.values.size();
+    constexpr std::array<node, count> expressions = [=] {
+        std::array<node, count> copy{};
+        copy_first(listed().first.values.data(), count, copy.data());
+        return copy;
+    }();
+    constexpr type_id type = listed().second;
+    [&]<std::size_t... I>(std::index_sequence<I...>) {
+        (add(std::integral_constant<node, expressions[I]>{}), ...);
+    }(std::make_index_sequence<count>{});
+    query::value_list const keys(type, std::move(values));
+    for (datum const& key : keys.values()) {
+        if (use(key) == flow_signal::stop) return flow_signal::stop;
+    }
+    return flow_signal::more;
+}
+
+template <class Scope, node N, class Scan>
+struct scan_for_each_key {
+    using flow = typename Scan::flow;
+
+    Scan scan;
+
+    template <class Context, class Sink>
+    flow_signal run(Context& context, Sink&& sink) {
+        return for_each_listed_key<Scope, N>(context, empty_row{}, [&](datum key) {
+            scan.bounds.equal.back() = key;
+            return scan.run(context, sink);
+        });
     }
 };
 
@@ -147,7 +199,18 @@ struct typed_lookup {
     void prepare(Context&, Row const&) {}
     template <class Context, class Row, class F>
     void visit(Context& context, Row const& driving, F&& f) {
-        reader.read(context.view, bounds.at(context, driving), [&](storage::entry_run const& found) {
+        if constexpr (plan_at<Scope, N>.any_of == none) {
+            read(context, driving, f);
+        } else {
+            for_each_listed_key<Scope, N>(context, driving, [&](datum key) {
+                bounds.equal.back() = key;
+                return read(context, driving, f);
+            });
+        }
+    }
+    template <class Context, class Row, class F>
+    flow_signal read(Context& context, Row const& driving, F& f) {
+        return reader.read(context.view, bounds.at(context, driving), [&](storage::entry_run const& found) {
             for (auto const stored : found) {
                 row const partner{stored_cells<Scope, source>::of(stored, &reader.layout())};
                 if (f(partner) == flow_signal::stop) return flow_signal::stop;

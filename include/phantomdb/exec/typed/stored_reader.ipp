@@ -27,7 +27,19 @@ flow_signal stored_reader::read(statement_view const& view, scan_bounds const& b
         return read_stored(view, bounds, sink);
     std::vector<std::string> rows;
     std::vector<storage::slice> entries;
-    return read_stored(view, bounds, [&](storage::entry_run const& stored) {
+    std::vector<nullable_datum> equal(bounds.equal.begin(), bounds.equal.end());
+    for (std::size_t i = 0; i < equal.size() && !layout_->order.enums.empty(); ++i) {
+        auto const& columns = layout_->order.columns;
+        auto const place =
+            std::ranges::find(columns, layout_->indexes[static_cast<std::size_t>(index_)].parts[i].column);
+        enum_type const* const type = place == columns.end()
+                                          ? nullptr
+                                          : layout_->order.enum_at(static_cast<std::size_t>(place - columns.begin()));
+        if (type != nullptr && !equal[i].null) equal[i].value = schema::value_of_label(*type, equal[i].value.t);
+    }
+    scan_bounds stored_bounds = bounds;
+    stored_bounds.equal = equal;
+    return read_stored(view, stored_bounds, [&](storage::entry_run const& stored) {
         rows.resize(std::max(rows.size(), stored.size()));
         entries.clear();
         for (storage::slice const entry : stored) {

@@ -1,30 +1,25 @@
-/// @file Defines `subquery_cache`, which keeps the rows of the subqueries that a typed plan must run only once.
+/// @file Defines `subquery_cache`, which keeps what a typed plan computes once: uncorrelated subqueries, and CTEs.
 ///
-/// SQL runs an uncorrelated subquery once for a statement. A typed plan runs a subquery for each outer row, which gives the same
-/// result unless the subquery calls a volatile function. Only those subqueries are cached. A nested subquery that reads only
-/// queries further out runs once for each of their rows, so each run of a subquery has a cache of its own.
+/// A nested subquery that reads only queries further out runs once for each of their rows, so each run of a subquery has
+/// a cache of its own.
 #pragma once
 
-#include <phantomdb/base/arena.hpp>
 #include <phantomdb/base/array_view.hpp>
-#include <phantomdb/exec/typed/value.hpp>
+#include <phantomdb/base/growing_array.hpp>
 #include <phantomdb/query/ir.hpp>
-#include <phantomdb/value/datum.hpp>
 
 #include <utility>
-#include <vector>
 
 namespace phantomdb::exec {
 
-/// Whether an expression of a typed query is a subquery with a volatile function that does not read the query around it.
-/// `lower_subquery` sets its `detail` to the number of enclosing queries that it does not read, counted from the inside.
+/// Whether an expression of a typed query is a subquery that does not read the query around it. Its `detail` is the
+/// number of enclosing queries that it does not read, counted from the inside (plan/typed_rewrites.hpp).
 constexpr bool runs_once(query::expression const& e) { return e.relation != query::none && e.detail != query::none; }
 
-constexpr bool needs_subquery_cache(array_view<query::expression> expressions) {
-    for (query::expression const& e : expressions) {
-        if (runs_once(e)) return true;
-    }
-    return false;
+constexpr bool needs_subquery_cache(query::query_view const& q) {
+    return holds_for_any(q.expressions, runs_once) || holds_for_any(q.relations, [](query::relation const& r) {
+               return r.kind == query::relation_kind::common || r.kind == query::relation_kind::recursive;
+           });
 }
 
 /// It lives for one run of a query or subquery.
@@ -32,41 +27,46 @@ class subquery_cache {
 public:
     subquery_cache() = default;
     explicit subquery_cache(subquery_cache* outer) : outer_(outer) {}
+    subquery_cache(subquery_cache const&) = delete;
+    subquery_cache& operator=(subquery_cache const&) = delete;
+    ~subquery_cache() {
+        while (entry* const first = first_) {
+            first_ = first->next;
+            first->destroy(first);
+        }
+    }
 
     /// Returns the cache of the outermost of `levels` nested queries, of which this cache's is the innermost.
     subquery_cache& outermost_of(query::node levels) { return levels > 1 ? outer_->outermost_of(levels - 1) : *this; }
+    subquery_cache& outermost() { return outer_ == nullptr ? *this : outer_->outermost(); }
 
-    /// Returns the values of a subquery's column. The first call for a subquery gets them from `compute(arena&)`, which copies
-    /// borrowed text into the arena and may use this cache for nested subqueries.
-    template <class Compute>
-    array_view<nullable_datum> values_of(query::node subquery, Compute const& compute) {
-        for (entry const& one : entries_) {
-            if (one.subquery == subquery) return one.values;
+    /// Returns the state that is kept under `key`. The first call makes it and passes it to `fill`, which may use this cache.
+    /// A key is the number of a relation, or a negative number, and always stands for the same type.
+    template <class State, class Fill>
+    State& state_of(query::node key, Fill const& fill) {
+        for (entry* known = first_; known != nullptr; known = known->next) {
+            if (known->key == key) return static_cast<holder<State>*>(known)->state;
         }
-        entry computed{subquery, compute(memory_)};
-        return entries_.emplace_back(std::move(computed)).values;
+        auto* const added =
+            new holder<State>{{key, first_, [](entry* old) { delete static_cast<holder<State>*>(old); }}, State()};
+        first_ = added;
+        fill(added->state);
+        return added->state;
     }
 
 private:
     struct entry {
-        query::node subquery;
-        std::vector<nullable_datum> values;
+        query::node key;
+        entry* next;
+        void (*destroy)(entry*);
+    };
+    template <class State>
+    struct holder : entry {
+        State state;
     };
 
     subquery_cache* outer_ = nullptr;
-    std::vector<entry> entries_;
-    arena memory_;
-};
-
-/// A row of a cached subquery, which has one column of type `T`.
-template <class T>
-struct cached_row {
-    nullable_datum cell;
-
-    template <query::node, query::node>
-    nullable<T> get() const {
-        return from_nullable_datum<T>(cell);
-    }
+    entry* first_ = nullptr;
 };
 
 }  // namespace phantomdb::exec

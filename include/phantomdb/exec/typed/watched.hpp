@@ -70,6 +70,9 @@ inline constexpr bool is_watched<watched_scope<Scope>> = true;
 template <class Scope, node N>
 inline constexpr bool masks_its_scan<watched_scope<Scope>, N> = false;
 
+template <class Scope, node N>
+inline constexpr bool can_narrow<watched_scope<Scope>, N> = false;
+
 /// The columns of a row: those of its sources, in their order. Of a row that was changed, only the new version.
 template <class Scope, class Row>
 struct columns_in {
@@ -104,9 +107,13 @@ struct columns_in {
 
     static std::array<nullable_datum, count> cells([[maybe_unused]] Row const& row) {
         return [&]<std::size_t... I>(std::index_sequence<I...>) {
-            return std::array<nullable_datum, count>{
-                to_nullable_datum(row.template get<list[I].first, list[I].second>())...};
+            return std::array<nullable_datum, count>{shown(row.template get<list[I].first, list[I].second>())...};
         }(std::make_index_sequence<count>{});
+    }
+    template <class Cell>
+    static nullable_datum shown([[maybe_unused]] Cell const& cell) {
+        if constexpr (is_nested_cell<Cell>) return {};
+        else return to_nullable_datum(cell);
     }
 };
 

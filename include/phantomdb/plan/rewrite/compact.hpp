@@ -5,10 +5,7 @@
 
 #include <phantomdb/plan/expression_facts.hpp>
 
-#include <map>
-#include <numeric>
 #include <utility>
-#include <vector>
 
 namespace phantomdb::plan {
 
@@ -16,21 +13,28 @@ namespace detail {
 
 class tree_copier {
 public:
-    tree_copier(query::query_builder const& from, std::size_t most_nodes)
+    constexpr tree_copier(query::query_builder const& from, std::size_t most_nodes)
         : old_(from.view()), room_(most_nodes), visited_(from.relations.size()), renamed_(from.sources.size()) {
-        std::iota(renamed_.begin(), renamed_.end(), 0);
+        for (std::size_t source = 0; source < renamed_.size(); ++source) renamed_[source] = static_cast<node>(source);
         tree.sources = from.sources;
         for (query::source& source : tree.sources) source.relation = none;
         tree.root = copy_relation(from.root);
     }
 
     query::query_builder tree;  ///< relations, expressions, lists, sort keys and sources
-    bool is_whole() const { return room_ > 0; }
+    constexpr bool is_whole() const { return room_ > 0; }
 
 private:
-    bool take_room() { return room_ > 0 && --room_ > 0; }
+    /// The copies of a CTE's body, one for each naming of the sources that it reads from outside.
+    struct common_body {
+        source_set outer_sources;
+        growing_array<growing_array<node>> namings;
+        growing_array<node> copies;
+    };
 
-    node copy_relation(node number) {
+    constexpr bool take_room() { return room_ > 0 && --room_ > 0; }
+
+    constexpr node copy_relation(node number) {
         if (number == none || !take_room()) return none;
         check_cancelled();
         relation r = old_.relations[number];
@@ -56,19 +60,24 @@ private:
         return copy;
     }
 
-    node copy_body(node number) {
-        auto const [outer, is_new] = outer_sources_.try_emplace(number);
-        if (is_new) outer->second = uses_of_relation(old_, number);
-        std::vector<node> key{number};
+    constexpr node copy_body(node number) {
+        bodies_.resize(old_.relations.size());
+        common_body& body = bodies_[number];
+        if (body.copies.empty()) body.outer_sources = uses_of_relation(old_, number);
+        growing_array<node> naming;
         for (std::size_t s = 0; s < renamed_.size(); ++s) {
-            if (outer->second.has(static_cast<node>(s))) key.push_back(renamed_[s]);
+            if (body.outer_sources.has(static_cast<node>(s))) naming.push_back(renamed_[s]);
         }
-        auto const [body, is_first] = bodies_.try_emplace(key);
-        if (is_first) body->second = copy_relation(number);
-        return body->second;
+        for (std::size_t i = 0; i < body.copies.size(); ++i) {
+            if (body.namings[i] == naming) return body.copies[i];
+        }
+        node const copy = copy_relation(number);
+        body.namings.push_back(naming);
+        body.copies.push_back(copy);
+        return copy;
     }
 
-    node copy_expression(node number) {
+    constexpr node copy_expression(node number) {
         if (number == none || !take_room()) return none;
         expression e = old_.expressions[number];
         if (e.kind == expression_kind::column) e.source = renamed_[e.source];
@@ -80,7 +89,7 @@ private:
     }
 
     /// The last of each `stride` entries is an expression.
-    query::slice copy_list(query::slice list, node stride = 1) {
+    constexpr query::slice copy_list(query::slice list, node stride = 1) {
         query::slice const copy = tree.add_list(old_.list(list));
         for (node i = stride - 1; i < list.count; i += stride) {
             tree.lists[copy.first + i] = copy_expression(old_.lists[list.first + i]);
@@ -88,7 +97,7 @@ private:
         return copy;
     }
 
-    query::slice copy_keys(query::slice keys) {
+    constexpr query::slice copy_keys(query::slice keys) {
         query::slice const copy = tree.add_keys(old_.keys(keys));
         for (node i = 0; i < keys.count; ++i) {
             tree.sort_keys[copy.first + i].expression = copy_expression(old_.sort_keys[keys.first + i].expression);
@@ -98,16 +107,15 @@ private:
 
     query_view old_;
     std::size_t room_;
-    std::vector<bool> visited_;
-    std::vector<node> renamed_;  ///< by source: its newest copy
-    std::map<node, source_set> outer_sources_;
-    std::map<std::vector<node>, node> bodies_;
+    growing_array<std::uint8_t> visited_;
+    growing_array<node> renamed_;        ///< by source: its newest copy
+    growing_array<common_body> bodies_;  ///< by relation; empty without CTEs
 };
 
 }  // namespace detail
 
 /// Returns false, and leaves `q` as it is, if the tree would have `most_nodes` relations and expressions or more.
-inline bool compact(query::query_builder& q, std::size_t most_nodes) {
+constexpr bool compact(query::query_builder& q, std::size_t most_nodes) {
     detail::tree_copier copier(q, most_nodes);
     if (!copier.is_whole()) return false;
     q.relations = std::move(copier.tree.relations);

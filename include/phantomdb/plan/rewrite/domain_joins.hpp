@@ -106,7 +106,8 @@ public:
                                          .detail = detail_,
                                          .partition = q.add_list(keys)},
                                         {rows.number}, "outer");
-        conditions.insert(conditions.begin(), same_number(column(rel(result).source, 0), rows.number));
+        conditions.push_back(same_number(column(rel(result).source, 0), rows.number));
+        std::rotate(conditions.begin(), conditions.end() - 1, conditions.end());
         rel(result).expressions = q.add_list(conditions);
         return result;
     }

@@ -12,7 +12,7 @@ class project_folder : query_editor {
 public:
     using query_editor::query_editor;
 
-    void run() {
+    constexpr void run() {
         readers_.resize(q.sources.size());
         for (node e = 0; e < static_cast<node>(q.expressions.size()); ++e) note_reader(e);
         room_ = q.expressions.size() * 2 + 1000;
@@ -20,16 +20,17 @@ public:
     }
 
 private:
-    void note_reader(node e) {
+    constexpr void note_reader(node e) {
         if (expr(e).kind == expression_kind::column) readers_[expr(e).source].push_back(e);
     }
 
     /// `is_optional`: an outer join above may make all columns null.
-    node fold(node number, bool is_positional, bool is_optional) {
+    constexpr node fold(node number, bool is_positional, bool is_optional) {
         check_cancelled();
         relation const r = rel(number);
         if (r.kind == relation_kind::common) return number;
-        bool const is_one_row = r.kind == relation_kind::values && r.width > 0 && r.expressions.count == r.width;
+        bool const is_one_row = r.kind == relation_kind::values && r.width > 0 && r.expressions.count == r.width &&
+                                !view().is_list(q.lists[r.expressions.first]);
         if (!is_positional && (r.kind == relation_kind::project || is_one_row) && substitute(r, is_optional)) {
             return is_one_row ? q.add(relation{}) : fold(r.left, false, is_optional);
         }
@@ -48,17 +49,18 @@ private:
     }
 
     /// Returns true if nothing reads the columns of `project` any more.
-    bool substitute(relation const& project, bool is_optional) {
+    constexpr bool substitute(relation const& project, bool is_optional) {
         nodes const definitions = list(project.expressions);
         nodes readers = readers_[project.source];
-        std::erase_if(readers, [&](node e) { return expr(e).source != project.source; });
-        std::vector<std::size_t> reads(definitions.size());
+        readers.erase_if([&](node e) { return expr(e).source != project.source; });
+        growing_array<std::size_t> reads(definitions.size());
         bool folds = project.left == none || !has_relation(view(), project.left, changes_or_locks);
         for (node reader : readers) {
             ++reads[expr(reader).column];
             folds = folds && expr(reader).type.id == expr(definitions[expr(reader).column]).type.id;
         }
-        source_set const below = project.left == none ? source_set() : visible(view(), project.left);
+        source_set below;
+        if (project.left != none) below = visible(view(), project.left);
         std::size_t growth = 0;
         for (std::size_t i = 0; i < definitions.size(); ++i) {
             expression const e = expr(definitions[i]);
@@ -82,7 +84,7 @@ private:
         return true;
     }
 
-    bool does_something(node number) const {
+    constexpr bool does_something(node number) const {
         expression const& e = expr(number);
         bool found = e.kind == expression_kind::call && signature_of(e.function).changes() == volatility::volatile_;
         for_each_operand(view(), e, [&](node operand) { found = found || does_something(operand); });
@@ -90,14 +92,14 @@ private:
     }
 
     /// Makes an expression null, so that its columns do not count as read.
-    void discard(node number) {
+    constexpr void discard(node number) {
         for (node operand : arguments(number)) discard(operand);
         node const null = null_of(expr(number).type);
         expr(number) = expr(null);
     }
 
-    std::vector<nodes> readers_;  ///< by source: expressions that are, or were, its columns
-    std::size_t room_ = 0;        ///< for new expressions
+    growing_array<nodes> readers_;  ///< by source: expressions that are, or were, its columns
+    std::size_t room_ = 0;          ///< for new expressions
 };
 
 }  // namespace phantomdb::plan

@@ -14,12 +14,12 @@ class index_end_reader : query_editor {
 public:
     using query_editor::query_editor;
 
-    void run() {
+    constexpr void run() {
         for (node number = 0, before = relation_count(); number < before; ++number) {
             relation const r = rel(number);
             if (r.kind != relation_kind::aggregate || r.expressions.count != 0 || r.aggregates.count == 0) continue;
             nodes calls = list(r.aggregates);
-            if (!std::ranges::all_of(calls, [&](node call) { return order_for(call, r.left).has_value(); })) continue;
+            if (!holds_for_all(calls, [&](node call) { return order_for(call, r.left).has_value(); })) continue;
             if (calls.size() == 1) {
                 rel(number).left = first_row(r.left, *order_for(calls[0], r.left));
                 continue;
@@ -38,7 +38,7 @@ public:
 
 private:
     /// The order whose first row answers an aggregate, if an index has that order and its bounds decide all conditions.
-    std::optional<query::sort_key> order_for(node call, node input) const {
+    constexpr std::optional<query::sort_key> order_for(node call, node input) const {
         std::string_view const name = signature_of(expr(call).aggregate).name;
         nodes conditions;
         relation const& table = rel(below_filters(input, conditions));
@@ -63,7 +63,7 @@ private:
         return {};
     }
 
-    node first_row(node input, query::sort_key const& key) {
+    constexpr node first_row(node input, query::sort_key const& key) {
         node const values = filtered(input, {operation(expression_kind::is_not_null, {key.expression})});
         node const sorted = q.add(relation{.kind = relation_kind::sort, .left = values, .sort = q.add_keys({key})});
         return q.add(relation{.kind = relation_kind::limit, .left = sorted, .limit = constant(type_id::int8, 1)});

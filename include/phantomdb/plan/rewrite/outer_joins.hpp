@@ -6,6 +6,7 @@
 
 #include <phantomdb/plan/access_path.hpp>
 #include <phantomdb/plan/rewrite/query_editor.hpp>
+#include <vector>
 
 namespace phantomdb::plan {
 

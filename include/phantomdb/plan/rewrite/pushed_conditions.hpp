@@ -15,14 +15,14 @@ class condition_pusher : query_editor {
 public:
     using query_editor::query_editor;
 
-    void run() {
+    constexpr void run() {
         most_expressions_ = q.expressions.size() * 4 + 1000 + room_for_branches();
         rewrite_each_query([&](node top, bool) { return push(top, {}); });
     }
 
 private:
     /// A condition is copied for both sides of each set operation, and once more in each branch. A table with children has many.
-    std::size_t room_for_branches() const {
+    constexpr std::size_t room_for_branches() const {
         constexpr std::size_t most = std::size_t{1} << 21;
         std::size_t operations = 0, size = 0;
         for (relation const& r : q.relations) operations += r.kind == relation_kind::set_operation;
@@ -35,7 +35,7 @@ private:
     }
 
     /// The relation with `conditions` applied to its rows.
-    node push(node number, nodes conditions) {
+    constexpr node push(node number, nodes conditions) {
         check_cancelled();
         relation const r = rel(number);
         if (r.kind == relation_kind::filter) {
@@ -69,7 +69,7 @@ private:
     }
 
     /// The conditions decide which rows are locked. They also stay above, because a lock may return a newer version of its row.
-    node push_below_locks(node number, nodes const& conditions) {
+    constexpr node push_below_locks(node number, nodes const& conditions) {
         node lowest = number;
         while (rel(rel(lowest).left).kind == relation_kind::lock_rows) lowest = rel(lowest).left;
         nodes below;
@@ -83,7 +83,7 @@ private:
         return filtered(number, conditions);
     }
 
-    node push_into_join(node number, nodes const& conditions) {
+    constexpr node push_into_join(node number, nodes const& conditions) {
         relation const r = rel(number);
         source_set const left_sources = visible(view(), r.left), right_sources = visible(view(), r.right);
         nodes left, right, on, staying;
@@ -103,7 +103,7 @@ private:
         return filtered(number, staying);
     }
 
-    bool passes(relation const& r, node condition) const {
+    constexpr bool passes(relation const& r, node condition) const {
         if (!is_movable(view(), condition) && !(leads_to_lock(r) && has_constant_subqueries(condition))) return false;
         if (uses(view(), condition).empty()) return false;
         switch (r.kind) {
@@ -128,7 +128,7 @@ private:
     }
 
     /// Whether only sorts, projects and filters lie between `r` and a lock below it.
-    bool leads_to_lock(relation const& r) const {
+    constexpr bool leads_to_lock(relation const& r) const {
         if (r.kind == relation_kind::lock_rows) return true;
         bool const keeps_rows =
             r.kind == relation_kind::sort || r.kind == relation_kind::project || r.kind == relation_kind::filter;
@@ -137,18 +137,18 @@ private:
 
     /// Whether an expression would be movable but for scalar subqueries that have one value for the whole statement. A copy shares
     /// these until `compact` separates them.
-    bool has_constant_subqueries(node number) const {
+    constexpr bool has_constant_subqueries(node number) const {
         expression const& e = view().expressions[number];
         if (is_volatile(view(), number)) return false;
         if (e.relation != none) {
             return e.kind == expression_kind::scalar_subquery && uses_of_relation(view(), e.relation).empty() &&
                    !has_effects(view(), e.relation);
         }
-        return std::ranges::all_of(arguments(number), [&](node part) { return has_constant_subqueries(part); });
+        return holds_for_all(arguments(number), [&](node part) { return has_constant_subqueries(part); });
     }
 
     /// Whether the columns of `r` in a condition can be computed below it, and there is room for that.
-    bool has_definitions(relation const& r, node condition) const {
+    constexpr bool has_definitions(relation const& r, node condition) const {
         bool has_all = true;
         std::size_t size = q.expressions.size();
         column_walk(view(), [&](node e) {
@@ -163,7 +163,7 @@ private:
     }
 
     /// Whether a condition cannot split a group, as `x::text = '1.0'` would that of 1.0 and 1.00.
-    bool treats_equals_alike(node condition) const {
+    constexpr bool treats_equals_alike(node condition) const {
         bool is_exact = true;
         column_walk(view(), [&](node e) {
             type_id const type = expr(e).type.id;
@@ -174,10 +174,10 @@ private:
     }
 
     /// Whether an expression reads `sources` through `keys` alone.
-    bool asks_keys(nodes const& keys, source_set const& sources, node number) const {
-        if (std::ranges::any_of(keys, [&](node key) { return same_expression(view(), key, number); })) return true;
+    constexpr bool asks_keys(nodes const& keys, source_set const& sources, node number) const {
+        if (holds_for_any(keys, [&](node key) { return same_expression(view(), key, number); })) return true;
         if (expr(number).kind == expression_kind::column) return !sources.has(expr(number).source);
-        return std::ranges::all_of(arguments(number), [&](node part) { return asks_keys(keys, sources, part); });
+        return holds_for_all(arguments(number), [&](node part) { return asks_keys(keys, sources, part); });
     }
 
     std::size_t most_expressions_ = 0;

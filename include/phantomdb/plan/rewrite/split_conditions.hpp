@@ -15,7 +15,7 @@ class condition_splitter : query_editor {
 public:
     using query_editor::query_editor;
 
-    void run() {
+    constexpr void run() {
         for (node r = 0; r < relation_count(); ++r) {
             if (rel(r).kind != relation_kind::filter && rel(r).kind != relation_kind::join) continue;
             nodes written, conjuncts;
@@ -29,21 +29,21 @@ public:
     }
 
 private:
-    void split(node condition, nodes& into) {
+    constexpr void split(node condition, nodes& into) {
         nodes written;
         flatten(expression_kind::logical_or, condition, written);
-        std::vector<nodes> sides;
+        growing_array<nodes> sides;
         for (node side : written) flatten(expression_kind::logical_and, side, sides.emplace_back());
         for (node part : nodes(sides[0])) {
             check_cancelled();
             auto const is_same = [&](node other) { return same_expression(view(), part, other); };
-            auto const has_it = [&](nodes const& side) { return std::ranges::any_of(side, is_same); };
-            if (!cannot_fail(view(), part) || !std::ranges::all_of(sides, has_it)) continue;
+            auto const has_it = [&](nodes const& side) { return holds_for_any(side, is_same); };
+            if (!cannot_fail(view(), part) || !holds_for_all(sides, has_it)) continue;
             into.push_back(part);
-            for (nodes& side : sides) std::erase_if(side, is_same);
+            for (nodes& side : sides) side.erase_if(is_same);
         }
         if (!add_parts(sides, into, [](node) { return true; })) return;  // a side that demands nothing more holds
-        if (std::ranges::all_of(sides, [](nodes const& side) { return side.size() == 1; })) return;
+        if (holds_for_all(sides, [](nodes const& side) { return side.size() == 1; })) return;
 
         source_set const used = uses(view(), into.back());
         for (node source = 0; source < static_cast<node>(q.sources.size()); ++source) {
@@ -64,7 +64,7 @@ private:
         }
     }
 
-    bool is_largest(node source, source_set const& among) const {
+    constexpr bool is_largest(node source, source_set const& among) const {
         double own = 0, others = 0;
         for (relation const& r : q.relations) {
             if (r.kind == relation_kind::table && among.has(r.source))
@@ -73,7 +73,7 @@ private:
         return own > others;
     }
 
-    void add_index_list(std::vector<nodes> const& sides, node source, nodes& into) {
+    constexpr void add_index_list(growing_array<nodes> const& sides, node source, nodes& into) {
         node const home = q.sources[source].relation;
         if (home == none || rel(home).kind != relation_kind::table) return;
         for (index_facts const& index : tables[rel(home).table].indexes) {
@@ -88,11 +88,11 @@ private:
 
     /// Adds the OR of the chosen parts of all sides. Returns false if a side has none.
     template <class Choose>
-    bool add_parts(std::vector<nodes> const& sides, nodes& into, Choose is_chosen) {
+    constexpr bool add_parts(growing_array<nodes> const& sides, nodes& into, Choose is_chosen) {
         nodes alternatives;
         for (nodes parts : sides) {
             check_cancelled();
-            std::erase_if(parts, [&](node part) { return !is_chosen(part); });
+            parts.erase_if([&](node part) { return !is_chosen(part); });
             if (parts.empty()) return false;
             alternatives.push_back(combined(expression_kind::logical_and, parts));
         }

@@ -10,6 +10,7 @@
 #include <phantomdb/query/function_resolution.hpp>
 
 #include <set>
+#include <vector>
 
 namespace phantomdb::plan {
 

@@ -117,7 +117,7 @@ private:
             nodes& parts = sides.emplace_back();
             flatten(expression_kind::logical_and, side, parts);
             // A part may fail for rows that the others rule out, unless an index has computed it for all rows.
-            std::erase_if(parts, [&](node part) {
+            parts.erase_if([&](node part) {
                 return bounded_column(part) == none || !(cannot_fail(view(), part) || leads_index(part));
             });
             if (std::ranges::none_of(parts, leads_index)) return {};

@@ -1,7 +1,7 @@
 /// @file Defines the rewrite `unnest_subqueries`, which makes joins of subqueries, outer ones first.
 ///
 /// 1. Where only filters and joins lie between a subquery and its conditions on outer columns, these move up: EXISTS and IN become semi joins,
-///    NOT EXISTS an anti join, a LATERAL join an ordinary one.
+///    NOT EXISTS an anti join, a LATERAL join an ordinary one (plan/rewrite/semi_joins.hpp).
 /// 2. Any other correlated subquery becomes a domain join (plan/rewrite/domain_joins.hpp), and its expression a column of that.
 /// 3. With a subquery in its ON, `a LEFT JOIN b ON c` is taken as `a LEFT JOIN LATERAL (b WHERE c)`, to which the above applies.
 /// 4. In the ON of a full join, a subquery in a key is joined to the key's side. Others move above it (plan/rewrite/split_full_joins.hpp).
@@ -12,10 +12,12 @@
 
 #include <phantomdb/plan/recheck.hpp>
 #include <phantomdb/plan/rewrite/domain_joins.hpp>
+#include <phantomdb/plan/rewrite/semi_joins.hpp>
 #include <phantomdb/plan/rewrite/split_full_joins.hpp>
 
 #include <map>
 #include <set>
+#include <vector>
 
 namespace phantomdb::plan {
 
@@ -25,10 +27,10 @@ struct unnesting_choice {
     std::set<node> exceptions{};
 };
 
-class subquery_unnester : query_editor {
+class subquery_unnester : semi_join_maker {
 public:
     subquery_unnester(query::query_builder& query, unnesting_choice const& choice)
-        : query_editor(query, {}), choice_(choice) {}
+        : semi_join_maker(query, {}), choice_(choice) {}
 
     /// Returns the subqueries about which the choice was asked.
     std::set<node> run() {
@@ -229,7 +231,8 @@ private:
         for (node c : conjuncts) (has_subquery(view(), c) ? nested : plain).push_back(c);
         input = filtered(input, plain);
         for (node c : nested) {
-            if (node const join = as_semi_join(input, c, around); join != none) {
+            auto const choose = [&](node subquery, nodes const&) { return is_chosen(subquery); };
+            if (node const join = as_semi_join(input, c, around.is_repeated, choose); join != none) {
                 rel(join).right = visit(rel(join).right, {around.is_positional, around.is_repeated});
                 input = join;
                 continue;
@@ -238,11 +241,6 @@ private:
             input = filtered(input, {c});
         }
         return input;
-    }
-
-    bool is_one_table(node number) const {
-        nodes conditions;
-        return rel(below_filters(number, conditions)).kind == relation_kind::table;
     }
 
     /// A domain join reads all outer rows first. That must lock no further rows, and must end.
@@ -267,103 +265,6 @@ private:
         return can_read_ahead(input, around) &&
                can_lift(input, subquery.relation, subquery.kind != expression_kind::quantified) &&
                !(is_exists && may_stop_recursion(view(), deciding_rows(subquery.relation), true));
-    }
-
-    static bool holds_for_all_rows(relation const& r) {
-        return r.kind == relation_kind::filter || (r.kind == relation_kind::join && r.join == join_kind::inner);
-    }
-
-    /// Collects the conjuncts that use `outer`. Returns false if anything else does, or they cannot move to the top.
-    bool find_ties(node number, source_set const& outer, nodes& ties) const {
-        relation const& r = rel(number);
-        bool const is_left_join = r.kind == relation_kind::join && r.join == join_kind::left_outer;
-        if (!holds_for_all_rows(r) && !is_left_join) return !uses_of_relation(view(), number).touches(outer);
-        if (!find_ties(r.left, outer, ties)) return false;
-        if (is_left_join ? uses_of_relation(view(), r.right).touches(outer)
-                         : r.right != none && !find_ties(r.right, outer, ties)) {
-            return false;
-        }
-        for (node c : list(r.expressions)) {
-            if (!uses(view(), c).touches(outer)) continue;
-            if (is_left_join || has_subquery(view(), c)) return false;
-            ties.push_back(c);
-        }
-        return true;
-    }
-
-    void remove_ties(node number, source_set const& outer) {
-        relation const r = rel(number);
-        if (r.kind != relation_kind::filter && r.kind != relation_kind::join) return;
-        nodes conjuncts = list(r.expressions);
-        std::erase_if(conjuncts, [&](node c) { return uses(view(), c).touches(outer); });
-        rel(number).expressions = q.add_list(conjuncts);
-        remove_ties(r.left, outer);
-        if (r.right != none) remove_ties(r.right, outer);
-    }
-
-    /// What decides whether a relation has any row.
-    node deciding_rows(node number) const {
-        for (;; number = rel(number).left) {
-            relation const& r = rel(number);
-            bool const keeps_one =
-                r.kind == relation_kind::limit && r.offset == none && literal_count(view(), r.limit) > 0;
-            bool const keeps_some =
-                r.kind == relation_kind::project || r.kind == relation_kind::sort || r.kind == relation_kind::distinct;
-            if (!keeps_one && !keeps_some) return number;
-        }
-    }
-
-    /// The conjuncts that hold for the rows that `x = any (subquery)` is true of. `rows` is set to what they are conditions on.
-    nodes membership(expression const& test, node& rows) {
-        node const operand = q.lists[test.arguments.first];
-        rows = test.relation;
-        node value = column(result_source(view(), rows), 0);
-        while (rel(rows).kind == relation_kind::project && uses(view(), value).has(rel(rows).source)) {
-            nodes const definitions = list(rel(rows).expressions);
-            auto const is_small = [&](node e) {
-                return is_movable(view(), e) && size_of(view(), e) * size_of(view(), value) < 1000;
-            };
-            if (!std::ranges::all_of(definitions, is_small)) break;
-            value = copied(value, rel(rows).source, definitions);
-            rows = rel(rows).left;
-        }
-        bool const is_row = is_row_membership(view(), test);
-        nodes conjuncts;
-        flatten(expression_kind::logical_and, is_row ? value : compared(test.function, operand, value), conjuncts);
-        return conjuncts;
-    }
-
-    /// Step 1 for a conjunct over `input`; none where it does not apply.
-    node as_semi_join(node input, node conjunct, surroundings around) {
-        bool is_negated = false;
-        for (; expr(conjunct).kind == expression_kind::logical_not; is_negated = !is_negated)
-            conjunct = arguments(conjunct)[0];
-        expression const e = expr(conjunct);
-        bool const is_in = e.kind == expression_kind::quantified && !e.flag && !is_negated &&
-                           is_movable(view(), arguments(conjunct)[0]);
-        if ((!is_in && e.kind != expression_kind::exists) || has_effects(view(), e.relation)) return none;
-        // By itself it is computed once a statement, as a join once a run.
-        if (around.is_repeated && uses_of_relation(view(), e.relation).empty()) return none;
-        source_set const outer = visible(view(), input);
-        node rows = deciding_rows(e.relation);
-        nodes const tests = is_in ? membership(e, rows) : nodes();
-        nodes ties;
-        if (!find_ties(rows, outer, ties)) return none;
-        if (is_in && !ties.empty()) {  // the ties may keep rows away for which the rest fails
-            nodes all = tests;
-            below_filters(rows, all);
-            if (!std::ranges::all_of(all, [&](node c) { return cannot_fail(view(), c); })) return none;
-        }
-        append(ties, tests);
-        source_set const inner = visible(view(), rows);
-        bool const has_key = std::ranges::any_of(ties, [&](node c) {
-            return comparison_of(view(), expr(c)) == comparison::equal && uses(view(), c).touches(outer) &&
-                   uses(view(), c).touches(inner);
-        });
-        // One table can be looked up by the join as well.
-        if (!has_key || (!is_one_table(rows) && !is_chosen(e.relation))) return none;
-        remove_ties(rows, outer);
-        return joined(is_negated != e.flag ? join_kind::anti : join_kind::semi, input, rows, ties);
     }
 
     /// An expression is computed where earlier operands of `parent` leave the result open.

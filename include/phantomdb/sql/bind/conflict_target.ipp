@@ -1,8 +1,8 @@
 /// @file Implements which unique index ON CONFLICT means.
 #pragma once
 
+#include <phantomdb/query/code_writer.hpp>
 #include <phantomdb/sql/bind/binding.hpp>
-#include <phantomdb/sql/bind/code_writer.hpp>
 #include <phantomdb/sql/bind/implication.hpp>
 
 #include <algorithm>

@@ -1,9 +1,9 @@
 /// @file Defines how the rules of a table are written down for programs without a parser (schema/expression_code.hpp).
 #pragma once
 
+#include <phantomdb/query/code_writer.hpp>
 #include <phantomdb/query/ir.hpp>
 #include <phantomdb/schema/descriptor.hpp>
-#include <phantomdb/sql/bind/code_writer.hpp>
 
 #include <optional>
 #include <string>

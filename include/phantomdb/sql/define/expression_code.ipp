@@ -61,10 +61,10 @@ std::optional<schema::table_descriptor> with_codes(session_context& session, sch
             parsed_script const script = parse("SELECT (" + expression + ")" + behind);
             context.assigned_to = {wanted};
             bound_statement const bound = sql::bind(script.statements().front().node, script.text(), context);
-            if (!bound.calls.empty()) return untranslatable_code();  // only a session runs routines
+            if (!bound.calls.empty()) return query::untranslatable_code();  // only a session runs routines
             return code_over_parameters(bound.query.view());
         } catch (error const&) {  // whoever binds it next says what is wrong
-            return untranslatable_code();
+            return query::untranslatable_code();
         }
     };
     schema::table_descriptor made = table;

@@ -2,7 +2,7 @@
 #pragma once
 
 #include <phantomdb/plan/expression_facts.hpp>
-#include <phantomdb/sql/bind/code_writer.hpp>
+#include <phantomdb/query/code_writer.hpp>
 #include <phantomdb/sql/bind/implication.hpp>
 #include <phantomdb/sql/index/planning.hpp>
 #include <phantomdb/table/index/index_rows.hpp>

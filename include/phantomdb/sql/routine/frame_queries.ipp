@@ -3,7 +3,7 @@
 
 #include <phantomdb/catalog/routine_text.hpp>
 #include <phantomdb/exec/vector/chunk_flow.hpp>
-#include <phantomdb/sql/bind/code_writer.hpp>
+#include <phantomdb/query/code_writer.hpp>
 #include <phantomdb/sql/bind/lineage.hpp>
 #include <phantomdb/sql/instance_state.hpp>
 #include <phantomdb/sql/parse/escaped_strings.hpp>

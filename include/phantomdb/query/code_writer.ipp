@@ -1,11 +1,11 @@
+/// @file Translates expressions of the query IR into `schema::expression_code`.
 #pragma once
 
-#include <phantomdb/sql/bind/binder.hpp>
-#include <phantomdb/sql/bind/code_writer.hpp>
+#include <phantomdb/query/code_writer.hpp>
 
 #include <algorithm>
 
-namespace phantomdb::sql {
+namespace phantomdb::query {
 
 namespace {
 
@@ -14,15 +14,15 @@ using code = schema::expression_code;
 /// Writes one bound expression over the columns of a table.
 class code_writer {
 public:
-    explicit code_writer(query::query_view const& bound) : q_(bound) {}
+    explicit code_writer(query_view const& bound) : q_(bound) {}
 
     code run() {
         auto const& root = q_.relations[static_cast<std::size_t>(q_.root)];
-        if (root.kind != query::relation_kind::project) return beyond();
+        if (root.kind != relation_kind::project) return beyond();
         write(q_.list(root.expressions)[0]);
         return can_say_all_ ? std::move(made_) : beyond();
     }
-    code over(query::node expression, query::node source) {
+    code over(node expression, node source) {
         only_source_ = source;
         write(expression);
         return std::move(made_);
@@ -34,29 +34,28 @@ public:
     }
 
 private:
-    bool is_beyond_source(query::expression const& e) const {
+    bool is_beyond_source(expression const& e) const {
         constexpr std::size_t most_parts = 4096;
-        if (e.kind == query::expression_kind::column) return e.source != only_source_ || q_.is_row_key(e);
-        return e.kind == query::expression_kind::parameter || made_.parts.size() > most_parts;
+        if (e.kind == expression_kind::column) return e.source != only_source_ || q_.is_row_key(e);
+        return e.kind == expression_kind::parameter || made_.parts.size() > most_parts;
     }
 
-    std::uint32_t write(query::node number) {
-        using kind = query::expression_kind;
-        query::expression const& e = q_.expressions[static_cast<std::size_t>(number)];
-        if (only_source_ != query::none && is_beyond_source(e)) {
+    std::uint32_t write(node number) {
+        using kind = expression_kind;
+        expression const& e = q_.expressions[static_cast<std::size_t>(number)];
+        if (only_source_ != none && is_beyond_source(e)) {
             made_.parts.emplace_back();
             return static_cast<std::uint32_t>(made_.parts.size() - 1);
         }
-        if (e.kind == kind::column && only_source_ == query::none) {
-            query::node const defined_by = q_.sources[static_cast<std::size_t>(e.source)].relation;
+        if (e.kind == kind::column && only_source_ == none) {
+            node const defined_by = q_.sources[static_cast<std::size_t>(e.source)].relation;
             auto const& below = q_.relations[static_cast<std::size_t>(defined_by)];
-            if (below.kind ==
-                query::relation_kind::project)  // what is assigned to a column is converted above the rest
+            if (below.kind == relation_kind::project)  // what is assigned to a column is converted above the rest
                 return write(q_.list(below.expressions)[static_cast<std::size_t>(e.column)]);
-            can_say_all_ = can_say_all_ && below.kind == query::relation_kind::table && !q_.is_row_key(e);
+            can_say_all_ = can_say_all_ && below.kind == relation_kind::table && !q_.is_row_key(e);
         }
         code::part one;
-        for (query::node const operand : q_.list(e.arguments)) one.operands.push_back(write(operand));
+        for (node const operand : q_.list(e.arguments)) one.operands.push_back(write(operand));
         one.type = e.type;
         one.flag = e.flag;
         switch (e.kind) {
@@ -71,7 +70,7 @@ private:
             case kind::literal: {
                 one.what = code::step::literal;
                 auto const& held = q_.literals[static_cast<std::size_t>(e.detail)];
-                if (!held.null) one.constant = value(held.type, query::datum_of(q_, held));
+                if (!held.null) one.constant = value(held.type, datum_of(q_, held));
                 break;
             }
             case kind::call: one.what = code::step::call, name_function(one, e.function); break;
@@ -103,20 +102,20 @@ private:
         for (type_id& type : one.signature) type = as_in_stored_signature(type);
     }
 
-    query::query_view q_;
+    query_view q_;
     code made_;
-    query::node only_source_ = query::none;
+    node only_source_ = none;
     bool can_say_all_ = true;
 };
 
 }  // namespace
 
-schema::expression_code code_over_source(query::query_view const& q, query::node expression, query::node source) {
+schema::expression_code code_over_source(query_view const& q, node expression, node source) {
     return code_writer(q).over(expression, source);
 }
 
-schema::expression_code code_over_parameters(query::query_view const& bound) { return code_writer(bound).run(); }
+schema::expression_code code_over_parameters(query_view const& bound) { return code_writer(bound).run(); }
 
 schema::expression_code untranslatable_code() { return code_writer::beyond(); }
 
-}  // namespace phantomdb::sql
+}  // namespace phantomdb::query

@@ -1,0 +1,83 @@
+// typed_tpch FOLDER ROUNDS [QUERY...]: runs TPC-H as constants and as SQL text in turns, and compares rows and times.
+// FOLDER has a CSV file for each table and the texts q01.sql to q22.sql; `tools/bench typed` makes them.
+#include <phantomdb/sql.hpp>
+
+#include <cmath>
+#include <cstdio>
+#include <cstdlib>
+#include <filesystem>
+#include <fstream>
+#include <iterator>
+#include <set>
+
+#include "timing.hpp"
+#include "tpch_schema.hpp"
+
+namespace {
+
+namespace pdb = phantomdb;
+using bench::tpch::text_rows;
+
+void load(pdb::connection& sql, std::filesystem::path const& folder) {
+    for (std::string const table : {"region", "nation", "supplier", "customer", "part", "partsupp", "orders", "lineitem"}) {
+        if (sql.query("select from " + table + " limit 1").size() != 0) continue;
+        std::fprintf(stderr, "loading %s\n", table.c_str());
+        sql.run("copy " + table + " from $path$" + (folder / (table + ".csv")).string() + "$path$ (format csv, header)");
+        sql.run("checkpoint");
+    }
+    sql.run("analyze");
+}
+
+text_rows ask(pdb::connection& sql, std::string const& text) {
+    text_rows rows;
+    sql.each(text, [&](pdb::sql_row const& row) {
+        rows.emplace_back();
+        for (std::size_t i = 0; i < row.size(); ++i) rows.back() += row[i].text() + "|";
+    });
+    return rows;
+}
+
+int run(std::filesystem::path const& folder, int rounds, std::set<std::string> const& only) {
+    auto const data = pdb::instance::open(folder / "typed", {.settings = {{"shared_buffers", "3GB"}, {"fsync", "off"}}});
+    bench::tpch::database const db(data);
+    pdb::connection sql(data);
+    load(sql, folder);
+    auto queries = bench::tpch::first_queries();
+    std::ranges::copy(bench::tpch::middle_queries(), std::back_inserter(queries));
+    std::ranges::copy(bench::tpch::last_queries(), std::back_inserter(queries));
+    double log_sum = 0;
+    int count = 0, wrong = 0;
+    std::printf("| Query | Constant (ms) | SQL (ms) | Ratio |\n|---|---:|---:|---:|\n");
+    for (std::size_t i = 0; i < queries.size(); ++i) {
+        std::string const name = (i < 9 ? "q0" : "q") + std::to_string(i + 1);
+        if (!only.empty() && !only.contains(name)) continue;
+        if (!only.empty()) std::fputs(queries[i].explain().c_str(), stderr);
+        std::ifstream file(folder / (name + ".sql"));
+        std::string const text(std::istreambuf_iterator<char>(file), {});
+        text_rows expected = ask(sql, text), rows;  // This run also fills the cache.
+        std::vector<double> typed_s, sql_s;
+        for (int round = 0; round < rounds; ++round) {
+            typed_s.push_back(bench::processor_s([&] { rows = queries[i].run(db); }));
+            sql_s.push_back(bench::processor_s([&] { expected = ask(sql, text); }));
+        }
+        bool const is_right = std::ranges::is_permutation(rows, expected);  // Rows with equal sort keys have no order.
+        double const ratio = bench::median(typed_s) / bench::median(sql_s);
+        std::printf("| %s | %.0f | %.0f | %.2f%s |\n", name.c_str(), 1000 * bench::median(typed_s), 1000 * bench::median(sql_s), ratio, is_right ? "" : ", WRONG ROWS");
+        std::fflush(stdout);
+        log_sum += std::log(ratio);
+        ++count;
+        wrong += is_right ? 0 : 1;
+    }
+    std::printf("| Geometric mean | | | %.2f |\n", std::exp(log_sum / count));
+    return wrong == 0 ? 0 : 1;
+}
+
+}  // namespace
+
+int main(int argc, char** argv) try {
+    if (argc < 3) throw std::invalid_argument("usage: typed_tpch FOLDER ROUNDS [QUERY...]");
+    return run(std::filesystem::absolute(argv[1]), std::max(1, std::stoi(argv[2])), {argv + 3, argv + argc});
+} catch (std::exception const& failure) {
+    std::fprintf(stderr, "%s\n", failure.what());
+    return 2;
+}

@@ -1,0 +1,181 @@
+/// @file Defines the typed operators that combine or keep whole queries: set operations, recursion, and CTEs with several readers.
+#pragma once
+
+#include <phantomdb/exec/typed/key_reader.hpp>
+#include <phantomdb/exec/typed/subquery.hpp>
+
+#include <cstddef>
+#include <cstdint>
+#include <tuple>
+#include <type_traits>
+#include <utility>
+
+namespace phantomdb::exec::detail {
+
+/// The columns of a source as one tuple, whatever operator has computed them.
+template <class Scope, node Source>
+struct derived_columns {
+    static constexpr array_view<query::column> columns = Scope::query.view().columns_of(Source);
+    using ordinals = std::make_index_sequence<columns.size()>;
+    template <std::size_t I>
+    using cell = std::conditional_t<columns[I].nullable, nullable<physical_type<columns[I].type.id>>, physical_type<columns[I].type.id>>;
+    template <std::size_t... I>
+    static auto cells_of(std::index_sequence<I...>) -> tuple_cells<cell<I>...>;
+
+    using cells = decltype(cells_of(ordinals{}));
+    using values = decltype(cells::values);
+    using row = source_row<Source, cells>;
+    using set = group_table<typename keys_policy<values>::type>;
+
+    /// Reads the result of the relation `Input`.
+    template <node Input, class Row>
+    static values read(Row const& input) {
+        constexpr node from = query::result_source(Scope::query.view(), Input);
+        return [&]<std::size_t... I>(std::index_sequence<I...>) {
+            return values(convert<cell<I>>(input.template get<from, static_cast<node>(I)>())...);
+        }(ordinals{});
+    }
+
+    /// Rows that outlive the batches they came in.
+    struct store {
+        object_list<values> rows;
+        arena memory;
+
+        void push(values const& one) { rows.push_back(kept(memory, row{{one}}).cells.values); }
+        void clear() { rows.clear(), memory.reset(); }
+    };
+
+    template <class Sink>
+    static flow_signal pass(values const& one, Sink& sink) {
+        row unit{{one}};
+        return sink(unit);
+    }
+    template <class Sink>
+    static flow_signal pass_all(object_list<values> const& rows, Sink& sink) {
+        for (values const& one : rows) {
+            if (pass(one, sink) == flow_signal::stop) return flow_signal::stop;
+        }
+        return flow_signal::more;
+    }
+
+private:
+    template <class To, class From>
+    static To convert(From const& value) {
+        if constexpr (is_nullable<To>) return value;
+        else return plain(value);
+    }
+};
+
+template <class Scope, node R, class Left, class Right>
+struct typed_set_operation {
+    static constexpr auto const& r = relation_at<Scope, R>;
+    using columns = derived_columns<Scope, r.source>;
+    using flow = row_flow<typename columns::row>;
+    static_assert(r.set == query::set_kind::union_ || !r.all, "the DSL has no INTERSECT ALL or EXCEPT ALL");
+
+    Left left;
+    Right right;
+
+    template <class Context, class Sink>
+    flow_signal run(Context& context, Sink&& sink) {
+        auto const run_left = [&](auto const& use) { return left.run(context, [&](auto& row) { return use(columns::template read<r.left>(row)); }); };
+        auto const run_right = [&](auto const& use) { return right.run(context, [&](auto& row) { return use(columns::template read<r.right>(row)); }); };
+        auto const pass = [&](auto const& values) { return columns::pass(values, sink); };
+        if constexpr (r.all) {
+            return run_left(pass) == flow_signal::stop ? flow_signal::stop : run_right(pass);
+        } else {
+            typename columns::set seen;
+            auto const pass_new = [&](auto const& values) { return seen.insert(values).second ? pass(values) : flow_signal::more; };
+            if constexpr (r.set == query::set_kind::union_) {
+                return run_left(pass_new) == flow_signal::stop ? flow_signal::stop : run_right(pass_new);
+            } else if constexpr (r.set == query::set_kind::except) {
+                run_right([&](auto const& values) { return seen.insert(values), flow_signal::more; });
+                return run_left(pass_new);
+            } else {
+                typename columns::set wanted;
+                run_right([&](auto const& values) { return wanted.insert(values), flow_signal::more; });
+                return run_left([&](auto const& values) { return wanted.find(values) == wanted.none ? flow_signal::more : pass_new(values); });
+            }
+        }
+    }
+};
+
+/// The cache has the rows of the previous round under this key, as a pointer to an `object_list` of tuples.
+constexpr node working_key(query::relation const& r) { return -2 - r.detail; }
+
+/// Passes each row on as soon as it is found, so that a limit ends a recursion that would not end by itself.
+template <class Scope, node R, class Start, class Step>
+struct typed_recursion {
+    static constexpr auto const& r = relation_at<Scope, R>;
+    using columns = derived_columns<Scope, r.source>;
+    using flow = row_flow<typename columns::row>;
+
+    Start start;
+    Step step;
+
+    template <class Context, class Sink>
+    flow_signal run(Context& context, Sink&& sink) {
+        typename columns::store previous, next;
+        std::conditional_t<r.all, no_key, typename columns::set> seen;
+        auto const add = [&](typename columns::values const& values) {
+            if constexpr (!r.all) {
+                if (!seen.insert(values).second) return flow_signal::more;
+            }
+            next.push(values);
+            return columns::pass(values, sink);
+        };
+        context.subqueries->template state_of<void const*>(working_key(r), [](void const*&) {}) = &previous.rows;
+        flow_signal signal = start.run(context, [&](auto& row) { return add(columns::template read<r.left>(row)); });
+        while (signal == flow_signal::more && !next.rows.empty()) {
+            context.call.check_cancelled();
+            std::swap(previous, next);
+            next.clear();
+            signal = step.run(context, [&](auto& row) { return add(columns::template read<r.right>(row)); });
+        }
+        return signal;
+    }
+};
+
+template <class Scope, node R>
+struct typed_working_rows {
+    using columns = derived_columns<Scope, relation_at<Scope, R>.source>;
+    using flow = row_flow<typename columns::row>;
+
+    template <class Context, class Sink>
+    flow_signal run(Context& context, Sink&& sink) {
+        void const* const rows = context.subqueries->template state_of<void const*>(working_key(relation_at<Scope, R>), [](void const*&) {});
+        return columns::pass_all(*static_cast<object_list<typename columns::values> const*>(rows), sink);
+    }
+};
+
+/// One reader of a CTE. The first reader computes all its rows.
+template <class Scope, node R>
+struct typed_common_rows {
+    static constexpr auto const& r = relation_at<Scope, R>;
+    using columns = derived_columns<Scope, r.source>;
+    using flow = row_flow<typename columns::row>;
+
+    template <class Context, class Sink>
+    flow_signal run(Context& context, Sink&& sink) {
+        return columns::pass_all(rows_of<first_reader>(context), sink);
+    }
+
+private:
+    /// All readers have the same column types, and share the store of the one with this source.
+    static constexpr node first_reader = [] {
+        node number = 0;
+        while (Scope::query.relations[number].kind != query::relation_kind::common || Scope::query.relations[number].left != r.left) ++number;
+        return Scope::query.relations[number].source;
+    }();
+
+    template <node Source, class Context>
+    static auto const& rows_of(Context& context) {
+        using first = derived_columns<Scope, Source>;
+        auto const fill = [&](typename first::store& kept_rows) {
+            run_subplan<Scope, r.left>(context, no_outer{}, [&](auto& row) { return kept_rows.push(first::template read<r.left>(row)), flow_signal::more; });
+        };
+        return context.subqueries->outermost().template state_of<typename first::store>(r.left, fill).rows;
+    }
+};
+
+}  // namespace phantomdb::exec::detail

@@ -1,0 +1,12 @@
+# query.generated    Random constant queries, with rewrites on and off, have the rows of their SQL. run.py tries other seeds.
+set(PHANTOMDB_QUERY_SEED 1 CACHE STRING "The seed of the generated constant queries")
+mark_as_advanced(PHANTOMDB_QUERY_SEED)
+set(source "${CMAKE_CURRENT_BINARY_DIR}/queries.cpp")
+add_custom_command(OUTPUT "${source}" DEPENDS generate.py VERBATIM
+                   COMMAND Python3::Interpreter "${CMAKE_CURRENT_SOURCE_DIR}/generate.py" "${source}" ${PHANTOMDB_QUERY_SEED} 24)
+add_executable(generated_queries "${source}")
+target_link_libraries(generated_queries PRIVATE phantomdb_sql)
+target_include_directories(generated_queries PRIVATE "${PROJECT_SOURCE_DIR}/tests")
+target_compile_options(generated_queries PRIVATE -O0 -w)  # Many of its subqueries get the warning about whole tables.
+add_test(NAME query.generated COMMAND generated_queries)
+set_tests_properties(query.generated PROPERTIES TIMEOUT 300 FIXTURES_REQUIRED programs)
