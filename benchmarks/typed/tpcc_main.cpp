@@ -50,7 +50,8 @@ private:
         return letters;
     }
     static std::string last_name(int number) {
-        static constexpr char const* syllables[] = {"BAR", "OUGHT", "ABLE", "PRI", "PRES", "ESE", "ANTI", "CALLY", "ATION", "EING"};
+        static constexpr char const* syllables[] = {"BAR", "OUGHT", "ABLE",  "PRI",   "PRES",
+                                                    "ESE", "ANTI",  "CALLY", "ATION", "EING"};
         return std::string(syllables[number / 100]) + syllables[number / 10 % 10] + syllables[number % 10];
     }
 
@@ -69,14 +70,16 @@ private:
         store_.checkpoint();
     }
     void load_customer(int d, int c) {
-        store_.insert(customer{1, d, c, text(8, 16), last_name(c <= 1000 ? c - 1 : skewed(255, 0, 999)), text(57, 87), uniform(1, 10) == 1 ? "BC" : "GC", uniform(0, 5000), -1000, 1000, 1, 0, text(300, 500)});
+        store_.insert(customer{1, d, c, text(8, 16), last_name(c <= 1000 ? c - 1 : skewed(255, 0, 999)), text(57, 87),
+                               uniform(1, 10) == 1 ? "BC" : "GC", uniform(0, 5000), -1000, 1000, 1, 0, text(300, 500)});
         store_.insert(history{++histories_, 1, d, c, 1000, text(12, 24)});
         int const o = c, lines = uniform(5, 15);
         bool const is_new = o > 2100;
         std::optional<int> const done = is_new ? std::nullopt : std::optional(1);
         store_.insert(order{1, d, o, o * 1021 % customer_count + 1, 0, done, lines});
         for (int number = 1; number <= lines; ++number)
-            store_.insert(order_line{1, d, o, number, uniform(1, item_count), done, 5, is_new ? uniform(1, 999'999) : 0, text(24, 24)});
+            store_.insert(order_line{1, d, o, number, uniform(1, item_count), done, 5, is_new ? uniform(1, 999'999) : 0,
+                                     text(24, 24)});
         if (is_new) store_.insert(new_order{1, d, o});
     }
 
@@ -88,19 +91,24 @@ private:
         store_.insert(order{1, d, o, c, time_, {}, lines});
         store_.insert(new_order{1, d, o});
         for (int number = 1; number <= lines; ++number) {
-            int const id = is_wrong && number == lines ? item_count + 1 : skewed(8191, 1, item_count), count = uniform(1, 10);
+            int const id = is_wrong && number == lines ? item_count + 1 : skewed(8191, 1, item_count),
+                      count = uniform(1, 10);
             std::optional<int> const price = store_.item_price(id);
             if (!price) return false;
             store_.insert(order_line{1, d, o, number, id, {}, count, count * *price, store_.take_stock(d, id, count)});
         }
         return true;
     }
-    int choose_customer(int d) { return uniform(1, 100) <= 60 ? store_.customer_named(d, last_name(skewed(255, 0, 999))) : skewed(1023, 1, customer_count); }
+    int choose_customer(int d) {
+        return uniform(1, 100) <= 60 ? store_.customer_named(d, last_name(skewed(255, 0, 999)))
+                                     : skewed(1023, 1, customer_count);
+    }
     void pay(int d) {
         int const amount = uniform(100, 500'000), c = choose_customer(d);
         std::string names = store_.pay_warehouse(amount);
         names += "    " + store_.pay_district(d, amount);
-        if (store_.pay_customer(d, c, amount) == "BC") store_.note_payment(d, c, std::to_string(c) + " " + std::to_string(amount));
+        if (store_.pay_customer(d, c, amount) == "BC")
+            store_.note_payment(d, c, std::to_string(c) + " " + std::to_string(amount));
         store_.insert(history{++histories_, 1, d, c, amount, names});
     }
     void show_order(int d) {
@@ -133,8 +141,9 @@ int run(std::filesystem::path const& folder, int rounds) {
         ours_s.push_back(processor_s([&] { ours.run(transactions); }));
         theirs_s.push_back(processor_s([&] { theirs.run(transactions); }));
     }
-    std::printf("TPC-C: %.0f transactions a second; SQLite %.0f; ratio %.2f%s\n", transactions / median(ours_s), transactions / median(theirs_s),
-                median(theirs_s) / median(ours_s), ours.checksum == theirs.checksum ? "" : ", WRONG CHECKSUM");
+    std::printf("TPC-C: %.0f transactions a second; SQLite %.0f; ratio %.2f%s\n", transactions / median(ours_s),
+                transactions / median(theirs_s), median(theirs_s) / median(ours_s),
+                ours.checksum == theirs.checksum ? "" : ", WRONG CHECKSUM");
     return ours.checksum == theirs.checksum ? 0 : 1;
 }
 

@@ -19,10 +19,12 @@ namespace pdb = phantomdb;
 using bench::tpch::text_rows;
 
 void load(pdb::connection& sql, std::filesystem::path const& folder) {
-    for (std::string const table : {"region", "nation", "supplier", "customer", "part", "partsupp", "orders", "lineitem"}) {
+    for (std::string const table :
+         {"region", "nation", "supplier", "customer", "part", "partsupp", "orders", "lineitem"}) {
         if (sql.query("select from " + table + " limit 1").size() != 0) continue;
         std::fprintf(stderr, "loading %s\n", table.c_str());
-        sql.run("copy " + table + " from $path$" + (folder / (table + ".csv")).string() + "$path$ (format csv, header)");
+        sql.run("copy " + table + " from $path$" + (folder / (table + ".csv")).string() +
+                "$path$ (format csv, header)");
         sql.run("checkpoint");
     }
     sql.run("analyze");
@@ -38,7 +40,8 @@ text_rows ask(pdb::connection& sql, std::string const& text) {
 }
 
 int run(std::filesystem::path const& folder, int rounds, std::set<std::string> const& only) {
-    auto const data = pdb::instance::open(folder / "typed", {.settings = {{"shared_buffers", "3GB"}, {"fsync", "off"}}});
+    auto const data =
+        pdb::instance::open(folder / "typed", {.settings = {{"shared_buffers", "3GB"}, {"fsync", "off"}}});
     bench::tpch::database const db(data);
     pdb::connection sql(data);
     load(sql, folder);
@@ -62,7 +65,8 @@ int run(std::filesystem::path const& folder, int rounds, std::set<std::string> c
         }
         bool const is_right = std::ranges::is_permutation(rows, expected);  // Rows with equal sort keys have no order.
         double const ratio = bench::median(typed_s) / bench::median(sql_s);
-        std::printf("| %s | %.0f | %.0f | %.2f%s |\n", name.c_str(), 1000 * bench::median(typed_s), 1000 * bench::median(sql_s), ratio, is_right ? "" : ", WRONG ROWS");
+        std::printf("| %s | %.0f | %.0f | %.2f%s |\n", name.c_str(), 1000 * bench::median(typed_s),
+                    1000 * bench::median(sql_s), ratio, is_right ? "" : ", WRONG ROWS");
         std::fflush(stdout);
         log_sum += std::log(ratio);
         ++count;

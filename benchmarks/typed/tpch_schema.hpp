@@ -13,23 +13,72 @@ namespace bench::tpch {
 namespace pdb = phantomdb;
 using money = pdb::decimal<15, 2>;
 
-struct region_row { int r_regionkey; std::string r_name, r_comment; };
-struct nation_row { int n_nationkey; std::string n_name; int n_regionkey; std::string n_comment; };
-struct supplier_row { int s_suppkey; std::string s_name, s_address; int s_nationkey; std::string s_phone; money s_acctbal; std::string s_comment; };
-struct customer_row { int c_custkey; std::string c_name, c_address; int c_nationkey; std::string c_phone; money c_acctbal; std::string c_mktsegment, c_comment; };
-struct part_row { int p_partkey; std::string p_name, p_mfgr, p_brand, p_type; int p_size; std::string p_container; money p_retailprice; std::string p_comment; };
-struct partsupp_row { int ps_partkey, ps_suppkey, ps_availqty; money ps_supplycost; std::string ps_comment; };
-struct orders_row { int o_orderkey, o_custkey; std::string o_orderstatus; money o_totalprice; pdb::date o_orderdate; std::string o_orderpriority, o_clerk; int o_shippriority; std::string o_comment; };
-struct lineitem_row { int l_orderkey, l_partkey, l_suppkey, l_linenumber; money l_quantity, l_extendedprice, l_discount, l_tax; std::string l_returnflag, l_linestatus; pdb::date l_shipdate, l_commitdate, l_receiptdate; std::string l_shipinstruct, l_shipmode, l_comment; };
+struct region_row {
+    int r_regionkey;
+    std::string r_name, r_comment;
+};
+struct nation_row {
+    int n_nationkey;
+    std::string n_name;
+    int n_regionkey;
+    std::string n_comment;
+};
+struct supplier_row {
+    int s_suppkey;
+    std::string s_name, s_address;
+    int s_nationkey;
+    std::string s_phone;
+    money s_acctbal;
+    std::string s_comment;
+};
+struct customer_row {
+    int c_custkey;
+    std::string c_name, c_address;
+    int c_nationkey;
+    std::string c_phone;
+    money c_acctbal;
+    std::string c_mktsegment, c_comment;
+};
+struct part_row {
+    int p_partkey;
+    std::string p_name, p_mfgr, p_brand, p_type;
+    int p_size;
+    std::string p_container;
+    money p_retailprice;
+    std::string p_comment;
+};
+struct partsupp_row {
+    int ps_partkey, ps_suppkey, ps_availqty;
+    money ps_supplycost;
+    std::string ps_comment;
+};
+struct orders_row {
+    int o_orderkey, o_custkey;
+    std::string o_orderstatus;
+    money o_totalprice;
+    pdb::date o_orderdate;
+    std::string o_orderpriority, o_clerk;
+    int o_shippriority;
+    std::string o_comment;
+};
+struct lineitem_row {
+    int l_orderkey, l_partkey, l_suppkey, l_linenumber;
+    money l_quantity, l_extendedprice, l_discount, l_tax;
+    std::string l_returnflag, l_linestatus;
+    pdb::date l_shipdate, l_commitdate, l_receiptdate;
+    std::string l_shipinstruct, l_shipmode, l_comment;
+};
 
 using region = pdb::table<"region", region_row, pdb::primary_key<&region_row::r_regionkey>>;
 using nation = pdb::table<"nation", nation_row, pdb::primary_key<&nation_row::n_nationkey>>;
 using supplier = pdb::table<"supplier", supplier_row, pdb::primary_key<&supplier_row::s_suppkey>>;
 using customer = pdb::table<"customer", customer_row, pdb::primary_key<&customer_row::c_custkey>>;
 using part = pdb::table<"part", part_row, pdb::primary_key<&part_row::p_partkey>>;
-using partsupp = pdb::table<"partsupp", partsupp_row, pdb::primary_key<&partsupp_row::ps_partkey, &partsupp_row::ps_suppkey>>;
+using partsupp =
+    pdb::table<"partsupp", partsupp_row, pdb::primary_key<&partsupp_row::ps_partkey, &partsupp_row::ps_suppkey>>;
 using orders = pdb::table<"orders", orders_row, pdb::primary_key<&orders_row::o_orderkey>>;
-using lineitem = pdb::table<"lineitem", lineitem_row, pdb::primary_key<&lineitem_row::l_orderkey, &lineitem_row::l_linenumber>>;
+using lineitem =
+    pdb::table<"lineitem", lineitem_row, pdb::primary_key<&lineitem_row::l_orderkey, &lineitem_row::l_linenumber>>;
 using database = pdb::database<pdb::schema_of<region, nation, supplier, customer, part, partsupp, orders, lineitem>>;
 
 // NOLINTBEGIN(bugprone-macro-parentheses)
@@ -90,7 +139,9 @@ COLUMN(lineitem, l_shipinstruct)
 COLUMN(lineitem, l_shipmode)
 #undef COLUMN
 
-constexpr pdb::date day(int year, unsigned month, unsigned of_month) { return std::chrono::year(year) / std::chrono::month(month) / std::chrono::day(of_month); }
+constexpr pdb::date day(int year, unsigned month, unsigned of_month) {
+    return std::chrono::year(year) / std::chrono::month(month) / std::chrono::day(of_month);
+}
 template <class Value>
 constexpr auto in_period(Value const& value, pdb::date first, pdb::date end) {
     return value >= first and value < end;

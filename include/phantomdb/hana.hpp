@@ -44,8 +44,9 @@ template <auto const& Query, class Tuple>
 struct boost::hana::accessors_impl<phantomdb::named_row<Query, Tuple>> {
     static constexpr auto apply() {
         return []<std::size_t... Field>(std::index_sequence<Field...>) {
-            return hana::make_tuple(hana::make_pair(phantomdb::detail::hana_name<phantomdb::named_row<Query, Tuple>, Field>(),
-                                                    phantomdb::detail::field_accessor<Field>{})...);
+            return hana::make_tuple(
+                hana::make_pair(phantomdb::detail::hana_name<phantomdb::named_row<Query, Tuple>, Field>(),
+                                phantomdb::detail::field_accessor<Field>{})...);
         }(std::make_index_sequence<std::tuple_size_v<Tuple>>{});
     }
 };

@@ -1,4 +1,4 @@
-// expect: column `total` of struct `order` is not in this query
+// expect alone: column `total` of struct `order` is not in this query
 #include <phantomdb/query/arguments.hpp>
 #include <phantomdb/query/dsl_functions.hpp>
 

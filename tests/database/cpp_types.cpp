@@ -91,11 +91,16 @@ TEST_CASE("unsigned numbers and chrono types keep their values") {
     db.insert(reading{most, 4'000'000'000U, 90s, 2024y / 2 / 29, hh_mm_ss(3661s), pdb::now()});
     db.insert(reading{7, 1, -5s, 1999y / 12 / 31, hh_mm_ss(0s), pdb::timestamptz(0)});
     auto const stored = db.find<readings>(most).value();
-    CHECK((stored.count == 4'000'000'000U && stored.length == 90s && stored.day == 2024y / 2 / 29 && stored.time.to_duration() == 3661s));
+    CHECK((stored.count == 4'000'000'000U && stored.length == 90s && stored.day == 2024y / 2 / 29 &&
+           stored.time.to_duration() == 3661s));
     CHECK(!db.find<readings>(-1));
-    static constexpr auto recent = from<readings> | where(col<&reading::at> > pdb::now() - days(7), col<&reading::length> >= minutes(1), col<&reading::id> >= "id"_arg) | select(col<&reading::id>, col<&reading::count>);
+    static constexpr auto recent = from<readings> |
+                                   where(col<&reading::at> > pdb::now() - days(7), col<&reading::length> >= minutes(1),
+                                         col<&reading::id> >= "id"_arg) |
+                                   select(col<&reading::id>, col<&reading::count>);
     CHECK(text_of(db.run<recent>("id"_arg = most)) == "18446744073709551615,4000000000");
-    static constexpr auto lower = from<readings> | pdb::assign<&reading::count>(col<&reading::count> - 2) | select(col<&reading::count>);
+    static constexpr auto lower =
+        from<readings> | pdb::assign<&reading::count>(col<&reading::count> - 2) | select(col<&reading::count>);
     CHECK(state_of([&] { db.run<lower>(); }) == "22003");
 }
 
@@ -106,7 +111,8 @@ TEST_CASE("an enumeration is a SQL enum, whose labels grow with the program") {
     pdb::database<pdb::schema_of<parcels<stage>>> db(old);
     db.insert(std::vector<row>{{stage::shipped, 2, tier::basic}, {stage::open, 3, tier::basic}});
     CHECK(db.find<parcels<stage>>(stage::paid, 1)->level == tier::gold);
-    static constexpr auto advance = from<parcels<stage>> | where(col<&row::state> == "from"_arg) | pdb::assign<&row::state>(stage::shipped) | select(col<&row::state>);
+    static constexpr auto advance = from<parcels<stage>> | where(col<&row::state> == "from"_arg) |
+                                    pdb::assign<&row::state>(stage::shipped) | select(col<&row::state>);
     CHECK(std::get<0>(db.run<advance>("from"_arg = stage::open).front()) == stage::shipped);
     static constexpr auto sorted = from<parcels<stage>> | pdb::order_by(col<&row::state>);
     CHECK(state_of([&] { db.run<sorted>(); }) == "0A000");

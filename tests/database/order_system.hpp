@@ -32,9 +32,11 @@ struct line {
 };
 
 using customers = pdb::table<"customers", customer, pdb::primary_key<&customer::id>, pdb::unique<&customer::name>>;
-using orders = pdb::table<"orders", order, pdb::primary_key<&order::id>, pdb::foreign_key<&order::customer_id, &customer::id>,
-                          pdb::index<"by_customer", &order::customer_id>, pdb::index<"by_day", &order::day>>;
-using lines = pdb::table<"lines", line, pdb::primary_key<&line::order_id, &line::number>, pdb::foreign_key<&line::order_id, &order::id>>;
+using orders =
+    pdb::table<"orders", order, pdb::primary_key<&order::id>, pdb::foreign_key<&order::customer_id, &customer::id>,
+               pdb::index<"by_customer", &order::customer_id>, pdb::index<"by_day", &order::day>>;
+using lines = pdb::table<"lines", line, pdb::primary_key<&line::order_id, &line::number>,
+                         pdb::foreign_key<&line::order_id, &order::id>>;
 using tables = pdb::schema_of<customers, orders, lines>;
 
 inline constexpr auto customer_id = pdb::col<&customer::id>;
@@ -52,7 +54,12 @@ inline pdb::database<tables> filled() {
     auto db = pdb::in_memory<tables>();
     db.insert(std::vector<customer>{{1, "Ada", {}}, {2, "Bo", 1}, {3, "Cy", 2}, {4, "Di", 1}});
     db.insert(std::vector<order>{{10, 1, 5, {}}, {11, 1, 7, 2}, {12, 2, 7, 9}, {13, 3, 2, {}}, {14, 1, 9, 2}});
-    db.insert(std::vector<line>{{10, 1, "nail", 5}, {10, 2, "saw", 1}, {11, 1, "nail", 20}, {12, 1, "glue", 2}, {12, 2, "saw", 2}, {14, 1, "vise", 1}});
+    db.insert(std::vector<line>{{10, 1, "nail", 5},
+                                {10, 2, "saw", 1},
+                                {11, 1, "nail", 20},
+                                {12, 1, "glue", 2},
+                                {12, 2, "saw", 2},
+                                {14, 1, "vise", 1}});
     return db;
 }
 

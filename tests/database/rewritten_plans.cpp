@@ -14,7 +14,9 @@ TEST_CASE("lists, ORs, extremes and subqueries lead into an index") {
     static constexpr auto listed = from<orders> | where(pdb::in(order_id, 13, 10, 13, 99)) | select(order_id);
     static constexpr auto either = from<customers> | where(name == "a"_arg or name == "b"_arg) | select(customer_id);
     static constexpr auto latest = from<orders> | select(pdb::max(day));
-    static constexpr auto of_some = from<orders> | where(pdb::in(buyer, from<customers> | where(name == "who"_arg) | select(customer_id))) | select(order_id);
+    static constexpr auto of_some =
+        from<orders> | where(pdb::in(buyer, from<customers> | where(name == "who"_arg) | select(customer_id))) |
+        select(order_id);
     static_assert(!pdb::scans<listed> && !pdb::scans<either> && !pdb::may_scan<latest> && !pdb::scans<of_some>);
     static_assert(pdb::must_use_index<of_some, "by_customer">);
     CHECK(text_of(db.run<listed>()) == "10 13");
@@ -26,25 +28,34 @@ TEST_CASE("lists, ORs, extremes and subqueries lead into an index") {
 
 TEST_CASE("an uncorrelated subquery runs once") {
     auto const db = filled();
-    static constexpr auto large = from<lines> | where(quantity > pdb::value_of(from<lines> | select(pdb::avg(quantity)))) | select(line_order);
+    static constexpr auto large =
+        from<lines> | where(quantity > pdb::value_of(from<lines> | select(pdb::avg(quantity)))) | select(line_order);
     CHECK(text_of(db.run<large>()) == "11");
     for (auto const& step : db.analyze<large>().operators) CHECK(step.loops == 1);
     static constexpr auto coupons = from<orders> | where(order_id > "after"_arg) | select(coupon);
-    static constexpr auto tests = from<customers> | select(pdb::in(referrer, coupons), pdb::not_in(customer_id, coupons));
+    static constexpr auto tests =
+        from<customers> | select(pdb::in(referrer, coupons), pdb::not_in(customer_id, coupons));
     CHECK(text_of(db.run<tests>("after"_arg = 12)) == "-,- -,0 1,- -,-");
     CHECK(text_of(db.run<tests>("after"_arg = 13)) == "-,1 0,0 1,1 0,1");
     CHECK(text_of(db.run<tests>("after"_arg = 14)) == "0,1 0,1 0,1 0,1");
 }
 
 TEST_CASE("the key that all sides of an OR share is hashed") {
-    static constexpr auto pairs = from<orders> | pdb::join<customers>((coupon == referrer and day == 7) or (coupon == referrer and name == "Ada")) | select(order_id, name);
+    static constexpr auto pairs =
+        from<orders> |
+        pdb::join<customers>((coupon == referrer and day == 7) or (coupon == referrer and name == "Ada")) |
+        select(order_id, name);
     CHECK_THAT(pdb::explain<pairs>(), pdb::test::contains("hash join"));
     CHECK(text_of(filled().run<pairs>()) == "11,Cy");
 }
 
 TEST_CASE("correlated subqueries become joins, also over objects in memory") {
-    static constexpr auto unused = from<customers> | where(pdb::not_exists(from<orders> | where(coupon == customer_id))) | select(name) | order_by(name);
-    static constexpr auto uses = from<customers> | select(pdb::value_of(from<orders> | where(coupon == customer_id) | select(pdb::count()))) | order_by(name);
+    static constexpr auto unused = from<customers> |
+                                   where(pdb::not_exists(from<orders> | where(coupon == customer_id))) | select(name) |
+                                   order_by(name);
+    static constexpr auto uses =
+        from<customers> | select(pdb::value_of(from<orders> | where(coupon == customer_id) | select(pdb::count()))) |
+        order_by(name);
     static_assert(!pdb::rescans<unused> && !pdb::rescans<uses>);
     static constexpr auto kept = unused | pdb::skip_rewrites<"unnest_subqueries">();
     static_assert(pdb::rescans<kept>);

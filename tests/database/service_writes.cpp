@@ -19,9 +19,12 @@ struct counter {
 };
 constexpr auto count = col<&counter::n>;
 constexpr auto is_positive = count > 0;
-using plain_counters = pdb::table<"counters", counter, pdb::primary_key<&counter::id>, pdb::generated<&counter::id>, pdb::unique<&counter::word>>;
-using counters = pdb::table<"counters", counter, pdb::primary_key<&counter::id>, pdb::generated<&counter::id>, pdb::unique<&counter::word>, pdb::check_constraint<"positive", is_positive>>;
-constexpr auto count_word = pdb::insert_into<counters> | pdb::on_conflict<&counter::word>() | pdb::assign<&counter::n>(count + pdb::incoming<&counter::n>) | select(count);
+using plain_counters = pdb::table<"counters", counter, pdb::primary_key<&counter::id>, pdb::generated<&counter::id>,
+                                  pdb::unique<&counter::word>>;
+using counters = pdb::table<"counters", counter, pdb::primary_key<&counter::id>, pdb::generated<&counter::id>,
+                            pdb::unique<&counter::word>, pdb::check_constraint<"positive", is_positive>>;
+constexpr auto count_word = pdb::insert_into<counters> | pdb::on_conflict<&counter::word>() |
+                            pdb::assign<&counter::n>(count + pdb::incoming<&counter::n>) | select(count);
 constexpr auto words = from<counters> | select(col<&counter::word>, count) | order_by(col<&counter::word>);
 
 struct job {
@@ -30,8 +33,11 @@ struct job {
     std::optional<int> worker;
 };
 constexpr auto is_waiting = pdb::is_null(col<&job::worker>);
-using jobs = pdb::table<"jobs", job, pdb::primary_key<&job::id>, pdb::partial<pdb::index<"waiting", &job::id>, is_waiting>, pdb::partial<pdb::unique_index<"one_waiting", &job::key>, is_waiting>>;
-constexpr auto next_job = from<jobs> | where(is_waiting) | order_by(col<&job::id>) | pdb::take(1) | pdb::for_update(pdb::skip_locked);
+using jobs =
+    pdb::table<"jobs", job, pdb::primary_key<&job::id>, pdb::partial<pdb::index<"waiting", &job::id>, is_waiting>,
+               pdb::partial<pdb::unique_index<"one_waiting", &job::key>, is_waiting>>;
+constexpr auto next_job =
+    from<jobs> | where(is_waiting) | order_by(col<&job::id>) | pdb::take(1) | pdb::for_update(pdb::skip_locked);
 constexpr auto claim = next_job | pdb::assign<&job::worker>("me"_arg) | select(col<&job::id>);
 static_assert(pdb::must_use_index<claim, "waiting"> && !pdb::may_scan<claim> && pdb::plan_of<claim>.sorts == 0);
 
@@ -47,7 +53,9 @@ TEST_CASE("an upsert updates the row that has the unique key") {
     CHECK(state_of([&] { add({{1, "f", 1}}); }) == "23505");
     static constexpr auto if_new = pdb::insert_into<counters> | pdb::on_conflict<>();
     CHECK(db.run<if_new>(pdb::objects(counter{0, "a", 9})) == 0);
-    static constexpr auto if_larger = pdb::insert_into<counters> | pdb::on_conflict<&counter::word>() | pdb::assign<&counter::n>(pdb::incoming<&counter::n>) | where(pdb::incoming<&counter::n> > count);
+    static constexpr auto if_larger = pdb::insert_into<counters> | pdb::on_conflict<&counter::word>() |
+                                      pdb::assign<&counter::n>(pdb::incoming<&counter::n>) |
+                                      where(pdb::incoming<&counter::n> > count);
     CHECK(db.run<if_larger>(pdb::objects(std::vector<counter>{{0, "b", 3}, {0, "c", 3}})) == 1);
     CHECK(text_of(db.run<words>()) == "a,1 b,7 c,3");
 }
@@ -58,7 +66,8 @@ TEST_CASE("concurrent upserts lose no count") {
         std::vector<std::jthread> writers(4);
         for (auto& writer : writers) {
             writer = std::jthread([&] {
-                for (int i = 0; i < 150; ++i) db.run<count_word>(pdb::objects(std::vector<counter>{{0, std::to_string(i % 3), 1}}));
+                for (int i = 0; i < 150; ++i)
+                    db.run<count_word>(pdb::objects(std::vector<counter>{{0, std::to_string(i % 3), 1}}));
             });
         }
     }
@@ -67,10 +76,12 @@ TEST_CASE("concurrent upserts lose no count") {
 
 TEST_CASE("a query's rows are inserted by name, and the other members get their defaults") {
     pdb::database<pdb::schema_of<customers, orders, lines, counters>> db(filled());
-    static constexpr auto tally = from<lines> | pdb::group_by(item) | select(as<"n">(pdb::sum(quantity)), as<"word">(item)) | pdb::insert_into<counters>;
+    static constexpr auto tally = from<lines> | pdb::group_by(item) |
+                                  select(as<"n">(pdb::sum(quantity)), as<"word">(item)) | pdb::insert_into<counters>;
     CHECK(db.run<tally>() == 4);
     CHECK(state_of([&] { db.run<tally>(); }) == "23505");
-    static constexpr auto copy = from<counters> | select(as<"word">(pdb::upper(col<&counter::word>)), count) | pdb::insert_into<counters>;
+    static constexpr auto copy =
+        from<counters> | select(as<"word">(pdb::upper(col<&counter::word>)), count) | pdb::insert_into<counters>;
     CHECK(db.run<copy>() == 4);
     CHECK(text_of(db.run<words>()) == "GLUE,2 NAIL,25 SAW,3 VISE,1 glue,2 nail,25 saw,3 vise,1");
 }
@@ -102,7 +113,8 @@ TEST_CASE("workers claim each job once") {
         std::vector<std::jthread> workers;
         for (int me = 0; me < 4; ++me) {
             workers.emplace_back([&, me] {
-                while (auto const row = db.run<claim>("me"_arg = me).first()) by_worker[me].push_back(std::get<0>(*row));
+                while (auto const row = db.run<claim>("me"_arg = me).first())
+                    by_worker[me].push_back(std::get<0>(*row));
             });
         }
     }
@@ -167,8 +179,10 @@ struct refund {
     pdb::uuid id;
     std::optional<int> order_id, number;
 };
-using refunds = pdb::table<"refunds", refund, pdb::primary_key<&refund::id>, pdb::generated<&refund::id>,
-                           pdb::on_delete_set_null<pdb::foreign_key<pdb::members_of<refund, &refund::order_id, &refund::number>, pdb::members_of<line, &line::order_id, &line::number>>>>;
+using refunds =
+    pdb::table<"refunds", refund, pdb::primary_key<&refund::id>, pdb::generated<&refund::id>,
+               pdb::on_delete_set_null<pdb::foreign_key<pdb::members_of<refund, &refund::order_id, &refund::number>,
+                                                        pdb::members_of<line, &line::order_id, &line::number>>>>;
 
 }  // namespace
 

@@ -21,21 +21,28 @@ using pdb::from, pdb::select, pdb::where;
 namespace {
 
 auto numbered(int count) {
-    return ranges::views::generate_n([id = 0]() mutable { return ++id, customer{id, "customer " + std::to_string(id), {}}; }, static_cast<std::size_t>(count));
+    return ranges::views::generate_n(
+        [id = 0]() mutable { return ++id, customer{id, "customer " + std::to_string(id), {}}; },
+        static_cast<std::size_t>(count));
 }
 
 // It fails at the row that `stop` names, so a test sees how far it was read.
-constexpr auto fragile = from<customers> | where(name != "not"_arg) | select(customer_id, 1 / (customer_id - "stop"_arg));
+constexpr auto fragile =
+    from<customers> | where(name != "not"_arg) | select(customer_id, 1 / (customer_id - "stop"_arg));
 
 }  // namespace
 
 TEST_CASE("a stream reads little more than is taken") {
     auto db = pdb::in_memory<tables>();
     db.insert(numbered(5000));
-    auto const open = [&](int stop) { return db.stream<fragile>("stop"_arg = stop, "not"_arg = std::string_view(std::string(40, 'x'))); };
-    static_assert(ranges::view_<decltype(open(0))> && std::ranges::view<decltype(open(0))> && std::ranges::input_range<decltype(open(0))>);
+    auto const open = [&](int stop) {
+        return db.stream<fragile>("stop"_arg = stop, "not"_arg = std::string_view(std::string(40, 'x')));
+    };
+    static_assert(ranges::view_<decltype(open(0))> && std::ranges::view<decltype(open(0))> &&
+                  std::ranges::input_range<decltype(open(0))>);
     auto const id = [](auto const& row) { return std::get<0>(row); };
-    CHECK(text_of(open(17) | ranges::views::take(10) | ranges::views::transform(id) | ranges::to_vector) == "[1 2 3 4 5 6 7 8 9 10]");
+    CHECK(text_of(open(17) | ranges::views::take(10) | ranges::views::transform(id) | ranges::to_vector) ==
+          "[1 2 3 4 5 6 7 8 9 10]");
     int count = 0;
     CHECK(state_of([&] {
               for (int const one : open(3000) | std::views::transform(id)) count = one;
@@ -66,6 +73,7 @@ TEST_CASE("any input range is inserted, saved or queried") {
     CHECK(text_of(db.run<from<customers>>()) == "1/Ada/- 2/Bo/- 3/Cyril/- 4/customer 4/-");
     static constexpr auto add = pdb::insert_into<customers> | pdb::on_conflict<&customer::id>();
     CHECK(db.run<add>(pdb::objects(numbered(6))) == 2);
-    CHECK(text_of(pdb::from_rows(people | ranges::views::filter(is_referred)).run<from<customers>>()) == "2/Bo/1 3/Cyril/1");
+    CHECK(text_of(pdb::from_rows(people | ranges::views::filter(is_referred)).run<from<customers>>()) ==
+          "2/Bo/1 3/Cyril/1");
     CHECK(ranges::distance(db.run<from<customers>>() | ranges::views::take(4)) == 4);
 }

@@ -1,7 +1,7 @@
 # docs.<page>    The examples of a page, taken from the page: compiled, run, and compared with what the page shows (check.py).
 # docs.links     The files, pages and headings that the documentation names exist.
 if(TARGET phantomdb_sql)
-    foreach(page README.md docs/guides/typed-queries.md docs/guides/sql-from-cpp.md)
+    foreach(page README.md docs/guides/typed-queries.md docs/guides/typed-services.md docs/guides/sql-from-cpp.md)
         cmake_path(GET page STEM name)
         string(TOLOWER "${name}" name)
         set(source "${CMAKE_CURRENT_BINARY_DIR}/${name}.cpp")

@@ -17,8 +17,10 @@ struct cells {
     int w;
 };
 using ones = phantomdb::table<"ones", cells<1>, phantomdb::primary_key<&cells<1>::id>>;
-using twos = phantomdb::table<"twos", cells<2>, phantomdb::primary_key<&cells<2>::id>, phantomdb::index<"twos_k", &cells<2>::k, &cells<2>::w>>;
-using threes = phantomdb::table<"threes", cells<3>, phantomdb::primary_key<&cells<3>::w, &cells<3>::id>, phantomdb::unique<&cells<3>::v>>;
+using twos = phantomdb::table<"twos", cells<2>, phantomdb::primary_key<&cells<2>::id>,
+                              phantomdb::index<"twos_k", &cells<2>::k, &cells<2>::w>>;
+using threes = phantomdb::table<"threes", cells<3>, phantomdb::primary_key<&cells<3>::w, &cells<3>::id>,
+                                phantomdb::unique<&cells<3>::v>>;
 
 class comparison {
 public:
@@ -42,7 +44,8 @@ public:
             for (auto const& [found, plan] : {run<Query, has_argument>(n), run<Plain, has_argument>(n)}) {
                 if (found == expected) continue;
                 ++failures_;
-                std::printf("query %s with n = %d has %zu rows, and SQL %zu; they differ\n%s\n", name, n, found.size(), expected.size(), plan.c_str());
+                std::printf("query %s with n = %d has %zu rows, and SQL %zu; they differ\n%s\n", name, n, found.size(),
+                            expected.size(), plan.c_str());
             }
         }
     }
@@ -59,7 +62,8 @@ private:
     void fill(int count) {
         auto const number = [&] { return static_cast<int>(random_() % 10); };
         auto const or_null = [&](int value) { return random_() % 5 == 0 ? std::nullopt : std::optional(value); };
-        for (int id = 0; id < count; ++id) db_.insert(cells<Table>{id, or_null(number()), or_null(Table == 3 ? id * 5 % count : number()), number()});
+        for (int id = 0; id < count; ++id)
+            db_.insert(cells<Table>{id, or_null(number()), or_null(Table == 3 ? id * 5 % count : number()), number()});
     }
 
     /// Returns the sorted rows and the plan.
@@ -74,7 +78,8 @@ private:
     }
 
     std::mt19937 random_;
-    phantomdb::database<phantomdb::schema_of<ones, twos, threes>> db_ = phantomdb::in_memory<phantomdb::schema_of<ones, twos, threes>>();
+    phantomdb::database<phantomdb::schema_of<ones, twos, threes>> db_ =
+        phantomdb::in_memory<phantomdb::schema_of<ones, twos, threes>>();
     phantomdb::connection sql_{db_};
     std::size_t rows_ = 0;
     int failures_ = 0;

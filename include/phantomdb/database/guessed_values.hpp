@@ -17,7 +17,8 @@ namespace phantomdb::detail {
 class guessed_values final : public plan::value_facts {
 public:
     constexpr guessed_values() = default;
-    constexpr explicit guessed_values(table_shape const& table) : values(table.record->members.size()), table_(&table) {}
+    constexpr explicit guessed_values(table_shape const& table)
+        : values(table.record->members.size()), table_(&table) {}
     constexpr guessed_values(guessed_values const&) = default;
     constexpr guessed_values& operator=(guessed_values const&) = default;
     constexpr ~guessed_values() {}  // NOLINT: g++ 12 cannot evaluate a defaulted one in an array
@@ -43,7 +44,8 @@ public:
     constexpr double distinct_together(array_view<std::int16_t>) const override { return 0; }
     constexpr double null_share(std::int16_t) const override { return 0; }
 
-    constexpr double share(query::query_view const& q, query::node source, array_view<query::node> conjuncts) const override {
+    constexpr double share(query::query_view const& q, query::node source,
+                           array_view<query::node> conjuncts) const override {
         double product = 1;
         growing_array<query::node> bounded;
         for (query::node const c : conjuncts) {
@@ -72,7 +74,9 @@ private:
         }
         if (e.kind == expression_kind::in_list && !e.flag) {
             query::node const column = plan::key_column(q, operands[0], source, nullptr);
-            return plan::lesser((e.arguments.count - 1) / (column == query::none ? 20 : distinct(static_cast<std::int16_t>(column))), 0.5);
+            return plan::lesser(
+                (e.arguments.count - 1) / (column == query::none ? 20 : distinct(static_cast<std::int16_t>(column))),
+                0.5);
         }
         if (e.kind == expression_kind::is_null) return 0.1;
         if (e.kind != expression_kind::call) return 0.9;
@@ -106,10 +110,12 @@ constexpr growing_array<table_column> equated_columns(query::query_view const& q
     growing_array<table_column> pairs;
     for (query::expression const& e : q.expressions) {
         bool const is_in = e.kind == query::expression_kind::quantified;
-        if (!is_in && (e.kind != query::expression_kind::call || plan::comparison_of(q, e) != plan::comparison::equal)) continue;
+        if (!is_in && (e.kind != query::expression_kind::call || plan::comparison_of(q, e) != plan::comparison::equal))
+            continue;
         table_column const left = stored(q.lists[e.arguments.first]);
         if (left.table == query::none) continue;
-        query::relation const* const list = is_in ? &q.relations[q.sources[query::result_source(q, e.relation)].relation] : nullptr;
+        query::relation const* const list =
+            is_in ? &q.relations[q.sources[query::result_source(q, e.relation)].relation] : nullptr;
         if (is_in && list->kind != query::relation_kind::project) continue;
         table_column const right = stored(q.lists[is_in ? list->expressions.first : e.arguments.first + 1]);
         if (right.table != query::none && right.table != left.table) pairs.append({left, right, right, left});
@@ -117,20 +123,23 @@ constexpr growing_array<table_column> equated_columns(query::query_view const& q
     return pairs;
 }
 
-constexpr growing_array<guessed_reference> guess_references(array_view<table_column> pairs, array_view<table_shape const*> tables) {
+constexpr growing_array<guessed_reference> guess_references(array_view<table_column> pairs,
+                                                            array_view<table_shape const*> tables) {
     growing_array<guessed_reference> references;
     auto const count = static_cast<query::node>(tables.size());
     for (query::node parent = 0; parent < count; ++parent) {
         for (query::node child = 0; child < count; ++child) {
             if (child == parent) continue;
             for (foreign_key_shape const& key : tables[child]->foreign_keys) {
-                if (is_same(*key.referenced, *tables[parent]->record)) references.push_back({child, parent, growing_array<std::int16_t>(key.columns)});
+                if (is_same(*key.referenced, *tables[parent]->record))
+                    references.push_back({child, parent, growing_array<std::int16_t>(key.columns)});
             }
             for (key_shape const& key : tables[parent]->keys) {
                 guessed_reference joined{child, parent, {}};
                 for (std::size_t part = 0; key.unique && part < key.columns.size(); ++part) {
                     for (std::size_t i = 0; i < pairs.size() && joined.columns.size() == part; i += 2) {
-                        if (pairs[i].table == parent && pairs[i].column == key.columns[part] && pairs[i + 1].table == child)
+                        if (pairs[i].table == parent && pairs[i].column == key.columns[part] &&
+                            pairs[i + 1].table == child)
                             joined.columns.push_back(pairs[i + 1].column);
                     }
                 }
@@ -142,7 +151,8 @@ constexpr growing_array<guessed_reference> guess_references(array_view<table_col
 }
 
 /// Returns the guesses by table.
-constexpr growing_array<guessed_values> guess_values(query::query_view const& q, array_view<table_shape const*> tables) {
+constexpr growing_array<guessed_values> guess_values(query::query_view const& q,
+                                                     array_view<table_shape const*> tables) {
     constexpr double fewest_rows = 1000, few_values = 25;
     growing_array<guessed_values> guesses;
     for (table_shape const* table : tables) guesses.push_back(guessed_values(*table));
@@ -153,7 +163,8 @@ constexpr growing_array<guessed_values> guess_values(query::query_view const& q,
             array_view<std::int16_t> key;
             if (tables[reference.child]->has_primary_key()) key = tables[reference.child]->keys[0].columns;
             std::size_t const width = reference.columns.size();
-            bool const is_prefix = width <= key.size() && key.first(width) == array_view<std::int16_t>(reference.columns);
+            bool const is_prefix =
+                width <= key.size() && key.first(width) == array_view<std::int16_t>(reference.columns);
             double const ratio = !is_prefix ? 30 : width == key.size() ? 1 : 4;
             double& rows = guesses[reference.parent].rows;
             rows = plan::lesser(rows, plan::larger(guesses[reference.child].rows / ratio, fewest_rows));
@@ -161,7 +172,8 @@ constexpr growing_array<guessed_values> guess_values(query::query_view const& q,
     }
     // An equality of columns that are no keys pairs many rows with many.
     for (std::size_t i = 0; i < pairs.size(); i += 2) {
-        if (!guesses[pairs[i].table].is_indexed(pairs[i].column) && !guesses[pairs[i + 1].table].is_indexed(pairs[i + 1].column))
+        if (!guesses[pairs[i].table].is_indexed(pairs[i].column) &&
+            !guesses[pairs[i + 1].table].is_indexed(pairs[i + 1].column))
             guesses[pairs[i].table].values[pairs[i].column] = few_values;
     }
     for (guessed_reference const& reference : references) {

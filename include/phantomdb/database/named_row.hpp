@@ -41,7 +41,9 @@ struct named_row : Tuple {
         if constexpr (compiled::whole_rows) {
             while (field < all.size()) add(std::type_identity<void>{});
         } else {
-            [&]<class... Said>(type_list<Said...>) { (add(std::type_identity<plain_type<Said>>{}), ...); }(typename compiled::selected{});
+            [&]<class... Said>(type_list<Said...>) {
+                (add(std::type_identity<plain_type<Said>>{}), ...);
+            }(typename compiled::selected{});
         }
         return all;
     }();
@@ -63,7 +65,8 @@ private:
         std::size_t count = 0;
         for (std::string_view const name : names) count += name == Name.view() ? 1 : 0;
         if (count == 1) return wording();
-        return wording("phantomdb: the query selects ", count == 0 ? "nothing" : "several values", " called `", Name.view(), "`");
+        return wording("phantomdb: the query selects ", count == 0 ? "nothing" : "several values", " called `",
+                       Name.view(), "`");
     });
 };
 
@@ -77,7 +80,9 @@ auto tuple_of_fields() {
         return std::type_identity<Row>{};
     } else {
         static_assert(compiled::slots::size == 1, "phantomdb: a join needs a select to have named rows");
-        return []<class... Columns>(type_list<Columns...>) { return std::type_identity<std::tuple<Columns...>>{}; }(typename query::detail::column_types<Row>::type{});
+        return []<class... Columns>(type_list<Columns...>) {
+            return std::type_identity<std::tuple<Columns...>>{};
+        }(typename query::detail::column_types<Row>::type{});
     }
 }
 

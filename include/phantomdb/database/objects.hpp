@@ -67,8 +67,10 @@ object_source inserted_objects([[maybe_unused]] First const& first, [[maybe_unus
 template <class Objects>
 auto objects(Objects&& given) {
     using plain = std::remove_cvref_t<Objects>;
-    if constexpr (!detail::object_range<Objects>) return detail::objects_argument<std::array<plain, 1>>{{{std::forward<Objects>(given)}}};
-    else if constexpr (detail::single_pass_range<Objects>) return detail::objects_argument<std::vector<std::ranges::range_value_t<Objects>>>{{detail::to_vector(given)}};
+    if constexpr (!detail::object_range<Objects>)
+        return detail::objects_argument<std::array<plain, 1>>{{{std::forward<Objects>(given)}}};
+    else if constexpr (detail::single_pass_range<Objects>)
+        return detail::objects_argument<std::vector<std::ranges::range_value_t<Objects>>>{{detail::to_vector(given)}};
     else if constexpr (std::is_lvalue_reference_v<Objects>) return detail::objects_argument<plain const&>{{given}};
     else return detail::objects_argument<plain>{{std::forward<Objects>(given)}};
 }

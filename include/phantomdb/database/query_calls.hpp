@@ -95,7 +95,9 @@ constexpr void check_cpp_type() {
     if constexpr (query::detail::is_value_list<given>) {
         check_cpp_type<Query, IsStrict, bound_argument<Argument::fixed_name, typename given::value_type>>();
     } else if constexpr (is_distinct_type<given>() && !query::lowered<Query>.has_warning) {
-        warn_or_refuse<IsStrict, make_sentence([] { return query::cpp_type_checker(Query.terms).run(Argument::name, name_of_type<given>()); })>();
+        warn_or_refuse<IsStrict, make_sentence([] {
+                           return query::cpp_type_checker(Query.terms).run(Argument::name, name_of_type<given>());
+                       })>();
     }
 }
 
@@ -103,13 +105,16 @@ constexpr void check_cpp_type() {
 template <class Schema, auto const& Query, class... Arguments>
 constexpr bool require_query() {
     if constexpr (require_runnable<Query, Arguments...>()) {
-        static_assert(knows_all<Schema>(query::lowered<Query>.tables), "phantomdb: the query reads a table that is not part of this database's schema");
-        if constexpr (query::lowered<Query>.has_warning) warn_or_refuse<Schema::is_strict, make_sentence([] { return query::lower(Query).warning; })>();
+        static_assert(knows_all<Schema>(query::lowered<Query>.tables),
+                      "phantomdb: the query reads a table that is not part of this database's schema");
+        if constexpr (query::lowered<Query>.has_warning)
+            warn_or_refuse<Schema::is_strict, make_sentence([] { return query::lower(Query).warning; })>();
         (check_cpp_type<Query, Schema::is_strict, Arguments>(), ...);
         if constexpr (rescans<Query>) {
             warn_or_refuse<false, make_sentence([] {
-                return wording("phantomdb: a subquery reads all of table `", rescanned_table<Query>(), "` for each row; add an index");
-            })>();
+                               return wording("phantomdb: a subquery reads all of table `", rescanned_table<Query>(),
+                                              "` for each row; add an index");
+                           })>();
         }
         return true;
     } else {
@@ -121,7 +126,8 @@ constexpr bool require_query() {
 template <auto const& Query, class Row, class View>
 struct row_reader {
     using row = View;
-    static constexpr bool is_sound = say<problem_of_view<Query, View>>::done && nothing_is_wrong<problem_of_view<Query, View>>;
+    static constexpr bool is_sound =
+        say<problem_of_view<Query, View>>::done && nothing_is_wrong<problem_of_view<Query, View>>;
 
     template <class Found>
     static row read(Found const& found) {
@@ -171,7 +177,8 @@ public:
     void keep(Found const& found) {
         memory_.reset();
         [&]<query::node... I>(std::integer_sequence<query::node, I...>) {
-            keys_ = {exec::to_datum(exec::detail::copied(memory_, found.template get<compiled::value.result, first + I>()))...};
+            keys_ = {exec::to_datum(
+                exec::detail::copied(memory_, found.template get<compiled::value.result, first + I>()))...};
         }(std::make_integer_sequence<query::node, compiled::value.cursor_width>{});
     }
     std::string text() const {
@@ -217,8 +224,10 @@ void change_rows(untyped_work& work, Begin const& begin, Sink const& sink, Argum
         if (change.kind == query::relation_kind::insert) changes.fire_statement_triggers(kind::insert);
         if (change.kind == query::relation_kind::erase) changes.fire_statement_triggers(kind::erase);
         if (change.kind == query::relation_kind::update || change.conflict == query::conflict_action::update) {
-            constexpr query::slice assigned = change.kind == query::relation_kind::update ? change.assigned : change.conflict_assigned;
-            changes.fire_statement_triggers(kind::update, exec::detail::member_ordinals<query::lowered_ir<Query>, assigned>);
+            constexpr query::slice assigned =
+                change.kind == query::relation_kind::update ? change.assigned : change.conflict_assigned;
+            changes.fire_statement_triggers(kind::update,
+                                            exec::detail::member_ordinals<query::lowered_ir<Query>, assigned>);
         }
     });
 }
@@ -230,7 +239,8 @@ auto collect(From& from, Arguments const&... arguments) {
     using row = typename Reader::row;
     if constexpr (compiled::width == 0) {
         std::size_t count = 0;
-        change_rows<Query>(from, [&] { count = 0; }, [&](auto const&) { return ++count, exec::flow_signal::more; }, arguments...);
+        change_rows<Query>(
+            from, [&] { count = 0; }, [&](auto const&) { return ++count, exec::flow_signal::more; }, arguments...);
         return count;
     } else {
         object_list<row> rows;
@@ -287,7 +297,9 @@ auto run(From& from, into_view<View>, Arguments const&... arguments) {
             return run_part<Schema, Query, View>(from, arguments...);
         } else {
             return query::with_given<Query>(
-                [&] < auto const& Part > (auto const&... given) { return run_part<Schema, Part, View>(from, given...); }, arguments...);
+                [&] < auto const& Part >
+                    (auto const&... given) { return run_part<Schema, Part, View>(from, given...); },
+                arguments...);
         }
     }
 }
@@ -308,7 +320,8 @@ void hand_on(From& from, ArgumentsAndFunction&&... arguments) {
             static_assert(!query::compiled<Part>::changes, "phantomdb: a query that changes rows is run by `run`");
             if constexpr (require_query<Schema, Part, Given...>() && !query::compiled<Part>::changes) {
                 auto const pass = [&](auto const& row) {
-                    return pass_on<Part, row_of<Part, Schema>>(row, call) ? exec::flow_signal::more : exec::flow_signal::stop;
+                    return pass_on<Part, row_of<Part, Schema>>(row, call) ? exec::flow_signal::more
+                                                                          : exec::flow_signal::stop;
                 };
                 visit_rows<Part>(from, pass, given...);
             }

@@ -106,7 +106,9 @@ Target read_part(Row const& row) {
     using cell = cell_of<Row, Source, Column>;
     if constexpr (exec::is_nested_cell<cell>) {
         return read_nested<Target>(row.template get<Source, static_cast<query::node>(Column)>(),
-                                   []<class Element>(auto const& inner, std::type_identity<Element>) { return read_object<cell::source, 0, Element>(inner); });
+                                   []<class Element>(auto const& inner, std::type_identity<Element>) {
+                                       return read_object<cell::source, 0, Element>(inner);
+                                   });
     } else if constexpr (is_storable<Target> && !IsObject) {
         return to_result<Target>(row.template get<Source, static_cast<query::node>(Column)>());
     } else {
@@ -121,8 +123,10 @@ Target read_parts(Row const& row, Earlier&&... earlier) {
         return Target(std::move(earlier)...);
     } else {
         using part = std::tuple_element_t<sizeof...(Earlier), Target>;
-        constexpr std::size_t width = exec::is_nested_cell<cell_of<Row, Source, Column>> ? 1 : flat_width<part, AreObjects>;
-        return read_parts<Source, Column + width, Target, AreObjects>(row, std::move(earlier)..., read_part<Source, Column, part, AreObjects>(row));
+        constexpr std::size_t width =
+            exec::is_nested_cell<cell_of<Row, Source, Column>> ? 1 : flat_width<part, AreObjects>;
+        return read_parts<Source, Column + width, Target, AreObjects>(row, std::move(earlier)...,
+                                                                      read_part<Source, Column, part, AreObjects>(row));
     }
 }
 
@@ -140,7 +144,8 @@ Target read_object(Row const& row) {
     } else {
         Target object{};
         each_member(object, [&](auto ordinal, auto& member) {
-            member = to_result<std::remove_reference_t<decltype(member)>>(row.template get<Source, static_cast<query::node>(First + ordinal)>());
+            member = to_result<std::remove_reference_t<decltype(member)>>(
+                row.template get<Source, static_cast<query::node>(First + ordinal)>());
         });
         return object;
     }
@@ -153,9 +158,11 @@ Target read_row(Row const& row) {
     constexpr query::node source = compiled::value.result;
     if constexpr (compiled::whole_rows && compiled::slots::size > 1) {
         return read_parts<source, 0, Target, true>(row);
-    } else if constexpr (!compiled::whole_rows && compiled::value.is_basic && compiled::selects_values) {  // It compiles sooner.
+    } else if constexpr (!compiled::whole_rows && compiled::value.is_basic &&
+                         compiled::selects_values) {  // It compiles sooner.
         return [&]<std::size_t... I>(std::index_sequence<I...>) {
-            return Target(to_result<std::tuple_element_t<I, Target>>(row.template get<source, static_cast<query::node>(I)>())...);
+            return Target(
+                to_result<std::tuple_element_t<I, Target>>(row.template get<source, static_cast<query::node>(I)>())...);
         }(std::make_index_sequence<std::tuple_size_v<Target>>{});
     } else {
         return read_object<source, 0, Target>(row);
@@ -175,13 +182,16 @@ template <auto const& Ir, query::node Source, class View, class Row>
 View read_by_name(Row const& row) {
     View object{};
     each_member(object, [&]<class Member>(auto ordinal, Member& member) {
-        constexpr query::node column = column_named(Ir.view(), Source, record_of<View>.members[decltype(ordinal)::value].name);
+        constexpr query::node column =
+            column_named(Ir.view(), Source, record_of<View>.members[decltype(ordinal)::value].name);
         using cell = decltype(row.template get<Source, column>());
         if constexpr (exec::is_nested_cell<cell>) {
-            member = read_nested<Member>(row.template get<Source, column>(), []<class Element>(auto const& inner, std::type_identity<Element>) {
-                if constexpr (is_storable<Element>) return to_result<Element, true>(inner.template get<cell::source, 0>());
-                else return read_by_name<Ir, cell::source, Element>(inner);
-            });
+            member = read_nested<Member>(row.template get<Source, column>(),
+                                         []<class Element>(auto const& inner, std::type_identity<Element>) {
+                                             if constexpr (is_storable<Element>)
+                                                 return to_result<Element, true>(inner.template get<cell::source, 0>());
+                                             else return read_by_name<Ir, cell::source, Element>(inner);
+                                         });
         } else {
             member = to_result<Member, true>(row.template get<Source, column>());
         }
@@ -190,12 +200,15 @@ View read_by_name(Row const& row) {
 }
 
 constexpr wording problem_of_member(member_shape const& member, query::column const& column) {
-    if (!member.storable) return wording("phantomdb: member `", member.name, "` has a type that no SQL type stands for");
+    if (!member.storable)
+        return wording("phantomdb: member `", member.name, "` has a type that no SQL type stands for");
     if (column.type.id != member.type.id) {
-        return wording("phantomdb: member `", member.name, "` is ", facts(member.type.id).name, ", the query selects ", facts(column.type.id).name, " under that name");
+        return wording("phantomdb: member `", member.name, "` is ", facts(member.type.id).name, ", the query selects ",
+                       facts(column.type.id).name, " under that name");
     }
     if (!member.not_null || !column.nullable) return {};
-    return wording("phantomdb: member `", member.name, "` must be std::optional, what the query selects under that name can be null");
+    return wording("phantomdb: member `", member.name,
+                   "` must be std::optional, what the query selects under that name can be null");
 }
 
 template <class View>
@@ -203,10 +216,12 @@ constexpr wording problem_of_names(query::query_view const& q, query::node sourc
 
 /// `Element` is the type that takes one row of a nested result.
 template <class Element>
-constexpr wording problem_of_element(query::query_view const& q, query::expression const& nested, std::string_view name) {
+constexpr wording problem_of_element(query::query_view const& q, query::expression const& nested,
+                                     std::string_view name) {
     query::node const source = query::result_source(q, nested.relation);
     if constexpr (is_storable<Element>) {
-        if (q.columns_of(source).size() != 1) return wording("phantomdb: member `", name, "` takes one value for a row, but its query selects several");
+        if (q.columns_of(source).size() != 1)
+            return wording("phantomdb: member `", name, "` takes one value for a row, but its query selects several");
         return problem_of_member(shape_of_member<Element>(name), q.columns_of(source)[0]);
     } else if constexpr (is_record<Element>) {
         return problem_of_names<Element>(q, source);
@@ -224,9 +239,12 @@ constexpr wording problem_of_named_member(query::query_view const& q, query::nod
     query::expression const& e = q.expressions[nested];
     if (e.column == query::nested_rows) {
         if constexpr (is_vector<Member>) return problem_of_element<typename Member::value_type>(q, e, member.name);
-        else return wording("phantomdb: member `", member.name, "` must be a std::vector, as the query selects many under that name");
+        else
+            return wording("phantomdb: member `", member.name,
+                           "` must be a std::vector, as the query selects many under that name");
     }
-    if (e.nullable && member.not_null) return wording("phantomdb: member `", member.name, "` must be std::optional, as its query may find no row");
+    if (e.nullable && member.not_null)
+        return wording("phantomdb: member `", member.name, "` must be std::optional, as its query may find no row");
     return problem_of_element<std::conditional_t<is_storable<Member>, Member, plain_type<Member>>>(q, e, member.name);
 }
 
@@ -235,14 +253,17 @@ constexpr wording problem_of_names(query::query_view const& q, query::node sourc
     wording problem;
     [&]<class... Members>(type_list<Members...>) {
         [[maybe_unused]] std::size_t ordinal = 0;
-        static_cast<void>(((problem = problem_of_named_member<Members>(q, source, record_of<View>.members[ordinal++]), problem.empty()) && ...));
+        static_cast<void>(((problem = problem_of_named_member<Members>(q, source, record_of<View>.members[ordinal++]),
+                            problem.empty()) &&
+                           ...));
     }(typename members<View>::types{});
     return problem;
 }
 
 /// The sentence for a struct that a query's rows are to be put into.
 template <auto const& Query, class View>
-inline constexpr auto problem_of_view = make_sentence([] { return problem_of_names<View>(query::lowered<Query>.view(), query::lowered<Query>.result); });
+inline constexpr auto problem_of_view =
+    make_sentence([] { return problem_of_names<View>(query::lowered<Query>.view(), query::lowered<Query>.result); });
 
 template <class Call, class Row>
 inline constexpr bool takes_columns = false;
@@ -261,7 +282,8 @@ bool pass_on(Row const& row, Call& call) {
             return true;
         }
     };
-    using borrowing = std::conditional_t<query::compiled<Query>::has_nested_results, Owning, typename borrowed<Owning>::type>;
+    using borrowing =
+        std::conditional_t<query::compiled<Query>::has_nested_results, Owning, typename borrowed<Owning>::type>;
     if constexpr (std::is_invocable_v<Call&, borrowing&>) {
         auto result = read_row<Query, borrowing>(row);
         return answer([&] { return call(result); });
@@ -275,7 +297,9 @@ bool pass_on(Row const& row, Call& call) {
         auto result = read_row<Query, Owning>(row);
         return answer([&] { return std::apply(call, result); });
     } else {
-        static_assert(std::is_void_v<Call>, "phantomdb: the function of for_each takes a row of the query, or one parameter for each of its columns");
+        static_assert(
+            std::is_void_v<Call>,
+            "phantomdb: the function of for_each takes a row of the query, or one parameter for each of its columns");
         return false;
     }
 }

@@ -121,8 +121,10 @@ auto owned_argument(bound_argument<Name, T> const& argument) {
     } else if constexpr (std::is_same_v<T, std::optional<std::string_view>>) {
         return bound_argument<Name, std::optional<std::string>>{std::optional<std::string>(argument.value)};
     } else if constexpr (query::detail::is_value_list<T>) {
-        using value = std::conditional_t<std::is_same_v<typename T::value_type, std::string_view>, std::string, typename T::value_type>;
-        return bound_argument<Name, std::vector<value>>{std::vector<value>(argument.value.begin(), argument.value.end())};
+        using value = std::conditional_t<std::is_same_v<typename T::value_type, std::string_view>, std::string,
+                                         typename T::value_type>;
+        return bound_argument<Name, std::vector<value>>{
+            std::vector<value>(argument.value.begin(), argument.value.end())};
     } else {
         return argument;
     }
@@ -150,7 +152,9 @@ public:
         Row* operator->() const { return &**this; }
         iterator& operator++() { return state_->advance(), *this; }
         void operator++(int) { ++*this; }
-        friend bool operator==(iterator const& at, std::default_sentinel_t) { return at.state_ == nullptr || at.state_->batch.empty(); }
+        friend bool operator==(iterator const& at, std::default_sentinel_t) {
+            return at.state_ == nullptr || at.state_->batch.empty();
+        }
 
     private:
         detail::stream_state<Row>* state_ = nullptr;
@@ -181,10 +185,12 @@ struct query_streams<Schema, true> {
         using row = typename row_reader<Query, row_of<Query, Schema>, View>::row;
         auto const state = std::make_shared<stream_state<row>>();
         state->producer.start([db, &rows = *state, ... owned = owned_argument(arguments)] {
-            auto const visit = [&]<auto const& Part, class... Given>(Given const&... given) {
+            auto const visit = [&] < auto const & Part, class... Given > (Given const&... given) {
                 using reader = row_reader<Part, row_of<Query, Schema>, View>;
                 if constexpr (require_query<Schema, Part, Given...>() && reader::is_sound) {
-                    auto const add = [&](auto& found) { return rows.add(reader::read(found)) ? exec::flow_signal::more : exec::flow_signal::stop; };
+                    auto const add = [&](auto& found) {
+                        return rows.add(reader::read(found)) ? exec::flow_signal::more : exec::flow_signal::stop;
+                    };
                     visit_rows<Part>(db, add, given...);
                 }
             };

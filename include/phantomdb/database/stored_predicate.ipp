@@ -14,7 +14,8 @@ namespace phantomdb::detail {
 namespace {
 
 /// Appends a text that two forms of one predicate share. `parent` is the step above.
-void append_normal_form(std::string& out, schema::expression_code const& code, std::size_t at, schema::expression_code::step parent) {
+void append_normal_form(std::string& out, schema::expression_code const& code, std::size_t at,
+                        schema::expression_code::step parent) {
     using step = schema::expression_code::step;
     auto const& part = code.parts[at];
     if (part.what == step::column) return void(out += "c" + std::to_string(part.number) + ",");
@@ -25,12 +26,14 @@ void append_normal_form(std::string& out, schema::expression_code const& code, s
     bool is_transparent = part.what == parent && (parent == step::logical_and || parent == step::logical_or);
     if (part.what == step::cast) {
         type_id const from = code.parts[part.operands[0]].type.id;
-        is_transparent = part.type.modifier < 0 && (from == part.type.id || (is_string(from) && part.type.id == type_id::text) ||
-                                                    (is_integer(from) && (part.type.id == type_id::int8 || part.type.id == type_id::numeric)));
+        is_transparent = part.type.modifier < 0 &&
+                         (from == part.type.id || (is_string(from) && part.type.id == type_id::text) ||
+                          (is_integer(from) && (part.type.id == type_id::int8 || part.type.id == type_id::numeric)));
     }
     if (!is_transparent) {
-        out += std::to_string(static_cast<int>(part.what)) + (part.flag && part.what != step::cast ? "!" : "") + part.function + " " +
-               std::to_string(part.number) + " " + std::to_string(static_cast<int>(part.type.id)) + "(";
+        out += std::to_string(static_cast<int>(part.what)) + (part.flag && part.what != step::cast ? "!" : "") +
+               part.function + " " + std::to_string(part.number) + " " +
+               std::to_string(static_cast<int>(part.type.id)) + "(";
     }
     for (std::uint32_t const operand : part.operands) append_normal_form(out, code, operand, part.what);
     if (!is_transparent) out += ")";
@@ -44,8 +47,8 @@ std::string normal_form(schema::expression_code const& code) {
 
 }  // namespace
 
-stored_predicate::stored_predicate(schema::table_descriptor const& table, table_shape const& shape, array_view<std::int16_t> columns,
-                                   array_view<query::term> predicate)
+stored_predicate::stored_predicate(schema::table_descriptor const& table, table_shape const& shape,
+                                   array_view<std::int16_t> columns, array_view<query::term> predicate)
     : text(query::predicate_text(query::rows_where(shape, predicate))), text_uses(2) {
     query::lowered_predicate lowered(shape, predicate);
     query::query_builder& ir = lowered.query.ir;
@@ -53,7 +56,9 @@ stored_predicate::stored_predicate(schema::table_descriptor const& table, table_
     if (!uses.list().empty()) text_uses.assign(uses.list().begin(), uses.list().end());
     query::node root = lowered.conjuncts[0];
     if (lowered.conjuncts.size() > 1) {
-        root = ir.add(query::expression{.kind = query::expression_kind::logical_and, .type = {type_id::boolean, -1}, .arguments = ir.add_list(lowered.conjuncts)});
+        root = ir.add(query::expression{.kind = query::expression_kind::logical_and,
+                                        .type = {type_id::boolean, -1},
+                                        .arguments = ir.add_list(lowered.conjuncts)});
     }
     code = query::code_over_source(ir.view(), root, 0);
     for (auto& part : code.parts) {
@@ -61,11 +66,14 @@ stored_predicate::stored_predicate(schema::table_descriptor const& table, table_
         part.number = columns[static_cast<std::size_t>(part.number)];
         schema::column_descriptor const& column = table.columns[static_cast<std::size_t>(part.number)];
         if (column.type.id != type_id::enumeration) continue;
-        throw error(errc::feature_not_supported, "the condition of a check or a partial index cannot read enum column \"" + column.name + "\"")
+        throw error(errc::feature_not_supported,
+                    "the condition of a check or a partial index cannot read enum column \"" + column.name + "\"")
             .with_hint("Store the enumeration as a text_enum, or as a number.");
     }
 }
 
-bool stored_predicate::is_same_as(schema::expression_code const& other) const { return normal_form(code) == normal_form(other); }
+bool stored_predicate::is_same_as(schema::expression_code const& other) const {
+    return normal_form(code) == normal_form(other);
+}
 
 }  // namespace phantomdb::detail

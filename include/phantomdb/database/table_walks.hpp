@@ -16,8 +16,9 @@ public:
         : q_(query), plan_(plan), tables_(tables) {}
 
     constexpr bool has_any() const {
-        return !first_walk(plan_.root, false).empty() ||
-               holds_for_any(plan_.subplans, [&](plan::subplan const& part) { return !first_walk(part.root, is_test(part)).empty(); });
+        return !first_walk(plan_.root, false).empty() || holds_for_any(plan_.subplans, [&](plan::subplan const& part) {
+            return !first_walk(part.root, is_test(part)).empty();
+        });
     }
 
     /// Returns the name of a table that a correlated subquery walks, or nothing.
@@ -31,7 +32,9 @@ public:
 
 private:
     constexpr bool is_test(plan::subplan const& part) const {
-        return holds_for_any(q_.expressions, [&](query::expression const& e) { return e.relation == part.relation && e.kind == query::expression_kind::exists; });
+        return holds_for_any(q_.expressions, [&](query::expression const& e) {
+            return e.relation == part.relation && e.kind == query::expression_kind::exists;
+        });
     }
 
     /// `is_limited`: a limit counts every row that this operator returns.
@@ -49,10 +52,12 @@ private:
 
     constexpr std::string_view walked_by(plan::plan_node const& scan, bool is_limited) const {
         table_shape const& table = *tables_[q_.relations[scan.relation].table];
-        bool const is_bounded = scan.equal.count > 0 || scan.any_of != plan::none || scan.lower.expression != plan::none || scan.upper.expression != plan::none;
+        bool const is_bounded = scan.equal.count > 0 || scan.any_of != plan::none ||
+                                scan.lower.expression != plan::none || scan.upper.expression != plan::none;
         if (is_bounded || (scan.index != plan::none && table.keys[scan.index].is_partial())) return {};
         auto const keeps_all = [&](plan::node c) {
-            return q_.expressions[c].kind == query::expression_kind::is_not_null && !q_.expressions[q_.lists[q_.expressions[c].arguments.first]].nullable;
+            return q_.expressions[c].kind == query::expression_kind::is_not_null &&
+                   !q_.expressions[q_.lists[q_.expressions[c].arguments.first]].nullable;
         };
         return is_limited && holds_for_all(plan_.list(scan.filter), keeps_all) ? std::string_view() : table.name;
     }

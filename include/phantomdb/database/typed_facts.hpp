@@ -65,9 +65,12 @@ public:
     constexpr explicit partial_indexes(table_shape const& table) : table_(&table) {}
     constexpr ~partial_indexes() {}  // NOLINT: g++ 12 cannot evaluate a defaulted one in an array
 
-    constexpr query::node column_of(query::query_view const&, query::node, query::node) const override { return query::none; }
+    constexpr query::node column_of(query::query_view const&, query::node, query::node) const override {
+        return query::none;
+    }
     constexpr std::string_view text_of(query::node) const override { return {}; }
-    constexpr bool covers(query::query_view const& q, query::node source, std::size_t index, array_view<query::node> conjuncts) const override {
+    constexpr bool covers(query::query_view const& q, query::node source, std::size_t index,
+                          array_view<query::node> conjuncts) const override {
         query::lowered_predicate const predicate(*table_, table_->keys[index].predicate);
         query::query_view const own = predicate.query.ir.view();
         return holds_for_all(predicate.conjuncts, [&](query::node wanted) {
@@ -76,22 +79,28 @@ public:
                 if (own.expressions[wanted].kind != query::expression_kind::is_not_null) return false;
                 if (plan::comparison_of(q, q.expressions[known]) == plan::comparison::no) return false;
                 query::node const column = own.lists[own.expressions[wanted].arguments.first];
-                return holds_for_any(q.list(q.expressions[known].arguments), [&](query::node side) { return is_same_value(own, column, q, side, source); });
+                return holds_for_any(q.list(q.expressions[known].arguments),
+                                     [&](query::node side) { return is_same_value(own, column, q, side, source); });
             });
         });
     }
 
 private:
-    static constexpr bool is_same_value(query::query_view const& own, query::node wanted, query::query_view const& q, query::node known, query::node source) {
+    static constexpr bool is_same_value(query::query_view const& own, query::node wanted, query::query_view const& q,
+                                        query::node known, query::node source) {
         query::expression const &a = own.expressions[wanted], &b = q.expressions[known];
-        if (a.kind != b.kind || a.flag != b.flag || a.type != b.type || a.function != b.function || a.arguments.count != b.arguments.count) return false;
+        if (a.kind != b.kind || a.flag != b.flag || a.type != b.type || a.function != b.function ||
+            a.arguments.count != b.arguments.count)
+            return false;
         if (a.kind == query::expression_kind::column) return b.source == source && a.column == b.column;
         if (a.kind == query::expression_kind::literal) {
             query::literal const &x = own.literals[a.detail], &y = q.literals[b.detail];
-            return x.null == y.null && x.low == y.low && x.high == y.high && own.name(x.characters) == q.name(y.characters);
+            return x.null == y.null && x.low == y.low && x.high == y.high &&
+                   own.name(x.characters) == q.name(y.characters);
         }
         for (query::node i = 0; i < a.arguments.count; ++i) {
-            if (!is_same_value(own, own.lists[a.arguments.first + i], q, q.lists[b.arguments.first + i], source)) return false;
+            if (!is_same_value(own, own.lists[a.arguments.first + i], q, q.lists[b.arguments.first + i], source))
+                return false;
         }
         return a.detail == b.detail;
     }

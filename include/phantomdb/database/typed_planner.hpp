@@ -23,7 +23,8 @@ constexpr plan::plan basic_plan(query::query_view const& q, typed_facts const& f
     return plan::make_plan(q, facts.tables);
 }
 
-constexpr std::string_view index_name(query::query_view const& q, array_view<table_shape const*> tables, plan::plan_node const& step) {
+constexpr std::string_view index_name(query::query_view const& q, array_view<table_shape const*> tables,
+                                      plan::plan_node const& step) {
     if (step.kind != plan::operator_kind::table_scan || step.index == plan::none) return {};
     return tables[q.relations[step.relation].table]->keys[step.index].name;
 }
@@ -35,8 +36,8 @@ struct planned_query {
 };
 
 /// Whether every assertion that protects an index in `basic` also holds for `other`.
-constexpr bool keeps_indexes(query::query_view const& q, plan::plan const& basic, query::query_view const& other_query, plan::plan const& other,
-                             array_view<table_shape const*> tables) {
+constexpr bool keeps_indexes(query::query_view const& q, plan::plan const& basic, query::query_view const& other_query,
+                             plan::plan const& other, array_view<table_shape const*> tables) {
     for (plan::plan_node const& step : basic.nodes) {
         std::string_view const name = index_name(q, tables, step);
         auto const uses_it = [&](plan::plan_node const& scan) { return index_name(other_query, tables, scan) == name; };
@@ -50,7 +51,9 @@ constexpr bool keeps_indexes(query::query_view const& q, plan::plan const& basic
 
 /// Returns false if the plan by rule can only begin with a full scan and has no named index, so that nothing protects it.
 constexpr bool may_use_index(query::query_view const& q, array_view<table_shape const*> tables) {
-    if (holds_for_any(tables, [](table_shape const* table) { return table->keys.size() > (table->has_primary_key() ? 1U : 0U); })) return true;
+    if (holds_for_any(
+            tables, [](table_shape const* table) { return table->keys.size() > (table->has_primary_key() ? 1U : 0U); }))
+        return true;
     for (query::relation const& r : q.relations) {
         if (r.kind == query::relation_kind::values) return true;
         if (r.kind != query::relation_kind::filter && r.kind != query::relation_kind::join) continue;
@@ -59,10 +62,13 @@ constexpr bool may_use_index(query::query_view const& q, array_view<table_shape 
             for (query::node const side : {0, 1}) {
                 array_view<query::node> const sides = q.list(q.expressions[c].arguments);
                 query::expression const& e = q.expressions[plan::without_relabels(q, sides[side])];
-                query::node const home = e.kind == query::expression_kind::column ? q.sources[e.source].relation : query::none;
+                query::node const home =
+                    e.kind == query::expression_kind::column ? q.sources[e.source].relation : query::none;
                 if (home == query::none || q.relations[home].kind != query::relation_kind::table) continue;
                 table_shape const& table = *tables[q.relations[home].table];
-                if (table.has_primary_key() && table.keys[0].columns[0] == e.column && plan::uses(q, sides[1 - side]).empty()) return true;
+                if (table.has_primary_key() && table.keys[0].columns[0] == e.column &&
+                    plan::uses(q, sides[1 - side]).empty())
+                    return true;
             }
         }
     }
@@ -70,7 +76,8 @@ constexpr bool may_use_index(query::query_view const& q, array_view<table_shape 
 }
 
 /// Step 1. The rules know no sizes, so the planner by costs gets a join in which they would hash the larger table.
-constexpr plan::plan plan_simple_query(query::query_view const& q, typed_facts& facts, array_view<table_shape const*> tables) {
+constexpr plan::plan plan_simple_query(query::query_view const& q, typed_facts& facts,
+                                       array_view<table_shape const*> tables) {
     plan::plan basic = basic_plan(q, facts);
     for (plan::plan_node const& join : basic.nodes) {
         if (join.kind != plan::operator_kind::hash_join || facts.is_stated || tables.size() != 2) continue;
@@ -102,18 +109,23 @@ constexpr query::query_builder builder_of(query::query_view const& q) {
 }
 
 /// Steps 2 and 3. `is_basic` and `skipped_rewrites` are those of the `lowered_query`.
-constexpr planned_query plan_complex_query(query::query_view const& q, typed_facts& facts, array_view<table_shape const*> tables, bool is_basic,
+constexpr planned_query plan_complex_query(query::query_view const& q, typed_facts& facts,
+                                           array_view<table_shape const*> tables, bool is_basic,
                                            std::string_view skipped_rewrites) {
     planned_query result{builder_of(q), {}};
     bool const is_protected = is_basic && may_use_index(q, tables);
     plan::plan basic;
     if (is_protected) basic = basic_plan(q, facts);
-    bool keeps_basic = is_protected && holds_for_all(basic.nodes, [](plan::plan_node const& step) { return step.access != plan::access::full; });
+    bool keeps_basic = is_protected && holds_for_all(basic.nodes, [](plan::plan_node const& step) {
+                           return step.access != plan::access::full;
+                       });
     if (!keeps_basic) {
         facts.complete(q);
         plan::rewrite_typed_query(result.ir, facts.tables, skipped_rewrites);
         result.plan = plan::make_cheapest_plan(result.ir.view(), facts.tables, typed_planner_options);
-        auto const loses_index = [&] { return is_protected && !keeps_indexes(q, basic, result.ir.view(), result.plan, tables); };
+        auto const loses_index = [&] {
+            return is_protected && !keeps_indexes(q, basic, result.ir.view(), result.plan, tables);
+        };
         if (loses_index()) {
             result.plan = basic_plan(result.ir.view(), typed_facts(tables));
             keeps_basic = loses_index();

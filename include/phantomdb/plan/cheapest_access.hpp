@@ -17,6 +17,32 @@ struct priced_access {
 
 /// The ways into one table under some conjuncts. Borrows its arguments.
 class access_paths {
+    // Clang evaluates a member template only if it is defined before its caller.
+    /// Calls `consider` for each conjunct that lists values of the column after the equal prefix.
+    template <class Consider>
+    constexpr void for_each_list(index_match const& prefix, Consider const& consider) const {
+        index_facts const& index = table_.indexes[prefix.choice.index];
+        std::size_t const place = prefix.fixed.size();
+        bool const is_last = place + 1 == index.columns.size();
+        if (place == index.columns.size() || (index.hashed && !is_last)) return;
+        for (node c : conjuncts_) {
+            auto const list = as_alternatives(q, c, source_, unbound_, index.expressions);
+            if (!list || list->column != index.columns[place]) continue;
+            index_match match = prefix;
+            match.choice.lower = match.choice.upper = {};
+            match.choice.any_of = c;
+            match.bounding.resize(place);
+            match.bounding.push_back(c);
+            match.decided = match.bounding;
+            if (is_last && index.unique) {
+                match.choice.kind = index.primary ? access::primary_equal : access::index_equal;
+                consider(match, list->count(), list->count());
+            } else {
+                consider(match, list->count(), estimates::rows_of(table_) * estimate_.share(source_, match.bounding));
+            }
+        }
+    }
+
 public:
     /// `unbound`: the sources whose columns are not known when the scan starts. The bounds of a join's lookup are plain comparisons and lists.
     constexpr access_paths(query_view const& query, estimates const& estimate, table_facts const& table, node source,
@@ -111,31 +137,6 @@ private:
             if (e.kind == expression_kind::column && e.source == source_ && e.column == column) return true;
         }
         return match.bounding.size() > match.fixed.size();
-    }
-
-    /// Calls `consider` for each conjunct that lists values of the column after the equal prefix.
-    template <class Consider>
-    constexpr void for_each_list(index_match const& prefix, Consider const& consider) const {
-        index_facts const& index = table_.indexes[prefix.choice.index];
-        std::size_t const place = prefix.fixed.size();
-        bool const is_last = place + 1 == index.columns.size();
-        if (place == index.columns.size() || (index.hashed && !is_last)) return;
-        for (node c : conjuncts_) {
-            auto const list = as_alternatives(q, c, source_, unbound_, index.expressions);
-            if (!list || list->column != index.columns[place]) continue;
-            index_match match = prefix;
-            match.choice.lower = match.choice.upper = {};
-            match.choice.any_of = c;
-            match.bounding.resize(place);
-            match.bounding.push_back(c);
-            match.decided = match.bounding;
-            if (is_last && index.unique) {
-                match.choice.kind = index.primary ? access::primary_equal : access::index_equal;
-                consider(match, list->count(), list->count());
-            } else {
-                consider(match, list->count(), estimates::rows_of(table_) * estimate_.share(source_, match.bounding));
-            }
-        }
     }
 
     constexpr priced_access priced(index_match const& match, double seeks, double visited) const {

@@ -45,14 +45,16 @@ constexpr wording resolve_inherited(growing_array<term>& terms) {
             if (heir == none || (!terms[heir].text.empty() && terms[at].text.empty())) {
                 heir = at;
                 is_ambiguous = false;
-            } else if (terms[heir].text.empty() == terms[at].text.empty() && !is_same(record, *terms[heir].table->record)) {
+            } else if (terms[heir].text.empty() == terms[at].text.empty() &&
+                       !is_same(record, *terms[heir].table->record)) {
                 is_ambiguous = true;
             }
         }
         if (is_own || heir == none) continue;
         if (is_ambiguous) {
-            return wording("phantomdb: several tables of this query inherit `", column.record->members[column.ordinal].name,
-                           "` from `", column.record->name, "`; give all but one an alias");
+            return wording("phantomdb: several tables of this query inherit `",
+                           column.record->members[column.ordinal].name, "` from `", column.record->name,
+                           "`; give all but one an alias");
         }
         column.ordinal = static_cast<std::int16_t>(inherited_ordinal(column, *terms[heir].table->record));
         column.record = terms[heir].table->record;

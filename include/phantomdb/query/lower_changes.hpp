@@ -27,9 +27,11 @@ constexpr node lowering::stored_value(member_shape const& member, node value) {
     if (null && member.not_null) return fail("column `", member.name, "` cannot be null");
     if (type_at(value) != type_id::unknown && type_at(value) != member.type.id &&
         castable(type_at(value), member.type.id) < cast_context::assignment) {
-        return fail("column `", member.name, "` (", facts(member.type.id).name, ") cannot be assigned ", describe(value));
+        return fail("column `", member.name, "` (", facts(member.type.id).name, ") cannot be assigned ",
+                    describe(value));
     }
-    if (member.not_null && reads_null(value)) warn("`", member.name, "` is not optional, but its new value can be null; use coalesce");
+    if (member.not_null && reads_null(value))
+        warn("`", member.name, "` is not optional, but its new value can be null; use coalesce");
     return coerce(value, {member.type.id, -1});
 }
 
@@ -70,14 +72,18 @@ constexpr lowering::rows lowering::lower_change(clauses const& said, node below,
     if (said.grouped || said.distinct || said.after != none || (chooses && said.lock == none))
         fail("only join, where and select go with assign and erase");
     for (node source : said.sources) {
-        if (terms_[source].join != join_kind::inner || terms_[source].absent) fail("only inner joins go with assign and erase");
+        if (terms_[source].join != join_kind::inner || terms_[source].absent)
+            fail("only inner joins go with assign and erase");
     }
     visible_table const& target = scope.tables.front();
     if (target.is_derived) fail("`", target.name(), "` is no stored table, so its rows cannot be changed");
     if (said.lock != none && (scope.tables.size() > 1 || !target.table->has_primary_key()))
-        fail("a query that locks and changes rows reads one table, which has a primary key; use exists in place of join");
+        fail(
+            "a query that locks and changes rows reads one table, which has a primary key; use exists in place of "
+            "join");
     if (failed()) return {};
-    if (said.lock != none) below = lower_limits(said, lower_lock(said, lower_order(said, below, scope, {}, none), scope), scope);
+    if (said.lock != none)
+        below = lower_limits(said, lower_lock(said, lower_order(said, below, scope, {}, none), scope), scope);
     relation change;
     change.kind = said.erases ? relation_kind::erase : relation_kind::update;
     change.left = below;
@@ -122,19 +128,24 @@ constexpr void lowering::lower_inserted_rows(node root, relation& insert) {
     if (failed()) return;
     growing_array<column> const columns(out_.ir.view().columns_of(input.source));
     growing_array<node> ordinals, values;
-    auto const is_given = [&](int ordinal) { return holds_for_any(ordinals, [&](node given) { return given == ordinal; }); };
+    auto const is_given = [&](int ordinal) {
+        return holds_for_any(ordinals, [&](node given) { return given == ordinal; });
+    };
     for (std::size_t i = 0; !failed() && i < columns.size(); ++i) {
         std::string_view const name = out_.ir.view().name(columns[i].name);
         int const ordinal = table.record->find(name);
-        if (ordinal < 0) return void(fail("table `", table.name, "` has no member `", name, "`; name the selected value with as"));
+        if (ordinal < 0)
+            return void(fail("table `", table.name, "` has no member `", name, "`; name the selected value with as"));
         if (is_given(ordinal)) return void(fail("`", name, "` is inserted twice"));
         ordinals.push_back(ordinal);
         // A selected argument counts as nullable, so a warning about nulls would often be wrong.
-        values.push_back(stored_value(members[ordinal], add_column(input.source, static_cast<node>(i), columns[i].type, false)));
+        values.push_back(
+            stored_value(members[ordinal], add_column(input.source, static_cast<node>(i), columns[i].type, false)));
     }
     for (int ordinal = 0; ordinal < static_cast<int>(members.size()); ++ordinal) {
         auto const is_of_it = [&](auto const& option) { return option.column == ordinal; };
-        if (members[ordinal].not_null && !is_given(ordinal) && !holds_for_any(table.defaults, is_of_it) && !holds_for_any(table.generated, is_of_it))
+        if (members[ordinal].not_null && !is_given(ordinal) && !holds_for_any(table.defaults, is_of_it) &&
+            !holds_for_any(table.generated, is_of_it))
             fail("the query selects nothing for `", members[ordinal].name, "` of table `", table.name, "`");
     }
     insert.left = input.relation;
@@ -150,9 +161,12 @@ constexpr void lowering::lower_conflict(clauses const& said, query_scope& scope,
     for (std::size_t i = table.keys.size(); i-- > 0;) {
         key_shape const& key = table.keys[i];
         auto const is_named = [&](std::int16_t column) {
-            return holds_for_any(named, [&](node at) { return is_same(*terms_[at].record, *table.record) && terms_[at].ordinal == column; });
+            return holds_for_any(named, [&](node at) {
+                return is_same(*terms_[at].record, *table.record) && terms_[at].ordinal == column;
+            });
         };
-        if (key.unique && !key.is_partial() && key.path.empty() && key.columns.size() == named.size() && holds_for_all(key.columns, is_named))
+        if (key.unique && !key.is_partial() && key.path.empty() && key.columns.size() == named.size() &&
+            holds_for_all(key.columns, is_named))
             insert.conflict_index = static_cast<node>(i);
     }
     if (insert.conflict_index == none && (!named.empty() || !said.assigned.empty()))
@@ -169,20 +183,22 @@ constexpr void lowering::lower_conflict(clauses const& said, query_scope& scope,
     for (node const condition : said.where) add_conjuncts(condition, scope, conjuncts);
     for (node const verb : said.loose) conjuncts.push_back(lower_loose(verb, scope));
     if (conjuncts.size() == 1) insert.conflict_filter = conjuncts[0];
-    if (conjuncts.size() > 1) insert.conflict_filter = add(expression_kind::logical_and, {type_id::boolean, -1}, conjuncts, true);
+    if (conjuncts.size() > 1)
+        insert.conflict_filter = add(expression_kind::logical_and, {type_id::boolean, -1}, conjuncts, true);
     scope.incoming = none;
 }
 
 constexpr lowering::rows lowering::lower_insert(clauses const& said, query_scope& scope) {
     bool const has_conditions = !said.where.empty() || !said.loose.empty();
     if (depth_ > 1) fail("insert_into changes rows, so it cannot stand in a query within a query");
-    if (said.sources.size() > 1 || said.grouped || said.distinct || said.erases || !said.order_by.empty() || said.take != none ||
-        said.skip != none || said.after != none || said.lock != none || (said.on_conflict == none && !said.assigned.empty()) ||
-        (has_conditions && said.assigned.empty())) {
+    if (said.sources.size() > 1 || said.grouped || said.distinct || said.erases || !said.order_by.empty() ||
+        said.take != none || said.skip != none || said.after != none || said.lock != none ||
+        (said.on_conflict == none && !said.assigned.empty()) || (has_conditions && said.assigned.empty())) {
         fail("only select, and on_conflict with its assign and where, may follow insert_into");
     }
     term const& verb = terms_[said.sources.front()];
-    if (find_common_table(*verb.table) != none) fail("`", verb.table->name, "` is no stored table, so its rows cannot be changed");
+    if (find_common_table(*verb.table) != none)
+        fail("`", verb.table->name, "` is no stored table, so its rows cannot be changed");
     if (failed()) return {};
     relation insert;
     insert.kind = relation_kind::insert;

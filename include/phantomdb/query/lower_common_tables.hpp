@@ -3,21 +3,23 @@
 /// The query of one that is read once takes its place. One that is read several times becomes a `common` relation.
 #pragma once
 
-#include <phantomdb/query/lowering.hpp>
 #include <phantomdb/query/inherited_members.hpp>
+#include <phantomdb/query/lowering.hpp>
 
 namespace phantomdb::query {
 
 constexpr void lowering::define_common_tables(clauses const& said) {
     // Views see nothing of the query around them, so all of them are defined once, by the outermost query.
     for (node at = 0; depth_ == 0 && at < static_cast<node>(terms_.size()); ++at) {
-        if (terms_[at].kind == term_kind::with && terms_[at].ordinal == 1 && find_common_table(*terms_[at].table) == none)
+        if (terms_[at].kind == term_kind::with && terms_[at].ordinal == 1 &&
+            find_common_table(*terms_[at].table) == none)
             common_tables_.push_back({at, common_tables_.size()});
     }
     std::size_t const first = common_tables_.size();
     for (node const at : said.common_tables) {
         if (terms_[at].ordinal == 1) continue;
-        if (find_common_table(*terms_[at].table) >= static_cast<node>(first)) fail("with defines `", terms_[at].table->name, "` twice");
+        if (find_common_table(*terms_[at].table) >= static_cast<node>(first))
+            fail("with defines `", terms_[at].table->name, "` twice");
         common_tables_.push_back({at, common_tables_.size() + (terms_[at].flag ? 1 : 0)});
     }
     // SQL finds a relation by its name alone.
@@ -51,7 +53,8 @@ constexpr lowering::rows lowering::read_common_table(node ordinal) {
         int readers = 0;
         for (node at = 0; at < static_cast<node>(terms_.size()); ++at) {
             bool const is_inside = at < definition && at >= definition - terms_[definition - 1].size;
-            if (!is_inside && names_table(terms_[at]) && !terms_[at].absent && is_same(*terms_[at].table, table)) ++readers;
+            if (!is_inside && names_table(terms_[at]) && !terms_[at].absent && is_same(*terms_[at].table, table))
+                ++readers;
         }
         if (readers < 2) return lower_definition(ordinal);
         if (common_tables_[ordinal].body == none) {
@@ -86,7 +89,8 @@ constexpr lowering::rows lowering::lower_recursion(node ordinal, node union_term
     table_shape const& table = *terms_[common_tables_[ordinal].definition].table;
     term const& operation = terms_[union_term];
     if (operation.kind != term_kind::set_operation || static_cast<set_kind>(operation.ordinal) != set_kind::union_)
-        return fail("with_recursive takes a union_ or a union_all of the first rows and of the step to the next ones"), rows{};
+        return fail("with_recursive takes a union_ or a union_all of the first rows and of the step to the next ones"),
+               rows{};
     growing_array<node> const sides = children(union_term);
     relation recursion;
     recursion.kind = relation_kind::recursive;
@@ -106,10 +110,13 @@ constexpr lowering::rows lowering::lower_recursion(node ordinal, node union_term
         bool const is_self = names_table(verb) && is_same(*verb.table, table);
         is_read = is_read || is_self;
         is_optional = is_optional || (is_self && verb.join == join_kind::left_outer) ||
-                      (is_read && verb.join == join_kind::full_outer) || (is_read && !is_self && verb.join == join_kind::right_outer);
+                      (is_read && verb.join == join_kind::full_outer) ||
+                      (is_read && !is_self && verb.join == join_kind::right_outer);
     }
     if (said.grouped || is_optional)
-        return fail("the recursive part of `", table.name, "` cannot aggregate it, or make it the optional side of an outer join"), rows{};
+        return fail("the recursive part of `", table.name,
+                    "` cannot aggregate it, or make it the optional side of an outer join"),
+               rows{};
     recursion.left = start.relation;
     recursion.right = step.relation;
     node const number = out_.ir.add(recursion);
@@ -131,7 +138,8 @@ constexpr bool lowering::must_have_columns(table_shape const& table, node source
             fail("member `", members[i].name, "` of `", table.name, "` is ", facts(members[i].type.id).name,
                  ", but its query selects ", facts(columns[i].type.id).name, "; use cast");
         } else if (columns[i].nullable && members[i].not_null) {
-            fail("member `", members[i].name, "` of `", table.name, "` is not optional, but its query can select null; use coalesce");
+            fail("member `", members[i].name, "` of `", table.name,
+                 "` is not optional, but its query can select null; use coalesce");
         }
     }
     return !failed();

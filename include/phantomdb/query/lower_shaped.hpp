@@ -54,18 +54,21 @@ constexpr bool lowering::is_unique_order(array_view<sort_key> keys, node below, 
     growing_array<node> whole_sources, equalities;
     for (sort_key const& key : keys) known.push_back(at(key.expression));
     auto const has = [&](node source, node column) {
-        return holds_for_any(whole_sources, [&](node whole) { return whole == source; }) || holds_for_any(known, [&](expression const& e) {
-            return e.kind == expression_kind::column && e.source == source && e.column == column;
-        });
+        return holds_for_any(whole_sources, [&](node whole) { return whole == source; }) ||
+               holds_for_any(known, [&](expression const& e) {
+                   return e.kind == expression_kind::column && e.source == source && e.column == column;
+               });
     };
     auto const has_keys_of = [&](relation const& groups) {
         for (node i = 0; i < groups.expressions.count; ++i) {
-            bool const is_dependent = scope.groups != nullptr && scope.groups->source == groups.source && scope.groups->keys[i] == none;
+            bool const is_dependent =
+                scope.groups != nullptr && scope.groups->source == groups.source && scope.groups->keys[i] == none;
             if (!is_dependent && !has(groups.source, i)) return false;
         }
         return true;
     };
-    for (; q.relations[below].kind == relation_kind::filter || q.relations[below].kind == relation_kind::join; below = q.relations[below].left)
+    for (; q.relations[below].kind == relation_kind::filter || q.relations[below].kind == relation_kind::join;
+         below = q.relations[below].left)
         equalities.push_back(below);
     if (scope.groups != nullptr) return has_keys_of(q.relations[below]);
 
@@ -85,7 +88,8 @@ constexpr bool lowering::is_unique_order(array_view<sort_key> keys, node below, 
         relation const& project = q.relations[q.sources[table.source].relation];
         if (project.kind != relation_kind::project) return false;
         node input = project.left;
-        while (q.relations[input].kind == relation_kind::filter || q.relations[input].kind == relation_kind::sort) input = q.relations[input].left;
+        while (q.relations[input].kind == relation_kind::filter || q.relations[input].kind == relation_kind::sort)
+            input = q.relations[input].left;
         for (node i = 0; i < project.expressions.count; ++i) {
             if (has(table.source, i)) known.push_back(at(q.lists[project.expressions.first + i]));
         }
@@ -95,12 +99,15 @@ constexpr bool lowering::is_unique_order(array_view<sort_key> keys, node below, 
         for (node const number : equalities) {
             relation const& r = q.relations[number];
             for (node const condition : q.list(r.expressions)) {
-                if (at(condition).kind != expression_kind::call || signature_of(at(condition).function).name != "=") continue;
+                if (at(condition).kind != expression_kind::call || signature_of(at(condition).function).name != "=")
+                    continue;
                 array_view<node> const sides = q.list(at(condition).arguments);
                 for (std::size_t const side : {0, 1}) {
-                    bool const follows = r.join == join_kind::inner ||
-                                         (r.join == join_kind::left_outer && at(sides[side]).source == result_source(q, r.right));
-                    if (follows && is_known(sides[1 - side]) && !is_known(sides[side])) known.push_back(at(sides[side]));
+                    bool const follows =
+                        r.join == join_kind::inner ||
+                        (r.join == join_kind::left_outer && at(sides[side]).source == result_source(q, r.right));
+                    if (follows && is_known(sides[1 - side]) && !is_known(sides[side]))
+                        known.push_back(at(sides[side]));
                 }
             }
         }
@@ -112,19 +119,23 @@ constexpr bool lowering::is_unique_order(array_view<sort_key> keys, node below, 
 }
 
 /// Adds the sort keys to the selected values, and returns the rows of `below` that follow the cursor.
-constexpr node lowering::lower_after(clauses const& said, node below, node sort, query_scope& scope, growing_array<selected_value>& values) {
+constexpr node lowering::lower_after(clauses const& said, node below, node sort, query_scope& scope,
+                                     growing_array<selected_value>& values) {
     if (depth_ > 1) return fail("after stands in the outermost query only");
     if (sort == none) return fail("after needs order_by");
     growing_array<sort_key> const keys(out_.ir.view().keys(out_.ir.relations[sort].sort));
     for (sort_key const& key : keys) {
-        if (at(key.expression).nullable) return fail("after cannot follow ", describe(key.expression), ", which can be null; use coalesce");
+        if (at(key.expression).nullable)
+            return fail("after cannot follow ", describe(key.expression), ", which can be null; use coalesce");
         values.push_back({key.expression, none, {}});
     }
-    if (!is_unique_order(keys, below, scope)) return fail("after needs an order_by that holds a unique key, or pages would lose rows");
+    if (!is_unique_order(keys, below, scope))
+        return fail("after needs an order_by that holds a unique key, or pages would lose rows");
     out_.is_basic = false;
     out_.cursor_width = static_cast<node>(keys.size());
     std::string_view const name = terms_[said.after - 1].text;
-    if (std::size_t uses = 0; holds_for_any(terms_, [&](term const& t) { return t.kind == term_kind::parameter && t.text == name && ++uses > 1; }))
+    if (std::size_t uses = 0; holds_for_any(
+            terms_, [&](term const& t) { return t.kind == term_kind::parameter && t.text == name && ++uses > 1; }))
         return fail("argument `", name, "` is a cursor, and can stand nowhere else");
     if (terms_[said.after].absent) return below;
 
@@ -140,14 +151,18 @@ constexpr node lowering::lower_after(clauses const& said, node below, node sort,
     auto const compare = [&](node part, bool or_equal) {
         node const value = add(expression_kind::parameter, out_.ir.parameters[first + part].type, {}, false);
         out_.ir.expressions[value].detail = first + part;
-        return call(keys[part].descending ? (or_equal ? "<=" : "<") : (or_equal ? ">=" : ">"), true, {keys[part].expression, value});
+        return call(keys[part].descending ? (or_equal ? "<=" : "<") : (or_equal ? ">=" : ">"), true,
+                    {keys[part].expression, value});
     };
     growing_array<node> conjuncts{compare(out_.cursor_width - 1, false)};
     for (node part = out_.cursor_width - 1; part-- > 0;) {
-        node const rest = conjuncts.size() == 1 ? conjuncts[0] : add(expression_kind::logical_and, {type_id::boolean, -1}, conjuncts, false);
+        node const rest = conjuncts.size() == 1
+                              ? conjuncts[0]
+                              : add(expression_kind::logical_and, {type_id::boolean, -1}, conjuncts, false);
         conjuncts.clear();
         conjuncts.push_back(compare(part, true));
-        conjuncts.push_back(add(expression_kind::logical_or, {type_id::boolean, -1}, {compare(part, false), rest}, false));
+        conjuncts.push_back(
+            add(expression_kind::logical_or, {type_id::boolean, -1}, {compare(part, false), rest}, false));
     }
     return filtered(below, conjuncts);
 }

@@ -1,14 +1,15 @@
 /// @file Defines how `lowering` treats window functions. Calls with the same window share one relation, and so one sort.
 #pragma once
 
-#include <phantomdb/query/lowering.hpp>
 #include <phantomdb/query/lower_call.hpp>
+#include <phantomdb/query/lowering.hpp>
 #include <phantomdb/value/castable.hpp>
 
 namespace phantomdb::query {
 
 constexpr node lowering::lower_window(node root, query_scope& scope) {
-    if (scope.windows == nullptr) return fail("a window function stands in select or order_by, and not inside another function of rows");
+    if (scope.windows == nullptr)
+        return fail("a window function stands in select or order_by, and not inside another function of rows");
     out_.is_basic = false;
     growing_array<window_group>& windows = *std::exchange(scope.windows, nullptr);
     std::size_t const place = find_window(root, scope, windows);
@@ -38,8 +39,12 @@ constexpr node lowering::window_call(node root, query_scope& scope) {
     if (failed()) return 0;
     bool const is_shift = function == lag || function == lead;
     std::size_t const least = function < ntile ? 0 : function == nth_value ? 2 : 1;
-    if (arguments.size() < least || arguments.size() > (is_shift ? 3 : least)) return fail("`", said.text, "` has a wrong number of arguments");
-    sql_type type{function == percent_rank || function == cume_dist ? type_id::float8 : function == ntile ? type_id::int4 : type_id::int8, -1};
+    if (arguments.size() < least || arguments.size() > (is_shift ? 3 : least))
+        return fail("`", said.text, "` has a wrong number of arguments");
+    sql_type type{function == percent_rank || function == cume_dist ? type_id::float8
+                  : function == ntile                               ? type_id::int4
+                                                                    : type_id::int8,
+                  -1};
     if (std::size_t const count = function == ntile ? 0 : 1; count < arguments.size()) {
         if (type_at(arguments[count]) != type_id::unknown && !is_integer(type_at(arguments[count])))
             return fail("`", said.text, "` needs a whole number, not ", describe(arguments[count]));
@@ -101,7 +106,8 @@ constexpr void lowering::lower_frame(node root, growing_array<sort_key>& keys, f
     into.unit = static_cast<frame_unit>(terms_[root].ordinal);
     into.start = static_cast<frame_bound>(terms_[ends[0]].ordinal);
     into.end = static_cast<frame_bound>(terms_[ends[1]].ordinal);
-    if (into.start > into.end || into.start == frame_bound::unbounded_following || into.end == frame_bound::unbounded_preceding)
+    if (into.start > into.end || into.start == frame_bound::unbounded_following ||
+        into.end == frame_bound::unbounded_preceding)
         fail("a frame cannot start after its end");
     if (into.unit == frame_unit::groups && keys.empty()) fail("groups_between needs order_by");
     auto const offset_of = [&](node end) -> node {
@@ -111,7 +117,8 @@ constexpr void lowering::lower_frame(node root, growing_array<sort_key>& keys, f
         node offset = lower(end - 1, nothing);
         if (failed()) return 0;
         if (into.unit != frame_unit::range) {
-            if (type_at(offset) != type_id::unknown && !is_integer(type_at(offset))) return fail("a frame needs a number of rows, not ", describe(offset));
+            if (type_at(offset) != type_id::unknown && !is_integer(type_at(offset)))
+                return fail("a frame needs a number of rows, not ", describe(offset));
             return coerce(offset, {type_id::int8, -1});
         }
         if (keys.size() != 1) return fail("range_between with an offset needs order_by with one key");
@@ -120,11 +127,16 @@ constexpr void lowering::lower_frame(node root, growing_array<sort_key>& keys, f
         if (!is_exact && type != type_id::date && type != type_id::timestamp && type != type_id::timestamptz)
             return fail("range_between with an offset is not supported for ", describe(keys[0].expression));
         type_id const offset_type = is_exact ? type_id::numeric : type_id::interval;
-        if (type_at(offset) != type_id::unknown && castable(type_at(offset), offset_type) < cast_context::implicit && type_at(offset) != offset_type)
+        if (type_at(offset) != type_id::unknown && castable(type_at(offset), offset_type) < cast_context::implicit &&
+            type_at(offset) != offset_type)
             return fail(describe(offset), " cannot be the offset of a range of ", describe(keys[0].expression));
         if (type_at(offset) == type_id::unknown && is_integer(type)) offset = coerce(offset, {type_id::int8, -1});
-        keys[0].expression = coerce(keys[0].expression, {is_exact ? type_id::numeric : type == type_id::date ? type_id::timestamp : type, -1});
-        bool const subtracts = (static_cast<frame_bound>(terms_[end].ordinal) == frame_bound::preceding) != keys[0].descending;
+        keys[0].expression = coerce(keys[0].expression, {is_exact                ? type_id::numeric
+                                                         : type == type_id::date ? type_id::timestamp
+                                                                                 : type,
+                                                         -1});
+        bool const subtracts =
+            (static_cast<frame_bound>(terms_[end].ordinal) == frame_bound::preceding) != keys[0].descending;
         return call(subtracts ? "-" : "+", true, {keys[0].expression, coerce(offset, {offset_type, -1})});
     };
     into.start_offset = offset_of(ends[0]);
@@ -138,8 +150,10 @@ constexpr node lowering::end_windows(node below, growing_array<window_group> con
         window.expressions = out_.ir.add_list(group.calls);
         below = out_.ir.add(window);
         slice const name = out_.ir.add_text("window");
-        out_.ir.sources[window.source] = {{static_cast<node>(out_.ir.columns.size()), window.expressions.count}, {}, below};
-        for (node const function : group.calls) out_.ir.columns.push_back({at(function).type, at(function).nullable, name});
+        out_.ir.sources[window.source] = {
+            {static_cast<node>(out_.ir.columns.size()), window.expressions.count}, {}, below};
+        for (node const function : group.calls)
+            out_.ir.columns.push_back({at(function).type, at(function).nullable, name});
     }
     return below;
 }

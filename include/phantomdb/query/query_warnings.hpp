@@ -38,7 +38,8 @@ private:
         switch (value.kind) {
             case term_kind::column:
             case term_kind::assign:
-            case term_kind::path: return {value.record->members[value.ordinal].cpp_type, value.record->members[value.ordinal].is_enum};
+            case term_kind::path:
+                return {value.record->members[value.ordinal].cpp_type, value.record->members[value.ordinal].is_enum};
             case term_kind::literal:
             case term_kind::parameter:
             case term_kind::cast: return {value.record->name, value.ordinal == 1};
@@ -48,7 +49,8 @@ private:
 
     constexpr cpp_type unite(cpp_type a, cpp_type b, std::string_view place) {
         if (!a.name.empty() && !b.name.empty() && a.name != b.name && warning_.empty())
-            warning_ = wording("phantomdb: ", place, " mixes the C++ types `", a.name, "` and `", b.name, "`; use cast if that is meant");
+            warning_ = wording("phantomdb: ", place, " mixes the C++ types `", a.name, "` and `", b.name,
+                               "`; use cast if that is meant");
         return a.name.empty() ? b : a;
     }
     constexpr cpp_type unite_children(node at, std::string_view place) {
@@ -59,15 +61,21 @@ private:
 
     constexpr cpp_type type_of_call(node at) {
         term const& call = terms_[at];
-        if (!call.flag) return call.text == "lag" || call.text == "lead" || call.text.ends_with("_value") ? first_child(at) : cpp_type{};
-        if (call.text.find_first_not_of("<=>") == std::string_view::npos) return unite_children(at, "a comparison"), cpp_type{};
+        if (!call.flag)
+            return call.text == "lag" || call.text == "lead" || call.text.ends_with("_value") ? first_child(at)
+                                                                                              : cpp_type{};
+        if (call.text.find_first_not_of("<=>") == std::string_view::npos)
+            return unite_children(at, "a comparison"), cpp_type{};
         for (node const child : children_of(terms_, at)) {
             if (!types_[child].is_enum || call.text.find_first_not_of("+-*/%") != std::string_view::npos) continue;
-            warning_ = wording("phantomdb: `", call.text, "` computes with the enumeration `", types_[child].name, "`; use cast if that is meant");
+            warning_ = wording("phantomdb: `", call.text, "` computes with the enumeration `", types_[child].name,
+                               "`; use cast if that is meant");
         }
         return {};
     }
-    constexpr cpp_type first_child(node at) const { return terms_[at].arity == 0 ? cpp_type{} : types_[children_of(terms_, at)[0]]; }
+    constexpr cpp_type first_child(node at) const {
+        return terms_[at].arity == 0 ? cpp_type{} : types_[children_of(terms_, at)[0]];
+    }
 
     /// The type of a query is that of the last value that it selects.
     constexpr cpp_type type_of_term(node at) {

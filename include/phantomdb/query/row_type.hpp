@@ -58,19 +58,22 @@ struct value_type {
     // The type of `lag` is that of its value, unless its default has widened it.
     static auto choose() {
         if constexpr (std::is_void_v<Said>) return std::type_identity<cpp_type<described.type.id>>{};
-        else if constexpr (sql_type_of<Said>.id != described.type.id) return std::type_identity<cpp_type<described.type.id>>{};
+        else if constexpr (sql_type_of<Said>.id != described.type.id)
+            return std::type_identity<cpp_type<described.type.id>>{};
         else return std::type_identity<Said>{};
     }
     using type = typename whole_row<typename decltype(choose())::type, described.nullable>::type;
 };
 template <auto const& Ir, node Source, std::size_t Column, class Said, bool IsStrict>
-struct value_type<Ir, Source, Column, if_strict<Said>, IsStrict> : value_type<Ir, Source, Column, std::conditional_t<IsStrict, Said, void>, IsStrict> {};
+struct value_type<Ir, Source, Column, if_strict<Said>, IsStrict>
+    : value_type<Ir, Source, Column, std::conditional_t<IsStrict, Said, void>, IsStrict> {};
 template <auto const& Ir, node Source, std::size_t Column, class Table, bool IsStrict>
 struct value_type<Ir, Source, Column, whole_of<Table>, IsStrict> {
     static constexpr bool is_optional = [] {
         std::size_t column = Column;
-        return holds_for_any(unaliased<Table>::type::shape.record->members,
-                             [&](member_shape const& member) { return Ir.view().columns_of(Source)[column++].nullable && member.not_null; });
+        return holds_for_any(unaliased<Table>::type::shape.record->members, [&](member_shape const& member) {
+            return Ir.view().columns_of(Source)[column++].nullable && member.not_null;
+        });
     }();
     using type = typename whole_row<typename Table::record, is_optional>::type;
 };
@@ -78,7 +81,8 @@ template <auto const& Ir, node Source, std::size_t Column, class Slots, class Se
 struct value_type<Ir, Source, Column, nested_of<Slots, Selected>, IsStrict> {
     static constexpr expression nested = Ir.expressions[nested_result_at(Ir.view(), Source, Column)];
     using row = typename row_type<Ir, result_source(Ir.view(), nested.relation), Slots, Selected, IsStrict>::type;
-    using type = std::conditional_t<nested.column == nested_rows, std::vector<row>, typename whole_row<row, nested.nullable>::type>;
+    using type = std::conditional_t<nested.column == nested_rows, std::vector<row>,
+                                    typename whole_row<row, nested.nullable>::type>;
 };
 
 /// Returns the column at which each of several values begins, given their widths.
@@ -97,12 +101,13 @@ inline constexpr auto first_columns_of<type_list<Said...>> = first_columns<width
 template <auto const& Ir, node Source, class Slots, class Selected, bool IsStrict>
 struct row_type {
     template <class... Tables>
-    static auto of_tables(type_list<Tables...>) -> std::tuple<typename whole_row<typename Tables::record, Tables::optional>::type...>;
+    static auto of_tables(type_list<Tables...>)
+        -> std::tuple<typename whole_row<typename Tables::record, Tables::optional>::type...>;
     template <class Table>
     static auto of_tables(type_list<Table>) -> typename Table::record;
     template <class... Said, std::size_t... I>
-    static auto of_values(type_list<Said...>, std::index_sequence<I...>)
-        -> std::tuple<typename value_type<Ir, Source, first_columns_of<Selected>[I], plain_type<Said>, IsStrict>::type...>;
+    static auto of_values(type_list<Said...>, std::index_sequence<I...>) -> std::tuple<
+        typename value_type<Ir, Source, first_columns_of<Selected>[I], plain_type<Said>, IsStrict>::type...>;
 
     static auto choose() {
         if constexpr (Source == none) return std::type_identity<std::tuple<>>{};

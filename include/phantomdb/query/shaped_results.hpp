@@ -11,7 +11,8 @@ namespace phantomdb {
 
 /// Selects all columns of a table as one object.
 template <class Table>
-inline constexpr auto whole = query::expression_of<1, query::whole_of<Table>>{{{query::detail::source_term<Table>(query::term_kind::whole)}}};
+inline constexpr auto whole =
+    query::expression_of<1, query::whole_of<Table>>{{{query::detail::source_term<Table>(query::term_kind::whole)}}};
 
 namespace query::detail {
 
@@ -32,7 +33,8 @@ constexpr auto many(Query const& rows) {
 template <class Table, class... Verbs>
     requires(!query::dsl_query<Table>)
 constexpr auto many(Verbs const&... verbs) {
-    return many(((from<Table> | query::detail::make_verb(query::term_of(query::term_kind::related, {}, true))) | ... | verbs));
+    return many(
+        ((from<Table> | query::detail::make_verb(query::term_of(query::term_kind::related, {}, true))) | ... | verbs));
 }
 
 /// Selects the only row of a query, as an optional. A second row throws `cardinality_violation`.
@@ -63,7 +65,9 @@ constexpr auto key_if_chosen(Choice const& choice, int number, expression_of<N, 
     expression_of<test.count + N + 1> chosen;
     chosen.constants.share(key.constants);
     std::size_t value_size = N;
-    for (; key.terms[value_size - 1].kind >= term_kind::descending && key.terms[value_size - 1].kind <= term_kind::nulls_last; --value_size) {
+    for (; key.terms[value_size - 1].kind >= term_kind::descending &&
+           key.terms[value_size - 1].kind <= term_kind::nulls_last;
+         --value_size) {
         chosen.terms[test.count + value_size] = key.terms[value_size - 1];
         chosen.terms[test.count + value_size].size += static_cast<std::int32_t>(test.count + 1);
     }
@@ -113,7 +117,8 @@ constexpr auto operator!=(value_row<Left...> const& left, value_row<Right...> co
 #define PHANTOMDB_DSL_ROW_ORDER(symbol, strict, loose) \
     template <class... Left, class... Right> \
     constexpr auto operator symbol(value_row<Left...> const& left, value_row<Right...> const& right) { \
-        static_assert(sizeof...(Left) == sizeof...(Right), "phantomdb: rows that are compared must have the same length"); \
+        static_assert(sizeof...(Left) == sizeof...(Right), \
+                      "phantomdb: rows that are compared must have the same length"); \
         if constexpr (sizeof...(Left) == 1 || sizeof...(Right) == 1) return left.first symbol right.first; \
         else return left.first loose right.first && (left.first strict right.first || left.rest symbol right.rest); \
     }

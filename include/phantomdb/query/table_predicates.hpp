@@ -50,7 +50,8 @@ constexpr wording problem_of_predicate(table_shape const& table, std::string_vie
     if (!lowered.query.problem.empty()) return lowered.query.problem;
     for (expression const& e : lowered.query.ir.expressions) {
         if (e.kind != expression_kind::call || signature_of(e.function).changes() == volatility::immutable) continue;
-        return wording("phantomdb: the condition of `", name, "` calls `", signature_of(e.function).name, "`, which is not immutable");
+        return wording("phantomdb: the condition of `", name, "` calls `", signature_of(e.function).name,
+                       "`, which is not immutable");
     }
     return {};
 }
@@ -61,7 +62,9 @@ constexpr wording problem_of_predicate(table_shape const& table, std::string_vie
 template <fixed_string Name, auto const& Condition>
 struct check_constraint {
     static constexpr check_shape shape{Name.view(), Condition.terms};
-    static constexpr wording problem_in(table_shape const& table) { return query::problem_of_predicate(table, Name.view(), Condition.terms); }
+    static constexpr wording problem_in(table_shape const& table) {
+        return query::problem_of_predicate(table, Name.view(), Condition.terms);
+    }
 };
 
 /// Option of a table: an `index` or a `unique_index` of the rows for which the constant `Condition` holds. A query uses it
@@ -74,7 +77,9 @@ struct partial {
     static constexpr key_shape shape = restricted(Index::shape);
     template <class Record>
     static constexpr key_shape shape_in = restricted(Index::template shape_in<Record>);
-    static constexpr wording problem_in(table_shape const& table) { return query::problem_of_predicate(table, shape.name, Condition.terms); }
+    static constexpr wording problem_in(table_shape const& table) {
+        return query::problem_of_predicate(table, shape.name, Condition.terms);
+    }
 };
 
 }  // namespace phantomdb

@@ -39,7 +39,8 @@ struct joined_lists<type_list<Types...>> {
     using type = type_list<Types...>;
 };
 template <class... First, class... Second, class... Rest>
-struct joined_lists<type_list<First...>, type_list<Second...>, Rest...> : joined_lists<type_list<First..., Second...>, Rest...> {};
+struct joined_lists<type_list<First...>, type_list<Second...>, Rest...>
+    : joined_lists<type_list<First..., Second...>, Rest...> {};
 
 /// The C++ types of the columns of a row or of a part of one.
 template <class Row>
@@ -63,10 +64,12 @@ struct view {
 private:
     using compiled = query::compiled<Query>;
     static_assert(!compiled::changes, "phantomdb: a view cannot change or lock rows");
-    static_assert(!compiled::has_nested_results, "phantomdb: a view cannot select many or one; select them in the query that reads it");
+    static_assert(!compiled::has_nested_results,
+                  "phantomdb: a view cannot select many or one; select them in the query that reads it");
 
     using types = typename query::detail::column_types<typename compiled::row>::type;
-    static constexpr auto members = []<class... Types, std::size_t... I>(type_list<Types...>, std::index_sequence<I...>) {
+    static constexpr auto members = []<class... Types, std::size_t... I>(type_list<Types...>,
+                                                                         std::index_sequence<I...>) {
         std::array<member_shape, sizeof...(I)> shapes{detail::shape_of_member<Types>(compiled::column_name(I))...};
         ((shapes[I].type = compiled::columns[I].type, shapes[I].not_null = !compiled::columns[I].nullable), ...);
         return shapes;
@@ -78,7 +81,8 @@ private:
         std::size_t count = 0;
         for (member_shape const& member : members) count += member.name == Column.view() ? 1 : 0;
         if (count == 1) return wording();
-        return wording("phantomdb: view `", Name.view(), count == 0 ? "` has no column `" : "` has several columns called `", Column.view(), "`");
+        return wording("phantomdb: view `", Name.view(),
+                       count == 0 ? "` has no column `" : "` has several columns called `", Column.view(), "`");
     });
 
 public:

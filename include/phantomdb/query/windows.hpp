@@ -29,8 +29,12 @@ constexpr auto dense_rank() {
     return query::make_expression<std::int64_t>(query::term_of(query::term_kind::call, "dense_rank"));
 }
 
-constexpr auto percent_rank() { return query::make_expression<double>(query::term_of(query::term_kind::call, "percent_rank")); }
-constexpr auto cume_dist() { return query::make_expression<double>(query::term_of(query::term_kind::call, "cume_dist")); }
+constexpr auto percent_rank() {
+    return query::make_expression<double>(query::term_of(query::term_kind::call, "percent_rank"));
+}
+constexpr auto cume_dist() {
+    return query::make_expression<double>(query::term_of(query::term_kind::call, "cume_dist"));
+}
 template <query::dsl_value Buckets>
 constexpr auto ntile(Buckets const& buckets) {
     return query::make_expression(query::term_of(query::term_kind::call, "ntile"), buckets);
@@ -40,7 +44,8 @@ constexpr auto ntile(Buckets const& buckets) {
 #define PHANTOMDB_DSL_WINDOW(name) \
     template <query::dsl_expression E, query::dsl_value... Values> \
     constexpr auto name(E const& e, Values const&... values) { \
-        return query::make_expression<typename E::cpp_type>(query::term_of(query::term_kind::call, #name), e, values...); \
+        return query::make_expression<typename E::cpp_type>(query::term_of(query::term_kind::call, #name), e, \
+                                                            values...); \
     }
 PHANTOMDB_DSL_WINDOW(lag)
 PHANTOMDB_DSL_WINDOW(lead)

@@ -27,14 +27,16 @@ struct text_enum {
 
     static constexpr datum to_datum(Enum value, std::string*) {
         auto const ordinal = static_cast<std::size_t>(value);
-        if (ordinal >= labels.size()) raise(errc::invalid_text_representation, "a value of an enumeration has no label");
+        if (ordinal >= labels.size())
+            raise(errc::invalid_text_representation, "a value of an enumeration has no label");
         return datum{labels[ordinal]};
     }
     static Enum from_datum(datum raw) {
         for (std::size_t ordinal = 0; ordinal < labels.size(); ++ordinal) {
             if (labels[ordinal] == raw.t) return static_cast<Enum>(ordinal);
         }
-        throw error(errc::invalid_text_representation, "the program's enumeration has no label \"" + std::string(raw.t) + "\"");
+        throw error(errc::invalid_text_representation,
+                    "the program's enumeration has no label \"" + std::string(raw.t) + "\"");
     }
 };
 

@@ -18,7 +18,8 @@ struct derived_columns {
     static constexpr array_view<query::column> columns = Scope::query.view().columns_of(Source);
     using ordinals = std::make_index_sequence<columns.size()>;
     template <std::size_t I>
-    using cell = std::conditional_t<columns[I].nullable, nullable<physical_type<columns[I].type.id>>, physical_type<columns[I].type.id>>;
+    using cell = std::conditional_t<columns[I].nullable, nullable<physical_type<columns[I].type.id>>,
+                                    physical_type<columns[I].type.id>>;
     template <std::size_t... I>
     static auto cells_of(std::index_sequence<I...>) -> tuple_cells<cell<I>...>;
 
@@ -78,14 +79,20 @@ struct typed_set_operation {
 
     template <class Context, class Sink>
     flow_signal run(Context& context, Sink&& sink) {
-        auto const run_left = [&](auto const& use) { return left.run(context, [&](auto& row) { return use(columns::template read<r.left>(row)); }); };
-        auto const run_right = [&](auto const& use) { return right.run(context, [&](auto& row) { return use(columns::template read<r.right>(row)); }); };
+        auto const run_left = [&](auto const& use) {
+            return left.run(context, [&](auto& row) { return use(columns::template read<r.left>(row)); });
+        };
+        auto const run_right = [&](auto const& use) {
+            return right.run(context, [&](auto& row) { return use(columns::template read<r.right>(row)); });
+        };
         auto const pass = [&](auto const& values) { return columns::pass(values, sink); };
         if constexpr (r.all) {
             return run_left(pass) == flow_signal::stop ? flow_signal::stop : run_right(pass);
         } else {
             typename columns::set seen;
-            auto const pass_new = [&](auto const& values) { return seen.insert(values).second ? pass(values) : flow_signal::more; };
+            auto const pass_new = [&](auto const& values) {
+                return seen.insert(values).second ? pass(values) : flow_signal::more;
+            };
             if constexpr (r.set == query::set_kind::union_) {
                 return run_left(pass_new) == flow_signal::stop ? flow_signal::stop : run_right(pass_new);
             } else if constexpr (r.set == query::set_kind::except) {
@@ -94,7 +101,9 @@ struct typed_set_operation {
             } else {
                 typename columns::set wanted;
                 run_right([&](auto const& values) { return wanted.insert(values), flow_signal::more; });
-                return run_left([&](auto const& values) { return wanted.find(values) == wanted.none ? flow_signal::more : pass_new(values); });
+                return run_left([&](auto const& values) {
+                    return wanted.find(values) == wanted.none ? flow_signal::more : pass_new(values);
+                });
             }
         }
     }
@@ -143,7 +152,8 @@ struct typed_working_rows {
 
     template <class Context, class Sink>
     flow_signal run(Context& context, Sink&& sink) {
-        void const* const rows = context.subqueries->template state_of<void const*>(working_key(relation_at<Scope, R>), [](void const*&) {});
+        void const* const rows =
+            context.subqueries->template state_of<void const*>(working_key(relation_at<Scope, R>), [](void const*&) {});
         return columns::pass_all(*static_cast<object_list<typename columns::values> const*>(rows), sink);
     }
 };
@@ -164,7 +174,9 @@ private:
     /// All readers have the same column types, and share the store of the one with this source.
     static constexpr node first_reader = [] {
         node number = 0;
-        while (Scope::query.relations[number].kind != query::relation_kind::common || Scope::query.relations[number].left != r.left) ++number;
+        while (Scope::query.relations[number].kind != query::relation_kind::common ||
+               Scope::query.relations[number].left != r.left)
+            ++number;
         return Scope::query.relations[number].source;
     }();
 
@@ -172,7 +184,9 @@ private:
     static auto const& rows_of(Context& context) {
         using first = derived_columns<Scope, Source>;
         auto const fill = [&](typename first::store& kept_rows) {
-            run_subplan<Scope, r.left>(context, no_outer{}, [&](auto& row) { return kept_rows.push(first::template read<r.left>(row)), flow_signal::more; });
+            run_subplan<Scope, r.left>(context, no_outer{}, [&](auto& row) {
+                return kept_rows.push(first::template read<r.left>(row)), flow_signal::more;
+            });
         };
         return context.subqueries->outermost().template state_of<typename first::store>(r.left, fill).rows;
     }

@@ -18,7 +18,8 @@ class flagging_joiner {
     static constexpr bool is_test = Kind == query::join_kind::semi || Kind == query::join_kind::anti;
 
 public:
-    using row = std::conditional_t<is_test, Right, joined_row<outer_row<Left>, std::conditional_t<is_full, outer_row<Right>, Right>>>;
+    using row = std::conditional_t<is_test, Right,
+                                   joined_row<outer_row<Left>, std::conditional_t<is_full, outer_row<Right>, Right>>>;
 
     explicit flagging_joiner(Condition& condition) : condition_(condition) {}
 
@@ -29,7 +30,8 @@ public:
     bool wants_more(Left const&) const { return true; }
 
     template <class Context, class Sink>
-    flow_signal candidate(Context& context, Left const& left, Right const& right, std::size_t number, [[maybe_unused]] Sink& sink) {
+    flow_signal candidate(Context& context, Left const& left, Right const& right, std::size_t number,
+                          [[maybe_unused]] Sink& sink) {
         flags_.extend(number + 1);
         if (is_test && flags_[number]) return flow_signal::more;
         if (!condition_(context, joined_row<Left, Right>{left, right})) return flow_signal::more;

@@ -16,7 +16,8 @@ namespace phantomdb::exec::detail {
 constexpr void mark_columns(query::query_view const& q, node number, node scanned, std::uint64_t* masks) {
     if (number == none) return;
     query::expression const& e = q.expressions[number];
-    if (e.kind == query::expression_kind::column && e.source != scanned) masks[e.source] |= std::uint64_t{1} << (e.column % 64);
+    if (e.kind == query::expression_kind::column && e.source != scanned)
+        masks[e.source] |= std::uint64_t{1} << (e.column % 64);
     plan::for_each_operand(q, e, [&](node operand) { mark_columns(q, operand, scanned, masks); });
 }
 
@@ -33,15 +34,17 @@ inline constexpr auto read_columns = [] {
             for (node const e : operators.list(list)) mark(e);
         }
         for (node const e : {step.lower.expression, step.upper.expression, step.any_of}) mark(e);
-        if (step.relation != none && q.relations[step.relation].kind != query::relation_kind::join) plan::for_each_expression(q, q.relations[step.relation], mark);
+        if (step.relation != none && q.relations[step.relation].kind != query::relation_kind::join)
+            plan::for_each_expression(q, q.relations[step.relation], mark);
     }
     return masks;
 }();
 
 /// Whether the rows of plan node N are narrowed before a join keeps them. exec/typed/watched.hpp shows whole rows.
 template <class Scope, node N>
-inline constexpr bool can_narrow = plan_at<Scope, N>.kind <= plan::operator_kind::lookup_join && plan_at<Scope, N>.kind != plan::operator_kind::project &&
-                                   plan_at<Scope, N>.kind != plan::operator_kind::values;
+inline constexpr bool can_narrow =
+    plan_at<Scope, N>.kind <= plan::operator_kind::lookup_join &&
+    plan_at<Scope, N>.kind != plan::operator_kind::project && plan_at<Scope, N>.kind != plan::operator_kind::values;
 
 /// The columns of `Mask`, in their order.
 template <std::uint64_t Mask, class... Ts>
@@ -54,7 +57,9 @@ struct masked_cells {
         return std::get<std::popcount(Mask & ((std::uint64_t{1} << C) - 1))>(values);
     }
     masked_cells kept([[maybe_unused]] arena& memory) const {
-        return [&]<std::size_t... I>(std::index_sequence<I...>) { return masked_cells{{copied(memory, std::get<I>(values))...}}; }(std::index_sequence_for<Ts...>{});
+        return [&]<std::size_t... I>(std::index_sequence<I...>) {
+            return masked_cells{{copied(memory, std::get<I>(values))...}};
+        }(std::index_sequence_for<Ts...>{});
     }
 };
 
@@ -80,7 +85,8 @@ struct narrowing {
     }
     template <class Left, class Right>
     static auto narrowed(joined_row<Left, Right> const& row) {
-        return joined_row<decltype(narrowed(row.left)), decltype(narrowed(row.right))>{narrowed(row.left), narrowed(row.right)};
+        return joined_row<decltype(narrowed(row.left)), decltype(narrowed(row.right))>{narrowed(row.left),
+                                                                                       narrowed(row.right)};
     }
 
     using flow = row_flow<decltype(narrowed(std::declval<typename Child::flow::row const&>()))>;

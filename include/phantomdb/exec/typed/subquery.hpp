@@ -31,8 +31,9 @@ template <class Scope, node Relation, class Context, class Outer, class Sink>
 void run_subplan(Context& context, Outer const& outer, Sink&& sink) {
     constexpr node root = Scope::plan.view().subplan_of(Relation);
     arena scratch;
-    typed_context<std::remove_cvref_t<decltype(context.view)>, std::remove_cvref_t<decltype(context.arguments)>, Outer> inner{
-        context.view, context.layouts, context.arguments, context.call.with_memory(scratch), outer, context.subqueries};
+    typed_context<std::remove_cvref_t<decltype(context.view)>, std::remove_cvref_t<decltype(context.arguments)>, Outer>
+        inner{context.view, context.layouts,   context.arguments, context.call.with_memory(scratch),
+              outer,        context.subqueries};
     if constexpr (has_cache<Scope>) {
         subquery_cache nested(context.subqueries);
         inner.subqueries = &nested;
@@ -70,7 +71,8 @@ template <class Scope, node E>
 struct typed_subquery {
     static constexpr auto const& e = detail::expression_at<Scope, E>;
     /// The source of a subquery's columns. The rewrites may have taken the project of an EXISTS away.
-    static constexpr node source = e.kind == query::expression_kind::exists ? none : query::result_source(Scope::query.view(), e.relation);
+    static constexpr node source =
+        e.kind == query::expression_kind::exists ? none : query::result_source(Scope::query.view(), e.relation);
 
     template <class Context, class Row, class Sink>
     static void run(Context& context, Row const& row, Sink&& sink) {
@@ -85,13 +87,18 @@ struct typed_subquery {
         } else if constexpr (e.kind == query::expression_kind::quantified) {
             auto const left = evaluate<Scope, detail::argument_at<Scope, E, 0>>(context, row);
             if constexpr (runs_once(e)) return test_kept_values(context, left);
-            else return test_each(context, left, [&](auto const& test) { run(context, row, [&](auto& inner) { return test(inner.template get<source, 0>()); }); });
+            else
+                return test_each(context, left, [&](auto const& test) {
+                    run(context, row, [&](auto& inner) { return test(inner.template get<source, 0>()); });
+                });
         } else if constexpr (runs_once(e)) {
             struct result {
                 decltype(compute(context, empty_row{}, context.call.memory)) value{};
                 arena memory;
             };
-            return kept<result>(context, [&](result& state) { state.value = compute(context, empty_row{}, state.memory); }).value;
+            return kept<result>(context,
+                                [&](result& state) { state.value = compute(context, empty_row{}, state.memory); })
+                .value;
         } else {
             return compute(context, row, context.call.memory);
         }
@@ -127,7 +134,8 @@ private:
         nullable<bool> result(e.flag);
         each([&](auto const& right) {
             if (missing(left) || missing(right)) return result = nullable<bool>(), flow_signal::more;
-            if (plain(detail::call_function<Scope, E>(context.call, plain(left), plain(right))) == e.flag) return flow_signal::more;
+            if (plain(detail::call_function<Scope, E>(context.call, plain(left), plain(right))) == e.flag)
+                return flow_signal::more;
             return result = nullable<bool>(!e.flag), flow_signal::stop;
         });
         return result;
@@ -157,7 +165,8 @@ private:
         } else {
             return test_each(context, left, [&](auto const& test) {
                 if (set.has_null) test(nullable<value>());
-                for (std::size_t i = 0; i < set.values.size() && test(std::get<0>(set.values.policy()[i])) == flow_signal::more; ++i) {
+                for (std::size_t i = 0;
+                     i < set.values.size() && test(std::get<0>(set.values.policy()[i])) == flow_signal::more; ++i) {
                 }
             });
         }

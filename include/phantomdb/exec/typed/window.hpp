@@ -29,13 +29,16 @@ struct typed_window_call {
         bool counts = true;
         if constexpr (e.filter != none) is_counted.push_back(counts = holds(evaluate<Scope, e.filter>(context, row)));
         with_arguments<Scope, E>([&]<node... A>() {
-            (arguments.push_back(counts ? to_nullable_datum(copied(memory, evaluate<Scope, A>(context, row))) : nullable_datum{}), ...);
+            (arguments.push_back(counts ? to_nullable_datum(copied(memory, evaluate<Scope, A>(context, row)))
+                                        : nullable_datum{}),
+             ...);
         });
     }
 
     void compute(call_context& call, window_partition const& partition) {
         if constexpr (e.window != query::window_function::no_function) {
-            partition.compute(e.window, width, [&](std::size_t row, std::size_t k) { return arguments[row * width + k]; }, results);
+            partition.compute(
+                e.window, width, [&](std::size_t row, std::size_t k) { return arguments[row * width + k]; }, results);
         } else {
             using function = typed_aggregate<Scope, E>;
             typename function::state state{};
@@ -43,7 +46,10 @@ struct typed_window_call {
             auto const add_row = [&](std::size_t row) {
                 if (e.filter != none && !is_counted[row]) return;
                 [&]<std::size_t... I>(std::index_sequence<I...>) {
-                    function::add_values(call, state, from_nullable_datum<physical_type<expression_at<Scope, argument_at<Scope, E, I>>.type.id>>(arguments[row * width + I])...);
+                    function::add_values(
+                        call, state,
+                        from_nullable_datum<physical_type<expression_at<Scope, argument_at<Scope, E, I>>.type.id>>(
+                            arguments[row * width + I])...);
                 }(std::make_index_sequence<width>{});
             };
             auto const finish = [&] { return to_nullable_datum(copied(call.memory, function::finish(call, state))); };
@@ -78,7 +84,8 @@ struct typed_window {
         child.run(context, [&](auto& row) {
             window_entry& entry = entries.emplace_back();
             entry.row = rows.push(context, row);
-            with_nodes<Scope::query.lists, r.partition>([&]<node... E>() { (append<E>(context, entry.partition, row, {}), ...); });
+            with_nodes<Scope::query.lists, r.partition>(
+                [&]<node... E>() { (append<E>(context, entry.partition, row, {}), ...); });
             typed_order<Scope, r.sort>{}.append(context, entry.order, row);
             add_range_end<r.window_frame.start_offset>(context, offsets.starts, row);
             add_range_end<r.window_frame.end_offset>(context, offsets.ends, row);
@@ -97,7 +104,8 @@ struct typed_window {
             std::apply([&](auto&... state) { (state.compute(call, partition), ...); }, states);
             for (std::size_t i = 0; i < members.size(); ++i) {
                 auto const cells = [&]<class... Calls>(Calls const&... state) {
-                    return typename calls::cells{{from_nullable_datum<typename Calls::result::value_type>(state.results[i])...}};
+                    return typename calls::cells{
+                        {from_nullable_datum<typename Calls::result::value_type>(state.results[i])...}};
                 };
                 typename flow::row unit{rows[members[i].row], {std::apply(cells, states)}};
                 if (sink(unit) == flow_signal::stop) return flow_signal::stop;
@@ -112,14 +120,18 @@ private:
 
     template <node E, class Row>
     static void append(Context& context, std::string& key, Row const& row, codec::key_order order) {
-        codec::append_key(key, expression_at<Scope, E>.type.id, to_nullable_datum(evaluate<Scope, E>(context, row)), order);
+        codec::append_key(key, expression_at<Scope, E>.type.id, to_nullable_datum(evaluate<Scope, E>(context, row)),
+                          order);
     }
     template <node E, class Row>
-    static void add_range_end([[maybe_unused]] Context& context, [[maybe_unused]] std::vector<std::string>& ends, [[maybe_unused]] Row const& row) {
+    static void add_range_end([[maybe_unused]] Context& context, [[maybe_unused]] std::vector<std::string>& ends,
+                              [[maybe_unused]] Row const& row) {
         if constexpr (is_range && E != none) {
             // The end is the sort key plus or minus the offset.
             constexpr node offset = argument_at<Scope, E, 1>;
-            if (ends.empty()) require_range_offset(expression_at<Scope, offset>.type.id, to_nullable_datum(evaluate<Scope, offset>(context, row)));
+            if (ends.empty())
+                require_range_offset(expression_at<Scope, offset>.type.id,
+                                     to_nullable_datum(evaluate<Scope, offset>(context, row)));
             constexpr query::sort_key key = Scope::query.sort_keys[static_cast<std::size_t>(r.sort.first)];
             append<E>(context, ends.emplace_back(), row, {key.descending, key.nulls_first, false});
         }

@@ -109,7 +109,9 @@ private:
         node const value = q.lists[project.expressions.first];
         nodes const calls = list(groups.aggregates);
         nodes ties, inner_keys, outer_keys;
-        auto const is_safe_call = [&](node call) { return is_safe_aggregate(call) && uses(view(), call).within(inner); };
+        auto const is_safe_call = [&](node call) {
+            return is_safe_aggregate(call) && uses(view(), call).within(inner);
+        };
         if (!is_movable(view(), value) || !holds_for_all(calls, is_safe_call) || !find_ties(groups.left, outer, ties) ||
             ties.empty() || has_index_for(ties) || !has_safe_predicates(groups.left)) {
             return false;
