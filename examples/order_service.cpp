@@ -23,39 +23,84 @@ using money = pdb::decimal<10, 2>;
 
 // The first version had customers alone, and did not know their countries.
 namespace version_1 {
-struct customer { customer_id id; std::string email; };
+struct customer {
+    customer_id id;
+    std::string email;
+};
 using customers = pdb::table<"customers", customer, pdb::primary_key<&customer::id>, pdb::generated<&customer::id>>;
 }  // namespace version_1
 
-struct customer { customer_id id; std::string email, country; };
-struct category { std::string name; std::optional<std::string> parent; };
-struct product { std::string sku, title, category; money price; };
-struct stock { std::string sku; int count; };
-struct order { order_id id; customer_id buyer; stage state; };
-struct line { order_id of; std::string sku; int quantity; money price; };
-struct payment { std::string reference; order_id of; };
-struct job { std::int64_t id; order_id of; std::optional<int> worker; };
+struct customer {
+    customer_id id;
+    std::string email, country;
+};
+struct category {
+    std::string name;
+    std::optional<std::string> parent;
+};
+struct product {
+    std::string sku, title, category;
+    money price;
+};
+struct stock {
+    std::string sku;
+    int count;
+};
+struct order {
+    order_id id;
+    customer_id buyer;
+    stage state;
+};
+struct line {
+    order_id of;
+    std::string sku;
+    int quantity;
+    money price;
+};
+struct payment {
+    std::string reference;
+    order_id of;
+};
+struct job {
+    std::int64_t id;
+    order_id of;
+    std::optional<int> worker;
+};
 
 constexpr auto is_not_oversold = col<&stock::count> >= 0;
 constexpr auto is_waiting = pdb::is_null(col<&job::worker>);
 
-using customers = pdb::table<"customers", customer, pdb::primary_key<&customer::id>, pdb::generated<&customer::id>, pdb::unique<&customer::email>, pdb::default_value<&customer::country, "'NO'">>;
-using categories = pdb::table<"categories", category, pdb::primary_key<&category::name>, pdb::foreign_key<&category::parent, &category::name>>;
-using products = pdb::table<"products", product, pdb::primary_key<&product::sku>, pdb::foreign_key<&product::category, &category::name>>;
-using stocks = pdb::table<"stocks", stock, pdb::primary_key<&stock::sku>, pdb::foreign_key<&stock::sku, &product::sku>, pdb::check_constraint<"not_oversold", is_not_oversold>>;
-using orders = pdb::table<"orders", order, pdb::primary_key<&order::id>, pdb::generated<&order::id>, pdb::foreign_key<&order::buyer, &customer::id>>;
-using lines = pdb::table<"lines", line, pdb::primary_key<&line::of, &line::sku>, pdb::cascading_foreign_key<&line::of, &order::id>, pdb::foreign_key<&line::sku, &product::sku>>;
-using payments = pdb::table<"payments", payment, pdb::primary_key<&payment::reference>, pdb::foreign_key<&payment::of, &order::id>>;
-using jobs = pdb::table<"jobs", job, pdb::primary_key<&job::id>, pdb::generated<&job::id>, pdb::foreign_key<&job::of, &order::id>, pdb::partial<pdb::index<"waiting_jobs", &job::id>, is_waiting>>;
-using shop = pdb::database<pdb::strict_schema_of<customers, categories, products, stocks, orders, lines, payments, jobs>>;
+using customers = pdb::table<"customers", customer, pdb::primary_key<&customer::id>, pdb::generated<&customer::id>,
+                             pdb::unique<&customer::email>, pdb::default_value<&customer::country, "'NO'">>;
+using categories = pdb::table<"categories", category, pdb::primary_key<&category::name>,
+                              pdb::foreign_key<&category::parent, &category::name>>;
+using products = pdb::table<"products", product, pdb::primary_key<&product::sku>,
+                            pdb::foreign_key<&product::category, &category::name>>;
+using stocks = pdb::table<"stocks", stock, pdb::primary_key<&stock::sku>, pdb::foreign_key<&stock::sku, &product::sku>,
+                          pdb::check_constraint<"not_oversold", is_not_oversold>>;
+using orders = pdb::table<"orders", order, pdb::primary_key<&order::id>, pdb::generated<&order::id>,
+                          pdb::foreign_key<&order::buyer, &customer::id>>;
+using lines =
+    pdb::table<"lines", line, pdb::primary_key<&line::of, &line::sku>,
+               pdb::cascading_foreign_key<&line::of, &order::id>, pdb::foreign_key<&line::sku, &product::sku>>;
+using payments =
+    pdb::table<"payments", payment, pdb::primary_key<&payment::reference>, pdb::foreign_key<&payment::of, &order::id>>;
+using jobs =
+    pdb::table<"jobs", job, pdb::primary_key<&job::id>, pdb::generated<&job::id>,
+               pdb::foreign_key<&job::of, &order::id>, pdb::partial<pdb::index<"waiting_jobs", &job::id>, is_waiting>>;
+using shop =
+    pdb::database<pdb::strict_schema_of<customers, categories, products, stocks, orders, lines, payments, jobs>>;
 
 // ---- writes ----
 
-constexpr auto receive = pdb::insert_into<stocks> | pdb::on_conflict<&stock::sku>() | assign<&stock::count>(col<&stock::count> + pdb::incoming<&stock::count>);
-constexpr auto take_stock = from<stocks> | where(col<&stock::sku> == "sku"_arg) | assign<&stock::count>(col<&stock::count> - "count"_arg);
+constexpr auto receive = pdb::insert_into<stocks> | pdb::on_conflict<&stock::sku>() |
+                         assign<&stock::count>(col<&stock::count> + pdb::incoming<&stock::count>);
+constexpr auto take_stock =
+    from<stocks> | where(col<&stock::sku> == "sku"_arg) | assign<&stock::count>(col<&stock::count> - "count"_arg);
 constexpr auto move_order = from<orders> | where(col<&order::id> == "id"_arg) | assign<&order::state>("to"_arg);
 constexpr auto record_payment = pdb::insert_into<payments> | pdb::on_conflict<&payment::reference>();
-constexpr auto claim_job = from<jobs> | where(is_waiting) | order_by(col<&job::id>) | pdb::take(1) | pdb::for_update(pdb::skip_locked) | assign<&job::worker>("me"_arg) | select(col<&job::of>);
+constexpr auto claim_job = from<jobs> | where(is_waiting) | order_by(col<&job::id>) | pdb::take(1) |
+                           pdb::for_update(pdb::skip_locked) | assign<&job::worker>("me"_arg) | select(col<&job::of>);
 static_assert(pdb::must_use_index<claim_job, "waiting_jobs">);
 
 /// Places an order for what is in stock, and leaves out the rest of the basket.
@@ -100,28 +145,50 @@ void ship(shop const& db, int worker) {
 
 // ---- reads ----
 
-struct position { std::string title; int quantity; };
-struct invoice { order_id id; stage state; customer buyer; std::vector<position> positions; };
+struct position {
+    std::string title;
+    int quantity;
+};
+struct invoice {
+    order_id id;
+    stage state;
+    customer buyer;
+    std::vector<position> positions;
+};
 
-constexpr auto invoices = from<orders> | order_by(col<&order::id>) | pdb::after("cursor"_arg) | pdb::take(2) |
-    select(col<&order::id>, col<&order::state>, as<"buyer">(pdb::one<customers>()), as<"positions">(pdb::many<lines>(pdb::join<products>(), select(col<&product::title>, col<&line::quantity>), order_by(col<&line::sku>))));
+constexpr auto invoices =
+    from<orders> | order_by(col<&order::id>) | pdb::after("cursor"_arg) | pdb::take(2) |
+    select(col<&order::id>, col<&order::state>, as<"buyer">(pdb::one<customers>()),
+           as<"positions">(pdb::many<lines>(pdb::join<products>(), select(col<&product::title>, col<&line::quantity>),
+                                            order_by(col<&line::sku>))));
 static_assert(not pdb::may_scan<invoices>);
 
-struct branch { std::string name; };
+struct branch {
+    std::string name;
+};
 using subtree = pdb::table<"subtree", branch>;
-constexpr auto per_product = from<lines> | pdb::group_by(col<&line::sku>) | select(col<&line::sku>, as<"earned">(pdb::sum(col<&line::price> * col<&line::quantity>)));
+constexpr auto per_product = from<lines> | pdb::group_by(col<&line::sku>) |
+                             select(col<&line::sku>, as<"earned">(pdb::sum(col<&line::price>* col<&line::quantity>)));
 using earnings = pdb::view<"earnings", per_product>;
-constexpr auto best_sellers = from<subtree> |
-    pdb::with_recursive<subtree>(pdb::union_all(from<categories> | where(col<&category::name> == "category"_arg) | select(col<&category::name>),
-                                                from<subtree> | pdb::join<categories>(col<&category::parent> == col<&branch::name>) | select(col<&category::name>))) |
-    pdb::join<products>(col<&product::category> == col<&branch::name>) | pdb::join<earnings>(earnings::col<"sku"> == col<&product::sku>) |
-    select(as<"place">(pdb::over(pdb::rank(), order_by(pdb::desc(earnings::col<"earned">)))), col<&product::title>, earnings::col<"earned">) | order_by(pdb::asc<"place">);
+constexpr auto best_sellers =
+    from<subtree> |
+    pdb::with_recursive<subtree>(
+        pdb::union_all(from<categories> | where(col<&category::name> == "category"_arg) | select(col<&category::name>),
+                       from<subtree> | pdb::join<categories>(col<&category::parent> == col<&branch::name>) |
+                           select(col<&category::name>))) |
+    pdb::join<products>(col<&product::category> == col<&branch::name>) |
+    pdb::join<earnings>(earnings::col<"sku"> == col<&product::sku>) |
+    select(as<"place">(pdb::over(pdb::rank(), order_by(pdb::desc(earnings::col<"earned">)))), col<&product::title>,
+           earnings::col<"earned">) |
+    order_by(pdb::asc<"place">);
 
 void print_invoices(shop const& db) {
-    for (auto page = db.run<invoices>(pdb::into<invoice>); !page.empty(); page = db.run<invoices>(pdb::into<invoice>, "cursor"_arg = page.cursor())) {
+    for (auto page = db.run<invoices>(pdb::into<invoice>); !page.empty();
+         page = db.run<invoices>(pdb::into<invoice>, "cursor"_arg = page.cursor())) {
         std::cout << "A page of invoices:\n";
         for (invoice const& one : page) {
-            std::cout << "  " << static_cast<std::int64_t>(one.id) << " for " << one.buyer.email << " in " << one.buyer.country << (one.state == stage::shipped ? ", shipped:" : ", open:");
+            std::cout << "  " << static_cast<std::int64_t>(one.id) << " for " << one.buyer.email << " in "
+                      << one.buyer.country << (one.state == stage::shipped ? ", shipped:" : ", open:");
             for (position const& part : one.positions) std::cout << " " << part.quantity << " x " << part.title << ";";
             std::cout << "\n";
         }
@@ -138,7 +205,8 @@ int main() try {
     auto db = pdb::open<shop::schema_type>("order_service.phantom");
     customer_id const bo = db.insert(customer{{}, "bo@example.com", "SE"});
     db.insert(std::vector<category>{{"tools", {}}, {"saws", "tools"}, {"paint", {}}});
-    db.insert(std::vector<product>{{"H1", "Hammer", "tools", "12.50"}, {"S1", "Bow saw", "saws", "21.00"}, {"P1", "Red paint", "paint", "8.90"}});
+    db.insert(std::vector<product>{
+        {"H1", "Hammer", "tools", "12.50"}, {"S1", "Bow saw", "saws", "21.00"}, {"P1", "Red paint", "paint", "8.90"}});
     db.run<receive>(pdb::objects(std::vector<stock>{{"H1", 2}, {"S1", 2}, {"P1", 9}}));
     db.run<receive>(pdb::objects(stock{"H1", 3}));
 
@@ -152,7 +220,8 @@ int main() try {
     colleague.join();
 
     print_invoices(db);
-    for (auto const& [place, title, earned] : db.run<best_sellers>("category"_arg = "tools")) std::cout << place << ". " << title << " earned " << earned << "\n";
+    for (auto const& [place, title, earned] : db.run<best_sellers>("category"_arg = "tools"))
+        std::cout << place << ". " << title << " earned " << earned << "\n";
 } catch (std::exception const& failure) {
     std::cerr << failure.what() << "\n";
     return 1;

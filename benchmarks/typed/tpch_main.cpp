@@ -1,6 +1,7 @@
 // typed_tpch FOLDER ROUNDS [QUERY...]: runs TPC-H as constants and as SQL text in turns, and compares rows and times.
 // FOLDER has a CSV file for each table and the texts q01.sql to q22.sql; `tools/bench typed` makes them.
 #include <phantomdb/sql.hpp>
+#include <phantomdb/value/text_io.hpp>
 
 #include <cmath>
 #include <cstdio>
@@ -18,16 +19,36 @@ namespace {
 namespace pdb = phantomdb;
 using bench::tpch::text_rows;
 
-void load(pdb::connection& sql, std::filesystem::path const& folder) {
-    for (std::string const table :
-         {"region", "nation", "supplier", "customer", "part", "partsupp", "orders", "lineitem"}) {
-        if (sql.query("select from " + table + " limit 1").size() != 0) continue;
-        std::fprintf(stderr, "loading %s\n", table.c_str());
-        sql.run("copy " + table + " from $path$" + (folder / (table + ".csv")).string() +
-                "$path$ (format csv, header)");
-        sql.run("checkpoint");
+/// Takes the next field off a line. The generator's fields hold no quotes and no line ends.
+std::string_view take_field(std::string_view& line) {
+    bool const is_quoted = line.starts_with('"');
+    std::string_view const field = is_quoted ? line.substr(1, line.find('"', 1) - 1) : line.substr(0, line.find(','));
+    line.remove_prefix(std::min(line.size(), field.size() + (is_quoted ? 3 : 1)));
+    return field;
+}
+
+/// Fills a table in one transaction, unless it has rows.
+template <class Table>
+void load(bench::tpch::database& db, std::filesystem::path const& folder) {
+    std::string const name(Table::shape.name);
+    if (pdb::connection(db).query("select from " + name + " limit 1").size() != 0) return;
+    std::fprintf(stderr, "loading %s\n", name.c_str());
+    std::ifstream file(folder / (name + ".csv"));
+    std::string line;
+    if (!std::getline(file, line)) throw std::runtime_error("cannot read " + name + ".csv");
+    auto tx = db.begin();
+    pdb::format_settings const settings;
+    pdb::arena memory;
+    for (typename Table::record row; std::getline(file, line); memory.reset()) {
+        std::string_view rest = line;
+        pdb::each_member(row, [&]<class Member>(auto, Member& member) {
+            member = pdb::column_type<Member>::from_datum(
+                pdb::parse_text(pdb::sql_type_of<Member>, take_field(rest), memory, settings));
+        });
+        tx.insert(row);
     }
-    sql.run("analyze");
+    tx.commit();
+    db.checkpoint();
 }
 
 text_rows ask(pdb::connection& sql, std::string const& text) {
@@ -40,11 +61,15 @@ text_rows ask(pdb::connection& sql, std::string const& text) {
 }
 
 int run(std::filesystem::path const& folder, int rounds, std::set<std::string> const& only) {
-    auto const data =
-        pdb::instance::open(folder / "typed", {.settings = {{"shared_buffers", "3GB"}, {"fsync", "off"}}});
-    bench::tpch::database const db(data);
+    pdb::sql::instance_options options;
+    options.settings = {{"shared_buffers", "3GB"}, {"fsync", "off"}};
+    auto const data = pdb::instance::open(folder / "typed", options);
+    bench::tpch::database db(data);
     pdb::connection sql(data);
-    load(sql, folder);
+    [&]<class... Tables>(pdb::type_list<Tables...>) {
+        (load<Tables>(db, folder), ...);
+    }(bench::tpch::database::schema_type::tables{});
+    sql.run("analyze");
     auto queries = bench::tpch::first_queries();
     std::ranges::copy(bench::tpch::middle_queries(), std::back_inserter(queries));
     std::ranges::copy(bench::tpch::last_queries(), std::back_inserter(queries));

@@ -6,4 +6,3 @@ constexpr auto query = from<orders> | where(col<&order::id> == 1);
 #else
 constexpr auto query = from<orders> | where(&order::id == "id"_arg);
 #endif
-

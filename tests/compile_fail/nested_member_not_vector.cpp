@@ -9,5 +9,7 @@ using buyers = customer;
 struct invoice {
     buyers buyer;
 };
-constexpr auto query = from<orders> | select(as<"buyer">(pdb::many(from<customers> | where(col<&customer::id> == col<&order::customer_id>))));
+constexpr auto query =
+    from<orders> |
+    select(as<"buyer">(pdb::many(from<customers> | where(col<&customer::id> == col<&order::customer_id>))));
 auto rows(shop& db) { return db.run<query>(pdb::into<invoice>); }

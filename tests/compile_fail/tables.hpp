@@ -19,6 +19,7 @@ struct order {
     std::optional<int> coupon;
 };
 using customers = pdb::table<"customers", customer, pdb::primary_key<&customer::id>>;
-using orders = pdb::table<"orders", order, pdb::primary_key<&order::id>, pdb::foreign_key<&order::customer_id, &customer::id>>;
+using orders =
+    pdb::table<"orders", order, pdb::primary_key<&order::id>, pdb::foreign_key<&order::customer_id, &customer::id>>;
 using strict_shop = pdb::database<pdb::strict_schema_of<customers, orders>>;
 using shop = pdb::database<pdb::schema_of<customers, orders>>;

@@ -46,8 +46,20 @@ template <>
 struct pdb::column_type<older_stage> : pdb::sql_enum<older_stage, "stage", "open", "paid"> {};
 template <>
 struct pdb::column_type<tier> : pdb::text_enum<tier, "basic", "gold"> {};
+// A program's own column type takes precedence over the library's.
+template <class T>
+struct pdb::column_type<T, std::enable_if_t<std::is_same_v<T, unsigned long long>>> {
+    static constexpr bool storable = true;
+    static constexpr sql_type sql{type_id::int8, -1};
+    static constexpr datum to_datum(T value, std::string*) { return datum{static_cast<std::int64_t>(value)}; }
+    static constexpr T from_datum(datum raw) { return static_cast<T>(raw.i); }
+};
 
 namespace {
+
+struct digest {
+    unsigned long long bits;
+};
 
 struct reading {
     std::uint64_t id;
@@ -99,9 +111,19 @@ TEST_CASE("unsigned numbers and chrono types keep their values") {
                                          col<&reading::id> >= "id"_arg) |
                                    select(col<&reading::id>, col<&reading::count>);
     CHECK(text_of(db.run<recent>("id"_arg = most)) == "18446744073709551615,4000000000");
-    static constexpr auto lower =
-        from<readings> | pdb::assign<&reading::count>(col<&reading::count> - 2) | select(col<&reading::count>);
+    static constexpr auto lower = from<readings> | pdb::assign<&reading::count>(col<&reading::count> - 2);
+    static constexpr auto raise = from<readings> | pdb::assign<&reading::id>(col<&reading::id> + 1);
+    CHECK(state_of([&] { db.run<raise>(); }) == "22003");
     CHECK(state_of([&] { db.run<lower>(); }) == "22003");
+}
+
+TEST_CASE("an argument is converted by the program's own column type") {
+    using digests = pdb::table<"digests", digest>;
+    auto db = pdb::in_memory<pdb::schema_of<digests>>();
+    db.insert(digest{~0ULL - 5});
+    static constexpr auto same =
+        from<digests> | where(col<&digest::bits> == "bits"_arg, col<&digest::bits> == ~0ULL - 5);
+    CHECK(db.run<same>("bits"_arg = ~0ULL - 5).size() == 1);
 }
 
 TEST_CASE("an enumeration is a SQL enum, whose labels grow with the program") {
@@ -120,6 +142,8 @@ TEST_CASE("an enumeration is a SQL enum, whose labels grow with the program") {
 
     pdb::database<pdb::schema_of<parcels<std::string>>> as_text(db);
     CHECK(as_text.find<parcels<std::string>>("shipped", 3)->state == "shipped");
+    static constexpr auto lost = from<parcels<std::string>> | where(col<&parcel<std::string>::state> == "lost");
+    CHECK(as_text.run<lost>().empty());
     CHECK(state_of([&] { as_text.insert(parcel<std::string>{"lost", 4, tier::basic}); }) == "22P02");
 }
 

@@ -61,6 +61,10 @@ TEST_CASE("correlated subqueries become joins, also over objects in memory") {
     static_assert(pdb::rescans<kept>);
     CHECK(text_of(filled().run<unused>()) == "Ada Cy Di");
     CHECK(text_of(filled().run<uses>()) == "0 2 0 0");
+    static constexpr auto sorted =
+        from<customers> | where(referrer == 1) | order_by(pdb::desc(name)) |
+        select(name, pdb::value_of(from<orders> | where(coupon == customer_id) | select(pdb::count())));
+    CHECK(text_of(filled().run<sorted>()) == "Di,0 Bo,2");
     std::vector<customer> const people{{1, "Ada", {}}, {2, "Bo", 1}};
     std::vector<order> const sales{{10, 1, 5, {}}, {11, 1, 7, 2}};
     CHECK(text_of(pdb::from_rows(people, sales).run<unused>()) == "Ada");

@@ -19,6 +19,9 @@ struct invoice {
     customer buyer;
     std::vector<position> positions;
 };
+struct discount {
+    std::optional<int> coupon;
+};
 struct summary {
     std::string name;
     std::vector<int> days;
@@ -75,6 +78,9 @@ TEST_CASE("nested results take any query, and nest further") {
     std::string text;
     db.for_each<deep>([&](auto const& row) { text = text_of(row); });
     CHECK(text == "[12,[glue saw]]");
+    static constexpr auto coupons =
+        from<lines> | where(item == "nail") | select(as<"coupon">(pdb::one<orders>(select(coupon))));
+    CHECK(text_of(db.run<coupons>(pdb::into<discount>)) == "- 2");
     static constexpr auto ambiguous = from<customers> | select(pdb::one<orders>());
     CHECK(state_of([&] { db.run<ambiguous>(); }) == "21000");
 }

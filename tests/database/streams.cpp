@@ -26,13 +26,13 @@ auto numbered(int count) {
         static_cast<std::size_t>(count));
 }
 
-// It fails at the row that `stop` names, so a test sees how far it was read.
+// It fails at the row that `stop` names.
 constexpr auto fragile =
     from<customers> | where(name != "not"_arg) | select(customer_id, 1 / (customer_id - "stop"_arg));
 
 }  // namespace
 
-TEST_CASE("a stream reads little more than is taken") {
+TEST_CASE("a stream throws only for a row that is taken") {
     auto db = pdb::in_memory<tables>();
     db.insert(numbered(5000));
     auto const open = [&](int stop) {
@@ -41,8 +41,9 @@ TEST_CASE("a stream reads little more than is taken") {
     static_assert(ranges::view_<decltype(open(0))> && std::ranges::view<decltype(open(0))> &&
                   std::ranges::input_range<decltype(open(0))>);
     auto const id = [](auto const& row) { return std::get<0>(row); };
-    CHECK(text_of(open(17) | ranges::views::take(10) | ranges::views::transform(id) | ranges::to_vector) ==
+    CHECK(text_of(open(11) | ranges::views::take(10) | ranges::views::transform(id) | ranges::to_vector) ==
           "[1 2 3 4 5 6 7 8 9 10]");
+    CHECK(text_of(open(2) | ranges::views::take(1) | ranges::views::transform(id) | ranges::to_vector) == "[1]");
     int count = 0;
     CHECK(state_of([&] {
               for (int const one : open(3000) | std::views::transform(id)) count = one;

@@ -32,16 +32,17 @@ public:
 
     /// Both queries have the SQL of the first, and select two integers.
     template <auto const& Query, auto const& Plain>
-    void compare(char const* name) {
+    void compare(char const* name, bool is_ordered) {
         for (int const n : {2, 7}) {
             constexpr bool has_argument = phantomdb::query::lowered<Query>.ir.parameters.size() != 0;
             std::string const text = phantomdb::to_sql<Query>();
             rows expected;
             for (phantomdb::sql_row const row : has_argument ? sql_.query(text, n) : sql_.query(text))
                 expected.emplace_back(row[0].as<std::optional<int>>(), row[1].as<std::optional<int>>());
-            std::ranges::sort(expected);
+            if (!is_ordered) std::ranges::sort(expected);
             rows_ += expected.size();
-            for (auto const& [found, plan] : {run<Query, has_argument>(n), run<Plain, has_argument>(n)}) {
+            for (auto [found, plan] : {run<Query, has_argument>(n), run<Plain, has_argument>(n)}) {
+                if (!is_ordered) std::ranges::sort(found);
                 if (found == expected) continue;
                 ++failures_;
                 std::printf("query %s with n = %d has %zu rows, and SQL %zu; they differ\n%s\n", name, n, found.size(),
@@ -66,14 +67,13 @@ private:
             db_.insert(cells<Table>{id, or_null(number()), or_null(Table == 3 ? id * 5 % count : number()), number()});
     }
 
-    /// Returns the sorted rows and the plan.
+    /// Returns the rows and the plan.
     template <auto const& Query, bool HasArgument>
     std::pair<rows, std::string> run([[maybe_unused]] int n) {
         rows found;
         auto const add = [&](std::optional<int> a, std::optional<int> b) { found.emplace_back(a, b); };
         if constexpr (HasArgument) db_.for_each<Query>(phantomdb::argument<"n">() = n, add);
         else db_.for_each<Query>(add);
-        std::ranges::sort(found);
         return {found, phantomdb::explain<Query>()};
     }
 

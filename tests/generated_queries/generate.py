@@ -7,6 +7,7 @@ The program compares each with its SQL (comparison.hpp). run.py builds and runs 
 
 import pathlib
 import random
+import re
 import sys
 
 TABLES = ["ones", "twos", "threes"]
@@ -128,8 +129,9 @@ class Generator:
         text += f' | select(as<"a">({first}), as<"b">({second}))'
         if self.chance(0.15):
             text += " | distinct()"
-        if self.chance(0.2):
-            text += f' | order_by({self.pick("asc", "desc")}<"a">, asc<"b">) | take({self.random.randint(1, 12)})'
+        if self.chance(0.4):
+            text += f' | order_by({self.pick("asc", "desc")}<"a">, asc<"b">)'
+            text += self.pick("", f" | take({self.random.randint(1, 12)})")
         return text
 
 
@@ -144,7 +146,8 @@ def program(seed, count):
             f"namespace q{number} {{\n{declarations}\nconstexpr auto query = {query};\n"
             f'constexpr auto plain = query | skip_rewrites<"{skipped}">();\n}}\n'
         )
-        calls.append(f'    tables.compare<q{number}::query, q{number}::plain>("{seed}.{number}");\n')
+        is_ordered = re.search(r'asc<"b">\)( \| take\(\d+\))?$', query) is not None
+        calls.append(f'    tables.compare<q{number}::query, q{number}::plain>("{seed}.{number}", {str(is_ordered).lower()});\n')
     head = '#include "generated_queries/comparison.hpp"\nusing namespace phantomdb;\nusing namespace phantomdb::literals;\n'
     main = f"int main() {{\n    comparison tables({seed});\n{''.join(calls)}    return tables.finish();\n}}\n"
     return head + "".join(parts) + main

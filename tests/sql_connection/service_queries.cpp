@@ -18,7 +18,8 @@ std::string ask(pdb::connection& sql, std::string const& query, auto const&... a
     return text;
 }
 
-constexpr auto per_order = from<lines> | pdb::group_by(line_order) | select(line_order, as<"total">(pdb::sum(quantity)));
+constexpr auto per_order =
+    from<lines> | pdb::group_by(line_order) | select(line_order, as<"total">(pdb::sum(quantity)));
 using totals = pdb::view<"totals", per_order>;
 
 struct task {
@@ -28,36 +29,49 @@ struct task {
 };
 constexpr auto few_tries = col<&task::tries> >= 0 and col<&task::tries> < 4;
 constexpr auto is_tried = pdb::is_not_null(col<&task::tries>);
-using tasks = pdb::table<"tasks", task, pdb::primary_key<&task::id>, pdb::check_constraint<"few_tries", few_tries>, pdb::partial<pdb::index<"tried", &task::tries>, is_tried>>;
+using tasks = pdb::table<"tasks", task, pdb::primary_key<&task::id>, pdb::check_constraint<"few_tries", few_tries>,
+                         pdb::partial<pdb::index<"tried", &task::tries>, is_tried>>;
 
 }  // namespace
 
 TEST_CASE("the SQL of nested results, pages and upserts runs") {
     auto const db = filled();
     pdb::connection sql(db);
-    static constexpr auto invoices = from<orders> | order_by(pdb::desc(day), order_id) | pdb::after("cursor"_arg) | pdb::take("n"_arg) |
-                                     select(order_id, pdb::one<customers>(select(name)), pdb::many<lines>(select(item, quantity)));
-    CHECK(ask(sql, db.to_sql<invoices>(), 2, 7, 11) == R"x(12|(Bo)|{"(glue,2)","(saw,2)"};10|(Ada)|{"(nail,5)","(saw,1)"};)x");
-    static constexpr auto rename = pdb::insert_into<customers> | pdb::on_conflict<&customer::id>() | pdb::assign<&customer::name>(pdb::infix<"||">(name, pdb::incoming<&customer::name>)) |
-                                   where(name != "keep"_arg) | select(name);
+    static constexpr auto invoices =
+        from<orders> | order_by(pdb::desc(day), order_id) | pdb::after("cursor"_arg) | pdb::take("n"_arg) |
+        select(order_id, pdb::one<customers>(select(name)), pdb::many<lines>(select(item, quantity)));
+    CHECK(ask(sql, db.to_sql<invoices>(), 2, 7, 11) ==
+          R"x(12|(Bo)|{"(glue,2)","(saw,2)"};10|(Ada)|{"(nail,5)","(saw,1)"};)x");
+    static constexpr auto rename =
+        pdb::insert_into<customers> | pdb::on_conflict<&customer::id>() |
+        pdb::assign<&customer::name>(pdb::infix<"||">(name, pdb::incoming<&customer::name>)) |
+        where(name != "keep"_arg) | select(name);
     CHECK(ask(sql, db.to_sql<rename>(), "Ada", 2, "b", std::nullopt) == "Bob;");
 }
 
 TEST_CASE("run-time queries take views, locks and inserts") {
     auto db = filled();
-    CHECK(text_of(db.run(from<orders> | pdb::join<totals>(totals::col<"order_id"> == order_id) | where(totals::col<"total"> > 10) | select(pdb::whole<orders>, totals::col<"total">))) == "11/1/7/2,20");
-    CHECK(text_of(db.run(from<orders> | order_by(day) | pdb::take(1) | pdb::for_update(pdb::skip_locked) | pdb::assign<&order::coupon>(5))) == "13/3/2/5");
-    CHECK(text_of(db.run(from<customers> | where(customer_id == 1) | select(as<"name">(pdb::upper(name)), as<"id">(customer_id + 8)) | pdb::insert_into<customers>)) == "9/ADA/-");
-    CHECK_THROWS_WITH(db.run(from<customers> | select(day)), pdb::test::contains("column `day` of struct `order_system::order` is not in this query"));
+    CHECK(text_of(db.run(from<orders> | pdb::join<totals>(totals::col<"order_id"> == order_id) |
+                         where(totals::col<"total"> > 10) | select(pdb::whole<orders>, totals::col<"total">))) ==
+          "11/1/7/2,20");
+    CHECK(text_of(db.run(from<orders> | order_by(day) | pdb::take(1) | pdb::for_update(pdb::skip_locked) |
+                         pdb::assign<&order::coupon>(5))) == "13/3/2/5");
+    CHECK(text_of(db.run(from<customers> | where(customer_id == 1) |
+                         select(as<"name">(pdb::upper(name)), as<"id">(customer_id + 8)) |
+                         pdb::insert_into<customers>)) == "9/ADA/-");
+    CHECK_THROWS_WITH(db.run(from<customers> | select(day)),
+                      pdb::test::contains("column `day` of struct `order_system::order` is not in this query"));
     CHECK(state_of([&] { db.run(from<orders> | order_by(order_id) | pdb::after("cursor"_arg)); }) == "42601");
 }
 
 TEST_CASE("a program opens the enum, check and partial index that SQL has made") {
     auto const data = pdb::instance::in_memory();
     pdb::connection sql(data);
-    sql.run("create type phase as enum ('open', 'done');"
-            "create table tasks (note text, id int primary key, tries int constraint few_tries check ((tries >= 0) and (tries < 4)), state phase not null);"
-            "create index tried on tasks (tries) where tries is not null; insert into tasks values ('', 1, 2, 'done')");
+    sql.run(
+        "create type phase as enum ('open', 'done');"
+        "create table tasks (note text, id int primary key, tries int constraint few_tries check ((tries >= 0) and "
+        "(tries < 4)), state phase not null);"
+        "create index tried on tasks (tries) where tries is not null; insert into tasks values ('', 1, 2, 'done')");
     pdb::database<pdb::schema_of<tasks>> db(data, {.migrate = false});
     db.insert(task{2, "open", {}});
     static constexpr auto retried = from<tasks> | where(col<&task::tries> > 1, col<&task::state> == "done");
@@ -84,7 +98,9 @@ TEST_CASE("a typed savepoint also undoes SQL") {
     auto const before = tx.savepoint();
     tx.insert(customer{5, "Ed", {}});
     pdb::connection sql(tx);
-    sql.run("set local timezone = 'Asia/Tokyo'; alter table customers add column note text; insert into customers values (6, 'Fay')");
+    sql.run(
+        "set local timezone = 'Asia/Tokyo'; alter table customers add column note text; insert into customers values "
+        "(6, 'Fay')");
     tx.rollback_to(before);
     CHECK(ask(sql, "select current_setting('timezone'), * from customers where id >= 4") == "UTC|4|Di|1;");
     tx.insert(customer{7, "Gus", {}});

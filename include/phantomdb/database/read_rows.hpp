@@ -93,7 +93,9 @@ Target read_nested(Cell const& cell, Read const& read) {
             result.push_back(read(inner, std::type_identity<typename Target::value_type>{}));
         } else {
             if (std::exchange(has_row, true)) exec::refuse_second_row();
-            result = read(inner, std::type_identity<plain_type<Target>>{});
+            using element =
+                std::conditional_t<is_storable<Target>, Target, plain_type<Target>>;  // A value can be null itself.
+            result = read(inner, std::type_identity<element>{});
         }
         return exec::flow_signal::more;
     });
@@ -107,7 +109,7 @@ Target read_part(Row const& row) {
     if constexpr (exec::is_nested_cell<cell>) {
         return read_nested<Target>(row.template get<Source, static_cast<query::node>(Column)>(),
                                    []<class Element>(auto const& inner, std::type_identity<Element>) {
-                                       return read_object<cell::source, 0, Element>(inner);
+                                       return read_object<cell::source, 0, plain_type<Element>>(inner);
                                    });
     } else if constexpr (is_storable<Target> && !IsObject) {
         return to_result<Target>(row.template get<Source, static_cast<query::node>(Column)>());

@@ -42,6 +42,8 @@ public:
         // A `document` has checked its text while it was encoded.
         if (can_be_invalid(type.id) && !cell.null && type.id != type_id::jsonb) require_valid(type.id, cell.value);
         if (!cell.null && type.modifier != -1) cell.value = apply_modifier(cell.value, type, memory_);
+        if (member_shape const& shape = table.shape->record->members[member]; shape.unsigned_bits != 0 && !cell.null)
+            require_unsigned(shape, cell.value);
         values_[column] = cell.value;
         nulls_[column] = cell.null;
     }
@@ -63,6 +65,15 @@ public:
     schema::row_reference row() const { return {values_.data(), nulls_.data()}; }
 
 private:
+    /// A query can compute a value that the column holds and the member does not.
+    static void require_unsigned(member_shape const& member, datum value) {
+        bool const fits = member.unsigned_bits == 64 ? value.n >= 0 && value.n <= numeric::from(UINT64_MAX)
+                                                     : value.i >> member.unsigned_bits == 0;
+        if (!fits)
+            throw error(errc::numeric_value_out_of_range,
+                        "value out of range for unsigned member \"" + std::string(member.name) + "\"");
+    }
+
     void begin(bound_table const& table) {
         std::size_t width = table.stored->rows.size();
         if (values_.size() == width) return;

@@ -103,13 +103,15 @@ struct stream_state {
         batch.push_back(std::move(row));
         return batch.size() < wanted || producer.pause();
     }
-    void advance() {
-        if (++position < batch.size()) return;
+    /// Returns whether there is a current row. The next batch is read only now, as a view such as `take` steps past its last row.
+    bool fill() {
+        if (position < batch.size() || batch.empty()) return !batch.empty();
         batch.clear();
         position = 0;
         wanted = std::min(2 * wanted, largest_batch);
         producer.resume();
         if (batch.empty()) producer.rethrow();
+        return !batch.empty();
     }
 };
 
@@ -148,12 +150,12 @@ public:
         iterator() = default;
         explicit iterator(detail::stream_state<Row>* state) : state_(state) {}
 
-        Row& operator*() const { return state_->batch[state_->position]; }
+        Row& operator*() const { return state_->fill(), state_->batch[state_->position]; }
         Row* operator->() const { return &**this; }
-        iterator& operator++() { return state_->advance(), *this; }
+        iterator& operator++() { return state_->fill(), ++state_->position, *this; }
         void operator++(int) { ++*this; }
         friend bool operator==(iterator const& at, std::default_sentinel_t) {
-            return at.state_ == nullptr || at.state_->batch.empty();
+            return at.state_ == nullptr || !at.state_->fill();
         }
 
     private:

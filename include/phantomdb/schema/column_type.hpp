@@ -40,14 +40,22 @@
 
 namespace phantomdb {
 
-/// How a C++ type is stored. The primary template stands for types that no SQL type stands for.
+namespace detail {
+
+/// The types for which programs may have a partial specialisation of `column_type`, which then takes precedence.
+template <class T>
+struct default_column {
+    static constexpr bool storable = false;
+};
+
+}  // namespace detail
+
+/// How a C++ type is stored. `storable` is false if no SQL type stands for it.
 ///
 /// A specialisation has `sql`, the type; `to_datum(value, memory)`, which may keep bytes in `*memory` (a std::string that
 /// must outlive the datum) or borrow them from `value`; and `from_datum(datum)`, which owns what it returns.
 template <class T, class = void>
-struct column_type {
-    static constexpr bool storable = false;
-};
+struct column_type : detail::default_column<T> {};
 
 namespace detail {
 
@@ -141,15 +149,16 @@ template <class T>
 concept unsigned_number =
     std::is_same_v<T, unsigned char> || std::is_same_v<T, unsigned short> || std::is_same_v<T, unsigned> ||
     std::is_same_v<T, unsigned long> || std::is_same_v<T, unsigned long long>;
-/// No SQL integer holds all values of such a type.
+/// No SQL integer holds all values of such a type, and the program has no column type of its own for it.
 template <class T>
-concept wide_unsigned = unsigned_number<T> && sizeof(T) == 8;
+concept wide_unsigned = unsigned_number<T> && requires { requires column_type<T>::unsigned_bits == 64; };
 
 }  // namespace detail
 
 template <detail::unsigned_number T>
-struct column_type<T> {
+struct detail::default_column<T> {
     static constexpr bool storable = true;
+    static constexpr std::uint8_t unsigned_bits = 8 * sizeof(T);
     static constexpr sql_type sql =
         sizeof(T) == 8 ? numeric_type(20, 0) : sql_type{detail::integer_of_size(2 * sizeof(T)), -1};
     static constexpr datum to_datum(T value, std::string*) {
@@ -206,7 +215,7 @@ struct column_type<Time> : detail::chrono_column<Time, timestamp> {};
 
 /// `std::chrono::months` and `years` are calendar units. All other durations are exact, and rounded down to microseconds.
 template <chrono_duration Duration>
-struct column_type<Duration> {
+struct detail::default_column<Duration> {
     static constexpr bool storable = true;
     static constexpr sql_type sql{type_id::interval, -1};
 
@@ -243,7 +252,7 @@ private:
 
 template <chrono_civil_date Day>
     requires requires(Day day) { Day(day.year(), day.month(), day.day()); }
-struct column_type<Day> {
+struct detail::default_column<Day> {
     static constexpr bool storable = true;
     static constexpr sql_type sql{type_id::date, -1};
     static constexpr datum to_datum(Day const& value, std::string*) { return datum{std::int64_t{date(value).days}}; }
@@ -260,7 +269,7 @@ struct column_type<Day> {
 /// `std::chrono::hh_mm_ss`
 template <class Time>
     requires requires(Time const& time) { time.subseconds(), time.to_duration(); }
-struct column_type<Time> {
+struct detail::default_column<Time> {
     static constexpr bool storable = true;
     static constexpr sql_type sql{type_id::time, -1};
     static constexpr datum to_datum(Time const& value, std::string*) {

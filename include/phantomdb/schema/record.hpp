@@ -28,9 +28,10 @@ struct member_shape {
     bool not_null = true;
     bool storable = true;
     bool is_enum = false;
-    std::string_view cpp_type{};   ///< empty unless the type `is_distinct_type`
-    std::string_view base{};       ///< the base class that declares the member; empty for the struct itself
-    std::string_view enum_name{};  ///< of a `sql_enum`, as are the labels
+    std::uint8_t unsigned_bits = 0;  ///< of an unsigned integer, whose column can hold more values
+    std::string_view cpp_type{};     ///< empty unless the type `is_distinct_type`
+    std::string_view base{};         ///< the base class that declares the member; empty for the struct itself
+    std::string_view enum_name{};    ///< of a `sql_enum`, as are the labels
     array_view<std::string_view> labels{};
 };
 
@@ -103,6 +104,8 @@ constexpr member_shape shape_of_member(std::string_view name, std::string_view b
         made.enum_name = column_type<plain>::enum_name;
         made.labels = column_type<plain>::labels;
     }
+    if constexpr (requires { column_type<plain>::unsigned_bits; })
+        made.unsigned_bits = column_type<plain>::unsigned_bits;
     made.base = base;
     return made;
 }

@@ -35,7 +35,9 @@ flow_signal stored_reader::read(statement_view const& view, scan_bounds const& b
         enum_type const* const type = place == columns.end()
                                           ? nullptr
                                           : layout_->order.enum_at(static_cast<std::size_t>(place - columns.begin()));
-        if (type != nullptr && !equal[i].null) equal[i].value = schema::value_of_label(*type, equal[i].value.t);
+        if (type == nullptr || equal[i].null) continue;
+        if (type->find(equal[i].value.t) == nullptr) return flow_signal::more;  // A filter would find no row either.
+        equal[i].value = schema::value_of_label(*type, equal[i].value.t);
     }
     scan_bounds stored_bounds = bounds;
     stored_bounds.equal = equal;

@@ -20,28 +20,30 @@ public:
     constexpr void run() { q.root = visit(q.root, true, false); }
 
 private:
-    constexpr node visit(node number, bool is_positional, bool is_repeated) {
+    /// `is_limited`: a limit is right above, so only a few rows may need their subquery.
+    constexpr node visit(node number, bool is_positional, bool is_repeated, bool is_limited = false) {
         relation const r = rel(number);
         if (r.kind == relation_kind::common) {
             if (!bodies_.again(r)) visit(r.left, true, false);  // A positional relation keeps its number.
             return number;
         }
         bool const inputs = has_positional_inputs(r, is_positional);
-        node input = r.left == none ? none : visit(r.left, inputs, is_repeated);
+        node input = r.left == none ? none : visit(r.left, inputs, is_repeated, r.kind == relation_kind::limit);
         if (r.kind == relation_kind::filter && !inputs) return with_conditions(input, list(r.expressions), is_repeated);
         if (r.right != none) {
             node const right = visit(r.right, inputs, is_repeated || r.kind == relation_kind::recursive);
             rel(number).right = right;
         }
-        node no_input = none;
-        bool const can_join = r.kind == relation_kind::project && !is_repeated && !has_limit();
-        for (node const e : list(r.expressions)) visit_expression(e, can_join ? input : no_input);
         rel(number).left = input;
+        bool const can_join = r.kind == relation_kind::project && !is_repeated && !is_limited &&
+                              rel(input).kind != relation_kind::lock_rows;
+        // A join keeps no order, so it goes below a sort.
+        node const above = can_join && rel(input).kind == relation_kind::sort ? input : number;
+        node rows = can_join ? rel(above).left : none;
+        for (node const e : list(r.expressions)) visit_expression(e, rows);
+        if (can_join) rel(above).left = rows;
         return number;
     }
-
-    /// Under a limit only a few rows may need their subquery.
-    constexpr bool has_limit() const { return rel(q.root).kind == relation_kind::limit; }
 
     constexpr node with_conditions(node input, nodes const& conjuncts, bool is_repeated) {
         nodes plain, nested;
