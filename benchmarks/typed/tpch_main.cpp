@@ -82,6 +82,8 @@ int run(std::filesystem::path const& folder, int rounds, std::set<std::string> c
         if (!only.empty()) std::fputs(queries[i].explain().c_str(), stderr);
         std::ifstream file(folder / (name + ".sql"));
         std::string const text(std::istreambuf_iterator<char>(file), {});
+        for (std::string const& line : only.empty() ? text_rows() : ask(sql, "explain " + text))
+            std::fprintf(stderr, "%s\n", line.c_str());
         text_rows expected = ask(sql, text), rows;  // This run also fills the cache.
         std::vector<double> typed_s, sql_s;
         for (int round = 0; round < rounds; ++round) {
@@ -89,6 +91,10 @@ int run(std::filesystem::path const& folder, int rounds, std::set<std::string> c
             sql_s.push_back(bench::processor_s([&] { expected = ask(sql, text); }));
         }
         bool const is_right = std::ranges::is_permutation(rows, expected);  // Rows with equal sort keys have no order.
+        if (!is_right && rows.size() == expected.size()) {
+            auto const [found, wanted] = std::ranges::mismatch(rows, expected);
+            std::fprintf(stderr, "%s has the row %s, and its SQL %s\n", name.c_str(), found->c_str(), wanted->c_str());
+        }
         double const ratio = bench::median(typed_s) / bench::median(sql_s);
         std::printf("| %s | %.0f | %.0f | %.2f%s |\n", name.c_str(), 1000 * bench::median(typed_s),
                     1000 * bench::median(sql_s), ratio, is_right ? "" : ", WRONG ROWS");

@@ -157,7 +157,7 @@ struct typed_query {
 };
 
 template <class Value>
-void append_text(std::string& row, Value const& value) {
+void append_value(std::string& row, Value const& value) {
     pdb::nullable_datum const cell = pdb::to_nullable(value, nullptr);
     row += (cell.null ? "" : pdb::detail::column_text({pdb::sql_type_of<Value>.id, -1}, cell.value)) + "|";
 }
@@ -166,7 +166,7 @@ template <auto const& Query>
 text_rows run(database const& db) {
     text_rows rows;
     db.for_each<Query>([&](auto const& row) {
-        std::apply([&text = rows.emplace_back()](auto const&... values) { (append_text(text, values), ...); }, row);
+        std::apply([&text = rows.emplace_back()](auto const&... values) { (append_value(text, values), ...); }, row);
     });
     return rows;
 }

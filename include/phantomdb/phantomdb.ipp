@@ -34,6 +34,7 @@
 #include <phantomdb/exec/group_slots.ipp>
 #include <phantomdb/exec/row_chains.ipp>
 #include <phantomdb/exec/sorted_keys.ipp>
+#include <phantomdb/exec/typed/integer_groups.ipp>
 #include <phantomdb/exec/typed/stored_reader.ipp>
 #include <phantomdb/exec/window_partition.ipp>
 #include <phantomdb/functions/collation_key.ipp>

@@ -70,6 +70,13 @@ TEST_CASE("correlated subqueries become joins, also over objects in memory") {
     CHECK(text_of(pdb::from_rows(people, sales).run<unused>()) == "Ada");
 }
 
+TEST_CASE("a grouped subquery reads the rows of the outer table's keys") {
+    static constexpr auto uses = pdb::value_of(from<orders> | where(coupon == customer_id) | select(pdb::count()));
+    static constexpr auto referred = from<customers> | where(referrer == 1) | select(name, uses) | order_by(name);
+    CHECK_THAT(pdb::explain<referred>(), pdb::test::contains("(semi)"));
+    CHECK(text_of(filled().run<referred>()) == "Bo,2 Di,0");
+}
+
 namespace {
 
 constexpr auto optional = from<orders> | pdb::where_given(buyer == "who"_arg);

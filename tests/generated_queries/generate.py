@@ -11,7 +11,8 @@ import re
 import sys
 
 TABLES = ["ones", "twos", "threes"]
-REWRITES = ["all", "fold_projects", "split_conditions", "push_conditions", "read_index_ends", "unnest_subqueries"]
+REWRITES = ["all", "fold_projects", "split_conditions", "simplify_outer_joins", "spread_constants"]
+REWRITES += ["push_conditions", "read_index_ends", "unnest_subqueries"]
 COLUMNS = ["id", "k", "v", "w"]  # `k` and `v` can be null. Each table has its own indexes.
 
 

@@ -120,6 +120,14 @@ constexpr growing_array<table_column> equated_columns(query::query_view const& q
         table_column const right = stored(q.lists[is_in ? list->expressions.first : e.arguments.first + 1]);
         if (right.table != query::none && right.table != left.table) pairs.append({left, right, right, left});
     }
+    // Equalities are transitive. Only pairs that the query states are combined, which bounds the work.
+    for (std::size_t i = 0, stated = pairs.size(); i < stated; i += 2) {
+        for (std::size_t k = 0; k < stated; k += 2) {
+            table_column const first = pairs[i + 1], last = pairs[k + 1];
+            if (pairs[i].table == pairs[k].table && pairs[i].column == pairs[k].column && first.table != last.table)
+                pairs.append({first, last});
+        }
+    }
     return pairs;
 }
 
@@ -153,7 +161,7 @@ constexpr growing_array<guessed_reference> guess_references(array_view<table_col
 /// Returns the guesses by table.
 constexpr growing_array<guessed_values> guess_values(query::query_view const& q,
                                                      array_view<table_shape const*> tables) {
-    constexpr double fewest_rows = 1000, few_values = 25;
+    constexpr double fewest_rows = 1000;
     growing_array<guessed_values> guesses;
     for (table_shape const* table : tables) guesses.push_back(guessed_values(*table));
     growing_array<table_column> const pairs = equated_columns(q);
@@ -165,16 +173,10 @@ constexpr growing_array<guessed_values> guess_values(query::query_view const& q,
             std::size_t const width = reference.columns.size();
             bool const is_prefix =
                 width <= key.size() && key.first(width) == array_view<std::int16_t>(reference.columns);
-            double const ratio = !is_prefix ? 30 : width == key.size() ? 1 : 4;
+            double const ratio = !is_prefix ? 100 : width == key.size() ? 1 : 4;
             double& rows = guesses[reference.parent].rows;
             rows = plan::lesser(rows, plan::larger(guesses[reference.child].rows / ratio, fewest_rows));
         }
-    }
-    // An equality of columns that are no keys pairs many rows with many.
-    for (std::size_t i = 0; i < pairs.size(); i += 2) {
-        if (!guesses[pairs[i].table].is_indexed(pairs[i].column) &&
-            !guesses[pairs[i + 1].table].is_indexed(pairs[i + 1].column))
-            guesses[pairs[i].table].values[pairs[i].column] = few_values;
     }
     for (guessed_reference const& reference : references) {
         double& values = guesses[reference.child].values[reference.columns[0]];

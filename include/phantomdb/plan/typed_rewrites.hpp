@@ -4,9 +4,11 @@
 #include <phantomdb/plan/rewrite/compact.hpp>
 #include <phantomdb/plan/rewrite/folded_projects.hpp>
 #include <phantomdb/plan/rewrite/index_ends.hpp>
+#include <phantomdb/plan/rewrite/outer_joins.hpp>
 #include <phantomdb/plan/rewrite/pushed_conditions.hpp>
 #include <phantomdb/plan/rewrite/simple_subqueries.hpp>
 #include <phantomdb/plan/rewrite/split_conditions.hpp>
+#include <phantomdb/plan/rewrite/spread_constants.hpp>
 
 #include <cstddef>
 #include <string_view>
@@ -15,13 +17,12 @@ namespace phantomdb::plan {
 
 /// The features of a query that decide which rewrites can change it. A simple query runs none of them.
 struct query_features {
-    std::size_t tables = 0, projects = 0;
+    std::size_t tables = 0;
     bool has_or = false, has_list = false, has_subquery = false, has_extreme = false;
 
     constexpr explicit query_features(query_view const& q) {
         for (relation const& r : q.relations) {
             tables += r.kind == relation_kind::table ? 1 : 0;
-            projects += r.kind == relation_kind::project ? 1 : 0;
             if (r.kind != relation_kind::aggregate || r.expressions.count != 0 || r.aggregates.count == 0) continue;
             std::string_view const name = signature_of(q.expressions[q.lists[r.aggregates.first]].aggregate).name;
             has_extreme = has_extreme || name == "min" || name == "max";
@@ -85,8 +86,9 @@ constexpr void rewrite_typed_query(query::query_builder& q, array_view<table_fac
     query_features const features(q.view());
     bool is_tree = false;
     auto const runs = [&](std::string_view name) { return skipped != "all" && skipped.find(name) == skipped.npos; };
-    bool has_derived_table = false;
+    bool has_derived_table = false, has_outer_join = false;
     for (relation const& r : q.relations) {
+        has_outer_join = has_outer_join || r.join != join_kind::inner;
         bool const reads = r.kind == relation_kind::filter || r.kind == relation_kind::join ||
                            r.kind == relation_kind::aggregate || r.kind == relation_kind::project;
         for (node const input : {r.left, r.right}) {
@@ -98,6 +100,9 @@ constexpr void rewrite_typed_query(query::query_builder& q, array_view<table_fac
     }
     if (has_derived_table && runs("fold_projects")) detail::apply_rewrite<project_folder>(q, tables, is_tree);
     if (features.has_or && runs("split_conditions")) detail::apply_rewrite<condition_splitter>(q, tables, is_tree);
+    if (has_outer_join && runs("simplify_outer_joins"))
+        detail::apply_rewrite<outer_join_simplifier>(q, tables, is_tree);
+    if (features.tables > 1 && runs("spread_constants")) detail::apply_rewrite<constant_spreader>(q, tables, is_tree);
     if (has_derived_table && runs("push_conditions")) detail::apply_rewrite<condition_pusher>(q, tables, is_tree);
     if (features.has_extreme && runs("read_index_ends")) detail::apply_rewrite<index_end_reader>(q, tables, is_tree);
     if (features.has_subquery && runs("unnest_subqueries"))

@@ -45,6 +45,7 @@ struct hash_join {
             return flow_signal::more;
         });
         chains.settle();
+        if constexpr (requires { groups.settle(); }) groups.settle();
 
         auto pairs = joiner.make();
         if constexpr (requires { pairs.needs_right(); }) {

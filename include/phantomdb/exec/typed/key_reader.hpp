@@ -3,6 +3,7 @@
 
 #include <phantomdb/codec/key.hpp>
 #include <phantomdb/exec/group_table.hpp>
+#include <phantomdb/exec/typed/integer_groups.hpp>
 #include <phantomdb/exec/typed/rows.hpp>
 
 #include <string>
@@ -28,7 +29,10 @@ struct typed_key_reader {
     using key = std::tuple<decltype(evaluate<Scope, E>(std::declval<Context&>(), std::declval<Row const&>()))...>;
     void prepare(Context&, Row const&) {}
     key get(Context& context, Row const& row) { return key(evaluate<Scope, E>(context, row)...); }
-    auto make_table() const { return group_table<typename keys_policy<key>::type>(); }
+    auto make_table() const {
+        if constexpr (std::is_same_v<key, std::tuple<std::int64_t>>) return integer_groups();
+        else return group_table<typename keys_policy<key>::type>();
+    }
     static constexpr std::size_t size() { return sizeof...(E); }
     template <class... Ts>
     static bool is_null(std::tuple<Ts...> const& k) {
@@ -51,13 +55,49 @@ struct nullable_key_reader : Reader {
     key get(Context& context, Row const& row) {
         return key(Reader::get(context, row));
     }
-    auto make_table() const { return group_table<typename with_nulls<typename Reader::key>::policy>(); }
+    auto make_table() const {
+        if constexpr (std::is_same_v<key, std::tuple<nullable<std::int64_t>>>)
+            return integer_groups();  // A join leaves out nulls.
+        else return group_table<typename with_nulls<typename Reader::key>::policy>();
+    }
 };
 
 /// The keys of one side of a hash join: as they are, or all nullable where the other side's differ in that.
 template <class Reader, class Other>
 using join_key_reader =
     std::conditional_t<std::is_same_v<typename Reader::key, typename Other::key>, Reader, nullable_key_reader<Reader>>;
+
+/// The table of a join on several keys, the first of which is an integer. Most probes that find nothing end at that one.
+template <class Table>
+struct screened_groups {
+    static constexpr std::uint32_t none = Table::none;
+
+    Table all;
+    integer_groups first;
+
+    template <class Key>
+    auto insert(Key const& key) {
+        first.insert(std::make_tuple(std::get<0>(key)));
+        return all.insert(key);
+    }
+    void settle() { first.settle(); }
+    template <class Key>
+    std::uint32_t find(Key const& key) const {
+        return first.find(std::make_tuple(std::get<0>(key))) == none ? none : all.find(key);
+    }
+};
+
+/// The keys of the side that a hash join keeps.
+template <class Reader>
+struct build_key_reader : Reader {
+    auto make_table() const {
+        using keys = typename Reader::key;
+        if constexpr (std::tuple_size_v<keys> == 1 ||
+                      !std::is_same_v<plain_of<std::tuple_element_t<0, keys>>, std::int64_t>)
+            return Reader::make_table();
+        else return screened_groups<decltype(Reader::make_table())>{Reader::make_table(), {}};
+    }
+};
 
 /// No keys: one group.
 template <class Context, class Row>

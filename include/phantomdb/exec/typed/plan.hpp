@@ -149,7 +149,7 @@ auto make_join(Context& context) {
         auto right_keys = with_nodes<Scope::plan.lists, p.right_keys>(
             []<node... E>() { return typed_key_reader<Scope, Context, right_row, E...>{}; });
         using left_reader = join_key_reader<decltype(left_keys), decltype(right_keys)>;
-        using right_reader = join_key_reader<decltype(right_keys), decltype(left_keys)>;
+        using right_reader = build_key_reader<join_key_reader<decltype(right_keys), decltype(left_keys)>>;
         return hash_join<left, right, left_reader, right_reader, rows, pairs>{
             make_operator<Scope, p.left>(context), build_side(), {}, {}, {}, {}, keeps_right};
     }

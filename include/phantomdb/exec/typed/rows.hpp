@@ -5,6 +5,7 @@
 #include <phantomdb/exec/typed/expression.hpp>
 #include <phantomdb/exec/typed/row_flow.hpp>
 #include <phantomdb/exec/typed/stored_reader.hpp>
+#include <phantomdb/plan/expression_facts.hpp>
 
 #include <tuple>
 #include <utility>
@@ -107,13 +108,38 @@ private:
     }
 };
 
-/// The conditions in a run of the plan's lists, over one row.
+/// Whether a predicate compares two integers, dates or times that are at hand. That is cheaper than a branch, and cannot fail.
+constexpr bool is_cheap_test(query::query_view const& q, node number) {
+    query::expression const& test = q.expressions[number];
+    if (plan::comparison_of(q, test) == plan::comparison::no) return false;
+    type_id const type = q.expressions[q.lists[test.arguments.first]].type.id;
+    return physical_of(type) == physical::integer && holds_for_all(q.list(test.arguments), [&](node side) {
+               query::expression const& e = q.expressions[side];
+               return e.kind <= query::expression_kind::parameter &&
+                      (e.type.id == type || (is_integer(type) && is_integer(e.type.id)));
+           });
+}
+
+template <class Scope, node E, bool IsCheap, class Context, class Row>
+[[gnu::always_inline]] inline bool holds_or_is_other_kind([[maybe_unused]] Context& context,
+                                                          [[maybe_unused]] Row const& row) {
+    if constexpr (is_cheap_test(Scope::query.view(), E) == IsCheap) return holds(evaluate<Scope, E>(context, row));
+    else return true;
+}
+
+/// The conditions in a run of the plan's lists, over one row. The cheap ones come first, and share one branch.
 template <class Scope, slice S>
 struct typed_condition {
     template <class Context, class Row>
     bool operator()(Context& context, Row const& row) const {
-        return with_nodes<Scope::plan.lists, S>(
-            [&]<node... E>() { return (... && holds(evaluate<Scope, E>(context, row))); });
+        return with_nodes<Scope::plan.lists, S>([&]<node... E>() {
+            if constexpr (sizeof...(E) < 2) {
+                return (... && holds(evaluate<Scope, E>(context, row)));
+            } else {
+                unsigned const passes = (... & unsigned{holds_or_is_other_kind<Scope, E, true>(context, row)});
+                return passes != 0 && (... && holds_or_is_other_kind<Scope, E, false>(context, row));
+            }
+        });
     }
 };
 

@@ -28,19 +28,26 @@ flow_signal stored_reader::read(statement_view const& view, scan_bounds const& b
     std::vector<std::string> rows;
     std::vector<storage::slice> entries;
     std::vector<nullable_datum> equal(bounds.equal.begin(), bounds.equal.end());
-    for (std::size_t i = 0; i < equal.size() && !layout_->order.enums.empty(); ++i) {
+    scan_bounds stored_bounds = bounds;
+    stored_bounds.equal = equal;
+    auto const enum_of_key = [&](std::size_t part) -> enum_type const* {
+        if (layout_->order.enums.empty()) return nullptr;
         auto const& columns = layout_->order.columns;
         auto const place =
-            std::ranges::find(columns, layout_->indexes[static_cast<std::size_t>(index_)].parts[i].column);
-        enum_type const* const type = place == columns.end()
-                                          ? nullptr
-                                          : layout_->order.enum_at(static_cast<std::size_t>(place - columns.begin()));
+            std::ranges::find(columns, layout_->indexes[static_cast<std::size_t>(index_)].parts[part].column);
+        return place == columns.end() ? nullptr
+                                      : layout_->order.enum_at(static_cast<std::size_t>(place - columns.begin()));
+    };
+    for (std::size_t i = 0; i < equal.size(); ++i) {
+        enum_type const* const type = enum_of_key(i);
         if (type == nullptr || equal[i].null) continue;
         if (type->find(equal[i].value.t) == nullptr) return flow_signal::more;  // A filter would find no row either.
         equal[i].value = schema::value_of_label(*type, equal[i].value.t);
     }
-    scan_bounds stored_bounds = bounds;
-    stored_bounds.equal = equal;
+    // A query that compares the order of an enum is refused. So such a bound was derived from a text column that the enum
+    // is joined with, and the query tests it there.
+    if ((bounds.lower || bounds.upper) && enum_of_key(equal.size()) != nullptr)
+        stored_bounds.lower = stored_bounds.upper = std::nullopt;
     return read_stored(view, stored_bounds, [&](storage::entry_run const& stored) {
         rows.resize(std::max(rows.size(), stored.size()));
         entries.clear();

@@ -6,7 +6,6 @@
 
 #include <phantomdb/plan/access_path.hpp>
 #include <phantomdb/plan/rewrite/query_editor.hpp>
-#include <vector>
 
 namespace phantomdb::plan {
 
@@ -14,7 +13,7 @@ class outer_join_simplifier : query_editor {
 public:
     using query_editor::query_editor;
 
-    void run() {
+    constexpr void run() {
         reads_.resize(q.sources.size());
         for (expression const& e : q.expressions) {
             if (e.kind == expression_kind::column) ++reads_[e.source];
@@ -27,7 +26,7 @@ public:
 
 private:
     /// The sources whose nulls make an expression null.
-    source_set nulling(node number) const {
+    constexpr source_set nulling(node number) const {
         expression const& e = expr(number);
         if (e.kind == expression_kind::column) return source_set(e.source);
         if (e.kind == expression_kind::in_list) return nulling(arguments(number)[0]);
@@ -38,12 +37,13 @@ private:
         source_set sources;
         bool const is_strict = e.kind == expression_kind::cast || e.kind == expression_kind::logical_not ||
                                (e.kind == expression_kind::call && signature_of(e.function).is_strict());
-        for (node operand : is_strict ? arguments(number) : nodes()) sources.add(nulling(operand));
+        if (!is_strict) return sources;
+        for (node operand : arguments(number)) sources.add(nulling(operand));
         return sources;
     }
 
     /// The sources whose nulls keep a condition from being true.
-    source_set refused_by(node condition) const {
+    constexpr source_set refused_by(node condition) const {
         expression const& e = expr(condition);
         nodes const parts = arguments(condition);
         if (e.kind == expression_kind::is_not_null) return nulling(parts[0]);
@@ -59,7 +59,7 @@ private:
     }
 
     /// `refused`: rows in which one of these sources is null are dropped above.
-    node simplify(node number, source_set refused) {
+    constexpr node simplify(node number, source_set refused) {
         check_cancelled();
         relation& r = rel(number);  // nothing is added here
         if (r.kind == relation_kind::common) return number;
@@ -79,13 +79,14 @@ private:
         if (r.join == join_kind::left_outer && take_if_unread(r)) return simplify(r.left, refused);
         if (r.join == join_kind::inner) refused.add(own);
         if (r.join == join_kind::full_outer) own = refused = {};
-        if (r.right != none) r.right = simplify(r.right, r.join == join_kind::inner ? refused : own);
+        if (r.join == join_kind::inner) own = refused;
+        if (r.right != none) r.right = simplify(r.right, own);
         r.left = simplify(r.left, refused);
         return number;
     }
 
     /// Returns true if a left join changes nothing. Its conditions do not count as readers from then on.
-    bool take_if_unread(relation const& join) {
+    constexpr bool take_if_unread(relation const& join) {
         nodes conditions = list(join.expressions), read;
         relation const& table = rel(below_filters(join.right, conditions));
         if (table.kind != relation_kind::table) return false;
@@ -96,7 +97,9 @@ private:
             if (auto const test = as_comparison(view(), c, table.source, source_set(table.source)))
                 usable.push_back(*test);
         }
-        if (std::ranges::count(read, table.source) != reads_[table.source]) return false;
+        std::ptrdiff_t own_reads = 0;
+        for (node source : read) own_reads += source == table.source ? 1 : 0;
+        if (own_reads != reads_[table.source]) return false;
         for (std::size_t i = 0; i < tables[table.table].indexes.size(); ++i) {
             if (!match_index(view(), tables[table.table], i, table.source, usable).whole) continue;
             for (node source : read) --reads_[source];
@@ -105,7 +108,7 @@ private:
         return false;
     }
 
-    std::vector<std::ptrdiff_t> reads_;  ///< by source
+    growing_array<std::ptrdiff_t> reads_;  ///< by source
 };
 
 }  // namespace phantomdb::plan

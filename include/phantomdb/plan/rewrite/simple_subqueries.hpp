@@ -6,6 +6,7 @@
 /// 1. EXISTS, NOT EXISTS and IN in a filter become semi and anti joins.
 /// 2. A scalar aggregate that is tied to the outer row by equalities is computed for all values in one pass:
 ///    `x < (select avg(y) from t where t.k = k)` becomes a left join with `select k, avg(y) from t group by k`.
+///    If the outer values come from a filtered table, only the rows with a partner in a copy of that table are grouped.
 #pragma once
 
 #include <phantomdb/plan/access_path.hpp>
@@ -128,10 +129,11 @@ private:
             outer_keys.push_back(sides[1]);
         }
         remove_ties(groups.left, outer);
+        node const rows = with_wanted_keys(groups.left, input, ties, outer_keys);
         nodes outputs = inner_keys, conditions, results;
         append(outputs, calls);
         node const grouped = with_source({.kind = relation_kind::aggregate,
-                                          .left = groups.left,
+                                          .left = rows,
                                           .expressions = q.add_list(inner_keys),
                                           .aggregates = groups.aggregates},
                                          outputs);
@@ -152,6 +154,76 @@ private:
         expr(number) = expr(replacement);
         input = joined(join_kind::left_outer, input, grouped, conditions);
         return true;
+    }
+
+    struct table_copy {
+        node relation = none, source = none;
+        bool is_restricted = false;
+    };
+
+    /// Returns a semi join of `rows` with a copy of the table in `outer` that has all `keys`, or `rows` if that would drop none.
+    constexpr node with_wanted_keys(node rows, node outer, nodes ties, nodes const& keys) {
+        node const source = expr(keys[0]).source;
+        auto const is_its_column = [&](node key) {
+            return expr(key).kind == expression_kind::column && expr(key).source == source;
+        };
+        if (!holds_for_all(keys, is_its_column)) return rows;
+        table_copy const wanted = restricted_copy(outer, source);
+        if (!wanted.is_restricted) return rows;
+        for (node& tie : ties) tie = copied(tie, source, columns(wanted.source));
+        return joined(join_kind::semi, rows, wanted.relation, ties);
+    }
+
+    /// Copies the table `source` below `number`, with the predicates and semi joins on the way that read no other table.
+    /// The copy has every row that reaches `number`. It has no relation if the table is not there, or is an optional side.
+    constexpr table_copy restricted_copy(node number, node source) {
+        relation const r = rel(number);
+        if (r.kind == relation_kind::table && r.source == source) {
+            node const copy = q.add(r);
+            q.sources.push_back({q.sources[source].columns, q.sources[source].name, copy});
+            rel(copy).source = static_cast<node>(q.sources.size() - 1);
+            return {copy, rel(copy).source};
+        }
+        bool const is_join =
+            r.kind == relation_kind::join && r.join != join_kind::right_outer && r.join != join_kind::full_outer;
+        if (r.kind != relation_kind::filter && !is_join) return {};
+        table_copy result = restricted_copy(r.left, source);
+        if (result.relation == none && is_join && r.join == join_kind::inner) result = restricted_copy(r.right, source);
+        if (result.relation == none || (is_join && r.join != join_kind::inner && r.join != join_kind::semi))
+            return result;
+        source_set readable(source);
+        table_copy partners;
+        node partner_source = none;
+        if (is_join && r.join == join_kind::semi) {
+            nodes ignored;
+            partner_source = rel(below_filters(r.right, ignored)).source;
+            partners = restricted_copy(r.right, partner_source);
+            if (!partners.is_restricted) return result;
+            readable.add(partner_source);
+        }
+        nodes conditions;
+        for (node const c : list(r.expressions)) {
+            if (!is_movable(view(), c) || !(cannot_fail(view(), c) || is_plain_like(c)) ||
+                !uses(view(), c).within(readable))
+                continue;
+            conditions.push_back(copied(c, source, columns(result.source)));
+            if (partner_source != none)
+                conditions.back() = copied(conditions.back(), partner_source, columns(partners.source));
+        }
+        if (conditions.empty()) return result;
+        node const restricted = partner_source == none
+                                    ? filtered(result.relation, conditions)
+                                    : joined(join_kind::semi, result.relation, partners.relation, conditions);
+        return {restricted, result.source, true};
+    }
+
+    /// LIKE fails only for a pattern that ends with its escape character.
+    constexpr bool is_plain_like(node number) const {
+        if (expr(number).kind != expression_kind::call || signature_of(expr(number).function).name != "~~")
+            return false;
+        nodes const sides = arguments(number);
+        return cannot_fail(view(), sides[0]) && expr(sides[1]).kind == expression_kind::literal &&
+               !text_argument(view(), expr(number), 1).ends_with('\\');
     }
 
     /// Whether a relation is a tree of joins and filters over tables, none of whose predicates can fail.

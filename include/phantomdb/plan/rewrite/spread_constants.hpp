@@ -9,16 +9,13 @@
 #include <phantomdb/plan/rewrite/query_editor.hpp>
 #include <phantomdb/query/function_resolution.hpp>
 
-#include <set>
-#include <vector>
-
 namespace phantomdb::plan {
 
 class constant_spreader : query_editor {
 public:
     using query_editor::query_editor;
 
-    void run() {
+    constexpr void run() {
         rewrite_each_query([&](node top, bool) { return spread(top); });
     }
 
@@ -35,12 +32,12 @@ private:
         node conjunct, source, column;
     };
 
-    node spread(node number) {
+    constexpr node spread(node number) {
         block parts;
         gather(number, parts);
         if (parts.conjuncts.empty() || parts.conjuncts.size() > most_conjuncts) return number;
         source_set const sources = visible(view(), number);
-        std::vector<constant_test> tests = tests_in(parts.conjuncts, sources);
+        growing_array<constant_test> tests = tests_in(parts.conjuncts, sources);
         nodes added = implied(parts.conjuncts, sources, tests);
         for (constant_test const& test : tests_in(added, sources)) tests.push_back(test);
         for (node join : parts.left_joins) {
@@ -58,7 +55,7 @@ private:
         return filtered(number, added);
     }
 
-    void gather(node number, block& into) {
+    constexpr void gather(node number, block& into) {
         check_cancelled();
         relation const r = rel(number);
         bool const is_join = r.kind == relation_kind::join;
@@ -77,17 +74,18 @@ private:
     }
 
     /// The columns of `a.x = b.y`, where either can stand for the other in comparisons; else nothing.
-    nodes equal_sides(node conjunct, source_set const& sources) const {
+    constexpr nodes equal_sides(node conjunct, source_set const& sources) const {
         if (!is_join_condition(view(), conjunct) || !uses(view(), conjunct).within(sources)) return {};
         nodes sides = arguments(conjunct);
         for (node& side : sides) side = without_relabels(view(), side);
         expression const &a = expr(sides[0]), &b = expr(sides[1]);
         bool const is_alike = a.type.id == b.type.id || (is_integer(a.type.id) && is_integer(b.type.id));
-        return is_alike && (a.source != b.source || a.column != b.column) ? sides : nodes();
+        if (!is_alike || (a.source == b.source && a.column == b.column)) sides.clear();
+        return sides;
     }
 
-    std::vector<constant_test> tests_in(nodes const& conjuncts, source_set const& sources) const {
-        std::vector<constant_test> tests;
+    constexpr growing_array<constant_test> tests_in(nodes const& conjuncts, source_set const& sources) const {
+        growing_array<constant_test> tests;
         for (node c : conjuncts) {
             if (size_of(view(), c) > largest_test || !cannot_fail(view(), c)) continue;
             source_set const used = uses(view(), c);
@@ -102,24 +100,26 @@ private:
         return tests;
     }
 
-    nodes implied(nodes const& conjuncts, source_set const& sources, std::vector<constant_test> const& tests) {
+    constexpr nodes implied(nodes const& conjuncts, source_set const& sources,
+                            growing_array<constant_test> const& tests) {
         nodes members, added;
         equal_columns equal(2 * conjuncts.size());
-        std::set<std::pair<node, node>> written;
+        nodes written;  // pairs of places in `members`
+        auto const pair_of = [&](node a, node b) { return a * static_cast<node>(2 * conjuncts.size()) + b; };
         for (node c : conjuncts) {
             nodes sides = equal_sides(c, sources);
             if (sides.empty()) continue;
             for (node& side : sides) {
-                auto const known =
-                    std::ranges::find_if(members, [&](node m) { return same_expression(view(), m, side); });
-                auto const place = static_cast<node>(known - members.begin());
-                if (known == members.end()) members.push_back(side);
+                node place = 0;
+                while (place < static_cast<node>(members.size()) && !same_expression(view(), members[place], side))
+                    ++place;
+                if (place == static_cast<node>(members.size())) members.push_back(side);
                 side = place;
             }
             equal.unite(sides[0], sides[1]);
-            written.insert(std::minmax(sides[0], sides[1]));
+            written.append({pair_of(sides[0], sides[1]), pair_of(sides[1], sides[0])});
         }
-        std::vector<nodes> classes(members.size());
+        growing_array<nodes> classes(members.size());
         for (node i = 0; i < static_cast<node>(members.size()); ++i) classes[equal.root(i)].push_back(i);
         for (nodes const& same : classes) {
             if (same.size() > largest_class) continue;
@@ -127,20 +127,20 @@ private:
                 for (node b : same) {
                     if (a == b) continue;
                     carry_over(tests, members[a], members[b], added);
-                    if (a < b && !written.contains({a, b})) add_equality(members[a], members[b], added);
+                    if (a < b && !contains(written, pair_of(a, b))) add_equality(members[a], members[b], added);
                 }
             }
         }
         return added;
     }
 
-    void add_equality(node a, node b, nodes& into) {
+    constexpr void add_equality(node a, node b, nodes& into) {
         auto const equals = query::find_operator("=", expr(a).type.id, expr(b).type.id);
         if (equals) into.push_back(compared(equals.id, a, b));
     }
 
     /// Says of the column `to` what the tests say of the column `from`.
-    void carry_over(std::vector<constant_test> const& tests, node from, node to, nodes& into) {
+    constexpr void carry_over(growing_array<constant_test> const& tests, node from, node to, nodes& into) {
         // A test may cast a smallint to integer, which would fail for a large bigint.
         if (expr(from).type.id == type_id::int2 && expr(to).type.id == type_id::int8) return;
         for (constant_test const& test : tests) {
