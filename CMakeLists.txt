@@ -51,7 +51,7 @@ target_link_libraries(phantomdb INTERFACE Boost::headers range-v3::range-v3 Thre
 
 # Most of the time that a typed program takes to compile goes into these headers: targets that link phantomdb::phantomdb read them once.
 # CMAKE_DISABLE_PRECOMPILE_HEADERS or the property DISABLE_PRECOMPILE_HEADERS of a target does without.
-target_precompile_headers(phantomdb INTERFACE "$<$<COMPILE_LANGUAGE:CXX>:<phantomdb/phantomdb.hpp$<ANGLE-R>>")
+target_precompile_headers(phantomdb INTERFACE "$<$<COMPILE_LANGUAGE:CXX>:<phantomdb/precompiled.hpp$<ANGLE-R>>")
 # Doubtful queries get a deprecation warning, which must not stop a build. A pragma says so, but g++ forgets it in a precompiled header.
 set(precompiled_by_gcc "$<AND:$<COMPILE_LANG_AND_ID:CXX,GNU>,$<NOT:$<BOOL:$<TARGET_PROPERTY:DISABLE_PRECOMPILE_HEADERS>>>>")
 target_compile_options(phantomdb INTERFACE "$<${precompiled_by_gcc}:-Wno-error=deprecated-declarations>")

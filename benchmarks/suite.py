@@ -268,7 +268,7 @@ def measure_compiler(rounds):
         include = ROOT / "include"
         header = pathlib.Path(scratch) / "phantomdb" / "phantomdb.hpp"
         header.parent.mkdir()
-        shutil.copy(include / "phantomdb" / "phantomdb.hpp", header)
+        shutil.copy(include / "phantomdb" / "precompiled.hpp", header)
         for number in range(rounds):
             say(f"compile times, round {number + 1} of {rounds}")
             made = ["-I", include, "-x", "c++-header", header, "-o", f"{header}.gch"]

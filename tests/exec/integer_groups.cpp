@@ -25,12 +25,14 @@ TEST_CASE("integer keys are numbered in the order of their first appearance") {
     int differences = 0;
     for (std::int64_t const key : keys) {
         auto const [known, is_new] = numbers.emplace(key, numbers.size());
-        differences += groups.insert(std::tuple(key)) != std::pair(known->second, is_new) || groups[known->second] != std::tuple(key);
+        differences += groups.insert(std::tuple(key)) != std::pair(known->second, is_new) ||
+                       groups[known->second] != std::tuple(key);
     }
     groups.settle();
     keys.insert(keys.end(), {limits::min(), limits::max(), 0});
     for (int i = 0; i < 500; ++i) keys.push_back(draw());
-    for (std::int64_t const key : keys) differences += groups.find(std::tuple(key)) != (numbers.contains(key) ? numbers[key] : groups.none);
+    for (std::int64_t const key : keys)
+        differences += groups.find(std::tuple(key)) != (numbers.contains(key) ? numbers[key] : groups.none);
     CHECK(differences == 0);
     CHECK(groups.size() == numbers.size());
 }

@@ -41,7 +41,8 @@ void integer_groups::settle() {
     if (offset_of(greatest) >= widest) return hash_all();
     words_.resize(offset_of(greatest) / 32 + 1);
     for (std::int64_t const key : keys()) words_[offset_of(key) / 32].bits |= 1U << (offset_of(key) % 32);
-    for (std::size_t i = 1; i < words_.size(); ++i) words_[i].keys_before = rank_of(32 * i - 1) + (words_[i - 1].bits >> 31);
+    for (std::size_t i = 1; i < words_.size(); ++i)
+        words_[i].keys_before = rank_of(32 * i - 1) + (words_[i - 1].bits >> 31);
     if (is_ascending_) return;
     numbers_.resize(count);
     for (std::uint32_t number = 0; number < count; ++number) numbers_[rank_of(offset_of(keys()[number]))] = number;
