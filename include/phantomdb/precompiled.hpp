@@ -19,8 +19,10 @@ using children = table_alias<"children", tree>;
 
 inline constexpr auto id = col<&tree_row::id>, child = children{}(&tree_row::id);
 inline constexpr auto simple = from<tree> | where(id == 1);
-inline constexpr auto rewritten = from<tree> | left_join<children>(child == id + 1) |
-    where(id == 1 || in(id + 1, from<tree> | select(max(id))), child > 1, exists(from<tree> | where(id == child))) | group_by(id) | select(id, count()) | order_by(id) | take(1);
+inline constexpr auto rewritten =
+    from<tree> | left_join<children>(child == id + 1) |
+    where(id == 1 || in(id + 1, from<tree> | select(max(id))), child > 1, exists(from<tree> | where(id == child))) |
+    group_by(id) | select(id, count()) | order_by(id) | take(1);
 static_assert(plan_of<simple>.operators > 0 && plan_of<rewritten>.operators > 0);
 
 }  // namespace phantomdb::detail::precompiled

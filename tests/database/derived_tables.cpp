@@ -2,7 +2,8 @@
 #include "database/order_system.hpp"
 #include "support/catch.hpp"
 
-using namespace order_system;
+namespace order_system {
+
 using namespace pdb::literals;
 using pdb::as, pdb::from, pdb::order_by, pdb::select, pdb::where;
 
@@ -101,3 +102,5 @@ TEST_CASE("windows have frames, shifts and filters") {
                pdb::over(pdb::dense_rank(), order_by(pdb::count())));
     CHECK(text_of(db.run<groups>()) == "nail,1 saw,2 vise,2 vise,1");
 }
+
+}  // namespace order_system

@@ -5,7 +5,8 @@
 #include "database/order_system.hpp"
 #include "support/catch.hpp"
 
-using namespace order_system;
+namespace order_system {
+
 using namespace pdb::literals;
 using pdb::from, pdb::order_by, pdb::select, pdb::where;
 
@@ -87,3 +88,5 @@ static_assert(!pdb::scans<filtered_walk> && pdb::may_scan<filtered_walk>);
 static_assert(pdb::scans<last_ten> && !pdb::may_scan<last_ten>);
 
 }  // namespace
+
+}  // namespace order_system

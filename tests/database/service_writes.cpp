@@ -6,7 +6,8 @@
 #include "database/order_system.hpp"
 #include "support/catch.hpp"
 
-using namespace order_system;
+namespace order_system {
+
 using namespace pdb::literals;
 using pdb::as, pdb::col, pdb::from, pdb::order_by, pdb::select, pdb::where;
 
@@ -196,3 +197,5 @@ TEST_CASE("a foreign key has several columns, and a uuid is generated") {
     static constexpr auto refunded = from<refunds> | pdb::join<lines>() | select(item);
     CHECK(text_of(db.run<refunded>()) == "glue");
 }
+
+}  // namespace order_system

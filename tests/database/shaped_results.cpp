@@ -4,7 +4,8 @@
 #include "database/order_system.hpp"
 #include "support/catch.hpp"
 
-using namespace order_system;
+namespace order_system {
+
 using namespace pdb::literals;
 using pdb::as, pdb::from, pdb::order_by, pdb::select, pdb::where;
 
@@ -119,3 +120,5 @@ TEST_CASE("for_each copies text for a function that asks for strings") {
     filled().for_each<names>([&](int, std::string const& one) { text += one; });
     CHECK(text == "AdaBo");
 }
+
+}  // namespace order_system

@@ -14,7 +14,8 @@
 #include "database/order_system.hpp"
 #include "support/catch.hpp"
 
-using namespace order_system;
+namespace order_system {
+
 using namespace pdb::literals;
 using pdb::from, pdb::select, pdb::where;
 
@@ -78,3 +79,5 @@ TEST_CASE("any input range is inserted, saved or queried") {
           "2/Bo/1 3/Cyril/1");
     CHECK(ranges::distance(db.run<from<customers>>() | ranges::views::take(4)) == 4);
 }
+
+}  // namespace order_system

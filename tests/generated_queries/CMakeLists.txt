@@ -5,6 +5,7 @@ set(source "${CMAKE_CURRENT_BINARY_DIR}/queries.cpp")
 add_custom_command(OUTPUT "${source}" DEPENDS generate.py VERBATIM
                    COMMAND Python3::Interpreter "${CMAKE_CURRENT_SOURCE_DIR}/generate.py" "${source}" ${PHANTOMDB_QUERY_SEED} 24)
 add_executable(generated_queries "${source}")
+set_target_properties(generated_queries PROPERTIES RUNTIME_OUTPUT_DIRECTORY "${CMAKE_CURRENT_BINARY_DIR}")
 target_link_libraries(generated_queries PRIVATE phantomdb_sql)
 target_include_directories(generated_queries PRIVATE "${PROJECT_SOURCE_DIR}/tests")
 target_compile_options(generated_queries PRIVATE -O0 -w)  # Many of its subqueries get the warning about whole tables.

@@ -4,7 +4,8 @@
 #include "database/order_system.hpp"
 #include "support/catch.hpp"
 
-using namespace order_system;
+namespace order_system {
+
 using namespace pdb::literals;
 using pdb::as, pdb::col, pdb::from, pdb::order_by, pdb::select, pdb::where;
 
@@ -108,3 +109,5 @@ TEST_CASE("a typed savepoint also undoes SQL") {
     tx.commit();
     CHECK(db.run<from<customers>>().size() == 5);
 }
+
+}  // namespace order_system

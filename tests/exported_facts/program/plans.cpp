@@ -52,7 +52,7 @@ static_assert(begins<pdb::testing::problem_of_access<wanted<exported>, productio
 
 template <class... Facts>
 constexpr auto facts_with() {
-    return pdb::detail::stated_facts_of(tickets<Facts...>::shape);
+    return pdb::detail::typed_facts({&tickets<Facts...>::shape}).tables[0];
 }
 static_assert(facts_with<exported>().rows == 10000);
 static_assert(facts_with<exported>().distinct[0] == 10000);

@@ -29,6 +29,21 @@ public:
     }
 
 private:
+    /// Adds the OR of the chosen parts of all sides. Returns false if a side has none.
+    /// Clang can evaluate a member template only if its definition precedes its uses.
+    template <class Choose>
+    constexpr bool add_parts(growing_array<nodes> const& sides, nodes& into, Choose is_chosen) {
+        nodes alternatives;
+        for (nodes parts : sides) {
+            check_cancelled();
+            parts.erase_if([&](node part) { return !is_chosen(part); });
+            if (parts.empty()) return false;
+            alternatives.push_back(combined(expression_kind::logical_and, parts));
+        }
+        into.push_back(combined(expression_kind::logical_or, alternatives));
+        return true;
+    }
+
     constexpr void split(node condition, nodes& into) {
         nodes written;
         flatten(expression_kind::logical_or, condition, written);
@@ -84,20 +99,6 @@ private:
             };
             if (!index.columns.empty() && add_parts(sides, into, fixes_first)) return;
         }
-    }
-
-    /// Adds the OR of the chosen parts of all sides. Returns false if a side has none.
-    template <class Choose>
-    constexpr bool add_parts(growing_array<nodes> const& sides, nodes& into, Choose is_chosen) {
-        nodes alternatives;
-        for (nodes parts : sides) {
-            check_cancelled();
-            parts.erase_if([&](node part) { return !is_chosen(part); });
-            if (parts.empty()) return false;
-            alternatives.push_back(combined(expression_kind::logical_and, parts));
-        }
-        into.push_back(combined(expression_kind::logical_or, alternatives));
-        return true;
     }
 };
 
