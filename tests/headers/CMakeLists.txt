@@ -3,6 +3,7 @@
 #                     Without PHANTOMDB_LONG_TESTS, only the headers at the top and up to 40 that have changed lately.
 # headers.clang       The library and the programs that instantiate it are free of warnings under clang as well, where it is at
 #                     hand: all headers and the libraries in one unit, then each tool and example; nothing is generated.
+# headers.sanitized   Constant queries are planned under -fsanitize=undefined as well.
 # An edit makes ninja check again only what includes it.
 
 include(precompiled)
@@ -105,6 +106,13 @@ foreach(header IN LISTS headers)
 endforeach()
 add_custom_target(headers_alone DEPENDS ${checked})
 add_build_test(headers.alone headers_alone)
+
+set(checked "")
+set(precompiled "")
+check_source(sanitized_plans "${CMAKE_CURRENT_SOURCE_DIR}/sanitized_plans.cpp" ${CMAKE_CXX_COMPILER} -fsyntax-only -fsanitize=undefined
+             "-I${PROJECT_SOURCE_DIR}/tests")
+add_custom_target(headers_sanitized DEPENDS ${checked})
+add_build_test(headers.sanitized headers_sanitized)
 
 if(Clang_FOUND)
     set(checked "")

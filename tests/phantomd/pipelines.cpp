@@ -29,7 +29,13 @@ TEST_CASE("an answer does not wait for the statement behind it") {
             second = client.next(std::chrono::milliseconds(200));
         }
         REQUIRE(second);
-        CHECK(second->type == (extended ? '1' : 'E'));
+        // In the extended protocol, the cancellation can reach the statement while it is parsed, bound or executed.
+        while (extended && (second->type == '1' || second->type == '2')) {
+            second = client.next(std::chrono::seconds(60));
+            REQUIRE(second);
+        }
+        CHECK(second->type == 'E');
+        CHECK(second->body.find("57014") != std::string::npos);
     }
 }
 

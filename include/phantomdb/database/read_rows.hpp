@@ -68,8 +68,7 @@ inline constexpr bool is_tuple<std::tuple<Parts...>> = true;
 template <class T, bool IsObject = false>
 inline constexpr std::size_t flat_width = [] {
     if constexpr (is_optional<T>) return flat_width<plain_type<T>, IsObject>;
-    else if constexpr (is_storable<T> && !IsObject) return std::size_t{1};
-    else if constexpr (is_record<T>) return record_of<T>.members.size();
+    else if constexpr (is_record<T> && (IsObject || !is_storable<T>)) return record_of<T>.members.size();
     else return std::size_t{1};
 }();
 template <class... Parts, bool IsObject>

@@ -22,8 +22,8 @@ public:
 
     /// The table that a source reads; null for other sources.
     constexpr table_facts const* table_of(node source) const {
-        relation const* const r = definition(source);
-        return r != nullptr && r->kind == relation_kind::table ? &tables_[r->table] : nullptr;
+        node const r = definition(source);
+        return r != none && q.relations[r].kind == relation_kind::table ? &tables_[q.relations[r].table] : nullptr;
     }
     static constexpr double rows_of(table_facts const& table) { return table.rows > 0 ? table.rows : default_rows; }
 
@@ -55,13 +55,14 @@ public:
             if (static_cast<std::size_t>(column) < table->distinct.size()) return table->distinct[column];
             return table->values == nullptr ? 0 : table->values->distinct(static_cast<std::int16_t>(column));
         }
-        relation const* const r = definition(source);
+        node const home = definition(source);
         double const rows = source_rows_[source];
-        bool const computes =
-            r != nullptr && (r->kind == relation_kind::project || r->kind == relation_kind::aggregate);
-        if (!computes || column >= r->expressions.count) return rows;
+        if (home == none) return rows;
+        relation const& r = q.relations[home];
+        bool const computes = r.kind == relation_kind::project || r.kind == relation_kind::aggregate;
+        if (!computes || column >= r.expressions.count) return rows;
         // Only columns are followed: expressions over expressions can double the work at each level.
-        expression const& input = q.expressions[without_relabels(q, q.lists[r->expressions.first + column])];
+        expression const& input = q.expressions[without_relabels(q, q.lists[r.expressions.first + column])];
         double const values = input.kind == expression_kind::column ? distinct(input.source, input.column) : 0;
         return values > 0 && (rows == 0 || values < rows) ? values : rows;
     }
@@ -155,9 +156,10 @@ public:
     }
 
 private:
-    constexpr relation const* definition(node source) const {
+    /// Returns a number: under -fsanitize=undefined, g++ cannot compare a constant's address with null.
+    constexpr node definition(node source) const {
         node const home = q.sources[source].relation;
-        return home != none && q.relations[home].source == source ? &q.relations[home] : nullptr;
+        return home != none && q.relations[home].source == source ? home : none;
     }
 
     /// For conjuncts whose other side is not known before the scan starts.

@@ -85,7 +85,13 @@ constexpr void mark_cached_subqueries(query::query_builder& query, node root, gr
 constexpr void rewrite_typed_query(query::query_builder& q, array_view<table_facts> tables, std::string_view skipped) {
     query_features const features(q.view());
     bool is_tree = false;
-    auto const runs = [&](std::string_view name) { return skipped != "all" && skipped.find(name) == skipped.npos; };
+    // Under -fsanitize=undefined, g++ cannot evaluate string_view::find on a template argument.
+    auto const runs = [&](std::string_view name) {
+        for (std::string_view rest = skipped; !rest.empty(); rest.remove_prefix(1)) {
+            if (rest.starts_with(name)) return false;
+        }
+        return skipped != "all";
+    };
     bool has_derived_table = false, has_outer_join = false;
     for (relation const& r : q.relations) {
         has_outer_join = has_outer_join || r.join != join_kind::inner;
