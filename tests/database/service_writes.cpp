@@ -112,6 +112,7 @@ TEST_CASE("workers claim each job once") {
     std::vector<std::vector<int>> by_worker(4);
     {
         std::vector<std::jthread> workers;
+        workers.reserve(4);
         for (int me = 0; me < 4; ++me) {
             workers.emplace_back([&, me] {
                 while (auto const row = db.run<claim>("me"_arg = me).first())
