@@ -206,8 +206,8 @@ void visit_rows(From& from, Sink const& sink, Arguments const&... arguments) {
     from.read(tables, layouts, use, text_uses_of<Query>.list());
 }
 
-/// Runs a query that changes or locks rows, as one statement. `sink(row)` is called with each; `begin` before, and again
-/// where a row changed while its lock was waited for and all is done anew.
+/// Runs a query that changes or locks rows, as one statement. It calls `sink(row)` for each row. It calls `begin` first,
+/// and again when the statement restarts because a row changed during a lock wait.
 template <auto const& Query, class Begin, class Sink, class... Arguments>
 void change_rows(untyped_work& work, Begin const& begin, Sink const& sink, Arguments const&... arguments) {
     constexpr auto const& lowered = query::lowered<Query>;

@@ -2,7 +2,7 @@
 ///
 /// 1. The operator keeps all rows, and sorts an entry for each by its partition and order keys.
 /// 2. The frame of a row is a run [start, end) of its partition, less what the frame excludes.
-/// 3. An aggregate whose frames only grow at the end is carried along. Otherwise it is added up anew for each frame.
+/// 3. An aggregate whose frames only grow at the end is computed incrementally. Others are recomputed for each frame.
 #pragma once
 
 #include <phantomdb/base/array_view.hpp>

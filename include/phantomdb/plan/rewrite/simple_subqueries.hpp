@@ -175,7 +175,7 @@ private:
     }
 
     /// Copies the table `source` below `number`, with the predicates and semi joins on the way that read no other table.
-    /// The copy has every row that reaches `number`. It has no relation if the table is not there, or is an optional side.
+    /// The copy has every row that reaches `number`. It has no relation if the table is absent or on a nullable side.
     constexpr table_copy restricted_copy(node number, node source) {
         relation const r = rel(number);
         if (r.kind == relation_kind::table && r.source == source) {
