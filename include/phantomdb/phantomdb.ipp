@@ -24,6 +24,7 @@
 #include <phantomdb/codec/numeric_key.ipp>
 #include <phantomdb/codec/record_key.ipp>
 #include <phantomdb/database/explain.ipp>
+#include <phantomdb/database/sql_rows.ipp>
 #include <phantomdb/database/stored_predicate.ipp>
 #include <phantomdb/database/text.ipp>
 #include <phantomdb/database/untyped_database.ipp>

@@ -50,6 +50,12 @@ public:
         static_assert(must_be_sound<Schema>::done);
     }
 
+    /// See `open`.
+    database(std::string const& location, open_options options)
+        : open_(untyped_database::open(location, std::move(options), Schema::shapes)) {
+        static_assert(must_be_sound<Schema>::done);
+    }
+
     /// Over what is open already: `database<store> db(data)`, with an instance (sql.hpp) or another typed database.
     template <class Open>
         requires requires(Open const& data) { data.shared_directory(); }
@@ -191,12 +197,13 @@ public:
     }
 
     /// Writes a checkpoint, so that the next opening reads less of the log.
-    void checkpoint() { open_.directory()->checkpoint(); }
+    void checkpoint() { open_.checkpoint(); }
 
     data_directory& directory() const { return *open_.directory(); }
     /// What is open, to share it: with another schema, or with SQL (sql.hpp).
     std::shared_ptr<data_directory> const& shared_directory() const { return open_.directory(); }
     database_place const& place() const { return open_.place(); }
+    untyped_database const& untyped() const { return open_; }
 
 private:
     template <class Work>
@@ -209,10 +216,10 @@ private:
 
 /// Opens the database in a directory, creating what is missing (see database/migration.hpp).
 /// Throws F0001 while another process has it open, 42804 where it differs from the schema, XX001 where files are damaged,
-/// and 0A000 for the address of a server.
+/// and 0A000 for the address of a server. With <phantomdb/client.hpp>, the location may be a `postgresql://` URL.
 template <class Schema>
-database<Schema> open(std::string const& directory, open_options options = {}) {
-    return database<Schema>(data_directory::open(directory), std::move(options));
+database<Schema> open(std::string const& location, open_options options = {}) {
+    return database<Schema>(location, std::move(options));
 }
 
 /// A database that ends with the process.

@@ -113,7 +113,7 @@ public:
         constexpr auto generated = Table::generated_member;
         row_cells<record> cells;
         if constexpr (std::is_same_v<decltype(generated), std::nullptr_t const>) {
-            work_.change(detail::require_table<Schema, Table>(), [&](untyped_work::changes& changes) {
+            work_.change_objects(detail::require_table<Schema, Table>(), [&](object_changes& changes) {
                 if constexpr (many) {
                     for (record const& one : object) changes.insert(cells.fill(one));
                     changes.fire_statement_triggers(change_kind::insert);
@@ -124,7 +124,7 @@ public:
         } else {
             using number = std::remove_cvref_t<decltype(std::declval<record&>().*generated)>;
             std::vector<number> numbers;
-            work_.change(detail::require_table<Schema, Table>(), [&](untyped_work::changes& changes) {
+            work_.change_objects(detail::require_table<Schema, Table>(), [&](object_changes& changes) {
                 numbers.clear();
                 auto add = [&](record const& one) {
                     constexpr auto column = static_cast<std::size_t>(Table::shape.generated[0].column);
@@ -161,7 +161,7 @@ public:
         static_assert(has_key,
                       "phantomdb: rows are found, changed and removed by primary key, and this table has none");
         bool found = false;
-        work_.change(detail::require_table<Schema, Table>(), [&](untyped_work::changes& changes) {
+        work_.change_objects(detail::require_table<Schema, Table>(), [&](object_changes& changes) {
             row_cells<typename Table::record> cells;
             found = changes.update(cells.fill(object));
             if (!found) changes.fire_statement_triggers(change_kind::update);
@@ -210,7 +210,7 @@ public:
         if constexpr (detail::require_key<Table, Key...>()) {
             detail::with_key<Table>(
                 [&](array_view<nullable_datum> cells) {
-                    work_.change(detail::require_table<Schema, Table>(), [&](untyped_work::changes& changes) {
+                    work_.change_objects(detail::require_table<Schema, Table>(), [&](object_changes& changes) {
                         found = changes.erase(cells);
                         if (!found) changes.fire_statement_triggers(change_kind::erase);
                     });
@@ -299,7 +299,7 @@ public:
     untyped_work& untyped() { return work_; }
 
 private:
-    using change_kind = untyped_work::changes::kind;
+    using change_kind = object_changes::kind;
 
     /// Implements `save` as one statement. `members`: those that an update sets; empty: all.
     template <class Table, class Object>
@@ -313,7 +313,7 @@ private:
         row_cells<record> cells;
         datum generated{};
         std::vector<datum> all_generated;
-        work_.change(detail::require_table<Schema, Table>(), [&](untyped_work::changes& changes) {
+        work_.change_objects(detail::require_table<Schema, Table>(), [&](object_changes& changes) {
             if constexpr (many) {
                 all_generated.clear();
                 for (record const& one : object) {

@@ -3,6 +3,7 @@
 
 #include <phantomdb/base/array_view.hpp>
 #include <phantomdb/base/function_ref.hpp>
+#include <phantomdb/database/open_options.hpp>
 #include <phantomdb/database/untyped_work.hpp>
 #include <phantomdb/instance/data_directory.hpp>
 #include <phantomdb/mvcc/options.hpp>
@@ -12,12 +13,17 @@
 
 namespace phantomdb {
 
-/// A directory with the tables of one program in it. Thread-safe; copies share what is open.
+class remote_database;
+
+/// A directory or a server with the tables of one program in it. Thread-safe; copies share what is open.
 class untyped_database {
 public:
     /// Migrates where the options say so, and reports what differs. `shapes` must stay.
     untyped_database(std::shared_ptr<data_directory> directory, open_options options,
                      array_view<table_shape const*> shapes);
+    /// The same for the path of a directory, or for a URL.
+    static untyped_database open(std::string const& location, open_options options,
+                                 array_view<table_shape const*> shapes);
 
     /// A transaction to commit oneself.
     untyped_work begin(mvcc::isolation level) const;
@@ -31,12 +37,20 @@ public:
     void read(array_view<table_shape const*> tables, std::span<schema::table_layout const*> layouts, statement_sink use,
               array_view<query::text_uses> uses = {}) const;
 
+    void checkpoint() const;
+
+    /// Throws `feature_not_supported` if the database was opened by a URL.
     std::shared_ptr<data_directory> const& directory() const;
+    /// Returns null unless the database was opened by a URL.
+    remote_database* remote() const;
+    /// Returns the threads of asynchronous calls. The first call of all copies has `make` create them.
+    std::shared_ptr<void> const& async_pool(std::shared_ptr<void> (*make)(open_options const&)) const;
     /// Which of its databases and schemas has the tables.
     database_place const& place() const;
 
 private:
     struct state;
+    untyped_database() = default;
     /// Throws `object_not_in_prerequisite_state` if this object was moved from.
     void require_open() const;
 

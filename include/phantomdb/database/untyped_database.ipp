@@ -4,6 +4,7 @@
 #include <phantomdb/base/array_view.hpp>
 #include <phantomdb/base/per_thread.hpp>
 #include <phantomdb/database/migration.hpp>
+#include <phantomdb/database/remote.hpp>
 #include <phantomdb/database/schema_binding.hpp>
 #include <phantomdb/database/typed_reads.hpp>
 #include <phantomdb/database/untyped_database.hpp>
@@ -22,9 +23,12 @@ namespace phantomdb {
 
 struct untyped_database::state {
     std::shared_ptr<data_directory> directory;
+    std::shared_ptr<remote_database> remote;  // It is set instead of `directory`.
     open_options options;
     std::shared_ptr<schema_binding> binding;
     std::uint64_t number = next_number.fetch_add(1);  // tells databases apart, also those that are gone
+    std::mutex async_mutex;
+    std::shared_ptr<void> async_pool;
 
     state(std::shared_ptr<data_directory> opened, open_options chosen, array_view<table_shape const*> tables)
         : directory(std::move(opened)),
@@ -69,6 +73,17 @@ inline void pause_before(int attempt) {
     std::this_thread::sleep_for(std::chrono::microseconds(std::uniform_int_distribution<int>(0, most)(random)));
 }
 
+void refuse_on_server() {
+    throw error(errc::feature_not_supported, "this call is not supported for a database that was opened by a URL")
+        .with_hint("Sagas in C++, analyze, step, backup, check and serve need a directory.");
+}
+
+void refuse_embedded_plan() {
+    throw error(errc::feature_not_supported, "this query was compiled without the client, and cannot run on a server")
+        .with_hint(
+            "Link phantomdb::client to every target that runs queries, or compile them with -DPHANTOMDB_HAS_CLIENT.");
+}
+
 }  // namespace detail
 
 untyped_database::untyped_database(std::shared_ptr<data_directory> directory, open_options options,
@@ -85,12 +100,25 @@ untyped_database::untyped_database(std::shared_ptr<data_directory> directory, op
     static_cast<void>(begin(mvcc::isolation::read_committed));  // reports what differs now, not at the first query
 }
 
+untyped_database untyped_database::open(std::string const& location, open_options options,
+                                        array_view<table_shape const*> shapes) {
+    if (remote_database::connect != nullptr &&
+        (location.starts_with("postgresql:") || location.starts_with("postgres:"))) {
+        auto remote = remote_database::connect(location, options, shapes);
+        untyped_database db;
+        db.shared_ = std::make_shared<state>(nullptr, std::move(options), shapes);
+        db.shared_->remote = std::move(remote);
+        return db;
+    }
+    return {data_directory::open(location), std::move(options), shapes};
+}
+
 void untyped_database::require_open() const {
     if (!shared_) raise(errc::object_not_in_prerequisite_state, "the database object has been moved from");
 }
 
 untyped_work untyped_database::begin(mvcc::isolation level) const {
-    require_open();
+    if (auto* const server = remote()) return server->begin(level);
     mvcc::transaction_options how;
     how.level = level;
     how.synchronous = shared_->options.synchronous_commit;
@@ -107,6 +135,7 @@ untyped_work untyped_database::begin(mvcc::isolation level) const {
 }
 
 void untyped_database::transact(mvcc::isolation level, function_ref<void(untyped_work&&)> attempt) const {
+    if (auto* const server = remote()) return server->transact(level, attempt);
     constexpr int most_retries = 100;
     for (int retries = 0;; ++retries) {
         try {
@@ -123,6 +152,7 @@ void untyped_database::transact(mvcc::isolation level, function_ref<void(untyped
 
 void untyped_database::find(table_shape const& table, array_view<nullable_datum> key, stored_row_sink use) const {
     require_open();
+    if (shared_->remote) return shared_->remote->find(table, key, use);
     std::shared_ptr<data_directory> node;
     auto& parts = shared_->serving(simulation_hooks::purpose::single_read, node)->parts();
     if (node) detail::before_find(parts, table, key);
@@ -134,6 +164,7 @@ void untyped_database::find(table_shape const& table, array_view<nullable_datum>
 void untyped_database::read(array_view<table_shape const*> tables, std::span<schema::table_layout const*> layouts,
                             statement_sink use, array_view<query::text_uses> uses) const {
     require_open();
+    if (shared_->remote) detail::refuse_embedded_plan();
     std::shared_ptr<data_directory> node;
     auto& parts = shared_->serving(simulation_hooks::purpose::single_read, node)->parts();
     if (node) parts.simulation->before_read(tables, {});
@@ -146,8 +177,24 @@ void untyped_database::read(array_view<table_shape const*> tables, std::span<sch
     });
 }
 
-std::shared_ptr<data_directory> const& untyped_database::directory() const {
+void untyped_database::checkpoint() const {
+    if (auto* const server = remote()) server->checkpoint();
+    else directory()->checkpoint();
+}
+
+std::shared_ptr<void> const& untyped_database::async_pool(std::shared_ptr<void> (*make)(open_options const&)) const {
     require_open();
+    std::lock_guard const hold(shared_->async_mutex);
+    if (!shared_->async_pool) shared_->async_pool = make(shared_->options);
+    return shared_->async_pool;
+}
+
+remote_database* untyped_database::remote() const {
+    require_open();
+    return shared_->remote.get();
+}
+std::shared_ptr<data_directory> const& untyped_database::directory() const {
+    if (remote() != nullptr) detail::refuse_on_server();
     return shared_->directory;
 }
 database_place const& untyped_database::place() const {

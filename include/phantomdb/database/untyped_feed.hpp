@@ -4,7 +4,7 @@
 #include <phantomdb/base/array_view.hpp>
 #include <phantomdb/base/chrono_shape.hpp>
 #include <phantomdb/base/function_ref.hpp>
-#include <phantomdb/instance/data_directory.hpp>
+#include <phantomdb/database/untyped_database.hpp>
 
 #include <cstddef>
 #include <cstdint>
@@ -31,27 +31,23 @@ struct untyped_change {
 };
 
 /// A position in the feeds of some tables. One thread at a time. Throws as `watch` says.
-class untyped_feed {
+class feed_source {
 public:
-    /// The shapes must stay; the list of them need not.
-    untyped_feed(std::shared_ptr<data_directory> directory, database_place const& place,
-                 array_view<table_shape const*> tables, std::string_view since);
-    untyped_feed(untyped_feed&&) noexcept;
-    untyped_feed& operator=(untyped_feed&&) noexcept;
-    ~untyped_feed();
+    virtual ~feed_source() = default;
 
     /// Whether there is something to read, now or within `patience`. Also true where `read` would report lost changes.
-    bool await(time_limit patience);
+    virtual bool await(time_limit patience) = 0;
     /// Hands over the next changes, `most` at most, and moves behind each that `use` has taken. They are durable.
-    void read(std::size_t most, function_ref<void(untyped_change const&)> use);
-    void skip_to_end();
-    std::string position() const;
-
-private:
-    struct state;
-    std::unique_ptr<state> state_;
+    /// Only the feed of a single table is read.
+    virtual void read(std::size_t most, function_ref<void(untyped_change const&)> use) = 0;
+    virtual void skip_to_end() = 0;
+    virtual std::string position() const = 0;
 };
+using untyped_feed = std::unique_ptr<feed_source>;
 
-void keep_changes(data_directory& directory, database_place const& place, table_shape const& table, time_limit period);
+/// The shapes must stay; the list of them need not.
+untyped_feed open_feed(untyped_database const& db, array_view<table_shape const*> tables, std::string_view since);
+
+void keep_changes(untyped_database const& db, table_shape const& table, time_limit period);
 
 }  // namespace phantomdb

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <phantomdb/database/migration.hpp>
+#include <phantomdb/database/remote.hpp>
 #include <phantomdb/database/schema_binding.hpp>
 #include <phantomdb/database/untyped_feed.hpp>
 #include <phantomdb/instance/feed_rules.hpp>
@@ -12,11 +13,19 @@
 
 namespace phantomdb {
 
-struct untyped_feed::state {
-    state(std::shared_ptr<data_directory> opened, database_place const& place, array_view<table_shape const*> tables)
+namespace detail {
+
+struct directory_feed final : feed_source {
+    directory_feed(std::shared_ptr<data_directory> opened, database_place const& place,
+                   array_view<table_shape const*> tables)
         : directory(std::move(opened)),
           shapes(tables.begin(), tables.end()),
           binding(place, {shapes.data(), shapes.size()}) {}
+
+    bool await(time_limit patience) override;
+    void read(std::size_t most, function_ref<void(untyped_change const&)> use) override;
+    void skip_to_end() override;
+    std::string position() const override;
 
     /// What is committed now, and the feeds to read there.
     struct moment {
@@ -40,32 +49,19 @@ struct untyped_feed::state {
     std::optional<exec::feed_position> since;  // nothing: the oldest
 };
 
-untyped_feed::untyped_feed(std::shared_ptr<data_directory> directory, database_place const& place,
-                           array_view<table_shape const*> tables, std::string_view since)
-    : state_(std::make_unique<state>(std::move(directory), place, tables)) {
-    if (state_->directory->parts().simulation)
-        throw error(errc::feature_not_supported, "tables of simulated nodes cannot be watched");
-    if (since.empty()) skip_to_end();
-    else if (since != "oldest") state_->since = exec::feed_position::parse(since);
-    read(0, [](untyped_change const&) {});  // says now what is wrong with the tables or the position
-}
-untyped_feed::untyped_feed(untyped_feed&&) noexcept = default;
-untyped_feed& untyped_feed::operator=(untyped_feed&&) noexcept = default;
-untyped_feed::~untyped_feed() = default;
-
-bool untyped_feed::await(time_limit patience) {
-    state::moment now = state_->now();
+bool directory_feed::await(time_limit patience) {
+    moment now = this->now();
     now.view = {};  // a snapshot would keep old pages for the whole wait
-    return await_changes(state_->directory->parts(), now.requests, std::chrono::milliseconds(patience.count), [] {});
+    return await_changes(directory->parts(), now.requests, std::chrono::milliseconds(patience.count), [] {});
 }
 
-void untyped_feed::read(std::size_t most, function_ref<void(untyped_change const&)> use) {
-    state::moment const now = state_->now();
+void directory_feed::read(std::size_t most, function_ref<void(untyped_change const&)> use) {
+    moment const now = this->now();
     exec::feed_reader reader(now.view, now.requests);
     exec::feed_entry entry;
     std::string before, after;
     for (std::size_t count = 0; count < most && reader.next(entry); ++count) {
-        if (count == 0) state_->directory->parts().shard->sync(now.view.lsn());
+        if (count == 0) directory->parts().shard->sync(now.view.lsn());
         bound_table const& table = now.bound->tables[entry.table];
         auto const as_read = [&](std::string_view row, std::string& buffer) {
             if (row.empty() || table.planned->order.columns.empty()) return row;
@@ -74,28 +70,42 @@ void untyped_feed::read(std::size_t most, function_ref<void(untyped_change const
         };
         use({static_cast<operation>(entry.kind), table.stored.get(), as_read(entry.before, before),
              as_read(entry.after, after), entry.position.text(), static_cast<std::int64_t>(entry.position.time)});
-        state_->since = entry.position;
+        since = entry.position;
     }
 }
 
-void untyped_feed::skip_to_end() {
-    state::moment const now = state_->now();
+void directory_feed::skip_to_end() {
+    moment const now = this->now();
     for (auto const& request : now.requests) exec::start_of_feed(now.view, *request.table);  // 55000
-    state_->since = exec::feed_position::end_of(now.view);
+    since = exec::feed_position::end_of(now.view);
 }
 
-std::string untyped_feed::position() const { return state_->since ? state_->since->text() : "oldest"; }
+std::string directory_feed::position() const { return since ? since->text() : "oldest"; }
 
-void keep_changes(data_directory& directory, database_place const& place, table_shape const& shape, time_limit period) {
-    auto& parts = directory.parts();
+}  // namespace detail
+
+untyped_feed open_feed(untyped_database const& db, array_view<table_shape const*> tables, std::string_view since) {
+    if (auto* const server = db.remote()) return server->open_feed(tables, since);
+    if (db.directory()->parts().simulation)
+        throw error(errc::feature_not_supported, "tables of simulated nodes cannot be watched");
+    auto feed = std::make_unique<detail::directory_feed>(db.directory(), db.place(), tables);
+    if (since.empty()) feed->skip_to_end();
+    else if (since != "oldest") feed->since = exec::feed_position::parse(since);
+    feed->read(0, [](untyped_change const&) {});  // says now what is wrong with the tables or the position
+    return feed;
+}
+
+void keep_changes(untyped_database const& db, table_shape const& shape, time_limit period) {
     table_shape const* const shapes[] = {&shape};
     std::int64_t const seconds = period.count < 0 ? -1 : period.count / 1000 + (period.count % 1000 != 0);
+    if (auto* const server = db.remote()) return server->keep_changes(shape, seconds);
+    auto& parts = db.directory()->parts();
     for (;;) {
         exec::sql_transaction transaction = parts.begin({});
         auto const refresh = [&] { transaction.refresh_snapshot(); };
         auto const catalog = parts.catalog->pair_with_snapshot(nullptr, refresh);
         schema::table_descriptor table =
-            *bind_schema(*catalog, find_home(*catalog, place), shapes)->tables[0].stored->table;
+            *bind_schema(*catalog, find_home(*catalog, db.place()), shapes)->tables[0].stored->table;
         if (table.feed.keep_seconds == seconds) return;
         set_keep_seconds(*catalog, table, seconds);
         if (parts.group.refuse_writes) parts.group.refuse_writes();

@@ -20,6 +20,7 @@ namespace phantomdb {
 
 class data_directory;
 struct database_place;
+class remote_work;
 class transaction_companion;
 
 struct table_shape;  // schema/table.hpp
@@ -29,6 +30,29 @@ using stored_row_sink = function_ref<void(schema::table_layout const& layout, st
 /// Takes what a statement sees.
 using statement_sink = function_ref<void(exec::statement_view const&, exec::call_context const&)>;
 
+/// The writes of whole objects that are one statement. All of them are of one kind.
+class object_changes {
+public:
+    virtual void insert(array_view<nullable_datum> row) = 0;
+    /// The same for a table with a generated member (by ordinal): 0 or a nil uuid there asks for the default.
+    /// Returns the member's value.
+    virtual datum insert_generated(array_view<nullable_datum> row, std::size_t generated) = 0;
+    /// By the primary key. False where there is no such row.
+    virtual bool update(array_view<nullable_datum> row) = 0;
+    virtual bool erase(array_view<nullable_datum> key) = 0;
+    /// Updates `members` (by ordinal; empty: all) of the row with this primary key, or inserts the row. Returns the value of
+    /// the generated member, if there is one. If another transaction has inserted the row meanwhile, the statement starts
+    /// again, or fails with `serialization_failure` above READ COMMITTED.
+    virtual datum save(array_view<nullable_datum> row, array_view<std::int16_t> members) = 0;
+
+    enum class kind : std::uint8_t { insert, update, erase };
+    /// Fires the statement triggers of this kind if no row has done so. `members`: those that an update sets; empty: all.
+    virtual void fire_statement_triggers(kind of, array_view<std::int16_t> members = {}) = 0;
+
+protected:
+    ~object_changes() = default;
+};
+
 /// One transaction, as `unit_of_work` describes it. Rows are cells, one a member of the table's struct; keys are the cells of
 /// the primary key, in its order. Tables must be among those the database was opened with.
 class untyped_work {
@@ -36,28 +60,20 @@ public:
     struct engine;  // database/work_engine.hpp
 
     explicit untyped_work(std::unique_ptr<engine> begun) noexcept;
+    explicit untyped_work(remote_work* owned) noexcept;
     untyped_work(untyped_work&&) noexcept;
     untyped_work& operator=(untyped_work&&) noexcept;
     ~untyped_work();
 
     /// Changes of one table that are one statement.
-    class changes {
+    class changes final : public object_changes {
     public:
-        void insert(array_view<nullable_datum> row);
-        /// The same for a table with a generated member (by ordinal): 0 or a nil uuid there asks for the default.
-        /// Returns the member's value.
-        datum insert_generated(array_view<nullable_datum> row, std::size_t generated);
-        /// By the primary key. False where there is no such row.
-        bool update(array_view<nullable_datum> row);
-        bool erase(array_view<nullable_datum> key);
-        /// Updates `members` (by ordinal; empty: all) of the row with this primary key, or inserts the row. Returns the value of
-        /// the generated member, if there is one. If another transaction has inserted the row meanwhile, the statement starts
-        /// again, or fails with `serialization_failure` above READ COMMITTED.
-        datum save(array_view<nullable_datum> row, array_view<std::int16_t> members);
-
-        enum class kind : std::uint8_t { insert, update, erase };
-        /// Fires the statement triggers of this kind if no row has done so. `members`: those that an update sets; empty: all.
-        void fire_statement_triggers(kind of, array_view<std::int16_t> members = {});
+        void insert(array_view<nullable_datum> row) override;
+        datum insert_generated(array_view<nullable_datum> row, std::size_t generated) override;
+        bool update(array_view<nullable_datum> row) override;
+        bool erase(array_view<nullable_datum> key) override;
+        datum save(array_view<nullable_datum> row, array_view<std::int16_t> members) override;
+        void fire_statement_triggers(kind of, array_view<std::int16_t> members = {}) override;
 
         // By row key, as a statement finds rows. Both give a stored row, borrowed until the next call, and nothing where this
         // statement has changed the row before, or it is gone.
@@ -82,6 +98,8 @@ public:
     /// Has `make` change rows of `table`: all of it happens, or nothing. Calls it again where a row changed while its lock was
     /// waited for.
     void change(table_shape const& table, function_ref<void(changes&)> make);
+    /// The same for whole objects, which also works on a server. Only the results of the last call of `make` count.
+    void change_objects(table_shape const& table, function_ref<void(object_changes&)> make);
 
     /// Calls `use` with the row that has this primary key, where there is one.
     void find(table_shape const& table, array_view<nullable_datum> key, stored_row_sink use);
@@ -113,9 +131,12 @@ public:
 
     /// For sagas, which keep their records in the same transaction (instance/sagas/).
     engine& parts() const;
+    /// Returns null unless the transaction runs on a server.
+    remote_work* remote() const { return remote_; }
 
 private:
     std::unique_ptr<engine> engine_;
+    remote_work* remote_ = nullptr;  // It is owned. Each program would have to instantiate a std::unique_ptr of it.
 };
 
 }  // namespace phantomdb

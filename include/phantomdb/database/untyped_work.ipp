@@ -1,6 +1,7 @@
 /// @file Defines what database/untyped_work.hpp declares.
 #pragma once
 
+#include <phantomdb/database/remote.hpp>
 #include <phantomdb/database/row_draft.hpp>
 #include <phantomdb/database/typed_reads.hpp>
 #include <phantomdb/database/work_engine.hpp>
@@ -173,9 +174,15 @@ struct untyped_work::changes::statement {
 };
 
 untyped_work::untyped_work(std::unique_ptr<engine> begun) noexcept : engine_(std::move(begun)) {}
-untyped_work::untyped_work(untyped_work&&) noexcept = default;
-untyped_work& untyped_work::operator=(untyped_work&&) noexcept = default;
-untyped_work::~untyped_work() = default;
+untyped_work::untyped_work(remote_work* owned) noexcept : remote_(owned) {}
+untyped_work::untyped_work(untyped_work&& other) noexcept
+    : engine_(std::move(other.engine_)), remote_(std::exchange(other.remote_, nullptr)) {}
+untyped_work& untyped_work::operator=(untyped_work&& other) noexcept {
+    engine_ = std::move(other.engine_);
+    delete std::exchange(remote_, std::exchange(other.remote_, nullptr));
+    return *this;
+}
+untyped_work::~untyped_work() { delete remote_; }
 
 void untyped_work::changes::insert(array_view<nullable_datum> row) {
     statement_.draft.fill(statement_.table, row);
@@ -301,7 +308,13 @@ std::optional<std::string_view> untyped_work::changes::erase_row(std::string_vie
     return statement_.as_read(statement_.erased);
 }
 
+void untyped_work::change_objects(table_shape const& table, function_ref<void(object_changes&)> make) {
+    if (remote_) remote_->change_objects(table, make);
+    else change(table, make);
+}
+
 void untyped_work::change(table_shape const& table, function_ref<void(changes&)> make) {
+    if (remote_) detail::refuse_embedded_plan();
     engine& work = parts();
     work.require_open();
     exec::sql_transaction& transaction = work.transaction;
@@ -347,6 +360,7 @@ void untyped_work::change(table_shape const& table, function_ref<void(changes&)>
 }
 
 void untyped_work::find(table_shape const& table, array_view<nullable_datum> key, stored_row_sink use) {
+    if (remote_) return remote_->find(table, key, use);
     parts().require_open();
     detail::before_find(engine_->from->parts(), table, key);
     engine_->refresh();
@@ -355,6 +369,7 @@ void untyped_work::find(table_shape const& table, array_view<nullable_datum> key
 
 void untyped_work::read(array_view<table_shape const*> tables, std::span<schema::table_layout const*> layouts,
                         statement_sink use, array_view<query::text_uses> uses) {
+    if (remote_) detail::refuse_embedded_plan();
     parts().require_open();
     if (auto const& simulation = engine_->from->parts().simulation; simulation && !engine_->is_changing)
         simulation->before_read(tables, {});
@@ -369,6 +384,7 @@ void untyped_work::read(array_view<table_shape const*> tables, std::span<schema:
 }
 
 void untyped_work::commit() {
+    if (remote_) return remote_->commit();
     parts().refuse_step();
     engine_->require_open();
     engine_->refuse_running_statement();
@@ -377,6 +393,7 @@ void untyped_work::commit() {
     simulation->end_transaction(engine_->transaction.has_writes(), [&] { engine_->commit(); }, [&] { rollback(); });
 }
 void untyped_work::rollback() {
+    if (remote_) return remote_->rollback();
     if (!engine_) return;
     engine_->refuse_step();
     engine_->refuse_running_sql();
@@ -384,15 +401,22 @@ void untyped_work::rollback() {
     engine_->refuse_running_statement();
     engine_->roll_back();
 }
-bool untyped_work::is_active() const { return engine_ && engine_->is_open(); }
+bool untyped_work::is_active() const { return engine_ ? engine_->is_open() : remote_ && remote_->is_active(); }
 
-std::uint64_t untyped_work::savepoint() { return parts().make_savepoint(); }
-void untyped_work::rollback_to(std::uint64_t savepoint) { parts().roll_back_to(savepoint); }
-void untyped_work::release(std::uint64_t savepoint) { parts().release(savepoint); }
+std::uint64_t untyped_work::savepoint() { return remote_ ? remote_->savepoint() : parts().make_savepoint(); }
+void untyped_work::rollback_to(std::uint64_t savepoint) {
+    if (remote_) remote_->rollback_to(savepoint);
+    else parts().roll_back_to(savepoint);
+}
+void untyped_work::release(std::uint64_t savepoint) {
+    if (remote_) remote_->release(savepoint);
+    else parts().release(savepoint);
+}
 
 untyped_work::engine& untyped_work::parts() const {
-    if (!engine_) engine::refuse_ended_transaction();
-    return *engine_;
+    if (engine_) return *engine_;
+    if (remote_) detail::refuse_on_server();
+    engine::refuse_ended_transaction();
 }
 
 std::shared_ptr<data_directory> const& untyped_work::directory() const { return parts().from; }

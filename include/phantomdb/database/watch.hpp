@@ -38,12 +38,12 @@ class table_watch {
 public:
     using change = row_change<typename Table::record>;
 
-    explicit table_watch(untyped_feed feed) : feed_(std::move(feed)), position_(feed_.position()) {}
+    explicit table_watch(untyped_feed feed) : feed_(std::move(feed)), position_(feed_->position()) {}
 
     /// The next change; nothing if none is committed within `patience`. Throws 72000 once changes that were not read are gone, 55000
     /// where the table keeps none.
     std::optional<change> next(time_limit patience = {}) {
-        if (waiting_.empty() && feed_.await(patience)) fetch();
+        if (waiting_.empty() && feed_->await(patience)) fetch();
         if (waiting_.empty()) return std::nullopt;
         std::optional<change> first(std::move(waiting_.front()));
         waiting_.pop_front();
@@ -57,7 +57,7 @@ public:
 private:
     void fetch() {
         constexpr std::size_t batch = 256;
-        feed_.read(batch, [&](untyped_change const& stored) {
+        feed_->read(batch, [&](untyped_change const& stored) {
             auto const record = [&](std::string_view row) -> std::optional<typename Table::record> {
                 if (row.empty()) return std::nullopt;
                 return detail::read_record<typename Table::record>(*stored.layout, row);
@@ -79,16 +79,16 @@ class query_watch {
 public:
     query_watch(database<Schema> db, Arguments... arguments)
         : db_(std::move(db)),
-          feed_(db_.shared_directory(), db_.place(), query::lowered<Query>.tables, {}),
+          feed_(open_feed(db_.untyped(), query::lowered<Query>.tables, {})),
           arguments_(owned(std::move(arguments))...) {}
 
     /// What `db.run<Query>` gives: at once the first time, then if a table changes within `patience`; else nothing.
     auto next(time_limit patience = {}) {
         auto const run = [&](auto const&... given) { return db_.template run<Query>(given...); };
         std::optional<decltype(std::apply(run, arguments_))> rows;
-        if (!is_due_ && !feed_.await(patience)) return rows;
-        is_due_ = true;       // also where the query throws
-        feed_.skip_to_end();  // before the query, so that no commit falls in between
+        if (!is_due_ && !feed_->await(patience)) return rows;
+        is_due_ = true;        // also where the query throws
+        feed_->skip_to_end();  // before the query, so that no commit falls in between
         rows.emplace(std::apply(run, arguments_));
         is_due_ = false;
         return rows;
@@ -114,7 +114,7 @@ private:
 /// have written the table. Throws 22023 for a period that is negative or above ten years, 55000 for ending what is published.
 template <class Table, class Schema>
 void keep_changes(database<Schema> const& db, time_limit period) {
-    keep_changes(db.directory(), db.place(), detail::require_table<Schema, Table>(), period);
+    keep_changes(db.untyped(), detail::require_table<Schema, Table>(), period);
 }
 
 /// Changes behind `since`, a position; without one, from now on; with "oldest", all that are kept. Throws 55000 where the table keeps no
@@ -123,7 +123,7 @@ template <class Table, class Schema>
     requires is_table<Table>
 table_watch<Table> watch(database<Schema> const& db, std::string_view since = {}) {
     table_shape const* const tables[] = {&detail::require_table<Schema, Table>()};
-    return table_watch<Table>(untyped_feed(db.shared_directory(), db.place(), {tables, 1}, since));
+    return table_watch<Table>(open_feed(db.untyped(), {tables, 1}, since));
 }
 
 /// Every table of the query has to keep changes (55000). The arguments are copied.

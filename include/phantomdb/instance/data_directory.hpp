@@ -9,16 +9,6 @@
 
 namespace phantomdb {
 
-/// What can be chosen when a database is opened.
-struct open_options {
-    std::string database = "postgres";  ///< the database of the directory that has the tables
-    std::string schema = "public";
-    bool migrate = true;             ///< add what the stored database lacks; false: that is an error
-    bool change_engines = false;     ///< rewrite what another engine keeps than the program says
-    bool synchronous_commit = true;  ///< false: a crash may lose the last commits, never part of one
-    time_limit lock_timeout{};       ///< any duration of chrono; 0: wait for ever
-};
-
 /// Where the tables of a program are.
 struct database_place {
     std::string database = "postgres";

@@ -81,7 +81,9 @@ inline void refuse_server_address(std::string_view directory) {
         is_keyword_list = is_keyword_list || (directory.starts_with(keyword) && directory.find(' ') != directory.npos);
     if (!is_url && !is_keyword_list) return;
     throw error(errc::feature_not_supported, "opening a database by a server address is not supported")
-        .with_hint("Give the path of a directory. If a directory has this name, put \"./\" before it.");
+        .with_hint(
+            "Give the path of a directory. `open` also takes a postgresql:// URL in a program that links "
+            "phantomdb::client. If a directory has this name, put \"./\" before it.");
 }
 
 }  // namespace detail

@@ -87,6 +87,8 @@ struct table_shape {
     std::size_t engines_said = 0;
     array_view<fact_shape> stated{};  ///< for the planner, in the order of the options
     array_view<check_shape> checks{};
+    array_view<std::int16_t> shard_key{};  ///< The members of `shard_by`; empty if the program states none.
+    std::string_view placement{};          ///< The value of SQL's option `place`; empty if the program states none.
 
     constexpr bool has_primary_key() const { return !keys.empty() && keys.front().primary; }
     /// What the column of a member (by ordinal) is called.

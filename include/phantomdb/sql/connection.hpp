@@ -17,7 +17,7 @@
 
 #include <phantomdb/base/function_ref.hpp>
 #include <phantomdb/database/database.hpp>
-#include <phantomdb/sql/rows.hpp>
+#include <phantomdb/database/sql_rows.hpp>
 #include <phantomdb/sql/session.hpp>
 #include <phantomdb/value/value.hpp>
 
@@ -43,36 +43,14 @@ bool offer_companions();
 inline bool const companions_are_offered = offer_companions();
 }  // namespace detail
 
-/// A parameter ($1, $2, …). It becomes what the statement wants there, as far as SQL converts it; text is read as the wanted type.
-class sql_argument {
-public:
-    sql_argument(std::nullopt_t) {}  // NOLINT: implicit by design, as the others
-    sql_argument(std::nullptr_t) {}
-    template <class T>
-        requires std::convertible_to<T const&, std::string_view>
-    sql_argument(T const& text) : given_(sql_type{type_id::unknown, -1}, std::string(std::string_view(text))) {}
-    template <class T>
-        requires(is_storable<T> && !std::convertible_to<T const&, std::string_view>)
-    sql_argument(T const& value) : given_(sql_type_of<T>) {
-        std::string memory;
-        nullable_datum const cell = to_nullable(value, &memory);
-        if (!cell.null) given_ = phantomdb::value(sql_type_of<T>, cell.value);
-    }
-
-    phantomdb::value const& given() const { return given_; }
-
-private:
-    phantomdb::value given_;
-};
-
 /// One client of a database: its settings, its transaction, its prepared statements. One thread at a time; `cancel` from any.
 class connection {
 public:
     explicit connection(instance data, sql::session_options options = {});
     /// To the database that the typed one works in.
     template <class Schema>
-    explicit connection(database<Schema> const& beside)
-        : connection(instance::join(beside.shared_directory()), options_for(beside.place())) {}
+    explicit connection(database<Schema> const& beside) : connection(beside.untyped()) {}
+    explicit connection(untyped_database const& beside);
     /// Within a running transaction, which must outlive it: what both do happens together or not at all. A statement that fails
     /// undoes itself alone. COMMIT and ROLLBACK are the program's (2D000).
     template <class Schema>
@@ -123,13 +101,12 @@ public:
 
     /// Asks the running statement to stop (57014). From any thread.
     void cancel();
-    /// What is below, for COPY, cursors and notices.
+    /// What is below, for COPY, cursors and notices. Throws `feature_not_supported` if the database was opened by a URL.
     sql::session& session();
 
 private:
     struct state;
 
-    static sql::session_options options_for(database_place const& place);
     void visit(std::string_view text, std::span<sql_argument const> arguments, function_ref<bool(sql_row const&)> use);
 
     std::unique_ptr<state> state_;

@@ -1,12 +1,10 @@
+#include <phantomdb/database/remote.hpp>
+#include <phantomdb/database/sql_rows_content.hpp>
 #include <phantomdb/database/transaction_companion.hpp>
 #include <phantomdb/instance/directory_engine.hpp>
 #include <phantomdb/sql/connection.hpp>
 #include <phantomdb/sql/instance_state.hpp>
-#include <phantomdb/value/cast.hpp>
-#include <phantomdb/value/text_io.hpp>
-#include <phantomdb/value/validity.hpp>
 
-#include <charconv>
 #include <chrono>
 #include <exception>
 #include <map>
@@ -14,80 +12,6 @@
 #include <thread>
 
 namespace phantomdb {
-
-// ---- what comes back ----
-
-std::string sql_cell::text() const {
-    return is_null() ? std::string() : to_text(type_, held_.value, formats_ ? *formats_ : format_settings{});
-}
-
-void sql_cell::require_value() const {
-    if (is_null()) {
-        throw error(errc::null_value_not_allowed, "a NULL where the program expects a value")
-            .with_hint("Ask for std::optional of the type.");
-    }
-}
-
-datum sql_cell::converted(sql_type to, arena& memory) const {
-    return cast(held_.value, type_, to, memory, formats_ ? *formats_ : format_settings{}, cast_context{});
-}
-
-std::size_t detail::row_columns::find(std::string_view name) const {
-    for (std::size_t i = 0; i < columns->size(); ++i) {
-        if ((*columns)[i].name == name) return i;
-    }
-    throw error(errc::undefined_column, "the result has no column \"" + std::string(name) + "\"");
-}
-
-struct sql_rows::content {
-    std::vector<sql::result_column> columns;
-    std::vector<std::vector<datum>> values;
-    std::vector<std::vector<std::uint8_t>> nulls;
-    std::size_t rows = 0;
-    arena text;
-    format_settings formats;
-    std::string tag;
-    detail::row_columns view;
-
-    void begin(std::vector<sql::result_column> const& now) {
-        columns = now;
-        values.assign(now.size(), {});
-        nulls.assign(now.size(), {});
-        rows = 0;
-    }
-    void append(sql::row_block const& block) {
-        for (std::size_t c = 0; c < columns.size(); ++c) {
-            for (std::size_t r = 0; r < block.rows; ++r) {
-                bool const null = block.nulls[c][r] != 0;
-                values[c].push_back(null ? datum{} : kept_in(text, columns[c].type.id, block.columns[c][r]));
-                nulls[c].push_back(null);
-            }
-        }
-        rows += block.rows;
-    }
-    /// To be called once everything is there.
-    void finish(format_settings const& as) {
-        formats = as;
-        formats.names = nullptr;  // belongs to the session
-        view.columns = &columns;
-        view.formats = &formats;
-        for (auto const& column : values) view.values.push_back(column.data());
-        for (auto const& column : nulls) view.nulls.push_back(column.data());
-    }
-};
-
-sql_rows::sql_rows(std::shared_ptr<content const> held)
-    : held_(std::move(held)), view_(&held_->view), size_(held_->rows) {}
-
-std::string const& sql_rows::tag() const { return held_->tag; }
-
-std::uint64_t sql_rows::changed() const {
-    std::string const& said = held_->tag;
-    std::uint64_t count = 0;
-    auto const digits = said.find_last_of(' ') + 1;
-    std::from_chars(said.data() + digits, said.data() + said.size(), count);
-    return count;
-}
 
 // ---- sessions within typed transactions ----
 
@@ -189,9 +113,8 @@ bool offer_companions() {
 
 }  // namespace detail
 
-sql::session_options connection::options_for(database_place const& place) { return detail::session_options_for(place); }
-
 struct connection::state {
+    std::unique_ptr<remote_session> remote;  ///< If it is set, the other members are unused.
     std::optional<instance> home;
     std::unique_ptr<sql::session> own;
     untyped_work* within = nullptr;  ///< the transaction that it is part of; null: it has its own
@@ -221,17 +144,6 @@ struct connection::state {
         return made;
     }
 
-    value converted(value const& given, sql_type wanted) const {
-        if (given.is_null()) return value(wanted);
-        format_settings const& formats = client().formats();
-        arena memory;
-        if (given.type().id == type_id::unknown)
-            return value(wanted, parse_text(wanted, given.raw().t, memory, formats));
-        require_valid(given.type().id, given.raw());
-        if (given.type().id == wanted.id) return value(wanted, given.raw());
-        return value(wanted, cast(given.raw(), given.type(), wanted, memory, formats, cast_context{}));
-    }
-
     void execute(std::string_view text, std::span<sql_argument const> arguments, sql::result_sink& sink) {
         sql::session& session = client();
         auto statement = prepare(text);
@@ -242,7 +154,8 @@ struct connection::state {
                                                       " were given");
         }
         std::vector<value> values;
-        for (sql_argument const& one : arguments) values.push_back(converted(one.given(), wanted[values.size()]));
+        for (sql_argument const& one : arguments)
+            values.push_back(one.converted(wanted[values.size()], session.formats()));
         auto const portal = session.bind(std::move(statement), std::move(values));
         session.execute(*portal, 0, sink);
         session.sync(sink);
@@ -268,7 +181,15 @@ connection::connection(instance data, sql::session_options options) : state_(new
     state_->own = std::make_unique<sql::session>(data, std::move(options));
     state_->home = std::move(data);
 }
+connection::connection(untyped_database const& beside) : state_(new state) {
+    if (auto* const server = beside.remote()) state_->remote = server->open_session();
+    else *this = connection(instance::join(beside.directory()), detail::session_options_for(beside.place()));
+}
 connection::connection(untyped_work& within) : state_(new state) {
+    if (auto* const server = within.remote()) {
+        state_->remote = server->open_session();
+        return;
+    }
     std::shared_ptr<transaction_companion>& companion = within.companion();
     if (!companion) companion = detail::make_companion(within.directory(), within.place());
     state_->within = &within;
@@ -280,10 +201,18 @@ connection& connection::operator=(connection&&) noexcept = default;
 connection::~connection() = default;
 
 sql_rows connection::query(std::string_view text, std::span<sql_argument const> arguments) {
+    if (state_->remote) return state_->remote->query(text, arguments);
     struct keeping final : sql::result_sink {
         std::shared_ptr<sql_rows::content> kept = std::make_shared<sql_rows::content>();
         void begin_rows(std::vector<sql::result_column> const& columns) override { kept->begin(columns); }
-        bool rows(sql::row_block const& block) override { return kept->append(block), true; }
+        bool rows(sql::row_block const& block) override {
+            for (std::size_t c = 0; c < kept->columns.size(); ++c) {
+                for (std::size_t r = 0; r < block.rows; ++r)
+                    kept->append(c, block.nulls[c][r] != 0 ? nullable_datum{} : nullable_datum{block.columns[c][r]});
+            }
+            kept->rows += block.rows;
+            return true;
+        }
         void complete(std::string_view tag) override { kept->tag = tag; }
     } sink;
     state_->ask(text, arguments, sink);
@@ -293,6 +222,7 @@ sql_rows connection::query(std::string_view text, std::span<sql_argument const> 
 
 void connection::visit(std::string_view text, std::span<sql_argument const> arguments,
                        function_ref<bool(sql_row const&)> use) {
+    if (state_->remote) return state_->remote->each(text, arguments, use);
     struct passing final : sql::result_sink {
         function_ref<bool(sql_row const&)> use;
         detail::row_columns view;
@@ -323,6 +253,7 @@ void connection::visit(std::string_view text, std::span<sql_argument const> argu
 }
 
 void connection::run(std::string_view script) {
+    if (state_->remote) return state_->remote->run(script);
     struct silent final : sql::result_sink {
         void begin_rows(std::vector<sql::result_column> const&) override {}
         bool rows(sql::row_block const&) override { return true; }
@@ -331,6 +262,7 @@ void connection::run(std::string_view script) {
 }
 
 void connection::transact(function_ref<void()> work) {
+    if (state_->remote) return state_->remote->transact(work);
     sql::session& session = state_->client();
     auto const is_open = [&] { return session.status() != sql::transaction_status::idle; };
     if (state_->within || is_open()) {  // part of that transaction, but undone by itself
@@ -372,7 +304,13 @@ void connection::transact(function_ref<void()> work) {
     }
 }
 
-void connection::cancel() { state_->client().cancel(); }
-sql::session& connection::session() { return state_->client(); }
+void connection::cancel() {
+    if (state_->remote) state_->remote->cancel();
+    else state_->client().cancel();
+}
+sql::session& connection::session() {
+    if (state_->remote) detail::refuse_on_server();
+    return state_->client();
+}
 
 }  // namespace phantomdb

@@ -13,9 +13,9 @@
 
 #include <phantomdb/base/error.hpp>
 #include <phantomdb/base/function_ref.hpp>
+#include <phantomdb/database/result_column.hpp>
 #include <phantomdb/sql/instance.hpp>
 #include <phantomdb/sql/notification.hpp>
-#include <phantomdb/sql/result_column.hpp>
 #include <phantomdb/sql/session/log_subject.hpp>
 #include <phantomdb/value/text_encoding.hpp>
 #include <phantomdb/value/text_io.hpp>

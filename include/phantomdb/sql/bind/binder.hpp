@@ -8,12 +8,12 @@
 #include <phantomdb/base/error.hpp>
 #include <phantomdb/catalog/name_space.hpp>
 #include <phantomdb/catalog/object_rights.hpp>
+#include <phantomdb/database/result_column.hpp>
 #include <phantomdb/query/ir.hpp>
 #include <phantomdb/schema/catalog.hpp>
 #include <phantomdb/sql/bind/document_request.hpp>
 #include <phantomdb/sql/bind/variables.hpp>
 #include <phantomdb/sql/parse/ast.hpp>
-#include <phantomdb/sql/result_column.hpp>
 #include <phantomdb/value/format_settings.hpp>
 
 #include <cstdint>

@@ -6,10 +6,10 @@
 /// items to the left can be reached from a LATERAL item only.
 #pragma once
 
+#include <phantomdb/database/result_column.hpp>
 #include <phantomdb/query/ir.hpp>
 #include <phantomdb/schema/descriptor.hpp>
 #include <phantomdb/sql/parse/ast.hpp>
-#include <phantomdb/sql/result_column.hpp>
 
 #include <cstdint>
 #include <map>

@@ -1,8 +1,8 @@
 /// @file Defines what the binder knows of routines: the variables that a statement may name, and the calls that it makes.
 #pragma once
 
+#include <phantomdb/database/result_column.hpp>
 #include <phantomdb/schema/descriptor.hpp>
-#include <phantomdb/sql/result_column.hpp>
 
 #include <cstdint>
 #include <optional>

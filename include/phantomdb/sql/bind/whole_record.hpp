@@ -3,8 +3,8 @@
 /// The binder's side of it is `binding::whole_variable`.
 #pragma once
 
+#include <phantomdb/database/result_column.hpp>
 #include <phantomdb/schema/implied_types.hpp>
-#include <phantomdb/sql/result_column.hpp>
 #include <phantomdb/value/record.hpp>
 #include <phantomdb/value/value.hpp>
 

@@ -1,10 +1,10 @@
 /// @file Looks up the collations that the catalog declares: by id, of a domain, and of the fields of a record type.
 #pragma once
 
+#include <phantomdb/database/result_column.hpp>
 #include <phantomdb/schema/catalog.hpp>
 #include <phantomdb/schema/implied_types.hpp>
 #include <phantomdb/sql/bind/collations.hpp>
-#include <phantomdb/sql/result_column.hpp>
 
 #include <algorithm>
 #include <cstdint>

@@ -1,8 +1,8 @@
 /// @file Determines the collations of a routine's variables and of their fields.
 #pragma once
 
+#include <phantomdb/database/result_column.hpp>
 #include <phantomdb/sql/collation/declared.hpp>
-#include <phantomdb/sql/result_column.hpp>
 #include <phantomdb/sql/routine/program.hpp>
 
 #include <cstddef>

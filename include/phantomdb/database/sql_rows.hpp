@@ -1,4 +1,4 @@
-/// @file Defines `sql_rows`, `sql_row` and `sql_cell`: what a statement in SQL gives to a C++ program.
+/// @file Defines `sql_rows`, `sql_row` and `sql_cell`: what a statement in SQL gives to a C++ program; and `sql_argument`.
 ///
 ///     for (auto row : sql.query("select name, since from artists"))
 ///         std::cout << row["name"].as<std::string>() << " " << row[1].text() << "\n";
@@ -6,13 +6,15 @@
 
 #include <phantomdb/base/arena.hpp>
 #include <phantomdb/base/error.hpp>
+#include <phantomdb/database/result_column.hpp>
 #include <phantomdb/schema/column_type.hpp>
-#include <phantomdb/sql/result_column.hpp>
+#include <phantomdb/value/value.hpp>
 
 #include <concepts>
 #include <cstddef>
 #include <cstdint>
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -20,6 +22,30 @@
 namespace phantomdb {
 
 struct format_settings;
+
+/// A parameter ($1, $2, …). It becomes what the statement wants there, as far as SQL converts it; text is read as the wanted type.
+class sql_argument {
+public:
+    sql_argument(std::nullopt_t) {}  // NOLINT: implicit by design, as the others
+    sql_argument(std::nullptr_t) {}
+    template <class T>
+        requires std::convertible_to<T const&, std::string_view>
+    sql_argument(T const& text) : given_(sql_type{type_id::unknown, -1}, std::string(std::string_view(text))) {}
+    template <class T>
+        requires(is_storable<T> && !std::convertible_to<T const&, std::string_view>)
+    sql_argument(T const& value) : given_(sql_type_of<T>) {
+        std::string memory;
+        nullable_datum const cell = to_nullable(value, &memory);
+        if (!cell.null) given_ = phantomdb::value(sql_type_of<T>, cell.value);
+    }
+
+    phantomdb::value const& given() const { return given_; }
+    /// Returns the value as the type of its parameter. Throws the error of that conversion.
+    phantomdb::value converted(sql_type wanted, format_settings const& formats) const;
+
+private:
+    phantomdb::value given_;
+};
 
 /// One value of a result, borrowed from its row.
 class sql_cell {
@@ -104,7 +130,7 @@ private:
 /// All rows of a statement, and what it said it had done. Immutable; copies share the rows.
 class sql_rows {
 public:
-    struct content;  // sql/connection.ipp
+    struct content;  // database/sql_rows_content.hpp
     explicit sql_rows(std::shared_ptr<content const> held);
 
     std::size_t size() const { return size_; }
