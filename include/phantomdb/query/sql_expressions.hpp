@@ -30,8 +30,8 @@ enum class binding : std::uint8_t { any, or_, and_, not_, comparison, operators,
 class sql_expressions {
 public:
     sql_expressions(array_view<term> terms, growing_array<std::string_view> parameters,
-                    growing_array<std::uint8_t> lists)
-        : terms_(terms), parameters_(std::move(parameters)), lists_(std::move(lists)) {}
+                    growing_array<std::uint8_t> lists, server_dialect const* server = nullptr)
+        : terms_(terms), parameters_(std::move(parameters)), lists_(std::move(lists)), server_(server) {}
     /// For a query that is put together at run time: parameters are numbered as they come.
     sql_expressions(array_view<term> terms, array_view<composed_argument> arguments)
         : terms_(terms), given_(arguments) {}
@@ -47,8 +47,11 @@ protected:
 
     growing_array<node> children(node at) const { return children_of(terms_, at); }
 
+    /// Whether the text is run, and not shown to a person. It then leaves nothing to keywords, precedence or inferred types.
+    bool is_executed() const { return given_ || server_ != nullptr; }
+
     void add_name(std::string_view name) {
-        bool plain = !given_ && !name.empty() && !(name[0] >= '0' && name[0] <= '9') && !is_reserved(name);
+        bool plain = !is_executed() && !name.empty() && !(name[0] >= '0' && name[0] <= '9') && !is_reserved(name);
         for (char c : name) plain = plain && ((c >= 'a' && c <= 'z') || (c >= '0' && c <= '9') || c == '_');
         if (plain) {
             out_ += name;
@@ -88,24 +91,27 @@ protected:
             case type_id::int2:
             case type_id::int4:
             case type_id::int8:
-                if (given_ && (said.type.id != type_id::int4 || static_cast<std::int64_t>(said.low) < 0)) break;
+                if (is_executed() && (said.type.id != type_id::int4 || static_cast<std::int64_t>(said.low) < 0)) break;
                 out_ += std::to_string(static_cast<std::int64_t>(said.low));
                 return;
             case type_id::float4:
             case type_id::float8: {
-                if (given_) break;
+                if (is_executed()) break;
                 char digits[40];
                 out_.append(digits, std::to_chars(digits, digits + sizeof digits, std::bit_cast<double>(said.low)).ptr);
                 out_ += said.type.id == type_id::float4 ? "::real" : "::double precision";
                 return;
             }
-            case type_id::text: require_valid_text(said.text), add_text(said.text); return;
+            case type_id::text:
+                require_valid_text(said.text), add_text(said.text);
+                if (server_ != nullptr) out_ += "::text";
+                return;
             default: break;
         }
         literal packed{said.type, false, said.low, said.high, {}};
         datum const raw =
             physical_of(said.type.id) == physical::text ? datum{said.text} : datum_of(query_view{}, packed);
-        if (given_) {
+        if (is_executed()) {
             require_valid(said.type.id, raw);
             add_text(to_text(said.type, raw)), out_ += "::", out_ += facts(said.type.id).pg_name;
             return;
@@ -128,7 +134,7 @@ protected:
         term const& said = terms_[at];
         auto parts = children(at);
         auto guarded = [&](binding own, auto body) {
-            bool parentheses = own < place;
+            bool parentheses = own < place || (is_executed() && place > binding::comparison);
             if (parentheses) out_ += '(';
             body();
             if (parentheses) out_ += ')';
@@ -147,7 +153,9 @@ protected:
             });
         };
         switch (said.kind) {
-            case term_kind::column: write_column(said, tables); break;
+            case term_kind::column:
+                if (!write_column(said, tables).empty()) out_ += "::text";
+                break;
             case term_kind::literal: write_literal(said); break;
             case term_kind::null: out_ += "null"; break;
             case term_kind::parameter: write_parameter(said); break;
@@ -169,6 +177,7 @@ protected:
                     guarded(binding::sign, [&] { out_ += said.text, write(parts[0], tables, binding::postfix); });
                 } else if (is_comparison_symbol(said.text)) {
                     guarded(binding::comparison, [&] {
+                        if (said.text == "=" && write_enum_lookup(parts[0], parts[1], tables)) return;
                         write(parts[0], tables, binding::operators);
                         out_ += ' ', out_ += said.text, out_ += ' ';
                         write(parts[1], tables, binding::operators);
@@ -208,7 +217,7 @@ protected:
             case term_kind::is_distinct:
                 guarded(binding::comparison, [&] {
                     write(parts[0], tables, binding::operators);
-                    out_ += " is distinct from ";
+                    out_ += said.flag ? " is not distinct from " : " is distinct from ";
                     write(parts[1], tables, binding::operators);
                 });
                 break;
@@ -250,8 +259,10 @@ protected:
                 }
                 break;
             case term_kind::exists:
-                out_ += said.flag ? "not exists (" : "exists (";
-                write_query(parts[0]), out_ += ')';
+                guarded(said.flag ? binding::not_ : binding::postfix, [&] {
+                    out_ += said.flag ? "not exists (" : "exists (";
+                    write_query(parts[0]), out_ += ')';
+                });
                 break;
             case term_kind::in_query:
                 guarded(binding::comparison, [&] {
@@ -266,11 +277,43 @@ protected:
                 out_ += " as ", add_name(said.text);
                 break;
             case term_kind::output: add_name(said.text); break;
-            case term_kind::descending: write(parts[0], tables), out_ += " desc"; break;
-            case term_kind::nulls_first: write(parts[0], tables), out_ += " nulls first"; break;
-            case term_kind::nulls_last: write(parts[0], tables), out_ += " nulls last"; break;
+            case term_kind::descending:
+            case term_kind::nulls_first:
+            case term_kind::nulls_last: {
+                std::string const direction = take_direction(at);
+                write(at, tables), out_ += direction;
+                break;
+            }
             default: break;
         }
+    }
+
+    /// Returns the words that follow a sort key, and moves `key` to the value that is sorted by.
+    std::string take_direction(node& key) const {
+        std::string order, nulls;
+        for (; terms_[key].kind >= term_kind::descending && terms_[key].kind <= term_kind::nulls_last; --key) {
+            if (terms_[key].kind == term_kind::descending) order = " desc";
+            else if (nulls.empty()) nulls = terms_[key].kind == term_kind::nulls_first ? " nulls first" : " nulls last";
+        }
+        return order + nulls;
+    }
+
+    /// Typed queries see the labels of an enum as text, so a server has to convert what they read and write.
+    std::string_view enum_type(table_shape const& table, std::size_t member) const {
+        return server_ == nullptr ? std::string_view() : server_->enum_type(table, member);
+    }
+    /// Compares an enum column in its own type, so that an index can serve. Returns false for other comparisons.
+    bool write_enum_lookup(node column, node value, scope const& tables) {
+        if (server_ == nullptr || filtered_ != &tables || terms_[column].kind != term_kind::column ||
+            (terms_[value].kind != term_kind::literal && terms_[value].kind != term_kind::parameter))
+            return false;
+        // A member of type std::string may be compared with any text, which the conversion would reject.
+        if (terms_[column].record->members[terms_[column].ordinal].labels.empty()) return false;
+        std::size_t const before = out_.size();
+        std::string_view const type = write_column(terms_[column], tables);
+        if (type.empty()) return out_.resize(before), false;
+        out_ += " = ", write(value, tables), out_ += "::", out_ += type;
+        return true;
     }
 
     std::size_t number_of(std::string_view parameter) {
@@ -336,6 +379,7 @@ protected:
             if (i > 0) out_ += ", ";
             if (is_absent) write_null(source.table->record->members[i]);
             else add_name(name_of_source(source)), out_ += '.', add_name(source.table->column_name(i));
+            if (!enum_type(*source.table, i).empty()) out_ += "::text";
         }
     }
 
@@ -354,39 +398,35 @@ protected:
         add_text(said.text);
     }
 
-    void write_column(term const& said, scope const& tables) {
-        std::string_view table = said.text;
-        std::string_view name = said.record->members[said.ordinal].name;
-        auto const take_name = [&](term const& from) {
-            if (from.table->renamed.empty() || !is_same(*from.table->record, *said.record)) return;
-            name = from.table->column_name(static_cast<std::size_t>(said.ordinal));
+    /// Returns the column's `enum_type`.
+    std::string_view write_column(term const& said, scope const& tables) {
+        auto const is_source = [&](term const* one) {
+            return is_same(*one->table->record, *said.record) && (said.text.empty() || one->text == said.text);
         };
-        for (auto const* visible : scopes_) {
-            for (term const* one : *visible) take_name(*one);
-        }
-        std::size_t here = 0;
-        for (term const* one : tables) {
-            if (!is_same(*one->table->record, *said.record)) continue;
-            if (said.text.empty() || one->text == said.text) ++here;
-        }
+        auto const here = std::ranges::count_if(tables, is_source);
         // As in the lowering, the innermost query comes first, and in it a table without an alias.
-        for (std::size_t depth = scopes_.size(); table.empty() && depth-- > 0;) {
+        term const* source = nullptr;
+        for (std::size_t depth = scopes_.size(); source == nullptr && depth-- > 0;) {
             for (term const* one : *scopes_[depth]) {
-                if (is_same(*one->table->record, *said.record) && (table.empty() || one->text.empty()))
-                    table = name_of_source(*one);
+                if (is_source(one) && (source == nullptr || one->text.empty())) source = one;
             }
         }
+        auto const member = static_cast<std::size_t>(said.ordinal);
+        std::string_view const table = source == nullptr ? said.text : name_of_source(*source);
+        std::string_view const name =
+            source == nullptr ? said.record->members[member].name : source->table->column_name(member);
         std::size_t visible = 0;
         for (auto const* one : scopes_) visible += one->size();
-        if (here == 0 && is_switched_off(said)) return write_null(said.record->members[said.ordinal]);
+        if (here == 0 && is_switched_off(said)) return write_null(said.record->members[member]), "";
         if (table.empty()) {
             throw error(errc::undefined_table, "phantomdb: column `" + std::string(name) + "` of struct `" +
                                                    std::string(said.record->name) +
                                                    "` is not in this query; add its table with from or join");
         }
         if (said.flag) out_ += "excluded.";
-        else if (visible > 1 || here == 0 || is_in_conflict_) add_name(table), out_ += '.';
+        else if (visible > 1 || here == 0 || is_in_conflict_ || is_executed()) add_name(table), out_ += '.';
         add_name(name);
+        return source == nullptr ? "" : enum_type(*source->table, member);
     }
 
     /// Whether a column is one of a join that is not there.
@@ -401,6 +441,8 @@ protected:
     std::optional<array_view<composed_argument>> given_;  // of a query that is put together at run time
     growing_array<std::string_view> parameters_;
     growing_array<std::uint8_t> lists_;  // by parameter: whether it is one
+    server_dialect const* server_ = nullptr;
+    scope const* filtered_ = nullptr;  // the tables whose WHERE is being written
     growing_array<scope const*> scopes_;
     growing_array<term const*> switched_off_;  // joins
     bool is_in_conflict_ = false;              // ON CONFLICT also sees the incoming row.

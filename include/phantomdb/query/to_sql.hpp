@@ -5,6 +5,7 @@
 #pragma once
 
 #include <phantomdb/base/array_view.hpp>
+#include <phantomdb/base/function_ref.hpp>
 #include <phantomdb/query/ir.hpp>
 #include <phantomdb/query/term.hpp>
 
@@ -16,6 +17,15 @@ namespace phantomdb::query {
 
 /// The SQL of a query without problems; `lowered` is what it was lowered to.
 std::string sql_text(array_view<term> terms, query_view const& lowered);
+
+/// What the text of a query depends on if a server is to run it.
+struct server_dialect {
+    /// Returns the SQL name of the enum type that a member is stored as, or an empty text.
+    function_ref<std::string_view(table_shape const& table, std::size_t member)> enum_type;
+    std::string_view inserted_objects;  ///< The columns and rows of an INSERT of objects.
+};
+/// The SQL that gives a server's result the columns and types of `lowered`, with the keys of a page's cursor.
+std::string sql_text(array_view<term> terms, query_view const& lowered, server_dialect const& dialect);
 
 /// The SQL of the predicate in `from<table> | where(predicate)`.
 std::string predicate_text(array_view<term> terms);

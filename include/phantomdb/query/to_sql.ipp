@@ -6,7 +6,7 @@
 #include <phantomdb/base/growing_array.hpp>
 #include <phantomdb/query/change_conditions.hpp>
 #include <phantomdb/query/lower.hpp>
-#include <phantomdb/query/sql_expressions.hpp>
+#include <phantomdb/query/sql_clauses.hpp>
 #include <phantomdb/query/to_sql.hpp>
 
 #include <algorithm>
@@ -22,9 +22,9 @@ namespace phantomdb::query {
 namespace detail {
 
 /// Writes the terms of one query.
-class sql_writer final : public sql_expressions {
+class sql_writer final : public sql_clauses {
 public:
-    using sql_expressions::sql_expressions;
+    using sql_clauses::sql_clauses;
 
     /// The terms are `from<table> | where(predicate)`.
     std::string predicate() {
@@ -42,24 +42,6 @@ public:
 
 private:
     bool has_views_ = false;  // The views have been written.
-
-    static bool is_source(term const& verb) { return names_table(verb); }
-    node find_verb(growing_array<node> const& verbs, term_kind kind) const {
-        auto const at =
-            std::ranges::find_if(verbs, [&](node verb) { return terms_[verb].kind == kind && !terms_[verb].absent; });
-        return at == verbs.end() ? none : *at;
-    }
-
-    /// All columns of all tables, each table's in the order of its struct.
-    void write_all_columns(growing_array<node> const& verbs) {
-        std::string_view before;
-        for (node at : verbs) {
-            term const& said = terms_[at];
-            if (!is_source(said)) continue;
-            out_ += std::exchange(before, ", ");
-            write_whole(said);
-        }
-    }
 
     /// The outermost query defines each view once, before the CTEs.
     void write_common_tables(growing_array<node> const& verbs) {
@@ -96,9 +78,11 @@ private:
     /// `many` is an array of rows, and `one` a row.
     void write_nested(node root) override {
         if (given_) refuse("many and one stand in constant queries only");
-        out_ += terms_[root].flag ? "array(select nested from (" : "(select nested from (";
+        std::string const name =
+            server_ != nullptr ? "\"nested row\"" : "nested";  // A column of the name would hide it.
+        out_ += (terms_[root].flag ? "array(select " : "(select ") + name + " from (";
         write_query(root - 1);
-        out_ += ") as nested)";
+        out_ += ") as " + name + ")";
     }
 
     /// A side of a union and its like: what binds less than that gets parentheses.
@@ -115,9 +99,6 @@ private:
         if (!stands_alone) out_ += ')';
     }
 
-    [[noreturn]] static void refuse(std::string const& sentence) {
-        throw error(errc::syntax_error, "phantomdb: " + sentence);
-    }
     /// What the compiler looks at in constant queries (query/lower.hpp).
     void require_sense(growing_array<node> const& verbs, bool erases, bool assigns) const {
         int takes = 0, skips = 0, selects = 0;
@@ -193,86 +174,6 @@ private:
         leave_query(joins_before);
     }
 
-    /// Writes WHERE and all that follows it.
-    void write_clauses(growing_array<node> const& verbs, scope const& tables) {
-        bool const is_grouped = find_verb(verbs, term_kind::group_by) != none;
-        node const after = find_verb(verbs, term_kind::after), related = find_verb(verbs, term_kind::related);
-        auto clause = [&](term_kind kind, std::string_view word, std::string_view between, binding place) {
-            growing_array<node> said;
-            for (node at : verbs) {
-                if (terms_[at].kind != kind || terms_[at].absent) continue;
-                said.append(array_view(children(at)).subspan(1));
-            }
-            bool const is_related = related != none && kind == term_kind::where;
-            bool const is_paged = after != none && kind == (is_grouped ? term_kind::having : term_kind::where);
-            if (is_related) out_ += std::exchange(word, between), write_related(terms_[related], *tables[0]);
-            for (node const part : said) {
-                out_ += std::exchange(word, between);
-                write(part, tables, said.size() > 1 || is_related || is_paged ? place : binding::any);
-            }
-            if (is_paged) out_ += word, write_after(verbs, tables, number_of(terms_[after - 1].text));
-        };
-        clause(term_kind::where, " where ", " and ", binding::and_);
-        clause(term_kind::group_by, " group by ", ", ", binding::any);
-        clause(term_kind::having, " having ", " and ", binding::and_);
-        clause(term_kind::order_by, " order by ", ", ", binding::any);
-        clause(term_kind::take, " limit ", "", binding::any);
-        clause(term_kind::skip, " offset ", "", binding::any);
-        if (node const lock = find_verb(verbs, term_kind::lock); lock != none) {
-            static constexpr std::string_view waits[] = {"", " skip locked", " nowait"};
-            out_ +=
-                static_cast<lock_strength>(terms_[lock].ordinal) == lock_strength::share ? " for share" : " for update";
-            if (tables.size() > 1) out_ += " of ", add_name(name_of_source(*tables[0]));
-            out_ += waits[terms_[lock].low];
-        }
-    }
-
-    /// The values of the cursor are the parameters from number `first` on.
-    void write_after(growing_array<node> const& verbs, scope const& tables, std::size_t first) {
-        growing_array<node> keys, selected;
-        for (node const at : verbs) {
-            if (terms_[at].kind == term_kind::order_by && !terms_[at].absent)
-                keys.append(array_view(children(at)).subspan(1));
-            if (terms_[at].kind == term_kind::select) selected = children(at);
-        }
-        for (std::size_t i = 0; i < keys.size(); ++i) {
-            node key = keys[i];
-            bool is_descending = false;
-            for (; terms_[key].kind >= term_kind::descending && terms_[key].kind <= term_kind::nulls_last; --key)
-                is_descending = is_descending || terms_[key].kind == term_kind::descending;
-            for (node const value : selected) {
-                if (terms_[key].kind == term_kind::output && terms_[value].kind == term_kind::named &&
-                    terms_[value].text == terms_[key].text)
-                    key = value - 1;
-            }
-            auto const compare = [&](std::string_view suffix) {
-                write(key, tables, binding::operators);
-                out_ += is_descending ? " <" : " >", out_ += suffix, out_ += " $" + std::to_string(first + i);
-            };
-            if (i + 1 == keys.size()) compare("");
-            else compare("="), out_ += " and (", compare(""), out_ += " or ";
-        }
-        out_.append(keys.size() - 1, ')');
-    }
-
-    /// The lowering has made sure that one foreign key connects `inner` with the query around it.
-    void write_related(term const& verb, term const& inner) {
-        for (bool const is_outer_key : {true, false}) {
-            for (term const* const outer : *scopes_[scopes_.size() - 2]) {
-                term const &from = is_outer_key ? *outer : inner, &to = is_outer_key ? inner : *outer;
-                for (foreign_key_shape const& key : from.table->foreign_keys) {
-                    if (!(is_outer_key && verb.flag) && is_same(*key.referenced, *to.table->record))
-                        return write_key(from, to, key);
-                }
-            }
-        }
-    }
-
-    void write_source(term const& source) {
-        add_name(source.table->name);
-        if (!source.text.empty()) out_ += " as ", add_name(source.text);
-    }
-
     void write_assignments(growing_array<node> const& verbs, scope const& tables) {
         std::string_view before = " set ";
         for (node at : verbs) {
@@ -280,12 +181,28 @@ private:
             out_ += std::exchange(before, ", ");
             add_name(tables[0]->table->column_name(static_cast<std::size_t>(terms_[at].ordinal)));
             out_ += " = ";
-            write(at - 1, tables);
+            std::string_view const type = enum_type(*tables[0]->table, static_cast<std::size_t>(terms_[at].ordinal));
+            if (type.empty()) write(at - 1, tables);
+            else write(at - 1, tables, binding::postfix), out_ += "::", out_ += type;
         }
     }
 
+    /// Writes the query whose rows are inserted, and converts those that go into enum columns.
+    void write_inserted_query(node root, table_shape const& table, growing_array<node> const& members) {
+        auto const type_of = [&](node member) { return enum_type(table, static_cast<std::size_t>(member)); };
+        auto const add_column = [&](node member) { out_ += 'c' + std::to_string(member); };
+        if (holds_for_all(members, [&](node member) { return type_of(member).empty(); })) return write_query(root);
+        out_ += "select ";
+        list(members, 0, ", ", [&](node member) {
+            add_column(member);
+            if (!type_of(member).empty()) out_ += "::", out_ += type_of(member);
+        });
+        out_ += " from (", write_query(root), out_ += ") as inserted (";
+        list(members, 0, ", ", add_column), out_ += ')';
+    }
+
     /// Objects are written as one row of parameters, which follow those of the query.
-    void write_insert(growing_array<node> const& verbs, scope const& tables) {
+    void write_inserted_rows(growing_array<node> const& verbs, scope const& tables) {
         table_shape const& table = *tables[0]->table;
         bool const has_query = tables[0]->arity > 0;
         growing_array<node> members;
@@ -298,12 +215,12 @@ private:
         }
         while (!has_query && members.size() < table.record->members.size())
             members.push_back(static_cast<node>(members.size()));
-        out_ += "insert into ", write_source(*tables[0]), out_ += " (";
+        out_ += '(';
         list(members, 0, ", ", [&](node member) { add_name(table.column_name(static_cast<std::size_t>(member))); });
         out_ += ") ";
         if (has_query) {
             auto const outside = std::exchange(scopes_, {});
-            write_query(verbs.front() - 1);
+            write_inserted_query(verbs.front() - 1, table, members);
             scopes_ = outside;
         } else {
             out_ += "values (";
@@ -312,6 +229,13 @@ private:
             });
             out_ += ')';
         }
+    }
+
+    void write_insert(growing_array<node> const& verbs, scope const& tables) {
+        table_shape const& table = *tables[0]->table;
+        out_ += "insert into ", write_source(*tables[0]), out_ += ' ';
+        if (server_ != nullptr && tables[0]->arity == 0) out_ += server_->inserted_objects;
+        else write_inserted_rows(verbs, tables);
         node const conflict = find_verb(verbs, term_kind::on_conflict);
         if (conflict == none) return;
         out_ += " on conflict";
@@ -364,7 +288,7 @@ private:
             auto const parts = children(at);
             for (std::size_t i = 1; conditions && !said.absent && i < parts.size(); ++i) {
                 out_ += std::exchange(before, " and ");
-                write(parts[i], tables, binding::and_);
+                write_condition(at, parts[i], tables, binding::and_);
             }
             if (said.kind == term_kind::join && parts.size() == 1) {
                 out_ += std::exchange(before, " and ");
@@ -384,80 +308,6 @@ private:
         }
         if (!selected && given_) out_ += " returning ", write_all_columns(verbs);
     }
-
-    void write_selection(growing_array<node> const& verbs, scope const& tables) {
-        out_ += "select ";
-        bool selected = false;
-        for (node at : verbs) {
-            if (terms_[at].kind == term_kind::distinct && !terms_[at].absent) out_ += "distinct ";
-        }
-        for (node at : verbs) {
-            if (terms_[at].kind != term_kind::select) continue;
-            selected = true;
-            list(children(at), 1, ", ", [&](node part) { write(part, tables); });
-        }
-        if (selected) return;
-        if (given_ || (scopes_.size() == 1 && &terms_[verbs.back()] != &terms_.back()))
-            write_all_columns(verbs);  // Its reader counts columns.
-        else out_ += '*';
-    }
-
-    void write_sources(growing_array<node> const& verbs, scope const& tables) {
-        scope so_far;
-        for (node at : verbs) {
-            term const& said = terms_[at];
-            if (!is_source(said) || said.absent) continue;
-            static constexpr std::string_view words[] = {" join ", " left join ", " right join ", " full join "};
-            out_ += said.kind == term_kind::from ? " from " : words[static_cast<int>(said.join)];
-            write_source(said);
-            if (said.kind == term_kind::join) {
-                out_ += " on ";
-                auto parts = children(at);
-                if (parts.size() > 1) {
-                    for (std::size_t i = 1; i < parts.size(); ++i) {
-                        if (i > 1) out_ += " and ";
-                        write(parts[i], tables, binding::and_);
-                    }
-                } else {
-                    write_join_keys(said, so_far);
-                }
-            }
-            so_far.push_back(&said);
-        }
-    }
-
-    void write_key(term const& from, term const& to, foreign_key_shape const& key) {
-        for (std::size_t i = 0; i < key.columns.size(); ++i) {
-            if (i > 0) out_ += " and ";
-            add_name(name_of_source(from)), out_ += '.',
-                add_name(from.table->column_name(static_cast<std::size_t>(key.columns[i])));
-            out_ += " = ";
-            add_name(name_of_source(to)), out_ += '.',
-                add_name(to.table->column_name(static_cast<std::size_t>(key.referenced_columns[i])));
-        }
-    }
-
-    /// A join along a foreign key: the lowering has made sure that there is exactly one.
-    void write_join_keys(term const& newest, scope const& others) {
-        struct candidate {
-            term const *from = nullptr, *to = nullptr;
-            foreign_key_shape const* key = nullptr;
-        } only;
-        int count = 0;
-        for (term const* other : others) {
-            for (auto const& key : newest.table->foreign_keys) {
-                if (is_same(*key.referenced, *other->table->record)) only = {&newest, other, &key}, ++count;
-            }
-            for (auto const& key : other->table->foreign_keys) {
-                if (is_same(*key.referenced, *newest.table->record)) only = {other, &newest, &key}, ++count;
-            }
-        }
-        if (count != 1) {
-            refuse((count == 0 ? "no foreign key connects table `" : "several foreign keys connect table `") +
-                   std::string(name_of_source(newest)) + "` with this query; specify the condition of the join");
-        }
-        write_key(*only.from, *only.to, *only.key);
-    }
 };
 
 inline growing_array<term> with_resolved_members(array_view<term> terms) {
@@ -467,16 +317,24 @@ inline growing_array<term> with_resolved_members(array_view<term> terms) {
     return resolved;
 }
 
-}  // namespace detail
-
-std::string sql_text(array_view<term> terms, query_view const& lowered) {
+inline std::string constant_text(array_view<term> terms, query_view const& lowered, server_dialect const* server) {
     growing_array<std::string_view> names;
     growing_array<std::uint8_t> lists;
     for (auto const& parameter : lowered.parameters) {
         names.push_back(lowered.name(parameter.name));
         lists.push_back(parameter.list);
     }
-    return detail::sql_writer(detail::with_resolved_members(terms), std::move(names), std::move(lists)).run();
+    return sql_writer(with_resolved_members(terms), std::move(names), std::move(lists), server).run();
+}
+
+}  // namespace detail
+
+std::string sql_text(array_view<term> terms, query_view const& lowered) {
+    return detail::constant_text(terms, lowered, nullptr);
+}
+
+std::string sql_text(array_view<term> terms, query_view const& lowered, server_dialect const& dialect) {
+    return detail::constant_text(terms, lowered, &dialect);
 }
 
 std::string predicate_text(array_view<term> terms) {

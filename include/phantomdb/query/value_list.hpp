@@ -18,6 +18,7 @@ public:
     nullable_datum is_among(nullable_datum wanted) const;
 
     std::vector<datum> const& values() const { return values_; }  ///< without nulls
+    bool has_null() const { return has_null_; }
 
 private:
     type_id type_ = type_id::unknown;
