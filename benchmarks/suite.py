@@ -5,7 +5,7 @@
     tools/bench cluster            three nodes beside etcd, and shards, about fifteen minutes; writes docs/benchmarks/cluster.md
     tools/bench analytics          TPC-H and everyday statements beside PostgreSQL and DuckDB; writes docs/benchmarks/analytics.md
     tools/bench joins              join orders against the best one
-    tools/bench typed              constant queries: TPC-H beside its SQL, and TPC-C beside SQLite
+    tools/bench typed              constant queries: TPC-H beside its SQL, TPC-C beside SQLite, and the client beside libpq
     tools/bench plan               the planner's unit costs; these four have options of their own, see their --help
     tools/bench --quick            one short round, about two minutes; writes nothing
     tools/bench --build FOLDER     builds there rather than in build/release

@@ -1,4 +1,4 @@
-# Settles which parts are built: PHANTOMDB_SQL and PHANTOMDB_TOOLS are ON or OFF afterwards, and their libraries are found.
+# Settles which parts are built: PHANTOMDB_CLIENT, PHANTOMDB_SQL and PHANTOMDB_TOOLS are ON or OFF afterwards, and their libraries are found.
 
 include(dependencies)
 set(advice "On Debian and Ubuntu, ${PROJECT_SOURCE_DIR}/tools/bootstrap --run installs them.")
@@ -8,9 +8,12 @@ if(missing)
     message(FATAL_ERROR "phantomdb needs: ${missing}. ${advice}")
 endif()
 
-foreach(part sql tools)
+if(PHANTOMDB_CLIENT STREQUAL "AUTO" AND NOT CMAKE_SYSTEM_NAME STREQUAL "Linux")
+    set(PHANTOMDB_CLIENT OFF)
+endif()
+foreach(part client sql tools)
     string(TOUPPER PHANTOMDB_${part} switch)
-    if(NOT PHANTOMDB_SQL OR NOT ${switch})  # the tools are made of the SQL library
+    if(NOT ${switch} OR (part MATCHES "^tools$" AND NOT PHANTOMDB_SQL))  # the tools are made of the SQL library
         set(${switch} OFF)
         continue()
     endif()
@@ -24,8 +27,8 @@ foreach(part sql tools)
         message(FATAL_ERROR "${switch} needs: ${missing}. ${advice} Or do without that part: -D${switch}=OFF.")
     endif()
 endforeach()
-if(PHANTOMDB_TESTS AND PHANTOMDB_SQL AND NOT PHANTOMDB_TOOLS)
-    message(FATAL_ERROR "The tests of SQL start the tools. Say -DPHANTOMDB_TOOLS=ON or -DPHANTOMDB_TESTS=OFF.")
+if(PHANTOMDB_TESTS AND PHANTOMDB_SQL AND NOT (PHANTOMDB_TOOLS AND PHANTOMDB_CLIENT))
+    message(FATAL_ERROR "The tests of SQL need the tools and the client. Turn both on, or say -DPHANTOMDB_TESTS=OFF.")
 endif()
 
 set(sql_dependencies PkgConfig::phantomdb_crypt PgQuery::PgQuery Boost::json OpenSSL::Crypto OpenSSL::SSL ICU::i18n ICU::uc fmt::fmt

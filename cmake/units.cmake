@@ -1,4 +1,4 @@
-# Generates the translation units of the three libraries from the lists of .ipp files in phantomdb.ipp, sql.ipp and testing.ipp.
+# Generates the translation units of the libraries from the lists of .ipp files in phantomdb.ipp, sql.ipp, client.ipp and testing.ipp.
 # Included by the build; alone, it prints the units:
 #     cmake -Dgenerated_folder=FOLDER -P cmake/units.cmake
 
@@ -41,6 +41,9 @@ set(units_of_sql
     "functions_1        functions/[a-i]*"
     "functions_2        functions/*"
     "import             sql/import/* sql/collation/* value/*")
+set(units_of_client
+    "transport          client/address client/channel client/login client/server_connection"
+    "client             client/*")
 set(units_of_testing
     "testing            testing/* testing/*/*")
 
@@ -71,8 +74,8 @@ endfunction()
 # Writes the units to `output`/<library>/, and sets <library>_sources to them. Fails unless each .ipp file in the subfolders of `folder`
 # is compiled exactly once.
 function(phantomdb_write_units folder output)
-    set(libraries engine sql testing)
-    set(lists phantomdb.ipp sql.ipp testing.ipp)
+    set(libraries engine sql client testing)
+    set(lists phantomdb.ipp sql.ipp client.ipp testing.ipp)
     foreach(library list IN ZIP_LISTS libraries lists)
         set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS "${folder}/${list}")
         phantomdb_included_definitions("${folder}" ${list} files)
@@ -107,7 +110,7 @@ function(phantomdb_write_units folder output)
     list(REMOVE_ITEM files ${lists})
     foreach(file IN LISTS files)
         if(NOT list_of_${file})
-            message(SEND_ERROR "${file} is in no list: add it to phantomdb.ipp, sql.ipp or testing.ipp")
+            message(SEND_ERROR "${file} is in no list: add it to phantomdb.ipp, sql.ipp, client.ipp or testing.ipp")
             continue()
         endif()
         phantomdb_included_definitions("${folder}" ${file} others)
@@ -123,7 +126,7 @@ get_filename_component(generated_folder "${generated_folder}" ABSOLUTE)
 get_filename_component(library_folder "${CMAKE_CURRENT_LIST_DIR}/../include/phantomdb" ABSOLUTE)
 phantomdb_write_units("${library_folder}" "${generated_folder}")
 if(CMAKE_SCRIPT_MODE_FILE)
-    foreach(source IN LISTS engine_sources sql_sources testing_sources)
+    foreach(source IN LISTS engine_sources sql_sources client_sources testing_sources)
         message(STATUS "${source}")
     endforeach()
 endif()

@@ -41,7 +41,7 @@ def parse(words: list[str]) -> argparse.Namespace:
     joins.add_argument("--trees", action="store_true", help="prints phantomd's join tree and the best one, with true rows")
     joins.add_argument("--run", action="store_true", help="also runs the queries, and compares answers and true counts")
     add("plan", "The planner's unit costs, measured.", 9, "seek,sort_step")
-    add("typed", "Constant queries: TPC-H beside its SQL, and TPC-C beside SQLite.", 3, "tpch, tpcc or 'q05,q1*'")
+    add("typed", "Constant queries beside their SQL, SQLite and libpq.", 3, "tpch, tpcc, remote or 'q05,q1*'")
     arguments = parser.parse_args(words)
     if min(arguments.rounds, arguments.scale, arguments.timeout) <= 0:
         parser.error("--rounds, --scale and --timeout must be positive")
@@ -77,9 +77,9 @@ def main(words: list[str], build: Callable[[pathlib.Path, str], None]) -> int:
     """Returns 1 if phantomd gave a wrong answer or none. `build` builds a target in a folder."""
     arguments = parse(words)
     if arguments.command == "typed":
-        for target in ("typed_tpch", "typed_tpcc"):
+        for target in ("typed_tpch", "typed_tpcc", "typed_remote"):
             build(arguments.build, target)
-    elif not arguments.phantomd:
+    if not arguments.phantomd:
         build(arguments.build, "phantomd")
     with contextlib.ExitStack() as stack:
         folder = arguments.keep

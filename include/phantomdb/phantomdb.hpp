@@ -19,4 +19,8 @@
 #include <phantomdb/schema/enum_column.hpp>
 #include <phantomdb/schema/table.hpp>
 
+#ifdef PHANTOMDB_HAS_CLIENT  // The target phantomdb::client defines it, so that the queries of all files can run on a server.
+#include <phantomdb/database/remote_query.hpp>
+#endif
+
 #pragma GCC diagnostic pop

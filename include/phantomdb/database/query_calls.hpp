@@ -195,9 +195,19 @@ private:
     arena memory_;
 };
 
-/// Calls `sink(row)` for every row of a query that reads.
-template <auto const& Query, class From, class Sink, class... Arguments>
+/// database/remote_query.hpp specialises it, so that only programs with the client compile the remote form of a query.
+template <class From, bool IsIncluded = true>
+struct remote_queries {
+    static constexpr bool is_included = false;
+};
+
+/// Calls `sink(row)` for every row of a query that reads. With `IsCollected`, the sink neither stops nor calls the program.
+template <auto const& Query, bool IsCollected = false, class From, class Sink, class... Arguments>
 void visit_rows(From& from, Sink const& sink, Arguments const&... arguments) {
+    if constexpr (remote_queries<From>::is_included) {
+        if (auto* const server = from.remote())
+            return remote_queries<From>::template run<Query>(*server, IsCollected, sink, arguments...);
+    }
     constexpr auto const& tables = query::lowered<Query>.tables;
     std::array<schema::table_layout const*, tables.size()> layouts{};
     auto const use = [&](exec::statement_view const& view, exec::call_context const& call) {
@@ -208,8 +218,12 @@ void visit_rows(From& from, Sink const& sink, Arguments const&... arguments) {
 
 /// Runs a query that changes or locks rows, as one statement. It calls `sink(row)` for each row. It calls `begin` first,
 /// and again when the statement restarts because a row changed during a lock wait.
-template <auto const& Query, class Begin, class Sink, class... Arguments>
-void change_rows(untyped_work& work, Begin const& begin, Sink const& sink, Arguments const&... arguments) {
+template <auto const& Query, class Work, class Begin, class Sink, class... Arguments>
+void change_rows(Work& work, Begin const& begin, Sink const& sink, Arguments const&... arguments) {
+    if constexpr (remote_queries<Work>::is_included) {
+        if (auto* const server = work.remote())
+            return remote_queries<Work>::template run<Query>(*server, true, sink, arguments...);
+    }
     constexpr auto const& lowered = query::lowered<Query>;
     static constexpr query::relation change = lowered.ir.relations[static_cast<std::size_t>(lowered.change)];
     work.change(*lowered.tables[static_cast<std::size_t>(change.table)], [&](untyped_work::changes& changes) {
@@ -247,13 +261,13 @@ auto collect(From& from, Arguments const&... arguments) {
         row_collector<Reader> const collector{rows};
         if constexpr (compiled::value.cursor_width == 0) {
             if constexpr (compiled::changes) change_rows<Query>(from, [&] { rows.clear(); }, collector, arguments...);
-            else visit_rows<Query>(from, collector, arguments...);
+            else visit_rows<Query, true>(from, collector, arguments...);
             return result<row>(std::move(rows));
         } else {
             cursor_keeper<Query> cursor;
             auto const add = [&](auto& found) { return cursor.keep(found), collector(found); };
             if constexpr (compiled::changes) change_rows<Query>(from, [&] { rows.clear(); }, add, arguments...);
-            else visit_rows<Query>(from, add, arguments...);
+            else visit_rows<Query, true>(from, add, arguments...);
             result<row> const all(std::move(rows));
             return page<row>(all, all.empty() ? std::nullopt : std::optional(cursor.text()));
         }

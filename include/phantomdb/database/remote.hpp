@@ -43,8 +43,7 @@ public:
     virtual ~remote_reader() = default;
 
     virtual void find(table_shape const& table, array_view<nullable_datum> key, stored_row_sink use) = 0;
-    /// Returns the number of rows that the statement changed.
-    virtual std::size_t run(remote_query const& query) = 0;
+    virtual void run(remote_query const& query) = 0;
     virtual std::unique_ptr<remote_session> open_session() = 0;
 };
 

@@ -64,7 +64,6 @@ public:
 
     schema::row_reference row() const { return {values_.data(), nulls_.data()}; }
 
-private:
     /// A query can compute a value that the column holds and the member does not.
     static void require_unsigned(member_shape const& member, datum value) {
         bool const fits = member.unsigned_bits == 64 ? value.n >= 0 && value.n <= numeric::from(UINT64_MAX)
@@ -74,6 +73,7 @@ private:
                         "value out of range for unsigned member \"" + std::string(member.name) + "\"");
     }
 
+private:
     void begin(bound_table const& table) {
         std::size_t width = table.stored->rows.size();
         if (values_.size() == width) return;

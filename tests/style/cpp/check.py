@@ -19,7 +19,7 @@ HERE = pathlib.Path(__file__).resolve().parent
 PROJECT = HERE.parents[2]
 TESTS = PROJECT / "tests"
 FOLDERS = ("benchmarks", "examples", "include", "tests", "tools")
-LISTS = ("phantomdb.ipp", "sql.ipp", "testing.ipp")  # These only include other files, and would bring in whole libraries.
+LISTS = ("phantomdb.ipp", "sql.ipp", "client.ipp", "testing.ipp")  # These only include other files, and would bring in whole libraries.
 CLANG_TIDY = "clang-tidy-19"  # Other versions have other checks.
 
 
