@@ -1,3 +1,4 @@
+#include "database/empty_database.hpp"
 #include "support/catch.hpp"
 
 #include <phantomdb/phantomdb.hpp>
@@ -31,7 +32,7 @@ constexpr auto tags_of_all =
 }  // namespace
 
 TEST_CASE("vectors are array columns") {
-    auto db = pdb::in_memory<note_store>();
+    auto db = pdb::test::empty_database<note_store>();
     db.insert(album_notes{1, {"slow", "b c", ""}, std::nullopt, {1.5, std::nullopt}, {true, false}, {{"1.25"}}});
     db.insert(album_notes{2, {}, std::vector{3, 4}, {}, {}, {}});
     auto const first = *db.find<notes>(1), second = *db.find<notes>(2);

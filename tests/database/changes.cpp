@@ -1,5 +1,6 @@
 #include <phantomdb/phantomdb.hpp>
 
+#include "database/empty_database.hpp"
 #include "support/catch.hpp"
 
 #include <thread>
@@ -56,7 +57,7 @@ constexpr auto drop_project = pdb::from<projects> | pdb::where(pdb::col<&project
 constexpr auto all_of = pdb::from<tasks> | pdb::order_by(pdb::col<&task::id>);
 
 auto filled() {
-    auto db = pdb::in_memory<board>();
+    auto db = pdb::test::empty_database<board>();
     db.insert(std::vector<project>{{1, "House"}, {2, "Garden"}, {3, "Empty"}});
     db.insert(std::vector<task>{{1, 1, "Roof", 5}, {2, 1, "Door", 1}, {3, 2, "Hedge", 2}, {4, 2, "Pond", 7}});
     db.insert(std::vector<remark>{{1, 1, "leaks"}, {2, 1, "still leaks"}, {3, 3, "grows"}});
@@ -87,9 +88,11 @@ TEST_CASE("an update gives the number of its rows, or what it selects of them") 
     CHECK(db.run<finish>("project"_arg = 3) == 0);
 
     // Rows move up in the very index they are found by: each is met once, and both values are made of the row as it was.
-    auto const raised = db.run<raise_priority>("from"_arg = 2).to_vector();
+    auto raised = db.run<raise_priority>("from"_arg = 2).to_vector();
     using row = std::tuple<int, int, std::optional<std::string>>;
     REQUIRE(raised.size() == 3);
+    if (db.untyped().remote() != nullptr)  // A server chooses its own plan.
+        std::ranges::sort(raised, {}, [](row const& one) { return std::get<1>(one); });
     CHECK(raised[0] == row(3, 12, "2"));
     CHECK(raised[1] == row(1, 15, "5"));
     CHECK(raised[2] == row(4, 17, "7"));
@@ -162,7 +165,7 @@ TEST_CASE("a joined row is changed once, however many partners it has") {
 }
 
 TEST_CASE("rows without a primary key are changed, too") {
-    auto db = pdb::in_memory<board>();
+    auto db = pdb::test::empty_database<board>();
     db.insert(std::vector<event>{{1, "a"}, {1, "a"}, {2, "b"}});
     static constexpr auto clear =
         pdb::from<events> | pdb::where(pdb::like(pdb::col<&event::text>, "a%")) | pdb::erase();

@@ -1,3 +1,4 @@
+#include "database/empty_database.hpp"
 #include "query/shop.hpp"
 #include "support/catch.hpp"
 
@@ -10,7 +11,7 @@ namespace {
 using std::optional, std::string, std::tuple, std::vector;
 
 pdb::database<shop> filled() {
-    auto db = pdb::in_memory<shop>();
+    auto db = pdb::test::empty_database<shop>();
     for (int i = 1; i <= 20; ++i) {
         db.insert(user{
             i, "user " + std::to_string(i), 15 + i % 5, i > 10 ? optional<std::int64_t>(i - 10) : std::nullopt, {}});

@@ -99,7 +99,7 @@ using trips = pdb::table<"trips", trip<Plan>, pdb::primary_key<&trip<Plan>::id>>
 TEST_CASE("unsigned numbers and chrono types keep their values") {
     using namespace std::chrono;
     constexpr auto most = std::numeric_limits<std::uint64_t>::max();
-    auto db = pdb::in_memory<pdb::schema_of<readings>>();
+    auto db = pdb::test::empty_database<pdb::schema_of<readings>>();
     db.insert(reading{most, 4'000'000'000U, 90s, 2024y / 2 / 29, hh_mm_ss(3661s), pdb::now()});
     db.insert(reading{7, 1, -5s, 1999y / 12 / 31, hh_mm_ss(0s), pdb::timestamptz(0)});
     auto const stored = db.find<readings>(most).value();
@@ -119,7 +119,7 @@ TEST_CASE("unsigned numbers and chrono types keep their values") {
 
 TEST_CASE("an argument is converted by the program's own column type") {
     using digests = pdb::table<"digests", digest>;
-    auto db = pdb::in_memory<pdb::schema_of<digests>>();
+    auto db = pdb::test::empty_database<pdb::schema_of<digests>>();
     db.insert(digest{~0ULL - 5});
     static constexpr auto same =
         from<digests> | where(col<&digest::bits> == "bits"_arg, col<&digest::bits> == ~0ULL - 5);
@@ -127,10 +127,10 @@ TEST_CASE("an argument is converted by the program's own column type") {
 }
 
 TEST_CASE("an enumeration is a SQL enum, whose labels grow with the program") {
-    auto old = pdb::in_memory<pdb::schema_of<parcels<older_stage>>>();
+    auto old = pdb::test::empty_database<pdb::schema_of<parcels<older_stage>>>();
     old.insert(parcel<older_stage>{older_stage::paid, 1, tier::gold});
     using row = parcel<stage>;
-    pdb::database<pdb::schema_of<parcels<stage>>> db(old);
+    auto db = pdb::test::reopened<pdb::schema_of<parcels<stage>>>(old);
     db.insert(std::vector<row>{{stage::shipped, 2, tier::basic}, {stage::open, 3, tier::basic}});
     CHECK(db.find<parcels<stage>>(stage::paid, 1)->level == tier::gold);
     static constexpr auto advance = from<parcels<stage>> | where(col<&row::state> == "from"_arg) |
@@ -140,7 +140,7 @@ TEST_CASE("an enumeration is a SQL enum, whose labels grow with the program") {
     CHECK(state_of([&] { db.run<sorted>(); }) == "0A000");
     CHECK(state_of([&] { old.run<from<parcels<older_stage>>>(); }) == "22P02");
 
-    pdb::database<pdb::schema_of<parcels<std::string>>> as_text(db);
+    auto as_text = pdb::test::reopened<pdb::schema_of<parcels<std::string>>>(db);
     CHECK(as_text.find<parcels<std::string>>("shipped", 3)->state == "shipped");
     static constexpr auto lost = from<parcels<std::string>> | where(col<&parcel<std::string>::state> == "lost");
     CHECK(as_text.run<lost>().empty());
@@ -149,7 +149,7 @@ TEST_CASE("an enumeration is a SQL enum, whose labels grow with the program") {
 
 TEST_CASE("a member of a base class is a column") {
     using pets = pdb::table<"pets", pet, pdb::primary_key<&pet::id>>;
-    auto db = pdb::in_memory<pdb::schema_of<pets>>();
+    auto db = pdb::test::empty_database<pdb::schema_of<pets>>();
     db.insert(std::vector<pet>{{{1}, "Rex"}, {{2}, "Tom"}});
     static constexpr auto renumber = from<pets> | where(col<&pet::id> == 2) | pdb::assign<&pet::id>(col<&pet::id> + 1);
     static_assert(!pdb::scans<renumber>);
@@ -161,18 +161,18 @@ TEST_CASE("a member of a base class is a column") {
 TEST_CASE("a strict schema keeps the C++ type of an extreme") {
     static constexpr auto last = from<accounts> | select(pdb::max(col<&account::id>));
     static_assert(std::is_same_v<pdb::row_of<last>, std::tuple<std::optional<int>>>);
-    auto db = pdb::in_memory<pdb::strict_schema_of<accounts>>();
+    auto db = pdb::test::empty_database<pdb::strict_schema_of<accounts>>();
     db.insert(account{user_id{4}, tier::gold});
     CHECK(std::get<0>(db.run<last>().front()) == user_id{4});
 }
 
 TEST_CASE("a serialized member comes back, or its damage is reported") {
     using row = trip<pdb::serialized<route>>;
-    auto db = pdb::in_memory<pdb::schema_of<trips<pdb::serialized<route>>>>();
+    auto db = pdb::test::empty_database<pdb::schema_of<trips<pdb::serialized<route>>>>();
     db.insert(row{1, route{{"Oslo", "Bergen"}, 40}});
     auto const read = [&] { return *db.find<trips<pdb::serialized<route>>>(1)->plan; };
     CHECK(text_of(read()) == "[Oslo Bergen]/40");
-    pdb::database<pdb::schema_of<trips<std::vector<std::byte>>>> raw(db);
+    auto raw = pdb::test::reopened<pdb::schema_of<trips<std::vector<std::byte>>>>(db);
     auto bytes = raw.find<trips<std::vector<std::byte>>>(1).value();
     bytes.plan.back() ^= std::byte{1};
     raw.update(bytes);

@@ -1,5 +1,6 @@
 #include <phantomdb/phantomdb.hpp>
 
+#include "database/empty_database.hpp"
 #include "support/catch.hpp"
 #include "support/folder.hpp"
 
@@ -34,7 +35,7 @@ using stock_items = pdb::table<"stock", stock_item, pdb::primary_key<&stock_item
 }  // namespace
 
 TEST_CASE("an inserted object gets the next number, and insert gives it back") {
-    auto db = pdb::in_memory<pdb::schema_of<numbered, lines>>();
+    auto db = pdb::test::empty_database<pdb::schema_of<numbered, lines>>();
     int const first = db.insert(ticket{.id = 0, .title = "Roof"});
     CHECK(first == 1);
     CHECK(db.find<numbered>(first)->title == "Roof");
@@ -56,7 +57,7 @@ TEST_CASE("an inserted object gets the next number, and insert gives it back") {
 }
 
 TEST_CASE("save of some members inserts all, and changes only those") {
-    auto db = pdb::in_memory<pdb::schema_of<numbered, stock_items>>();
+    auto db = pdb::test::empty_database<pdb::schema_of<numbered, stock_items>>();
     db.save<&stock_item::count>(stock_item{1, "nail", 5, "top"});
     CHECK(db.find<stock_items>(1)->shelf.has_value());
     db.save<&stock_item::shelf, &stock_item::count>(stock_item{1, "screw", 8, {}});
@@ -102,7 +103,7 @@ TEST_CASE("a table that is there goes on behind its largest number") {
 }
 
 TEST_CASE("tables are values where that reads better") {
-    auto db = pdb::in_memory<pdb::schema_of<numbered>>();
+    auto db = pdb::test::empty_database<pdb::schema_of<numbered>>();
     db.transact([](auto& tx) {
         int const id = tx.insert(numbered(), ticket{0, "a"});
         auto found = *tx.find(numbered(), id);

@@ -1,5 +1,6 @@
 #include <phantomdb/phantomdb.hpp>
 
+#include "database/empty_database.hpp"
 #include "support/catch.hpp"
 
 #include <array>
@@ -42,7 +43,7 @@ constexpr auto once_a_value = pdb::from<tags> |  // an argument that is a value 
                               pdb::where(pdb::in(pdb::col<&tag::id>, "id"_arg), pdb::col<&tag::weight> == "id"_arg);
 
 auto filled() {
-    auto db = pdb::in_memory<things>();
+    auto db = pdb::test::empty_database<things>();
     db.insert(std::vector<tag>{{1, "a", 1, 1}, {2, "b", {}, 2}, {3, "c", 3, 3}, {4, "d", 3, 4}, {5, "e", 5, 5}});
     db.insert(std::vector<use>{{1, 1}, {2, 1}, {3, 4}});
     return db;

@@ -1,6 +1,8 @@
 // Calls that a program should not make give an error or no row. They never crash, and never reach another row.
+#include <phantomdb/database/remote.hpp>
 #include <phantomdb/phantomdb.hpp>
 
+#include "database/empty_database.hpp"
 #include "support/catch.hpp"
 
 #include <chrono>
@@ -59,7 +61,7 @@ std::string thrown_by(Work work) {
 }  // namespace
 
 TEST_CASE("a key that its column cannot hold finds no row") {
-    auto db = pdb::in_memory<diary>();
+    auto db = pdb::test::empty_database<diary>();
     db.insert(std::vector<note>{{1}, {-1}, {0}});
     db.insert(entry{1});
     CHECK_FALSE(db.find<notes>(std::int64_t{4294967297}));
@@ -77,7 +79,7 @@ TEST_CASE("a key that its column cannot hold finds no row") {
 }
 
 TEST_CASE("text that is not UTF-8 is not stored, wherever the wrong byte is") {
-    auto db = pdb::in_memory<diary>();
+    auto db = pdb::test::empty_database<diary>();
     auto tx = db.begin();
     for (std::size_t const size : {1, 2, 3, 4, 7, 8, 9, 16, 17, 32, 33, 100}) {
         for (std::size_t at = 0; at < size; ++at) {
@@ -102,7 +104,7 @@ TEST_CASE("text that is not UTF-8 is not stored, wherever the wrong byte is") {
 
 TEST_CASE("dates and times keep their value or are refused") {
     using namespace std::chrono;
-    auto db = pdb::in_memory<diary>();
+    auto db = pdb::test::empty_database<diary>();
     db.insert(std::vector<entry>{{.id = 1, .at = instant::min()}, {.id = 2, .at = instant::max()}});
     CHECK(pdb::civil_from_microseconds(pdb::timestamptz(instant::min()).microseconds).date.year == 1677);
     CHECK(db.find<entries>(1)->at == instant::min());
@@ -130,7 +132,7 @@ TEST_CASE("dates and times keep their value or are refused") {
 TEST_CASE("numbers keep their value or are refused") {
     static constexpr auto reweigh = pdb::from<entries> | pdb::where(pdb::col<&entry::flag> == mark::high) |
                                     pdb::assign<&entry::weight>("weight"_arg);
-    auto db = pdb::in_memory<diary>();
+    auto db = pdb::test::empty_database<diary>();
     db.insert(entry{.id = 1, .about = remarks{.digest = ~std::uint64_t{0}}, .flag = mark::high});
     CHECK(db.run<reweigh>("weight"_arg = 0.5) == 1);
     CHECK(thrown_by([&] { db.run<reweigh>("weight"_arg = 1e300); }) == "22003");
@@ -143,7 +145,7 @@ TEST_CASE("numbers keep their value or are refused") {
 }
 
 TEST_CASE("a transaction that has ended refuses further work") {
-    auto db = pdb::in_memory<diary>();
+    auto db = pdb::test::empty_database<diary>();
     db.insert(note{1});
     auto tx = db.begin();
     auto other = db.begin();
@@ -161,7 +163,7 @@ TEST_CASE("a transaction that has ended refuses further work") {
 }
 
 TEST_CASE("a transaction cannot end inside one of its writes") {
-    auto db = pdb::in_memory<diary>();
+    auto db = pdb::test::empty_database<diary>();
     auto tx = db.begin();
     auto const committing =
         std::views::iota(1, 3) | std::views::transform([&](int id) { return tx.commit(), note{id}; });
@@ -170,7 +172,7 @@ TEST_CASE("a transaction cannot end inside one of its writes") {
 }
 
 TEST_CASE("an empty result and a database that was moved from throw") {
-    auto db = pdb::in_memory<diary>();
+    auto db = pdb::test::empty_database<diary>();
     CHECK(thrown_by([&] { return db.run<all_notes>().front().id; }) == "2202E");
     CHECK(thrown_by([&] { return db.run<all_notes>().back().id; }) == "2202E");
     auto const other = std::move(db);
@@ -181,7 +183,7 @@ TEST_CASE("an empty result and a database that was moved from throw") {
 TEST_CASE("a change whose conditions are all left out is refused") {
     static constexpr auto drop = pdb::from<notes> | pdb::where_given(pdb::col<&note::id> == "id"_arg) | pdb::erase();
     static constexpr auto drop_any = drop | pdb::allow_all_rows();
-    auto db = pdb::in_memory<diary>();
+    auto db = pdb::test::empty_database<diary>();
     db.insert(std::vector<note>{{1}, {2}, {3}});
     CHECK(thrown_by([&] { db.run<drop>("id"_arg = std::optional<int>()); }) == "21000");
     CHECK(thrown_by([&] { db.run<drop>(); }) == "21000");
@@ -190,7 +192,7 @@ TEST_CASE("a change whose conditions are all left out is refused") {
 }
 
 TEST_CASE("save waits for another insert of its key") {
-    auto db = pdb::in_memory<diary>();
+    auto db = pdb::test::empty_database<diary>();
     auto first = db.begin();
     first.save(note{1, "first"});
     auto snapshot = db.begin(pdb::mvcc::isolation::repeatable_read);
@@ -204,8 +206,10 @@ TEST_CASE("save waits for another insert of its key") {
 }
 
 TEST_CASE("the address of a server does not become a directory") {
+    auto const client = std::exchange(pdb::remote_database::connect, nullptr);  // as in a program without the client
     for (char const* const address : {"postgresql://app@127.0.0.1:1/db", "host=127.0.0.1 port=1"}) {
         CHECK(thrown_by([&] { pdb::open<diary>(address); }) == "0A000");
         CHECK_FALSE(std::filesystem::exists(address));
     }
+    pdb::remote_database::connect = client;
 }

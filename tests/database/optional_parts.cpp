@@ -1,6 +1,7 @@
 #include <phantomdb/database/rows.hpp>
 #include <phantomdb/phantomdb.hpp>
 
+#include "database/empty_database.hpp"
 #include "support/catch.hpp"
 
 #include <algorithm>
@@ -41,7 +42,7 @@ ids numbers(Rows const& rows) {
 }
 
 auto filled() {
-    auto db = pdb::in_memory<office>();
+    auto db = pdb::test::empty_database<office>();
     db.insert(std::vector<job>{{1, "open", 1, 5}, {2, "open", 2, 1}, {3, "done", 1, 3}, {4, "open", {}, 9}});
     return db;
 }

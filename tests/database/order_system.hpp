@@ -3,6 +3,8 @@
 
 #include <phantomdb/phantomdb.hpp>
 
+#include "database/empty_database.hpp"
+
 #include <cstdint>
 #include <optional>
 #include <string>
@@ -51,7 +53,7 @@ inline constexpr auto item = pdb::col<&line::item>;
 inline constexpr auto quantity = pdb::col<&line::quantity>;
 
 inline pdb::database<tables> filled() {
-    auto db = pdb::in_memory<tables>();
+    auto db = pdb::test::empty_database<tables>();
     db.insert(std::vector<customer>{{1, "Ada", {}}, {2, "Bo", 1}, {3, "Cy", 2}, {4, "Di", 1}});
     db.insert(std::vector<order>{{10, 1, 5, {}}, {11, 1, 7, 2}, {12, 2, 7, 9}, {13, 3, 2, {}}, {14, 1, 9, 2}});
     db.insert(std::vector<line>{{10, 1, "nail", 5},

@@ -1,6 +1,7 @@
 #include <phantomdb/database/rows.hpp>
 #include <phantomdb/phantomdb.hpp>
 
+#include "database/empty_database.hpp"
 #include "support/catch.hpp"
 
 #include <array>
@@ -50,7 +51,7 @@ constexpr auto loud = pdb::from<people> | pdb::where(pdb::col<&person::now> == m
 }  // namespace
 
 TEST_CASE("structs that nothing was said about are tables, documents and results") {
-    auto db = pdb::in_memory<office>();
+    auto db = pdb::test::empty_database<office>();
     db.insert(person{1, "Ada", {}, mood::loud, home{"Oslo", "0150"}});
     db.insert(std::array{person{2, "Bo", 1, mood::calm, home{"Oslo", {}}}, person{3, "Cy", 1, {}, home{"Bergen", {}}}});
     db.insert(std::vector<note>{{1, 2, "a"}, {2, 2, "b"}, {3, 3, "c"}});
@@ -89,7 +90,7 @@ TEST_CASE("time points of any precision, and the current time") {
         pdb::from<visits> | pdb::where(pdb::col<&visit::at> < pdb::now()) | pdb::select(pdb::col<&visit::id>);
     static constexpr auto since =
         pdb::from<visits> | pdb::where(pdb::col<&visit::at> >= "then"_arg) | pdb::select(pdb::col<&visit::id>);
-    auto db = pdb::in_memory<pdb::schema_of<visits>>();
+    auto db = pdb::test::empty_database<pdb::schema_of<visits>>();
     auto const now = std::chrono::system_clock::now();
     db.insert(visit{1, now - std::chrono::hours(1), pdb::now()});
     db.insert(visit{2, now + std::chrono::hours(1), pdb::now()});

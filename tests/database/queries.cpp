@@ -1,3 +1,4 @@
+#include "database/empty_database.hpp"
 #include "query/shop.hpp"
 #include "support/catch.hpp"
 
@@ -16,7 +17,7 @@ namespace {
 using std::optional, std::string, std::tuple, std::vector;
 
 pdb::database<shop> filled() {
-    auto db = pdb::in_memory<shop>();
+    auto db = pdb::test::empty_database<shop>();
     db.insert(vector<user>{{1, "Ada", 36, std::nullopt, profile{"counts", {"maths"}, {"Oslo", "0150"}}},
                            {2, "Bo", 41, 1, profile{"bakes", {}, {"Bergen", "5003"}, 7}},
                            {3, "Cy", 17, 1, profile{"climbs", {}, {"Oslo", "0151"}}},

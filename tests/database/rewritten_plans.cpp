@@ -27,7 +27,7 @@ TEST_CASE("lists, ORs, extremes and subqueries lead into an index") {
     CHECK(text_of(db.run<of_some>("who"_arg = "Ada")) == "10 11 14");
 }
 
-TEST_CASE("an uncorrelated subquery runs once") {
+TEST_CASE("an uncorrelated subquery runs once", "[embedded]") {
     auto const db = filled();
     static constexpr auto large =
         from<lines> | where(quantity > pdb::value_of(from<lines> | select(pdb::avg(quantity)))) | select(line_order);

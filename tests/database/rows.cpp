@@ -1,3 +1,4 @@
+#include "database/empty_database.hpp"
 #include "query/shop.hpp"
 #include "support/catch.hpp"
 
@@ -36,7 +37,7 @@ struct temporary_directory {
 }  // namespace
 
 TEST_CASE("objects go in and come out") {
-    auto db = pdb::in_memory<shop>();
+    auto db = pdb::test::empty_database<shop>();
     db.insert(ada());
     db.insert(bo());
     auto found = db.find<users>(1);
@@ -62,7 +63,7 @@ TEST_CASE("objects go in and come out") {
 }
 
 TEST_CASE("keys hold") {
-    auto db = pdb::in_memory<shop>();
+    auto db = pdb::test::empty_database<shop>();
     db.insert(ada());
     CHECK(state_of([&] { db.insert(ada()); }) == "23505");
     user namesake = bo();
@@ -76,7 +77,7 @@ TEST_CASE("keys hold") {
 }
 
 TEST_CASE("a range is inserted whole or not at all") {
-    auto db = pdb::in_memory<shop>();
+    auto db = pdb::test::empty_database<shop>();
     std::vector<user> all{ada(), bo(), bo()};
     CHECK(state_of([&] { db.insert(all); }) == "23505");
     CHECK(!db.find<users>(1));
@@ -86,7 +87,7 @@ TEST_CASE("a range is inserted whole or not at all") {
 }
 
 TEST_CASE("transactions are undone by exceptions and see their own writes") {
-    auto db = pdb::in_memory<shop>();
+    auto db = pdb::test::empty_database<shop>();
     CHECK_THROWS_AS(db.transact([](auto& tx) {
         tx.insert(ada());
         CHECK(tx.template find<users>(1));
@@ -108,7 +109,7 @@ TEST_CASE("transactions are undone by exceptions and see their own writes") {
 }
 
 TEST_CASE("a transaction that meets another one is run again, and no update is lost") {
-    auto db = pdb::in_memory<shop>();
+    auto db = pdb::test::empty_database<shop>();
     db.insert(ada());
     constexpr int threads = 4, each = 50;
     std::vector<std::thread> running;

@@ -45,7 +45,7 @@ static_assert(pdb::must_use_index<claim, "waiting"> && !pdb::may_scan<claim> && 
 }  // namespace
 
 TEST_CASE("an upsert updates the row that has the unique key") {
-    auto db = pdb::in_memory<pdb::schema_of<counters>>();
+    auto db = pdb::test::empty_database<pdb::schema_of<counters>>();
     auto const add = [&](std::vector<counter> const& some) { return text_of(db.run<count_word>(pdb::objects(some))); };
     CHECK(add({{0, "a", 1}, {0, "b", 2}}) == "1 2");
     CHECK(add({{0, "b", 5}, {0, "c", 1}}) == "7 1");
@@ -62,7 +62,7 @@ TEST_CASE("an upsert updates the row that has the unique key") {
 }
 
 TEST_CASE("concurrent upserts lose no count") {
-    auto db = pdb::in_memory<pdb::schema_of<counters>>();
+    auto db = pdb::test::empty_database<pdb::schema_of<counters>>();
     {
         std::vector<std::jthread> writers(4);
         for (auto& writer : writers) {
@@ -76,7 +76,7 @@ TEST_CASE("concurrent upserts lose no count") {
 }
 
 TEST_CASE("a query's rows are inserted by name, and the other members get their defaults") {
-    pdb::database<pdb::schema_of<customers, orders, lines, counters>> db(filled());
+    auto db = pdb::test::reopened<pdb::schema_of<customers, orders, lines, counters>>(filled());
     static constexpr auto tally = from<lines> | pdb::group_by(item) |
                                   select(as<"n">(pdb::sum(quantity)), as<"word">(item)) | pdb::insert_into<counters>;
     CHECK(db.run<tally>() == 4);
@@ -88,7 +88,7 @@ TEST_CASE("a query's rows are inserted by name, and the other members get their 
 }
 
 TEST_CASE("locked rows are skipped, refused or shared") {
-    auto db = pdb::in_memory<pdb::schema_of<jobs>>();
+    auto db = pdb::test::empty_database<pdb::schema_of<jobs>>();
     db.insert(std::vector<job>{{1, "a", 7}, {2, "a", {}}, {3, "b", {}}});
     static constexpr auto by_id = from<jobs> | where(col<&job::id> == "id"_arg);
     static constexpr auto at_once = by_id | pdb::for_update(pdb::nowait);
@@ -105,7 +105,7 @@ TEST_CASE("locked rows are skipped, refused or shared") {
 }
 
 TEST_CASE("workers claim each job once") {
-    auto db = pdb::in_memory<pdb::schema_of<jobs>>();
+    auto db = pdb::test::empty_database<pdb::schema_of<jobs>>();
     std::vector<int> expected(400), claimed;
     std::iota(expected.begin(), expected.end(), 1);
     for (int const id : expected) db.insert(job{id, std::to_string(id), {}});
@@ -126,9 +126,9 @@ TEST_CASE("workers claim each job once") {
 }
 
 TEST_CASE("a partial index holds the rows of its condition alone") {
-    auto old = pdb::in_memory<pdb::schema_of<pdb::table<"jobs", job, pdb::primary_key<&job::id>>>>();
+    auto old = pdb::test::empty_database<pdb::schema_of<pdb::table<"jobs", job, pdb::primary_key<&job::id>>>>();
     old.insert(std::vector<job>{{1, "a", 7}, {2, "a", {}}});
-    pdb::database<pdb::schema_of<jobs>> db(old);
+    auto db = pdb::test::reopened<pdb::schema_of<jobs>>(old);
     CHECK(state_of([&] { db.insert(job{3, "a", {}}); }) == "23505");
     db.insert(job{3, "a", 7});
     static constexpr auto by_key = from<jobs> | where(col<&job::key> == "a") | select(col<&job::id>);
@@ -136,24 +136,24 @@ TEST_CASE("a partial index holds the rows of its condition alone") {
     static_assert(pdb::scans<by_key> && pdb::must_use_index<waiting, "one_waiting">);
     CHECK(text_of(db.run<by_key>()) == "1 2 3");
     CHECK(text_of(db.run<waiting>()) == "2");
-    CHECK_NOTHROW(pdb::database<pdb::schema_of<jobs>>(db, {.migrate = false}));
+    CHECK_NOTHROW(pdb::test::reopened<pdb::schema_of<jobs>>(db, false));
 }
 
 TEST_CASE("a new check is tested against the rows that exist") {
-    auto old = pdb::in_memory<pdb::schema_of<plain_counters>>();
+    auto old = pdb::test::empty_database<pdb::schema_of<plain_counters>>();
     old.insert(counter{0, "a", 0});
-    CHECK(state_of([&] { pdb::database<pdb::schema_of<counters>> const db(old); }) == "23514");
-    CHECK(state_of([&] { pdb::database<pdb::schema_of<counters>> const db(old, {.migrate = false}); }) == "42704");
+    CHECK(state_of([&] { pdb::test::reopened<pdb::schema_of<counters>>(old); }) == "23514");
+    CHECK(state_of([&] { pdb::test::reopened<pdb::schema_of<counters>>(old, false); }) == "42704");
     old.update(counter{1, "a", 1});
-    pdb::database<pdb::schema_of<counters>> const db(old);
+    auto const db = pdb::test::reopened<pdb::schema_of<counters>>(old);
     CHECK(state_of([&] { old.update(counter{1, "a", -1}); }) == "23514");
     static constexpr auto is_large = count > 100;
     using changed = pdb::table<"counters", counter, pdb::check_constraint<"positive", is_large>>;
-    CHECK(state_of([&] { pdb::database<pdb::schema_of<changed>> const other(old); }) == "42804");
+    CHECK(state_of([&] { pdb::test::reopened<pdb::schema_of<changed>>(old); }) == "42804");
 }
 
 TEST_CASE("a savepoint undoes writes and releases locks") {
-    auto db = pdb::in_memory<pdb::schema_of<jobs>>();
+    auto db = pdb::test::empty_database<pdb::schema_of<jobs>>();
     db.insert(job{1, "a", {}});
     auto tx = db.begin();
     tx.insert(job{2, "b", 1});
@@ -189,7 +189,7 @@ using refunds =
 }  // namespace
 
 TEST_CASE("a foreign key has several columns, and a uuid is generated") {
-    pdb::database<pdb::schema_of<customers, orders, lines, refunds>> db(filled());
+    auto db = pdb::test::reopened<pdb::schema_of<customers, orders, lines, refunds>>(filled());
     CHECK(state_of([&] { db.insert(refund{{}, 11, 2}); }) == "23503");
     pdb::uuid const first = db.insert(refund{{}, 10, 2}), second = db.save(refund{{}, 12, 1});
     CHECK(first != second);

@@ -34,7 +34,7 @@ constexpr auto fragile =
 }  // namespace
 
 TEST_CASE("a stream throws only for a row that is taken") {
-    auto db = pdb::in_memory<tables>();
+    auto db = pdb::test::empty_database<tables>();
     db.insert(numbered(5000));
     auto const open = [&](int stop) {
         return db.stream<fragile>("stop"_arg = stop, "not"_arg = std::string_view(std::string(40, 'x')));
@@ -64,7 +64,7 @@ TEST_CASE("a stream keeps its snapshot, and its database") {
 }
 
 TEST_CASE("any input range is inserted, saved or queried") {
-    auto db = pdb::in_memory<tables>();
+    auto db = pdb::test::empty_database<tables>();
     std::list<customer> people{{1, "Ada", {}}, {2, "Bo", 1}, {3, "Cy", 1}};
     auto const is_referred = [](customer const& one) { return one.referrer.has_value(); };
     db.insert(people | std::views::filter(is_referred));

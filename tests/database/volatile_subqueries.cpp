@@ -1,6 +1,7 @@
 // As in SQL, an uncorrelated subquery runs once for a statement, even if it calls a volatile function.
 #include <phantomdb/phantomdb.hpp>
 
+#include "database/empty_database.hpp"
 #include "support/catch.hpp"
 
 #include <set>
@@ -23,7 +24,7 @@ constexpr auto shuffled = pdb::order_by(pdb::call<"random">());
 constexpr auto winner = drum | pdb::select(drawn(&ticket::holder)) | shuffled | pdb::take(1);
 
 auto hundred_tickets() {
-    auto db = pdb::in_memory<pdb::schema_of<tickets>>();
+    auto db = pdb::test::empty_database<pdb::schema_of<tickets>>();
     for (int i = 0; i < 100; ++i) db.insert(ticket{i, "the holder of ticket " + std::to_string(i)});
     return db;
 }

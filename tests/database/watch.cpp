@@ -1,6 +1,7 @@
 #include <phantomdb/database/watch.hpp>
 #include <phantomdb/phantomdb.hpp>
 
+#include "database/empty_database.hpp"
 #include "support/catch.hpp"
 #include "support/folder.hpp"
 
@@ -44,7 +45,7 @@ std::string refusal_of(Call const& call) {
 
 }  // namespace
 
-TEST_CASE("a watch gives what was committed, and goes on in a later program with other members") {
+TEST_CASE("a watch gives what was committed, and goes on in a later program with other members", "[phantomdb]") {
     pdb::test::temporary_folder const folder;
     std::string const place = (folder.path() / "data").string();
     std::string position;
@@ -84,8 +85,8 @@ TEST_CASE("a watch gives what was committed, and goes on in a later program with
     CHECK(refusal_of([&] { feed.next(1h); }) == "72000");
 }
 
-TEST_CASE("a watch misses nothing of writers that run beside it") {
-    auto db = pdb::in_memory<depot>();
+TEST_CASE("a watch misses nothing of writers that run beside it", "[phantomdb]") {
+    auto db = pdb::test::empty_database<depot>();
     pdb::keep_changes<parcels>(db, 1h);
     auto feed = pdb::watch<parcels>(db);
     constexpr int writers = 3, rounds = 400;
@@ -107,8 +108,8 @@ TEST_CASE("a watch misses nothing of writers that run beside it") {
     CHECK(!feed.next());
 }
 
-TEST_CASE("a watched query runs again when its table has changed") {
-    auto db = pdb::in_memory<depot>();
+TEST_CASE("a watched query runs again when its table has changed", "[phantomdb]") {
+    auto db = pdb::test::empty_database<depot>();
     pdb::keep_changes<parcels>(db, 1h);
     db.insert(parcel{1, 10});
     auto live = pdb::watch<heavy>(db, "least"_arg = 10);

@@ -11,6 +11,9 @@ if(TARGET phantomdb_sql)
                            COMMENT "taking the program out of ${page}" VERBATIM)
         add_executable(docs_${name} EXCLUDE_FROM_ALL "${source}")
         target_link_libraries(docs_${name} PRIVATE phantomdb_sql phantomdb_strict)
+        if(name MATCHES "^typed-")  # client.guides also runs these against servers.
+            target_link_libraries(docs_${name} PRIVATE phantomdb_client)
+        endif()
         target_include_directories(docs_${name} PRIVATE "${CMAKE_CURRENT_SOURCE_DIR}")
         add_test(NAME docs.${name} COMMAND Python3::Interpreter "${CMAKE_CURRENT_SOURCE_DIR}/check.py" ${page}
                                            "${PROJECT_BINARY_DIR}" "${CMAKE_COMMAND}")

@@ -28,7 +28,7 @@ def statements(page, numbered):
             showing, text = True, "show(" + text
         if showing and text.endswith(";\n"):
             showing, text = False, text[:-2] + ");\n"
-        yield text
+        yield re.sub(r'pdb::open<(.*)>\("store.phantom"\)', r"open_for_test<\1>()", text)
 
 
 def program(page):
@@ -51,7 +51,7 @@ def program(page):
     yield "int main() {\n"
     for block, _, said in parts:
         if said:
-            yield f'std::cout << "@@ {block.line}\\n";\n'
+            yield f"begin_example({block.line});\n"
             yield from statements(page, said)
     yield "}\n"
 

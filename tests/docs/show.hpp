@@ -5,11 +5,23 @@
 #include <phantomdb/value/text_io.hpp>
 
 #include <cstddef>
+#include <cstdlib>
 #include <iostream>
 #include <optional>
 #include <string>
 #include <string_view>
 #include <tuple>
+
+/// tests/client/run.py names another location, and kills leaders while the program waits between examples.
+template <class Schema>
+auto open_for_test() {
+    char const* const location = std::getenv("DOCS_LOCATION");
+    return location ? phantomdb::open<Schema>(location, {.migrate = true}) : phantomdb::open<Schema>("store.phantom");
+}
+inline void begin_example(int line) {
+    std::cout << "@@ " << line << std::endl;
+    std::cin.get();
+}
 
 /// Whether `format_type` calls the SQL type of `T` by this name.
 template <class T>

@@ -1,4 +1,4 @@
-# Installs into an empty folder and builds two strangers' projects against what is there: one of headers, one of SQL.
+# Installs into an empty folder and builds a separate project against each part of it.
 
 set(parts core)
 set(flags "")
@@ -6,7 +6,7 @@ if(PHANTOMDB_SANITIZE)
     set(flags -fsanitize=${PHANTOMDB_SANITIZE})
 endif()
 if(TARGET phantomdb_sql)
-    list(APPEND parts sql)
+    list(APPEND parts client sql)
 endif()
 foreach(part IN LISTS parts)
     if(EXISTS "${CMAKE_CURRENT_SOURCE_DIR}/${part}/CMakeLists.txt")
