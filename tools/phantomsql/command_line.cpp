@@ -3,6 +3,7 @@
 #include "administration.hpp"
 #include "facts.hpp"
 #include "file_endings.hpp"
+#include "source_text.hpp"
 #include "words.hpp"
 
 #include <phantomdb/base/config.hpp>
@@ -63,7 +64,7 @@ void sort_words(std::vector<std::string> words, invocation& asked) {
     take_back_files(given.commands, words);
     take_back_files(given.files, words);
     std::error_code ignored;
-    bool const has_work = asked.has_script() || asked.dump || asked.facts;
+    bool const has_work = asked.has_script() || asked.dump || asked.writes_header();
     bool const begins_with_command =
         !words.empty() && is_administration(words[0]) && !has_work && !fs::is_directory(words[0], ignored);
     if (!words.empty() && !begins_with_command && !is_data_file(words[0])) {
@@ -71,7 +72,8 @@ void sort_words(std::vector<std::string> words, invocation& asked) {
         words.erase(words.begin());
     }
     if (!words.empty() && is_administration(words[0])) {
-        if (has_work) throw std::invalid_argument(words[0] + " cannot be used with -c, -f, --dump or --facts");
+        if (has_work)
+            throw std::invalid_argument(words[0] + " cannot be used with -c, -f, --dump, --facts or --structs");
         check_administration(words);
         asked.administration = std::exchange(words, {});
     }
@@ -146,9 +148,12 @@ std::optional<int> read_command_line(int argc, char** argv, invocation& asked) {
     auto* const facts =
         app.add_flag("--facts", asked.facts, "write the statistics as a C++ header for typed queries, and exit")
             ->excludes("--dump");
-    app.add_option("--namespace", asked.facts_namespace, "C++ namespace of the header that --facts writes")
+    app.add_flag("--structs", asked.structs, "write the tables as a C++ header for typed queries, and exit")
+        ->excludes("--dump")
+        ->excludes(facts);
+    app.add_option("--namespace", asked.header_namespace,
+                   "C++ namespace of the header that --facts or --structs writes")
         ->capture_default_str()
-        ->needs(facts)
         ->check([](std::string const& name) { return std::string(is_identifier(name) ? "" : "not a C++ identifier"); });
     app.add_flag("--stop-on-error", asked.stop_on_error, "stop a script at its first error");
     app.set_version_flag("-V,--version", std::string("phantomsql (PhantomDB) ") + phantomdb::version_text);
@@ -161,6 +166,10 @@ std::optional<int> read_command_line(int argc, char** argv, invocation& asked) {
             std::cout << app.help();
             return 0;
         }
+        if (app.count("--namespace") > 0 && !asked.writes_header())
+            throw CLI::RequiresError("--namespace", "--facts or --structs");
+        if (asked.structs && !is_declarable(asked.header_namespace))
+            throw CLI::ValidationError("--namespace", "the name is reserved or may be a macro; choose another");
         require_writable_format(asked.output);
         asked.printing.format = find_format(format).value_or(format_of_file(asked.output));
         sort_words(std::move(words), asked);

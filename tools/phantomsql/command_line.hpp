@@ -15,10 +15,11 @@ struct invocation {
     std::optional<address> database;  ///< nothing: one in memory, for files
     print_options printing;
     std::vector<std::string> data_files, import_options, administration, variables;
-    std::string table, output, facts_namespace = "production";
+    std::string table, output, header_namespace = "production";
     double watch_seconds = 0;
-    bool quiet = false, stop_on_error = false, dump = false, with_privileges = false, facts = false;
+    bool quiet = false, stop_on_error = false, dump = false, with_privileges = false, facts = false, structs = false;
 
+    bool writes_header() const { return facts || structs; }
     bool has_script() const { return !given.commands.empty() || !given.files.empty(); }
 };
 

@@ -8,6 +8,7 @@
 #include "prompt.hpp"
 #include "queries.hpp"
 #include "report_text.hpp"
+#include "structs.hpp"
 
 #include <unistd.h>
 
@@ -59,6 +60,13 @@ outcome write_facts(shell& sh, std::string const& space) {
     return outcome::fine;
 }
 
+outcome write_structs(shell& sh, std::string const& space) {
+    structs_export const exported = export_structs(sh.connection(), space);
+    sh.results.write(exported.header);
+    for (std::string const& warning : exported.warnings) std::cerr << "phantomsql: warning: " << warning << "\n";
+    return outcome::fine;
+}
+
 outcome keep_administering(shell& sh, invocation const& asked) {
     for (;;) {
         if (asked.watch_seconds > 0 && sh.options.format == output_format::table)
@@ -85,7 +93,8 @@ void prepare(shell& sh, invocation const& asked) {
 outcome carry_out(shell& sh, invocation const& asked) {
     if (!sh.attempt("phantomsql", [&] { prepare(sh, asked); })) return sh.result();
     if (asked.dump) return write_dump(sh, asked.with_privileges);
-    if (asked.facts) return write_facts(sh, asked.facts_namespace);
+    if (asked.facts) return write_facts(sh, asked.header_namespace);
+    if (asked.structs) return write_structs(sh, asked.header_namespace);
     if (!asked.administration.empty()) return keep_administering(sh, asked);
     if (!asked.database && !asked.has_script() && !sh.quiet)
         std::cerr << "The tables are in memory. To keep them: phantomsql NAME.phantom " << asked.data_files[0] << "\n";
@@ -99,17 +108,17 @@ outcome carry_out(shell& sh, invocation const& asked) {
 
 outcome open_and_run(invocation const& asked) {
     auto const& where = asked.database;
-    bool const only_looks = asked.facts || !asked.administration.empty();
+    bool const only_looks = asked.writes_header() || !asked.administration.empty();
     if (only_looks && where && !where->is_server && !is_in_use(where->where)) {
         std::string const message = "there is no database in '" + where->where + "'";
-        if (!asked.facts) throw report{"FATAL", "3D000", message, {}, {}, {}};
+        if (!asked.writes_header()) throw report{"FATAL", "3D000", message, {}, {}, {}};
         std::cerr << "phantomsql: " << message << "\n";
         return outcome::lost;
     }
     bool const is_interactive = isatty(0) != 0 && isatty(1) != 0 && !only_looks && !asked.dump && !asked.has_script();
     auto to = !where             ? open_in_memory()
               : where->is_server ? connect_to_server(where->where)
-                                 : open_directory(*where, is_interactive, asked.dump || asked.facts);
+                                 : open_directory(*where, is_interactive, asked.dump || asked.writes_header());
     if (!to) return outcome::fine;
     shell sh(std::move(to), asked.printing);
     sh.input.is_interactive = is_interactive;
