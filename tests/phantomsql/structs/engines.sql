@@ -1,0 +1,11 @@
+-- This script continues awkward.sql with features that only PhantomDB has.
+create index on people (phantom.path(doc, 'home.city'));
+create unique index on people using lsm (phantom.path(doc, 'firstName'));
+create index by_mixed on people (phantom.path(doc, 'mixed'));
+
+set phantomdb.row_order = insertion;
+create table events (id int primary key, at int, kind int) using lsm;
+create index by_time on events using hybrid (at);
+create index by_kind on events using btree (kind);
+create index by_kind_again on events using lsm (kind);
+insert into events values (2, 1, 1), (1, 2, 2);
