@@ -37,23 +37,23 @@ bool is_ascii_alphanumeric(char c) { return is_ascii_lower(c) || is_ascii_upper(
 /// Writes invalid UTF-8, invisible characters and the second `?` of a trigraph as octal escapes, which no following
 /// character can extend. The characters of `quoted` get a backslash.
 std::string with_cpp_escapes(std::string_view text, std::string_view quoted) {
-    std::string result;
+    std::string output;
     auto const* const bytes = reinterpret_cast<std::uint8_t const*>(text.data());
     for (std::size_t end = 0; end < text.size();) {
         std::size_t const start = end;
         UChar32 code = 0;
         U8_NEXT(bytes, end, text.size(), code);  // NOLINT(bugprone-*): The findings are in ICU's macro.
-        if (code == ' ' || (code > 0 && u_isgraph(code) && !(code == '?' && result.ends_with('?')))) {
-            if (quoted.find(text[start]) != quoted.npos) result += '\\';
-            result += text.substr(start, end - start);
+        if (code == ' ' || (code > 0 && u_isgraph(code) && !(code == '?' && output.ends_with('?')))) {
+            if (quoted.find(text[start]) != quoted.npos) output += '\\';
+            output += text.substr(start, end - start);
             continue;
         }
         for (std::size_t at = start; at < end; ++at) {
-            result += '\\';
-            for (int const shift : {6, 3, 0}) result += static_cast<char>('0' + (bytes[at] >> shift & 7));
+            output += '\\';
+            for (int const shift : {6, 3, 0}) output += static_cast<char>('0' + (bytes[at] >> shift & 7));
         }
     }
-    return result;
+    return output;
 }
 
 std::string transliterated(std::string_view name) {
@@ -63,26 +63,26 @@ std::string transliterated(std::string_view name) {
         icu::Transliterator::createInstance("Any-Latin; Latin-ASCII", UTRANS_FORWARD, status));
     auto text = icu::UnicodeString::fromUTF8(std::string(name));
     if (to_ascii) to_ascii->transliterate(text);
-    std::string result;
-    text.toUTF8String(result);
-    return result;
+    std::string output;
+    text.toUTF8String(output);
+    return output;
 }
 
 std::string snake_case_identifier(std::string_view name) {
     if (is_declarable(name) && std::ranges::none_of(name, is_ascii_upper)) return std::string(name);
     std::string const text = transliterated(name);
-    std::string result;
+    std::string output;
     for (std::size_t at = 0; at < text.size(); ++at) {
         char const c = text[at];
         if (!is_ascii_alphanumeric(c)) continue;
-        if (!result.empty() && (!is_ascii_alphanumeric(text[at - 1]) ||
+        if (!output.empty() && (!is_ascii_alphanumeric(text[at - 1]) ||
                                 (is_ascii_upper(c) && (is_ascii_lower(text[at - 1]) || is_ascii_lower(text[at + 1])))))
-            result += '_';
-        result += is_ascii_upper(c) ? static_cast<char>(c - 'A' + 'a') : c;
+            output += '_';
+        output += is_ascii_upper(c) ? static_cast<char>(c - 'A' + 'a') : c;
     }
-    if (result.empty()) return "unnamed";
-    if (is_ascii_digit(result[0])) return "n" + result;
-    return is_declarable(result) ? result : result + "_";
+    if (output.empty()) return "unnamed";
+    if (is_ascii_digit(output[0])) return "n" + output;
+    return is_declarable(output) ? output : output + "_";
 }
 
 }  // namespace
@@ -90,17 +90,17 @@ std::string snake_case_identifier(std::string_view name) {
 std::string cpp_literal(std::string_view text) { return '"' + with_cpp_escapes(text, "\"\\") + '"'; }
 
 std::string cpp_comment(std::string_view prefix, std::string_view text) {
-    std::string result;
+    std::string output;
     while (!text.empty()) {
         std::string_view line = text.substr(0, text.find('\n'));
         text.remove_prefix(std::min(line.size() + 1, text.size()));
         if (line.ends_with('\r')) line.remove_suffix(1);
-        result.append(prefix).append(with_cpp_escapes(line, ""));
-        while (result.ends_with(' ')) result.pop_back();
+        output.append(prefix).append(with_cpp_escapes(line, ""));
+        while (output.ends_with(' ')) output.pop_back();
         // A final backslash would make the next line part of the comment, so it becomes its own octal escape.
-        result += result.ends_with('\\') ? "134\n" : "\n";
+        output += output.ends_with('\\') ? "134\n" : "\n";
     }
-    return result;
+    return output;
 }
 
 bool is_declarable(std::string_view name) {
@@ -112,9 +112,9 @@ bool is_declarable(std::string_view name) {
 }
 
 std::string join_with(std::string_view separator, std::vector<std::string> const& parts) {
-    std::string result;
-    for (std::size_t i = 0; i < parts.size(); ++i) result.append(i == 0 ? "" : separator).append(parts[i]);
-    return result;
+    std::string output;
+    for (std::size_t i = 0; i < parts.size(); ++i) output.append(i == 0 ? "" : separator).append(parts[i]);
+    return output;
 }
 
 std::string name_scope::add(std::string_view name) {

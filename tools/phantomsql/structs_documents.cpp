@@ -85,7 +85,7 @@ struct document_writer {
 
     std::string const& space;
     name_scope& scope;
-    document_structs result{};
+    document_structs output{};
 
     std::string type_of(value_summary const& summary, location const& at, bool is_optional) {
         if (is_optional) return "std::optional<" + type_of(summary, at, false) + ">";
@@ -121,14 +121,14 @@ struct document_writer {
                                        : members == phantomdb::detail::most_members ? "its object has too many fields"
                                                                                     : nullptr;
             if (reason != nullptr) {
-                result.warnings.push_back("Field " + cpp_literal(path) + " is left out, because " + reason + ".");
+                output.warnings.push_back("Field " + cpp_literal(path) + " is left out, because " + reason + ".");
                 continue;
             }
             ++members;
-            result.paths[path] = join_with(", ", inner.pointers);
+            output.paths[path] = join_with(", ", inner.pointers);
             body += "    " + type_of(*field, inner, field->values < summary.values) + " " + key + "{};\n";
         }
-        result.definitions += "struct " + name + " {\n" + body + "};\n";
+        output.definitions += "struct " + name + " {\n" + body + "};\n";
         return name;
     }
 };
@@ -154,15 +154,15 @@ document_structs infer_documents(target& from, table_entry const& collection, st
     }
     document_writer writer{space, scope};
     if (summary.kinds != value_summary::object || !has_cpp_type(summary, false)) {
-        writer.result.warnings.push_back(
+        writer.output.warnings.push_back(
             std::string("The documents are declared as JSON text, because ") +
             (collection.is_readable ? "no struct can be inferred from them." : "this role may not read them."));
     } else {
         if (summary.values == sampled_documents)
-            writer.result.warnings.push_back("The fields are inferred from the first " + limit + " documents.");
-        writer.result.name = writer.define_struct(summary, {stem});
+            writer.output.warnings.push_back("The fields are inferred from the first " + limit + " documents.");
+        writer.output.name = writer.define_struct(summary, {stem});
     }
-    return std::move(writer.result);
+    return std::move(writer.output);
 }
 
 }  // namespace phantomsql::structs
