@@ -8,9 +8,6 @@ endforeach()
 # phantomsql.structs    The header of --structs is compiled and linked with the engine, and then opens its database.
 add_test(NAME phantomsql.structs COMMAND Python3::Interpreter -B "${CMAKE_CURRENT_SOURCE_DIR}/structs.py" "${PROJECT_BINARY_DIR}")
 set(flags "${CMAKE_CXX_FLAGS}")
-if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")  # The compiler is faster if it collects its garbage less often.
-    string(APPEND flags " --param=ggc-min-heapsize=750000")
-endif()
 if(PHANTOMDB_SANITIZE)
     string(APPEND flags " -fsanitize=${PHANTOMDB_SANITIZE}")
 endif()
