@@ -90,6 +90,7 @@ struct typed_objects {
     template <class Context, class Sink>
     flow_signal run(Context& context, Sink&& sink) {
         context.view.objects([&](array_view<nullable_datum> values) {
+            context.call.check_cancelled();
             context.call.memory.reset();
             typename flow::row unit{{values}};
             sink(unit);

@@ -167,6 +167,7 @@ struct typed_common_rows {
 
     template <class Context, class Sink>
     flow_signal run(Context& context, Sink&& sink) {
+        context.call.check_cancelled();
         return columns::pass_all(rows_of<first_reader>(context), sink);
     }
 

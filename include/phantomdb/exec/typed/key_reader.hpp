@@ -99,6 +99,15 @@ struct build_key_reader : Reader {
     }
 };
 
+/// The keys of the probing side of a hash join, with a test for cancellation before each row.
+template <class Reader>
+struct cancellable_key_reader : Reader {
+    template <class Context, class Row>
+    void prepare(Context& context, Row const&) {
+        context.call.check_cancelled();
+    }
+};
+
 /// No keys: one group.
 template <class Context, class Row>
 struct no_keys {

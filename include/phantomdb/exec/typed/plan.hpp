@@ -148,7 +148,10 @@ auto make_join(Context& context) {
             []<node... E>() { return typed_key_reader<Scope, Context, left_row, E...>{}; });
         auto right_keys = with_nodes<Scope::plan.lists, p.right_keys>(
             []<node... E>() { return typed_key_reader<Scope, Context, right_row, E...>{}; });
-        using left_reader = join_key_reader<decltype(left_keys), decltype(right_keys)>;
+        using probe_reader = join_key_reader<decltype(left_keys), decltype(right_keys)>;
+        // A scan tests for cancellation once per batch. Other inputs can produce any number of rows without a test.
+        using left_reader = std::conditional_t<plan_at<Scope, p.left>.kind == plan::operator_kind::table_scan,
+                                               probe_reader, cancellable_key_reader<probe_reader>>;
         using right_reader = build_key_reader<join_key_reader<decltype(right_keys), decltype(left_keys)>>;
         return hash_join<left, right, left_reader, right_reader, rows, pairs>{
             make_operator<Scope, p.left>(context), build_side(), {}, {}, {}, {}, keeps_right};

@@ -211,6 +211,7 @@ struct typed_lookup {
     template <class Context, class Row, class F>
     flow_signal read(Context& context, Row const& driving, F& f) {
         return reader.read(context.view, bounds.at(context, driving), [&](storage::entry_run const& found) {
+            context.call.check_cancelled();
             for (auto const stored : found) {
                 row const partner{stored_cells<Scope, source>::of(stored, &reader.layout())};
                 if (f(partner) == flow_signal::stop) return flow_signal::stop;
