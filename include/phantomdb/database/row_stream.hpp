@@ -6,6 +6,7 @@
 
 #include <phantomdb/base/function_ref.hpp>
 #include <phantomdb/database/database.hpp>
+#include <phantomdb/database/owned_arguments.hpp>
 
 #include <algorithm>
 #include <condition_variable>
@@ -14,8 +15,6 @@
 #include <iterator>
 #include <memory>
 #include <mutex>
-#include <optional>
-#include <string>
 #include <thread>
 #include <utility>
 #include <vector>
@@ -114,23 +113,6 @@ struct stream_state {
         return !batch.empty();
     }
 };
-
-/// Returns an argument that owns its text.
-template <fixed_string Name, class T>
-auto owned_argument(bound_argument<Name, T> const& argument) {
-    if constexpr (std::is_same_v<T, std::string_view>) {
-        return bound_argument<Name, std::string>{std::string(argument.value)};
-    } else if constexpr (std::is_same_v<T, std::optional<std::string_view>>) {
-        return bound_argument<Name, std::optional<std::string>>{std::optional<std::string>(argument.value)};
-    } else if constexpr (query::detail::is_value_list<T>) {
-        using value = std::conditional_t<std::is_same_v<typename T::value_type, std::string_view>, std::string,
-                                         typename T::value_type>;
-        return bound_argument<Name, std::vector<value>>{
-            std::vector<value>(argument.value.begin(), argument.value.end())};
-    } else {
-        return argument;
-    }
-}
 
 }  // namespace detail
 
