@@ -23,6 +23,7 @@
 #include <phantomdb/codec/document_key.ipp>
 #include <phantomdb/codec/numeric_key.ipp>
 #include <phantomdb/codec/record_key.ipp>
+#include <phantomdb/database/async_pool.ipp>
 #include <phantomdb/database/explain.ipp>
 #include <phantomdb/database/sql_rows.ipp>
 #include <phantomdb/database/stored_predicate.ipp>

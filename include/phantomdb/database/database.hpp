@@ -36,6 +36,12 @@ struct query_streams {
     static_assert(std::is_void_v<Schema>, "phantomdb: stream needs #include <phantomdb/ranges.hpp>");
 };
 
+/// <phantomdb/asio.hpp> specialises it.
+template <class Schema, bool IsIncluded = true>
+struct async_calls {
+    static_assert(std::is_void_v<Schema>, "phantomdb: asynchronous calls need #include <phantomdb/asio.hpp>");
+};
+
 }  // namespace detail
 
 /// An open database with the tables of `Schema`. Thread-safe; copies share what is open, and the last one closes it.
@@ -171,6 +177,30 @@ public:
     /// A transaction to commit oneself.
     transaction begin(mvcc::isolation level = mvcc::isolation::read_committed) const {
         return transaction(open_.begin(level));
+    }
+
+    // ---- asynchronous calls, which need <phantomdb/asio.hpp> ----
+
+    /// Calls `run` on a thread of the database, with copies of the arguments. The last argument may be a completion
+    /// token of Boost.Asio; without one, the result can be awaited. Cancellation fails the call with `query_canceled`.
+    template <auto const& Query, class... ArgumentsAndToken>
+    auto async_run(ArgumentsAndToken&&... arguments) const {
+        return detail::async_calls<Schema>::template run<Query>(*this, std::forward<ArgumentsAndToken>(arguments)...);
+    }
+    template <detail::local_query, class... ArgumentsAndToken>
+    auto async_run(ArgumentsAndToken&&...) const volatile {
+        return detail::refuse_local_query<Schema>();
+    }
+    /// Calls `find` in the same way.
+    template <class Table, class... KeyAndToken>
+    auto async_find(KeyAndToken&&... arguments) const {
+        return detail::async_calls<Schema>::template find<Table>(*this, std::forward<KeyAndToken>(arguments)...);
+    }
+    /// Calls `transact` in the same way, so all of `work` runs on that thread. The level and the token are optional.
+    template <class Work, class... LevelAndToken>
+    auto async_transact(Work&& work, LevelAndToken&&... arguments) const {
+        return detail::async_calls<Schema>::transact(*this, std::forward<Work>(work),
+                                                     std::forward<LevelAndToken>(arguments)...);
     }
 
     // ---- looking at queries ----

@@ -5,6 +5,7 @@
 #include <phantomdb/base/array_view.hpp>
 #include <phantomdb/database/bound_schema.hpp>
 #include <phantomdb/database/untyped_work.hpp>
+#include <phantomdb/database/work_stopper.hpp>
 #include <phantomdb/instance/directory_engine.hpp>
 #include <phantomdb/table/statement_view.hpp>
 
@@ -77,8 +78,14 @@ inline void put_layouts(bound_schema const& bound, array_view<table_shape const*
 inline void use_statement(exec::statement_view const& view, data_directory::engine& directory,
                           exec::random_stream& random, std::int64_t began, statement_sink use) {
     arena memory;
-    exec::call_context const call{memory, directory.settings, directory.facts, random, directory.clock,
-                                  began,  directory.clock()};
+    exec::call_context const call{memory,
+                                  directory.settings,
+                                  directory.facts,
+                                  random,
+                                  directory.clock,
+                                  began,
+                                  directory.clock(),
+                                  work_stopper::statement_flag};
     use(view, call);
 }
 

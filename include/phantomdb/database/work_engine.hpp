@@ -42,6 +42,8 @@ struct untyped_work::engine {
     }
     /// Begins a statement. Under READ COMMITTED it gets a new snapshot, and the catalog that goes with it.
     void refresh() {
+        if (stopper) [[unlikely]]
+            stopper->check_cancelled();
         if (transaction.level() != mvcc::isolation::read_committed) return;
         auto newer = context.refresh_snapshot();
         if (!newer || newer == context.catalog) return;
@@ -104,6 +106,8 @@ struct untyped_work::engine {
     std::unique_ptr<rule_services> services;
     std::shared_ptr<transaction_companion> companion;
 
+    /// Owns the `stopper` of an asynchronous call, because the program can move the transaction out of that call.
+    std::shared_ptr<work_stopper> shared_stopper;
     work_stopper* stopper = nullptr;  ///< Null if no other thread can stop the transaction.
     bool is_in_sql = false;           ///< The companion is attached.
     bool is_step = false;             ///< A saga commits the transaction together with its record.
@@ -117,6 +121,7 @@ private:
     };
     std::vector<savepoint_state> savepoints_;
 
+    void begin_stoppable_commit();
     void require_between_statements() const;
     std::size_t place_of(std::uint64_t savepoint) const;
     void run_savepoint_command(std::string_view command, std::uint64_t savepoint);

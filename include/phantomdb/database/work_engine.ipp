@@ -1,5 +1,6 @@
 #pragma once
 
+#include <phantomdb/base/cancellation.hpp>
 #include <phantomdb/database/typed_reads.hpp>
 #include <phantomdb/database/work_engine.hpp>
 #include <phantomdb/schema/catalog_enums.hpp>
@@ -37,6 +38,9 @@ void untyped_work::engine::lock_child(schema::table_descriptor const& table) {
 // ---- the end ----
 
 void untyped_work::engine::commit() {
+    cancellable const to_its_end(nullptr);
+    if (stopper) [[unlikely]]
+        begin_stoppable_commit();
     auto const ending_services = std::move(services);  // Its locks are released after the commit.
     try {
         if (ending_services) ending_services->record_outcome();
@@ -45,12 +49,24 @@ void untyped_work::engine::commit() {
         context.commit();
     } catch (...) {
         context.rollback();
+        if (stopper) stopper->fail_commit();
         throw;
     }
     if (context.changed_sagas) context.finish();
 }
 
+/// Rolls back and throws `query_canceled` if the transaction was cancelled before this point.
+void untyped_work::engine::begin_stoppable_commit() {
+    try {
+        stopper->begin_commit();
+    } catch (...) {
+        roll_back();
+        throw;
+    }
+}
+
 void untyped_work::engine::roll_back() {
+    cancellable const to_its_end(nullptr);
     services.reset();
     if (companion) while_attached([&] { companion->rollback(); });
     else transaction.rollback();
@@ -242,8 +258,15 @@ void untyped_work::engine::ask_companion(schema::table_descriptor const& table, 
 
 void untyped_work::engine::with_companion(function_ref<void()> work) {
     require_open();
+    if (stopper) stopper->check_cancelled();
     context.take_deferred_locks();
-    while_attached(work);
+    try {
+        while_attached(work);
+    } catch (error const& failure) {
+        // Cancellation terminates the companion, because a session forgets a cancel request between its calls.
+        if (stopper && failure.code == errc::admin_shutdown) stopper->check_cancelled();
+        throw;
+    }
 }
 
 void untyped_work::engine::while_attached(function_ref<void()> work) {
