@@ -86,7 +86,8 @@ asio::awaitable<response> route(database const& db, request const& incoming, asi
         co_return reply(http::status::ok, std::to_string(std::get<0>(rows.front())) + " in stock");
     } else if (folder == "/orders/" && incoming.method() == http::verb::post) {
         auto const place_order = [&](database::transaction& tx) -> std::optional<std::int64_t> {
-            if (tx.run<take_one>("name"_arg = name) == 0) return std::nullopt;
+            std::size_t const changed_rows = tx.run<take_one>("name"_arg = name);
+            if (changed_rows == 0) return std::nullopt;
             return tx.insert(order{0, name});
         };
         auto const id = co_await db.async_transact(place_order, token);
@@ -203,6 +204,7 @@ int main(int count, char** arguments) try {
             io.stop();
         });
         io.run();
+        client.wait();
         outcome.get();
     } else {
         asio::signal_set signals(io, SIGINT, SIGTERM);

@@ -46,7 +46,7 @@ struct async_calls<Schema, true> {
         constexpr std::size_t count = (std::size_t{is_run_argument<std::decay_t<Arguments>>} + ... + 0);
         using last = std::tuple_element_t<total, std::tuple<into_view<void>, std::decay_t<Arguments>...>>;
         if constexpr (count + may_be_token<last> != total) {
-            static_assert(require_arguments<Arguments...>());
+            [[maybe_unused]] constexpr bool are_named = require_arguments<Arguments...>();  // It prints the diagnostic.
         } else {
             auto const bind = [&](auto&&... given) {
                 return bind_query<Query>(db, detail::owned_argument(std::forward<decltype(given)>(given))...);
