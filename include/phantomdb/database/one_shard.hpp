@@ -25,11 +25,14 @@ public:
         for (plan::plan_node const& step : plan.nodes) {
             if (step.kind == plan::operator_kind::insert) return false;  // The keys of its rows are not known.
             bool const is_scan = step.kind == plan::operator_kind::table_scan;
-            if (!is_scan && step.kind != plan::operator_kind::update) continue;
+            bool const is_erase = step.kind == plan::operator_kind::erase;
+            if (!is_scan && !is_erase && step.kind != plan::operator_kind::update) continue;
             query::relation const& r = q.relations[step.relation];
             table_shape const& table = *tables[r.table];
+            if (is_everywhere(table) && !is_scan) return false;
+            if (is_everywhere(table) || is_erase) continue;
             if (!table.has_primary_key()) return false;
-            home next = home_of(table);
+            home next = narrowed(home_of(table));
             if (!is_scan) {
                 auto const moves = [&](std::int16_t column) {
                     return std::ranges::count(q.list(r.assigned), column) != 0;
@@ -56,11 +59,29 @@ private:
     };
     struct home {
         record_shape const* root = nullptr;
-        growing_array<key_value> values;  ///< one for each column of the root's key
+        growing_array<key_value> values;  ///< one for each column of the shard key
+        std::string_view table{};  ///< The root's name, if a query names it. Two tables may have the same struct.
     };
 
     static constexpr bool is_by_key(plan::plan_node const& step) {
         return step.access == plan::access::primary_equal || step.access == plan::access::primary_range;
+    }
+
+    static constexpr bool is_everywhere(table_shape const& table) {
+        return table.placement == placed_everywhere::shape.name;
+    }
+
+    /// The shortest `shard_by` of a colocation group applies to all of its tables.
+    constexpr home narrowed(home const& group) const {
+        std::size_t width = group.values.size();
+        for (table_shape const* table : known_) {
+            if (!table->shard_key.empty() && has_same_root(home_of(*table), group))
+                width = std::min(width, table->shard_key.size());
+        }
+        return {group.root, growing_array<key_value>(width), group.table};
+    }
+    static constexpr bool has_same_root(home const& a, home const& b) {
+        return is_same(*a.root, *b.root) && a.table == b.table;
     }
 
     /// Without its values.
@@ -73,10 +94,11 @@ private:
             auto const parent = std::ranges::find_if(
                 known_, [&](table_shape const* one) { return is_same(*one->record, *reference.referenced); });
             if (parent == known_.end()) return {reference.referenced, growing_array<key_value>(width)};
+            if (is_everywhere(**parent)) continue;
             if ((*parent)->has_primary_key() && (*parent)->keys[0].columns == reference.referenced_columns)
                 return home_of(**parent, depth + 1);
         }
-        return {table.record, growing_array<key_value>(key.size())};
+        return {table.record, growing_array<key_value>(key.size()), table.name};
     }
 
     /// Returns false unless the expression has one value for the whole query. A key column has the value that its scan looks for.
@@ -118,9 +140,11 @@ constexpr bool have_one_home() {
 
 /// Whether all rows that the queries' plans read or change belong to one row: it is found by `=` on its whole primary key, and its children
 /// by `=` on the foreign key that their primary key begins with. Parameters of the same name count as the same value.
+/// If one of these tables states `shard_by`, `=` on those members is enough. Tables that are `placed_everywhere` may be
+/// read in any way, but not changed.
 ///
 /// Entries of indexes, and the rows that foreign keys are checked against, are not counted. A foreign key to a table that none of the
-/// queries names is taken to refer to its primary key.
+/// queries names is taken to refer to the primary key of a table that is not placed everywhere.
 template <auto const&... Queries>
     requires(sizeof...(Queries) > 0 &&
              ((query::compiled<Queries>::width > 0 || query::compiled<Queries>::changes) && ...))

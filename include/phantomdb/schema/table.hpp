@@ -74,6 +74,15 @@ struct renamed_shape {
     std::string_view name;
 };
 
+struct shard_key_shape {
+    array_view<std::int16_t> columns;
+};
+
+/// A value of SQL's table option `place`.
+struct placement_shape {
+    std::string_view name;
+};
+
 /// Everything there is to know of a table. One object a table type; its address is the table's identity.
 struct table_shape {
     std::string_view name;
@@ -228,6 +237,24 @@ struct renamed : detail::member_option<renamed_shape, Member, Name> {};
 template <auto Member>
 struct generated : detail::member_option<generated_shape, Member> {};
 
+/// Option of a table: rows that are equal in these members stay in one shard. The primary key must begin with them.
+template <auto... Members>
+struct shard_by {
+    using owners = detail::owners<Members...>;
+    static constexpr shard_key_shape shape{detail::ordinals<Members...>};
+    template <class Record>
+    static constexpr shard_key_shape shape_in{detail::ordinals_in<Record, Members...>};
+};
+
+/// Option of a table: every node of a cluster with shards stores the whole table.
+struct placed_everywhere {
+    static constexpr placement_shape shape{"everywhere"};
+};
+/// Option of a table: a row is stored in the region that the first member of `shard_by` names.
+struct placed_by_region {
+    static constexpr placement_shape shape{"by region"};
+};
+
 /// Options of a table: what keeps its rows (codec/engine.hpp has what each is good at). A table that names none is made with
 /// `btree`, and may be kept by any later.
 namespace engine {
@@ -326,6 +353,7 @@ constexpr bool owns_members_of() {
 }
 
 constexpr wording problem_of_table(table_shape const& table, bool owns_all_members);
+constexpr wording problem_of_sharding(table_shape const& table, std::size_t shard_keys, std::size_t placements);
 
 constexpr std::optional<schema::engine> engine_among(array_view<schema::engine> said) {
     return said.empty() ? std::nullopt : std::optional(said.front());
@@ -345,12 +373,21 @@ struct table : private detail::must_be_record<Record> {
     static constexpr auto engines = detail::shapes_among<schema::engine, Record, Options...>();
     static constexpr auto stated = detail::shapes_among<fact_shape, Record, Options...>();
     static constexpr auto checks = detail::shapes_among<check_shape, Record, Options...>();
-    static constexpr table_shape shape{Name.view(),    &record_of<Record>,
-                                       keys,           foreign_keys,
-                                       defaults,       numbered,
-                                       names,          detail::engine_among(engines),
-                                       engines.size(), stated,
-                                       checks};
+    static constexpr auto shard_keys = detail::shapes_among<shard_key_shape, Record, Options...>();
+    static constexpr auto placements = detail::shapes_among<placement_shape, Record, Options...>();
+    static constexpr table_shape shape{Name.view(),
+                                       &record_of<Record>,
+                                       keys,
+                                       foreign_keys,
+                                       defaults,
+                                       numbered,
+                                       names,
+                                       detail::engine_among(engines),
+                                       engines.size(),
+                                       stated,
+                                       checks,
+                                       shard_keys.empty() ? array_view<std::int16_t>() : shard_keys[0].columns,
+                                       placements.empty() ? std::string_view() : placements[0].name};
 
     /// The member that the database numbers, or null.
     static constexpr auto generated_member = detail::generated_among<Options...>::member;
@@ -361,6 +398,9 @@ struct table : private detail::must_be_record<Record> {
     /// Returns what is wrong with the table or with the predicate of one of its options.
     static constexpr wording first_problem() {
         wording problem = detail::problem_of_table(shape, owns_all_members);
+        if constexpr (!shard_keys.empty() || !placements.empty()) {
+            if (problem.empty()) problem = detail::problem_of_sharding(shape, shard_keys.size(), placements.size());
+        }
         [[maybe_unused]] auto const check = [&]<class Option>(type_list<Option>) {
             if (problem.empty()) problem = detail::problem_of_option<Option>(shape);
         };
@@ -484,6 +524,30 @@ constexpr wording problem_of_table(table_shape const& table, bool owns_all_membe
         }
     }
     return {};
+}
+
+/// Applies SQL's rules for the options `shard_by` and `place` to a table that is otherwise sound.
+constexpr wording problem_of_sharding(table_shape const& table, std::size_t shard_keys, std::size_t placements) {
+    std::string_view const name = table.name;
+    array_view<std::int16_t> const key = table.shard_key;
+    if (shard_keys > 1) return wording("phantomdb: table `", name, "` has more than one shard_by");
+    if (placements > 1) return wording("phantomdb: table `", name, "` has more than one placement");
+    if (shard_keys == 1) {
+        if (key.empty()) return wording("phantomdb: shard_by of table `", name, "` names no member");
+        if (table.placement == placed_everywhere::shape.name)
+            return wording("phantomdb: table `", name, "` is placed everywhere, so it cannot have shard_by");
+        if (!table.has_primary_key() || table.keys[0].columns.size() < key.size() ||
+            table.keys[0].columns.first(key.size()) != key) {
+            return wording("phantomdb: the primary key of table `", name, "` must begin with the members of shard_by");
+        }
+    }
+    if (table.placement != placed_by_region::shape.name) return {};
+    if (!key.empty()) {
+        member_shape const& region = table.record->members[key[0]];
+        if ((region.type.id == type_id::text || region.type.id == type_id::varchar) && region.enum_name.empty())
+            return {};
+    }
+    return wording("phantomdb: table `", name, "` is placed by region, so its shard_by must begin with a text member");
 }
 
 /// The place of the table that a foreign key refers to: the one over that struct with a unique key over those columns. Behind the

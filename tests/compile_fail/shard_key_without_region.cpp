@@ -1,0 +1,17 @@
+// expect: table `visits` is placed by region, so its shard_by must begin with a text member
+#include <phantomdb/schema/table.hpp>
+
+namespace pdb = phantomdb;
+
+struct visit {
+    int site;
+    int number;
+};
+using key = pdb::primary_key<&visit::site, &visit::number>;
+
+#ifdef PHANTOMDB_CONTROL
+using checked = pdb::table<"visits", visit, key, pdb::shard_by<&visit::site>>;
+#else
+using checked = pdb::table<"visits", visit, key, pdb::shard_by<&visit::site>, pdb::placed_by_region>;
+#endif
+static_assert(pdb::must_be_sound<checked>::done);
