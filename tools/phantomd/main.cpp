@@ -5,12 +5,12 @@
 #include <phantomdb/instance/archive/archive.hpp>
 #include <phantomdb/instance/configuration.hpp>
 #include <phantomdb/server/background_log.hpp>
-#include <phantomdb/server/cluster_log.hpp>
 #include <phantomdb/server/faults.hpp>
 #include <phantomdb/server/http/port.hpp>
 #include <phantomdb/server/http/service.hpp>
 #include <phantomdb/server/listener.hpp>
 #include <phantomdb/server/monitoring.hpp>
+#include <phantomdb/server/node_setup.hpp>
 #include <phantomdb/sql/scram_verifier.hpp>
 #include <phantomdb/value/named_time_zone.hpp>
 
@@ -323,12 +323,7 @@ void warn_of_vain_settings(command_line const& line, server::event_log& log) {
 
 /// What the command line and the configuration say of a cluster.
 std::optional<cluster::cluster_options> cluster_of(command_line& line) {
-    if (std::filesystem::exists(line.data)) {
-        sql::configuration const files(line.data.string(), {});
-        auto const settings = files.now();
-        for (auto const& [name, said] : settings->values) line.cluster.in_file(name, said.text);
-    }
-    auto made = cluster::read_cluster_options(line.cluster);
+    auto made = server::read_node_options(line.cluster, line.data);
     if (made && made->clients.empty() && !line.listening.addresses.empty()) {
         auto const first = env::parse_address(line.listening.addresses.front());
         if (first && first->port != 0 && !cluster::detail::is_any_host(first->host))
@@ -339,24 +334,14 @@ std::optional<cluster::cluster_options> cluster_of(command_line& line) {
 
 /// Opening replays the log, which can take a while: says so once a second.
 sql::instance open_store(command_line& line, server::event_log& log, server::background_log& background,
-                         server::cluster_log& cluster_events, server::http::service& web) {
+                         server::http::service& web) {
     sql::instance_options options;
     if (auto member = cluster_of(line)) {
-        log.write(log_level::info, "cluster node",
-                  {{"node", member->node}, {"cluster", member->name}, {"listen", member->listen}});
-        cluster::replica_options replica;
-        replica.cluster = std::move(*member);
-        replica.on_event = [&cluster_events, &line](cluster::replica_event const& event) {
-            cluster_events.write(event);
-            // A node that cannot take part must not look as if it did.
-            if (event.what != cluster::replica_event::kind::failed) return;
+        // A node that cannot take part must not look as if it did.
+        options.replica = server::logged_replica(std::move(*member), log, [&line] {
             line.node_failed = true;
             ::kill(::getpid(), SIGTERM);
-        };
-        replica.on_transport_event = [&cluster_events](cluster::transport_event const& event) {
-            cluster_events.write(event);
-        };
-        options.replica = std::make_shared<cluster::replica_options const>(std::move(replica));
+        });
     }
     options.synchronous_commit = line.synchronous_commit;
     options.settings = settings_of(line);
@@ -468,8 +453,7 @@ int serve(command_line& line, server::event_log& log) {
     };
 
     server::background_log background(log);
-    server::cluster_log cluster_events(log);
-    sql::instance store = open_store(line, log, background, cluster_events, web);
+    sql::instance store = open_store(line, log, background, web);
     std::optional<server::fault_source> faults;
     if (line.fault_seed) {  // at once: opening has removed the mark, and this writes it again
         faults.emplace(fault_options_of(line), line.data);
