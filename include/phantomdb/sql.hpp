@@ -13,6 +13,7 @@
 #pragma GCC diagnostic ignored "-Wsign-conversion"  // as in phantomdb.hpp
 
 #include <phantomdb/phantomdb.hpp>
+#include <phantomdb/server/program_node.hpp>
 #include <phantomdb/server/serve.hpp>
 #include <phantomdb/sql/composed_query.hpp>
 #include <phantomdb/sql/connection.hpp>

@@ -76,6 +76,7 @@
 #include <phantomdb/server/listener.ipp>
 #include <phantomdb/server/message.ipp>
 #include <phantomdb/server/monitoring.ipp>
+#include <phantomdb/server/program_node.ipp>
 #include <phantomdb/server/reply.ipp>
 #include <phantomdb/server/scram.ipp>
 #include <phantomdb/server/serve.ipp>

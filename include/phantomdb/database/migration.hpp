@@ -1,6 +1,6 @@
 /// @file Defines `migrate`: how a stored database becomes what a program's schema says, as far as nothing can be lost.
 ///
-/// Tables, columns, indexes, constraints, enum types and their labels are added if they are missing. Columns are added where rows that are already there
+/// Tables, columns, indexes, constraints, shard keys, enum types and their labels are added if they are missing. Columns are added where rows that are already there
 /// have a value for them: the member is optional, or the table has a `default_value` for it. Nothing is ever dropped,
 /// rewritten or converted: where that would be needed, the error says what differs and what to do. One thing can be
 /// allowed: to move tables and indexes to the engine the program names (`migration_options::change_engines`).
@@ -10,6 +10,8 @@
 
 #include <phantomdb/catalog/quoting.hpp>
 #include <phantomdb/database/bound_schema.hpp>
+#include <phantomdb/database/stored_placement.hpp>
+#include <phantomdb/instance/cluster_node.hpp>
 #include <phantomdb/instance/data_directory.hpp>
 #include <phantomdb/instance/feed_rules.hpp>
 #include <phantomdb/schema/relation_name.hpp>
@@ -35,6 +37,7 @@ namespace phantomdb {
 struct migration_options {
     /// Rewrite tables and indexes that another engine keeps than the program says. Nobody else may write them meanwhile.
     bool change_engines = false;
+    cluster_node const* node = nullptr;  ///< It is null unless the directory is a node of a cluster.
 };
 
 inline schema::object_id find_home(schema::catalog const& catalog, database_place const& place) {
@@ -76,6 +79,7 @@ public:
             changed |= add_sequence(table, *shape, static_cast<bool>(found));
             changed |= add_indexes(table, *shape, static_cast<bool>(found));
             changed |= add_checks(table, *shape, static_cast<bool>(found));
+            changed |= add_placement(table, *shape, static_cast<bool>(found));
             if (changed) edit_.put(std::move(table));
         }
         for (table_shape const* shape : shapes) add_foreign_keys(*shape, shapes);
@@ -92,6 +96,7 @@ public:
         auto const refresh = [&] { transaction_.refresh_snapshot(); };
         if (stored_.pair_with_snapshot(from_, refresh) != from_) throw exec::definitions_moved();
         exec::stored_catalog::write(transaction_, *from_, *next, defined_.objects);
+        if (options_.node != nullptr) options_.node->prepare_schema_change(transaction_, *next, defined_);
         move();
         fill(*next);
         validate_checks();
@@ -113,7 +118,7 @@ private:
 
     schema::table_descriptor new_table(table_shape const& shape) {
         schema::table_descriptor table;
-        table.id = stored_.new_id();
+        table.id = stored_.new_id(transaction_, 1);
         table.schema = home_;
         table.schema_name = place_.schema;
         table.name = shape.name;
@@ -188,7 +193,7 @@ private:
                             "type \"" + std::string(member.enum_name) + "\" already exists, and is not an enum");
             schema::type_descriptor type = stored ? *stored : schema::type_descriptor{};
             if (!stored) {
-                type.id = stored_.new_id(2);  // The second id is that of its array.
+                type.id = stored_.new_id(transaction_, 2);  // The second id is that of its array.
                 type.schema = home_;
                 type.schema_name = place_.schema;
                 type.labels.name = member.enum_name;
@@ -273,7 +278,7 @@ private:
                              "Drop the default with ALTER TABLE, or change the program.");
         }
         schema::sequence_descriptor sequence;
-        sequence.id = stored_.new_id();
+        sequence.id = stored_.new_id(transaction_, 1);
         sequence.schema = table.schema;
         sequence.schema_name = table.schema_name;
         sequence.name = schema::free_name(table.name, column.name, "seq",
@@ -287,6 +292,7 @@ private:
         column.default_expression = "nextval('" + std::to_string(sequence.id) + "'::oid)";
         column.generated = schema::generation::by_default_as_identity;
         if (has_rows) counted_.push_back({table.id, sequence.id, static_cast<std::size_t>(ordinal)});
+        exec::sequence_states::begin_with(transaction_, sequence.id, {sequence.start, false});
         edit_.put(std::move(sequence));
         return true;
     }
@@ -314,7 +320,7 @@ private:
                 throw_difference(shape, "its primary key is another one", "Change the program's primary_key.");
             }
             schema::index_descriptor index;
-            index.id = stored_.new_id();
+            index.id = stored_.new_id(transaction_, 1);
             index.unique = key.unique;
             index.primary = key.primary;
             index.method = key.method.value_or(schema::engine::btree);

@@ -30,6 +30,28 @@ struct client_options {
     time_limit deadline{};
 };
 
+/// The options that make a program a node of a cluster. They need <phantomdb/sql.hpp>. Those up to `tls_key` mean what
+/// phantomd's flags mean, and `phantomdb.conf` supplies the empty ones. See docs/guides/cluster-programs.md.
+struct node_options {
+    std::int64_t node = 0;    ///< This node's id, from 1.
+    std::string peers{};      ///< The initial members, including this node: "1=host:port,2=host:port,3=host:port".
+    std::string join{};       ///< For a later node, instead of `peers`: the addresses of members, with commas between.
+    std::string listen{};     ///< Where to listen for other nodes. The default is this node's address in `peers`.
+    std::string advertise{};  ///< Where other nodes reach this one, if that is another address.
+    std::string clients{};    ///< Where SQL clients reach this node, if the program calls `serve`.
+    std::string name{};       ///< The cluster's name. The default is "phantomdb".
+    std::string place{};      ///< This node's locality, as "region/zone".
+    std::string tls_ca{}, tls_cert{}, tls_key{};  ///< These PEM files are required unless all addresses are loopback.
+    int shard_copies = 0;    ///< Enables shards with this many replicas each, unless the cluster has shards already.
+    std::string settings{};  ///< These lines have the syntax of `phantomdb.conf`, and override that file.
+    /// The longest wait of `open` for the cluster, and then for the tables. Zero means no limit.
+    time_limit timeout{60'000};
+    bool logs = false;  ///< Logs elections and other events on standard error. Errors are always logged.
+
+    /// Returns true if any option other than `timeout` and `logs` is set.
+    bool is_requested() const;
+};
+
 /// What can be chosen when a database is opened.
 struct open_options {
     std::string database = "postgres";  ///< The database that has the tables, unless a URL names it.
@@ -41,6 +63,7 @@ struct open_options {
     time_limit lock_timeout{};       ///< Zero means no limit.
     std::size_t async_threads = 10;  ///< The largest number of asynchronous calls that run at once.
     client_options client{};
+    node_options cluster{};
 };
 
 }  // namespace phantomdb

@@ -4,6 +4,8 @@
 #include <phantomdb/base/array_view.hpp>
 #include <phantomdb/base/per_thread.hpp>
 #include <phantomdb/database/migration.hpp>
+#include <phantomdb/database/node_opener.hpp>
+#include <phantomdb/database/node_transactions.hpp>
 #include <phantomdb/database/remote.hpp>
 #include <phantomdb/database/schema_binding.hpp>
 #include <phantomdb/database/typed_reads.hpp>
@@ -20,6 +22,13 @@
 #include <utility>
 
 namespace phantomdb {
+
+bool node_options::is_requested() const {
+    auto const texts = {&peers, &join,   &listen,   &advertise, &clients, &name,
+                        &place, &tls_ca, &tls_cert, &tls_key,   &settings};
+    return node != 0 || shard_copies != 0 ||
+           std::ranges::any_of(texts, [](auto const* text) { return !text->empty(); });
+}
 
 struct untyped_database::state {
     std::shared_ptr<data_directory> directory;
@@ -73,6 +82,16 @@ inline void pause_before(int attempt) {
     std::this_thread::sleep_for(std::chrono::microseconds(std::uniform_int_distribution<int>(0, most)(random)));
 }
 
+inline bool needs_migration(error const& failure) {
+    return failure.code == errc::undefined_table || failure.code == errc::undefined_column ||
+           failure.code == errc::undefined_object;
+}
+
+[[noreturn]] inline void refuse_cluster_options() {
+    throw error(errc::invalid_parameter_value, "cluster options need the path of a directory")
+        .with_hint("Pass them to the first `open` of the node's directory.");
+}
+
 void refuse_on_server() {
     throw error(errc::feature_not_supported, "this call is not supported for a database that was opened by a URL")
         .with_hint("Sagas in C++, analyze, step, backup, check and serve need a directory.");
@@ -91,19 +110,48 @@ untyped_database::untyped_database(std::shared_ptr<data_directory> directory, op
     : shared_(std::make_shared<state>(std::move(directory), std::move(options), shapes)) {
     std::shared_ptr<data_directory> node;
     auto& parts = shared_->serving(simulation_hooks::purpose::opening, node)->parts();
+    open_options const& chosen = shared_->options;
+    if (chosen.cluster.is_requested() && !typed_writes_anywhere(parts)) detail::refuse_cluster_options();
     if (parts.typed_databases.fetch_add(1) > 0) parts.let_definitions_change();
-    if (shared_->options.migrate) {
-        auto work = parts.begin({});
-        migrate(*parts.catalog, work, {shared_->options.database, shared_->options.schema}, shapes,
-                {shared_->options.change_engines});
+    auto const prepare_tables = [&](time_limit lock_timeout) {
+        if (chosen.migrate) {
+            auto work = detail::begin_routed(parts);
+            work.set_lock_timeout(lock_timeout);
+            migrate(*parts.catalog, work, place(), shapes, {chosen.change_engines, cluster_node::of(parts)});
+        }
+        // This reports what differs now, not at the first query.
+        detail::require_placement(begin(mvcc::isolation::read_committed).parts().tables());
+    };
+    if (!typed_writes_anywhere(parts)) {
+        prepare_tables({});
+        return;
     }
-    static_cast<void>(begin(mvcc::isolation::read_committed));  // reports what differs now, not at the first query
+    bool const awaits_migration = !chosen.migrate && chosen.cluster.is_requested();
+    detail::cluster_deadline const deadline(chosen.cluster.timeout);
+    deadline.retry(
+        [&] {
+            parts.group.await_reads();
+            prepare_tables(deadline.remaining());
+        },
+        [&](error const& failure) {
+            return detail::is_transient(failure) || (awaits_migration && detail::needs_migration(failure));
+        });
 }
 
 untyped_database untyped_database::open(std::string const& location, open_options options,
                                         array_view<table_shape const*> shapes) {
-    if (remote_database::connect != nullptr &&
-        (location.starts_with("postgresql:") || location.starts_with("postgres:"))) {
+    bool const is_url = location.starts_with("postgresql:") || location.starts_with("postgres:");
+    if (options.cluster.is_requested()) {
+        if (is_url) detail::refuse_cluster_options();
+        if (detail::open_cluster_node == nullptr) {
+            throw error(errc::feature_not_supported,
+                        "this program cannot be a node of a cluster without the SQL library")
+                .with_hint("Include <phantomdb/sql.hpp> and link phantomdb::sql.");
+        }
+        auto node = detail::open_cluster_node(location, options.cluster);
+        return {std::move(node), std::move(options), shapes};
+    }
+    if (remote_database::connect != nullptr && is_url) {
         auto remote = remote_database::connect(location, options, shapes);
         untyped_database db;
         db.shared_ = std::make_shared<state>(nullptr, std::move(options), shapes);
@@ -126,9 +174,9 @@ untyped_work untyped_database::begin(mvcc::isolation level) const {
     std::shared_ptr<data_directory> node;
     auto const& directory = shared_->serving(simulation_hooks::purpose::transaction, node);
     auto& parts = directory->parts();
-    if (parts.group.await_reads) parts.group.await_reads();
+    detail::catch_up_for_transaction(parts, level);
     std::optional<exec::sql_transaction> begun;
-    auto catalog = parts.catalog->pair_with_snapshot(nullptr, [&] { begun.emplace(parts.begin(how)); });
+    auto catalog = parts.catalog->pair_with_snapshot(nullptr, [&] { begun.emplace(detail::begin_routed(parts, how)); });
     auto bound = shared_->binding->over(*catalog);
     return untyped_work(std::make_unique<untyped_work::engine>(directory, shared_->binding, std::move(bound),
                                                                std::move(catalog), std::move(*begun)));

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <phantomdb/database/migration.hpp>
+#include <phantomdb/database/node_transactions.hpp>
 #include <phantomdb/database/remote.hpp>
 #include <phantomdb/database/schema_binding.hpp>
 #include <phantomdb/database/untyped_feed.hpp>
@@ -95,20 +96,21 @@ untyped_feed open_feed(untyped_database const& db, array_view<table_shape const*
     return feed;
 }
 
-void keep_changes(untyped_database const& db, table_shape const& shape, time_limit period) {
+namespace {
+
+void store_feed_period(untyped_database const& db, table_shape const& shape, std::int64_t seconds) {
     table_shape const* const shapes[] = {&shape};
-    std::int64_t const seconds = period.count < 0 ? -1 : period.count / 1000 + (period.count % 1000 != 0);
-    if (auto* const server = db.remote()) return server->keep_changes(shape, seconds);
     auto& parts = db.directory()->parts();
     for (;;) {
-        exec::sql_transaction transaction = parts.begin({});
+        detail::catch_up_with_leader(parts);
+        exec::sql_transaction transaction = detail::begin_routed(parts);
         auto const refresh = [&] { transaction.refresh_snapshot(); };
         auto const catalog = parts.catalog->pair_with_snapshot(nullptr, refresh);
         schema::table_descriptor table =
             *bind_schema(*catalog, find_home(*catalog, db.place()), shapes)->tables[0].stored->table;
         if (table.feed.keep_seconds == seconds) return;
         set_keep_seconds(*catalog, table, seconds);
-        if (parts.group.refuse_writes) parts.group.refuse_writes();
+        detail::require_writable(parts, transaction);
         parts.let_definitions_change();
         transaction.lock(exec::table_lock_key(table.id));
         schema::catalog_edit edit(*catalog);
@@ -122,8 +124,19 @@ void keep_changes(untyped_database const& db, table_shape const& shape, time_lim
         }
         if (parts.catalog->pair_with_snapshot(catalog, refresh) != catalog) continue;
         exec::stored_catalog::write(transaction, *catalog, *next, defined.objects);
+        if (auto const* const node = cluster_node::of(parts)) node->prepare_schema_change(transaction, *next, defined);
         return parts.catalog->commit(transaction, std::move(next), defined);
     }
+}
+
+}  // namespace
+
+void keep_changes(untyped_database const& db, table_shape const& shape, time_limit period) {
+    std::int64_t const seconds = period.count < 0 ? -1 : period.count / 1000 + (period.count % 1000 != 0);
+    if (auto* const server = db.remote()) return server->keep_changes(shape, seconds);
+    auto const store = [&] { store_feed_period(db, shape, seconds); };
+    if (!typed_writes_anywhere(db.directory()->parts())) return store();
+    detail::cluster_deadline(node_options().timeout).retry(store, detail::is_transient);
 }
 
 }  // namespace phantomdb

@@ -4,6 +4,7 @@
 /// transaction is; each node has another engine, with the workers.
 #pragma once
 
+#include <phantomdb/database/node_transactions.hpp>
 #include <phantomdb/database/untyped_saga.hpp>
 #include <phantomdb/database/work_engine.hpp>
 #include <phantomdb/instance/sagas/control.hpp>
@@ -50,6 +51,7 @@ struct untyped_saga::engine {
         try {
             define(parts());
         } catch (error const& failure) {
+            if (typed_writes_anywhere(parts()) && detail::is_transient(failure)) return;  // The first write stores it.
             if (failure.code != errc::read_only_sql_transaction) throw;
         }
     }
@@ -88,16 +90,16 @@ struct untyped_saga::engine {
         return is_checked && stored.is_typed && stored.steps == wanted.steps && stored.policy == wanted.policy;
     }
 
-    /// Stores the definition, also after it was dropped or another version has stored its own. A node that does not lead only checks
-    /// it, and stores it when it first writes.
+    /// Stores the definition, also after it was dropped or another version has stored its own. A follower that cannot
+    /// write only checks it.
     /// `patience`: for a caller whose own transaction may hold what a step waits for; the lock table cannot see that circle. 40001 then.
     void define(data_directory::engine& node, mvcc::interrupt* cancel = nullptr, time_limit patience = {}) {
         exec::sql_view const view = node.view();
         auto const stored = sagas::read_definition(view, sagas::definition_key(wanted.database, wanted.name));
         if (stored && is_in_force(*stored)) return;
         if (checked(view, stored) != stored) {
-            if (node.group.refuse_writes) node.group.refuse_writes();
-            exec::sql_transaction transaction = node.begin({});
+            exec::sql_transaction transaction = detail::begin_routed(node);
+            detail::require_writable(node, transaction);
             transaction.set_cancel(cancel);
             transaction.set_lock_timeout(patience);
             std::optional<sagas::definition> locked;
@@ -121,7 +123,9 @@ struct untyped_saga::engine {
         bool const is_own = node.simulation ? node.simulation == parts().simulation : work.directory() == directory;
         if (!is_own || work.place().database != database_name)
             throw error(errc::invalid_parameter_value, "the transaction is of another database than the saga");
-        if (node.group.refuse_writes) node.group.refuse_writes();
+        work.parts().require_open();
+        detail::catch_up_with_leader(node);  // Records are read before they are locked.
+        detail::require_writable(node, work.parts().transaction);
         exec::sql_transaction& transaction = work.parts().for_sagas();
         // With a share of the lock it would wait for itself.
         if (!transaction.holds(sagas::definition_key(wanted.database, wanted.name), mvcc::lock_mode::key_share))

@@ -1,11 +1,13 @@
 /// @file Defines what database/untyped_work.hpp declares.
 #pragma once
 
+#include <phantomdb/database/node_transactions.hpp>
 #include <phantomdb/database/remote.hpp>
 #include <phantomdb/database/row_draft.hpp>
 #include <phantomdb/database/typed_reads.hpp>
 #include <phantomdb/database/work_engine.hpp>
 #include <phantomdb/schema/materialized.hpp>
+#include <phantomdb/table/lock_batches.hpp>
 
 #include <boost/unordered/unordered_flat_set.hpp>
 
@@ -46,6 +48,25 @@ struct untyped_work::changes::statement {
     std::string erased{}, ordered{};
     std::optional<exec::sql_view> first_view{};  // before any trigger has run
     unsigned begun_events = 0;                   // bits of `schema::trigger_event`
+    std::size_t inserts_in_a_row = 0;
+    std::optional<exec::deferred_key_locks> key_locks{};
+
+    /// Lets a long insert on a follower lock its keys in batches, as COPY does. SERIALIZABLE needs each lock at once
+    /// to tell a conflict from a duplicate, and triggers and rules may run statements that rely on their locks.
+    void batch_key_locks() {
+        constexpr std::size_t first_batched_row = 16;
+        if (key_locks) return key_locks->settle_if_many();
+        if (++inserts_in_a_row != first_batched_row || !transaction.is_remote()) return;
+        bool const runs_sql = !table.stored->table->triggers.empty() || table.has_rules || !table.defaults.empty();
+        if (!runs_sql && transaction.level() != mvcc::isolation::serializable &&
+            exec::takes_locks_in_batches(transaction))
+            key_locks.emplace(transaction, *table.stored);
+    }
+    void take_batched_locks() {
+        if (key_locks) key_locks->settle();
+        key_locks.reset();
+        inserts_in_a_row = 0;
+    }
 
     /// Fires BEFORE STATEMENT triggers, once for each event.
     void begin_rows(exec::trigger_events& events, schema::trigger_event event, array_view<std::int16_t> members) {
@@ -107,6 +128,7 @@ struct untyped_work::changes::statement {
         return true;
     }
     void insert_draft() {
+        batch_key_locks();
         if (complete_draft()) writer.insert(*table.stored, draft.row());
     }
 
@@ -254,6 +276,7 @@ bool untyped_work::changes::erase(array_view<nullable_datum> key) {
 }
 
 datum untyped_work::changes::save(array_view<nullable_datum> row, array_view<std::int16_t> members) {
+    statement_.take_batched_locks();  // Only under its lock is a key known to be free.
     table_shape const& shape = *statement_.table.shape;
     exec::sql_transaction& transaction = statement_.transaction;
     std::size_t const member = shape.generated.empty() ? 0 : static_cast<std::size_t>(shape.generated[0].column);
@@ -320,7 +343,8 @@ void untyped_work::change(table_shape const& table, function_ref<void(changes&)>
     exec::sql_transaction& transaction = work.transaction;
     if (auto const& simulation = work.from->parts().simulation) simulation->before_change(table);
     detail::raised_flag const changing(work.is_changing);
-    if (auto const& refuse = work.from->parts().group.refuse_writes) refuse();
+    detail::catch_up_for_statement(work.from->parts(), transaction);
+    detail::require_writable(work.from->parts(), transaction);
     work.refresh();
     bound_table const& bound = work.lock_for_writing(table);
     // Rules that SQL computes may leave the transaction with another copy of the same definitions.
@@ -333,6 +357,7 @@ void untyped_work::change(table_shape const& table, function_ref<void(changes&)>
         auto const undo = [&] {
             transaction.rollback_to(savepoint);
             transaction.release(savepoint);
+            detail::return_sequence_values(transaction);
             if (!defined_before) return;
             work.context.defined = *defined_before;  // a trigger may have defined something
             work.context.catalog = catalog_kept;
@@ -344,14 +369,21 @@ void untyped_work::change(table_shape const& table, function_ref<void(changes&)>
             if (triggers) running.first_view.emplace(transaction.view());
             changes made(running);
             make(made);
+            running.take_batched_locks();
             if (triggers) triggers->end_changes(running.writer.turn());
             running.writer.finish();
             if (triggers) triggers->keep();
             transaction.release(savepoint);
+            detail::return_sequence_values(transaction);
             return;
         } catch (mvcc::statement_restart const&) {
             undo();
             transaction.refresh_snapshot();
+        } catch (error const& failure) {
+            undo();
+            // A sequence stores its state in a transaction of its own, which fails so when leadership has just moved.
+            if (failure.code == errc::read_only_sql_transaction) transaction.require_own_epoch();
+            throw;
         } catch (...) {
             undo();
             throw;
@@ -363,6 +395,7 @@ void untyped_work::find(table_shape const& table, array_view<nullable_datum> key
     if (remote_) return remote_->find(table, key, use);
     parts().require_open();
     detail::before_find(engine_->from->parts(), table, key);
+    detail::catch_up_for_statement(engine_->from->parts(), engine_->transaction);
     engine_->refresh();
     detail::find_row(engine_->tables().of(table), engine_->transaction, key, use);
 }
@@ -373,6 +406,7 @@ void untyped_work::read(array_view<table_shape const*> tables, std::span<schema:
     parts().require_open();
     if (auto const& simulation = engine_->from->parts().simulation; simulation && !engine_->is_changing)
         simulation->before_read(tables, {});
+    if (!engine_->is_changing) detail::catch_up_for_statement(engine_->from->parts(), engine_->transaction);
     engine_->refresh();
     detail::put_layouts(engine_->tables(), tables, uses, layouts);
     detail::raised_flag const reading(engine_->is_reading);
@@ -388,6 +422,14 @@ void untyped_work::commit() {
     parts().refuse_step();
     engine_->require_open();
     engine_->refuse_running_statement();
+    if (auto const& checks = engine_->context.checks; checks && !checks->waiting.empty()) {
+        try {
+            detail::catch_up_with_leader(engine_->from->parts());  // Deferred foreign keys need the newest parents.
+        } catch (...) {
+            engine_->roll_back();
+            throw;
+        }
+    }
     auto const& simulation = engine_->from->parts().simulation;
     if (!simulation) return engine_->commit();
     simulation->end_transaction(engine_->transaction.has_writes(), [&] { engine_->commit(); }, [&] { rollback(); });

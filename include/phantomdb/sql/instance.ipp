@@ -9,6 +9,7 @@
 #include <phantomdb/sql/follower_sessions.hpp>
 #include <phantomdb/sql/instance_state.hpp>
 #include <phantomdb/sql/monitor/records.hpp>
+#include <phantomdb/sql/replica_node.hpp>
 #include <phantomdb/sql/replicated_instance.hpp>
 #include <phantomdb/sql/sagas/service.hpp>
 #include <phantomdb/sql/session/core.hpp>
@@ -279,7 +280,9 @@ namespace {
 
 std::unique_ptr<data_directory> open_with_sql(std::string const& directory, instance_options const& options) {
     auto parts = std::make_unique<data_directory::engine>();
-    parts->sql_part = std::make_shared<instance::shared_state>(*parts, directory, options);
+    auto const shared = std::make_shared<instance::shared_state>(*parts, directory, options);
+    parts->sql_part = shared;
+    if (options.replica) cluster_node::install(*parts, std::make_unique<replica_node>(*shared));
     return std::make_unique<data_directory>(std::move(parts));
 }
 
@@ -313,6 +316,18 @@ bool agrees(instance::shared_state const& there, instance_options const& options
 
 }  // namespace
 
+std::unique_ptr<data_directory> open_unshared(std::string const& directory, instance_options options) {
+    try {
+        return open_with_sql(directory, options);
+    } catch (error const& e) {
+        if (e.code != errc::data_corrupted || !options.replica || !has_others(options.replica->cluster)) throw;
+        auto anew = std::make_shared<cluster::replica_options>(*options.replica);
+        anew->begins_anew = e.message + (e.detail.empty() ? "" : ": " + e.detail);
+        options.replica = std::move(anew);
+        return open_with_sql(directory, options);
+    }
+}
+
 instance instance::open(std::filesystem::path const& directory, instance_options options) {
     if (!options.create && !std::filesystem::exists(directory / "log")) {
         throw error(errc::io_error, "there is no database in \"" + directory.string() + "\"");
@@ -321,15 +336,7 @@ instance instance::open(std::filesystem::path const& directory, instance_options
     bool is_new = false;
     auto home = data_directory::share(directory.string(), [&] {
         is_new = true;
-        try {
-            return open_with_sql(directory.string(), options);
-        } catch (error const& e) {
-            if (e.code != errc::data_corrupted || !options.replica || !has_others(options.replica->cluster)) throw;
-            auto anew = std::make_shared<cluster::replica_options>(*options.replica);
-            anew->begins_anew = e.message + (e.detail.empty() ? "" : ": " + e.detail);
-            options.replica = std::move(anew);
-            return open_with_sql(directory.string(), options);
-        }
+        return open_unshared(directory.string(), options);
     });
     instance made = join(std::move(home), options);
     if (!is_new && !agrees(*made.state_, options)) {

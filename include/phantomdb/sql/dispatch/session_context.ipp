@@ -5,6 +5,7 @@
 #include <phantomdb/sql/define/reservable.hpp>
 #include <phantomdb/sql/define/temporary.hpp>
 #include <phantomdb/sql/session/core.hpp>
+#include <phantomdb/sql/shards/schema_changes.hpp>
 #include <phantomdb/sql/shards/table_places.hpp>
 
 #include <utility>
@@ -47,12 +48,7 @@ exec::sql_transaction session_context::begin_apart(mvcc::transaction_options how
 schema::catalog_edit& session_context::edit() {
     if (context_->edit) return *context_->edit;
     if (read_only) throw refuse_writing("cannot change the schema in a read-only transaction");
-    if (auto const node = shared.replica ? shared.replica->outdated_node() : raft::nobody; node != raft::nobody) {
-        throw error(errc::object_not_in_prerequisite_state,
-                    "cannot change the schema while the cluster is being upgraded")
-            .with_detail("Node " + std::to_string(node) + " is of an older version, which could not read the change.")
-            .with_hint("Upgrade that node, or stop it until it is upgraded.");
-    }
+    if (shared.replica) ddl::require_upgraded_nodes(*shared.replica);
     return context_->edit.emplace(*context_->catalog);
 }
 

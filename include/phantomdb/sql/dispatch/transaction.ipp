@@ -1,5 +1,6 @@
 #include <phantomdb/catalog/role_rights.hpp>
 #include <phantomdb/cluster/replica.hpp>
+#include <phantomdb/instance/cluster_node.hpp>
 #include <phantomdb/instance/sagas/board.hpp>
 #include <phantomdb/instance/setting_groups.hpp>
 #include <phantomdb/sql/define/index_build.hpp>
@@ -82,7 +83,8 @@ void session_core::look_at_group() {
     if (!shared.replica) return;
     bool const followed = follows;
     bool const leads = shared.replica->takes_writes();
-    bool const wants_to = settings.active().writes_anywhere || (leads && outlives_leadership);
+    bool const wants_to = settings.active().writes_anywhere || (leads && outlives_leadership) ||
+                          (is_attached() && typed_writes_anywhere(shared.engine));
     // Workers run on the node that leads, and the debugger looks for waits in this node's lock table.
     serves = wants_to && !options.is_worker && !is_debugged && (leads || shared.replica->leader_takes_calls());
     follows = !leads && !serves;
@@ -256,19 +258,19 @@ void session_core::forget_indexes() {
 }
 
 void session_core::attach(transaction_context& typed) {
+    context_ = &typed;
     if (block == block_state::idle) begin(block_state::block);
     if (own_context_.transaction) {  // The program has used the session directly since it was last attached.
         own_context_.rollback();
         own_context_.transaction.reset();
         own_context_.finish();
     }
-    context_ = &typed;
     typed.ensure_checks();
     level = transaction()->level();
     level_name = level == mvcc::isolation::serializable      ? "serializable"
                  : level == mvcc::isolation::repeatable_read ? "repeatable read"
                                                              : "read committed";
-    if (std::exchange(serves, false)) follows = transaction()->epoch() == 0;  // a program's transaction is never remote
+    if (!typed_writes_anywhere(shared.engine) && std::exchange(serves, false)) follows = transaction()->epoch() == 0;
     read_only = read_only || follows || transaction()->is_read_only();
     for (auto const& [sequence, taken] : typed.numbers.by_sequence) numbers_taken.by_sequence[sequence] = taken;
     if (typed.numbers.last != 0) numbers_taken.last = typed.numbers.last;

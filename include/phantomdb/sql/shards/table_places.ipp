@@ -7,6 +7,7 @@
 #include <phantomdb/sql/replicated_instance.hpp>
 #include <phantomdb/sql/session/session_context.hpp>
 #include <phantomdb/sql/shards/families.hpp>
+#include <phantomdb/sql/shards/schema_changes.hpp>
 #include <phantomdb/sql/shards/table_places.hpp>
 
 #include <algorithm>
@@ -107,8 +108,13 @@ void check_place_options(schema::table_descriptor const& table) {
 void update_places(session_context& session, schema::catalog const& before, schema::catalog const& after,
                    schema::changed_objects const& changes) {
     if (!session.shared.replicated) return;
-    auto& transaction = *session.transaction();
-    bool const has_shards = !session.shared.replicated->shards().map()->empty();
+    update_shard_map(session.shared, *session.transaction(), session.committed_catalog(), before, after, changes);
+}
+
+void update_shard_map(instance::shared_state& node, exec::sql_transaction& transaction,
+                      schema::catalog const& committed, schema::catalog const& before, schema::catalog const& after,
+                      schema::changed_objects const& changes) {
+    bool const has_shards = !node.replicated->shards().map()->empty();
     // The transaction may have placed the parent itself.
     auto const root_of = [&](schema::object_id object) {
         auto const root = transaction.latest(cluster::place_key(object));
@@ -129,7 +135,7 @@ void update_places(session_context& session, schema::catalog const& before, sche
             for (auto const& [object, engine] : is) {
                 if (!was.contains(object)) cluster::place_new_object(transaction, object, 0);
             }
-        } else if (has_shards && !session.committed_catalog().table(id)) {
+        } else if (has_shards && !committed.table(id)) {
             schema::object_id const parent = parent_of(after, *table);
             if (parent != 0) cluster::place_new_object(transaction, id, root_of(parent));
         }
