@@ -3,7 +3,7 @@
 
 #include <phantomdb/schema/catalog.hpp>
 #include <phantomdb/schema/catalog_enums.hpp>
-#include <phantomdb/table/sequences.hpp>
+#include <phantomdb/table/remote_counters.hpp>
 #include <phantomdb/value/format_settings.hpp>
 #include <phantomdb/value/modifier.hpp>
 #include <phantomdb/value/text_io.hpp>
@@ -53,7 +53,7 @@ inline std::optional<value> plain_default(schema::column_descriptor const& colum
     if (column.sequence != 0 && expression.starts_with("nextval(")) {
         auto const sequence = catalog.sequence(column.sequence);
         if (!sequence) return std::nullopt;
-        return value(column.type, datum{sequences.next(*sequence, caller)});
+        return value(column.type, datum{sequence_access(sequences, *caller).next(*sequence)});
     }
     auto const text = detail::constant_text(expression, column.type.id);
     if (!text) return std::nullopt;
