@@ -12,6 +12,7 @@
 #include <phantomdb/query/lower_changes.hpp>
 #include <phantomdb/query/lower_common_tables.hpp>
 #include <phantomdb/query/lower_expression.hpp>
+#include <phantomdb/query/lower_set_types.hpp>
 #include <phantomdb/query/lower_shaped.hpp>
 #include <phantomdb/query/lower_sources.hpp>
 #include <phantomdb/query/lower_window.hpp>
@@ -33,7 +34,7 @@ constexpr clauses lowering::clauses_of(node root) {
     for (std::size_t i = verbs.size(); i-- > 0;) {
         node at = verbs[i];
         term const& verb = terms_[at];
-        if (verb.absent && verb.kind != term_kind::join && verb.kind != term_kind::after) continue;
+        if (verb.absent && !names_table(verb) && verb.kind != term_kind::after) continue;
         auto parts = children(at);
         auto append = [&](growing_array<node>& into) { into.append(array_view(parts).subspan(1)); };
         if (combined && verb.kind != term_kind::set_operation && verb.kind != term_kind::order_by &&
@@ -98,6 +99,7 @@ constexpr clauses lowering::clauses_of(node root) {
     for (auto const* among : {&said.select, &said.having, &said.order_by}) {
         for (node at : *among) said.grouped = said.grouped || has_aggregate(at);
     }
+    position_ = said.having.empty() ? root : said.having[0];
     if (!said.having.empty() && !said.grouped) fail("having needs group_by or an aggregate; use where");
     if (said.grouped && !said.selected) fail("a query with group_by must select what it wants of the groups");
     return said;
@@ -301,6 +303,7 @@ constexpr node lowering::lower_order(clauses const& said, node below, query_scop
     scope.clause = "order_by";
     for (node root : said.order_by) {
         sort_key key = direction_of(root);
+        position_ = root;
         term const& what = terms_[root];
         int selected = -1;
         for (std::size_t i = values.size(); i-- > 0;) {
@@ -308,6 +311,7 @@ constexpr node lowering::lower_order(clauses const& said, node below, query_scop
                                                        : values[i].term != none && says_same(root, values[i].term);
             if (same) selected = static_cast<int>(i);
         }
+        if (what.kind == term_kind::literal && what.flag) selected = static_cast<int>(what.low) - 1;  // ORDER BY 2
         if (what.kind == term_kind::output && selected < 0) {
             return fail("nothing that is selected is called `", what.text, "`");
         }
@@ -345,6 +349,7 @@ constexpr node lowering::lower_limits(clauses const& said, node below, query_sco
     made.left = below;
     auto bound = [&](node at_term, std::string_view verb) {
         if (at_term == none) return none;
+        position_ = at_term;
         term const& said_bound = terms_[at_term];
         if (said_bound.kind == term_kind::literal && is_integer(said_bound.type.id) &&
             static_cast<std::int64_t>(said_bound.low) < 0) {
@@ -367,6 +372,8 @@ constexpr node lowering::lower_limits(clauses const& said, node below, query_sco
 constexpr lowering::rows lowering::lower_set_operation(node root, clauses const& said, query_scope* outer) {
     auto sides = children(root);
     rows left = lower_query(sides[0], outer), right = lower_query(sides[1], outer);
+    position_ = root;
+    if (!failed() && terms_[root].low == 1) unify_sides(root, left, right);
     if (failed()) return {};
     slice first = out_.ir.sources[left.source].columns, second = out_.ir.sources[right.source].columns;
     if (first.count != second.count) {
@@ -435,6 +442,7 @@ constexpr lowering::rows lowering::lower_clauses(clauses const& said, query_scop
     scope.windows = &windows;
     node sorted = said.distinct ? none : lower_order(said, none, scope, values, none);
     scope.windows = nullptr;
+    if (said.lock != none) position_ = said.lock;
     if (said.lock != none && (said.grouped || said.distinct || !windows.empty()))
         fail("for_update and for_share cannot be combined with groups, distinct or windows");
     if (said.after != none && (said.distinct || !windows.empty()))
@@ -461,6 +469,7 @@ constexpr lowering::rows lowering::lower_clauses(clauses const& said, query_scop
 
 constexpr lowering::rows lowering::lower_query(node root, query_scope* outer, bool is_result) {
     if (failed()) return {};
+    node const outer_position = position_;
     clauses const said = clauses_of(root);
     if (failed()) return {};
     std::size_t const outer_tables = common_tables_.size();
@@ -478,6 +487,7 @@ constexpr lowering::rows lowering::lower_query(node root, query_scope* outer, bo
     had_partner_ = scope.has_partner && said.sources.size() == 1 && said.where.empty() && said.loose.empty() &&
                    !said.grouped && said.take == none && said.skip == none;
     --depth_;
+    position_ = outer_position;
     common_tables_.resize(outer_tables);
     return made;
 }
@@ -488,6 +498,10 @@ constexpr void lowering::settle_types() {
         if (e.kind != expression_kind::parameter) continue;
         auto const& parameter = out_.ir.parameters[e.detail];
         if (parameter.type.id == type_id::unknown) {
+            for (position_ = 0; position_ + 1 < static_cast<node>(terms_.size()); ++position_) {
+                term const& use = terms_[position_];
+                if (use.kind == term_kind::parameter && use.text == out_.ir.view().name(parameter.name)) break;
+            }
             fail("nothing says what type argument `", out_.ir.view().name(parameter.name), "` has; write arg<\"",
                  out_.ir.view().name(parameter.name), "\", type>");
             return;

@@ -77,7 +77,9 @@ constexpr node lowering::lower_call(node root, query_scope& scope) {
             if (is_array(other)) arguments[i] = coerce(arguments[i], {other, -1});
         }
     }
-    return call(said.text, said.flag, std::move(arguments));
+    node const result = call(said.text, said.flag, std::move(arguments));
+    if (said.low == 1 && !failed()) out_.ir.expressions[result].nullable = true;  // See query/checked_calls.hpp.
+    return result;
 }
 
 /// The call of an aggregate, with its filter. `has_rows`: it is never computed over no rows.

@@ -40,6 +40,7 @@ constexpr lowering::assignments lowering::lower_assignments(clauses const& said,
     growing_array<node> columns, values;
     scope.clause = "assign";
     for (node at_verb : said.assigned) {
+        position_ = at_verb;
         term const& verb = terms_[at_verb];
         auto const& target = *scope.tables.front().table;
         if (!is_same(*target.record, *verb.record) || verb.ordinal < 0)
@@ -117,6 +118,7 @@ constexpr void lowering::lower_inserted_rows(node root, relation& insert) {
     table_shape const& table = *terms_[root].table;
     array_view<member_shape> const members = table.record->members;
     rows input;
+    position_ = root;
     if (terms_[root].arity == 0) {
         relation objects;
         objects.kind = relation_kind::values;
@@ -156,6 +158,7 @@ constexpr void lowering::lower_inserted_rows(node root, relation& insert) {
 constexpr void lowering::lower_conflict(clauses const& said, query_scope& scope, relation& insert) {
     visible_table& target = scope.tables.front();
     table_shape const& table = *target.table;
+    position_ = said.on_conflict;
     growing_array<node> const parts = children(said.on_conflict);
     array_view<node> const named = array_view(parts).subspan(1);
     for (std::size_t i = table.keys.size(); i-- > 0;) {

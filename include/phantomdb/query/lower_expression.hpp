@@ -62,6 +62,7 @@ constexpr bool lowering::says_same(node left, node right) const {
     for (node i = 0; i < size; ++i) {
         if (!(terms_[left - i] == terms_[right - i])) return false;
     }
+    if (trace_ != nullptr) trace_->twins.append({left, right});
     return true;
 }
 
@@ -87,8 +88,21 @@ constexpr bool lowering::has_aggregate(node root) const {
     return false;
 }
 
+constexpr node lowering::lower_traced(node root, query_scope& scope) {
+    node const outer = position_;
+    position_ = trace_->entered = root;
+    node const value = lower(root, scope);
+    if (!failed() && is_polymorphic(type_at(value)))
+        fail("`", name_of_value(root) == "?column?" ? terms_[root].text : name_of_value(root),
+             "` is not supported for these types");
+    if (!failed()) trace_->expressions[root] = value;
+    position_ = outer;
+    return value;
+}
+
 constexpr node lowering::lower(node root, query_scope& scope) {
     if (failed()) return 0;
+    if (trace_ != nullptr && trace_->entered != root) return lower_traced(root, scope);
     term const& said = terms_[root];
     if (scope.groups != nullptr && scope.groups->active) {
         auto const& keys = scope.groups->keys;
@@ -106,7 +120,7 @@ constexpr node lowering::lower(node root, query_scope& scope) {
     switch (said.kind) {
         case term_kind::column: return lower_column(root, scope);
         case term_kind::literal: return lower_literal(said);
-        case term_kind::null: return null_of({});
+        case term_kind::null: return null_of(said.type);
         case term_kind::parameter: return lower_parameter(said);
         case term_kind::call: return lower_call(root, scope);
         case term_kind::filtered:
@@ -407,7 +421,10 @@ constexpr node lowering::lower_path(node root, query_scope& scope) {
 
 constexpr bool lowering::must_be_condition(node e, std::string_view clause) {
     if (failed()) return false;
-    if (type_at(e) == type_id::unknown) coerce(e, detail::boolean_type);
+    if (type_at(e) == type_id::unknown) {
+        node const converted = coerce(e, detail::boolean_type);
+        if (at(e).kind == expression_kind::literal) e = converted;  // A string of SQL text is still to be converted.
+    }
     if (type_at(e) == type_id::boolean) return true;
     fail(clause, " needs a condition, not ", describe(e));
     return false;

@@ -39,6 +39,15 @@ constexpr node lowering::lower_sources(clauses const& said, query_scope& scope) 
     node joined = none;
     for (node at : said.sources) {
         term const& verb = terms_[at];
+        if (verb.kind == term_kind::from && verb.absent) {  // SQL text has no FROM, or `text` says why it is wrong.
+            if (!verb.text.empty()) return fail(verb.text);
+            relation one_row;
+            one_row.kind = relation_kind::nothing;
+            joined = out_.ir.add(one_row);
+            out_.is_basic = false;
+            scope.tables.push_back({verb.table, {}, none, false, true, true});
+            continue;
+        }
         visible_table made;
         made.table = verb.table;
         made.alias = verb.text;
@@ -80,7 +89,8 @@ constexpr node lowering::lower_sources(clauses const& said, query_scope& scope) 
         scope.clause = "join";
         growing_array<node> conditions;
         auto parts = children(at);
-        for (std::size_t i = 1; i < parts.size(); ++i) add_conjuncts(parts[i], scope, conditions);
+        // `flag` marks a cross join, whose condition is `true`.
+        for (std::size_t i = 1; !verb.flag && i < parts.size(); ++i) add_conjuncts(parts[i], scope, conditions);
         if (parts.size() == 1) lower_join_keys(scope, conditions);
         if (failed()) return 0;
         join.expressions = out_.ir.add_list(conditions);
@@ -131,6 +141,7 @@ constexpr void lowering::add_conjuncts(node at, query_scope& scope, growing_arra
         for (node part : children(at)) add_conjuncts(part, scope, into);
         return;
     }
+    position_ = at;
     node made = lower(at, scope);
     if (must_be_condition(made, scope.clause)) into.push_back(made);
 }

@@ -103,6 +103,7 @@ constexpr std::size_t lowering::find_window(node root, query_scope& scope, growi
 /// An offset of a RANGE frame becomes the value of the sort key at that end, and the key gets the type of that value.
 constexpr void lowering::lower_frame(node root, growing_array<sort_key>& keys, frame& into) {
     growing_array<node> const ends = children(root);
+    node const window_position = std::exchange(position_, root);
     into.unit = static_cast<frame_unit>(terms_[root].ordinal);
     into.start = static_cast<frame_bound>(terms_[ends[0]].ordinal);
     into.end = static_cast<frame_bound>(terms_[ends[1]].ordinal);
@@ -141,6 +142,7 @@ constexpr void lowering::lower_frame(node root, growing_array<sort_key>& keys, f
     };
     into.start_offset = offset_of(ends[0]);
     into.end_offset = offset_of(ends[1]);
+    position_ = window_position;
 }
 
 constexpr node lowering::end_windows(node below, growing_array<window_group> const& windows) {

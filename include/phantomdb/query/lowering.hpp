@@ -21,16 +21,25 @@ namespace phantomdb::query {
 /// A query as IR, with what else is known about it.
 struct lowered_query {
     query_builder ir;
-    growing_array<table_shape const*> tables;  ///< by `relation::table`
-    node result = none;                        ///< the source whose columns are the rows
-    node change = none;                        ///< the relation that changes rows, where the query does
-    wording problem;                           ///< empty for a good query
-    wording warning;                           ///< about a query that runs, but is probably a mistake
+    growing_array<table_shape const*> tables;       ///< by `relation::table`
+    node result = none;                             ///< the source whose columns are the rows
+    node change = none;                             ///< the relation that changes rows, where the query does
+    wording problem;                                ///< empty for a good query
+    wording warning;                                ///< about a query that runs, but is probably a mistake
+    node problem_term = none, warning_term = none;  ///< where these arose; exact only with a `lowering_trace`
     bool has_warning = false;
     node cursor_width = 0;  ///< with `after`, so many last columns of the result are its sort keys
     /// False if the query has a feature that no release could plan by rule. Otherwise programs may assert that plan.
     bool is_basic = true;
     std::string_view skipped_rewrites;
+};
+
+/// What became of each term. The reader of SQL text takes the types of its literals from this (query/checked_types.hpp).
+struct lowering_trace {
+    growing_array<node> expressions;   ///< by term; none if the term was not lowered as a value
+    growing_array<type_id> set_types;  ///< by term: the type that a set operation gives an untyped value
+    growing_array<node> twins;         ///< pairs of equal subtrees, of which only one may have been lowered
+    node entered = none;               ///< the last term that `lower_traced` began
 };
 
 /// A table that columns can be taken from.
@@ -108,7 +117,7 @@ struct clauses {
 /// Lowers the terms of one query. One object a query.
 class lowering {
 public:
-    constexpr explicit lowering(array_view<term> said) : terms_(said) {}
+    constexpr explicit lowering(array_view<term> said, lowering_trace* trace = nullptr) : terms_(said), trace_(trace) {}
 
     constexpr lowered_query run() &&;
     /// Returns the names of the columns of the query whose last verb is `root`.
@@ -117,6 +126,7 @@ public:
 private:
     // lower_expression.hpp, lower_call.hpp
     constexpr node lower(node at, query_scope& scope);
+    constexpr node lower_traced(node at, query_scope& scope);
     constexpr node lower_column(node at, query_scope& scope);
     constexpr node column_of(query_scope& scope, visible_table const& table, int ordinal);
     constexpr node add_column(node source, node ordinal, sql_type type, bool nullable);
@@ -151,6 +161,8 @@ private:
     constexpr rows lower_query(node at, query_scope* outer, bool is_result = false);
     constexpr rows lower_clauses(clauses const& said, query_scope& scope);
     constexpr rows lower_set_operation(node at, clauses const& said, query_scope* outer);
+    constexpr void unify_sides(node at, rows& left, rows& right);
+    constexpr node untyped_value(node query_term, rows side, node ordinal) const;
     constexpr clauses clauses_of(node at);
     constexpr node lower_sources(clauses const& said, query_scope& scope);
     constexpr void lower_join_keys(query_scope& scope, growing_array<node>& conditions);
@@ -213,12 +225,12 @@ private:
     constexpr growing_array<node> children(node at) const { return children_of(terms_, at); }
     template <class... Parts>
     constexpr node fail(Parts const&... parts) {
-        if (out_.problem.empty()) out_.problem = wording("phantomdb: ", parts...);
+        if (out_.problem.empty()) out_.problem = wording("phantomdb: ", parts...), out_.problem_term = position_;
         return 0;
     }
     template <class... Parts>
     constexpr void warn(Parts const&... parts) {
-        if (out_.warning.empty()) out_.warning = wording("phantomdb: ", parts...);
+        if (out_.warning.empty()) out_.warning = wording("phantomdb: ", parts...), out_.warning_term = position_;
     }
     constexpr bool failed() const { return !out_.problem.empty(); }
     constexpr expression const& at(node e) const { return out_.ir.expressions[e]; }
@@ -239,6 +251,8 @@ private:
     }
 
     array_view<term> terms_;
+    lowering_trace* trace_;
+    node position_ = none;                ///< the term that a diagnostic would be about
     growing_array<term> resolved_terms_;  ///< `terms_`, where a table inherits members
     lowered_query out_;
     growing_array<common_table> common_tables_;  ///< the innermost last
