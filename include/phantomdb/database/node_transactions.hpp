@@ -16,7 +16,7 @@ namespace phantomdb::detail {
 
 inline exec::sql_transaction begin_routed(data_directory::engine& parts,
                                           mvcc::transaction_options const& options = {}) {
-    auto const* const node = cluster_node::of(parts);
+    auto const* const node = parts.node.get();
     return parts.begin(node != nullptr ? node->route(options) : options);
 }
 

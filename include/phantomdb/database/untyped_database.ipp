@@ -117,7 +117,7 @@ untyped_database::untyped_database(std::shared_ptr<data_directory> directory, op
         if (chosen.migrate) {
             auto work = detail::begin_routed(parts);
             work.set_lock_timeout(lock_timeout);
-            migrate(*parts.catalog, work, place(), shapes, {chosen.change_engines, cluster_node::of(parts)});
+            migrate(*parts.catalog, work, place(), shapes, {chosen.change_engines, parts.node.get()});
         }
         // This reports what differs now, not at the first query.
         detail::require_placement(begin(mvcc::isolation::read_committed).parts().tables());

@@ -124,7 +124,7 @@ void store_feed_period(untyped_database const& db, table_shape const& shape, std
         }
         if (parts.catalog->pair_with_snapshot(catalog, refresh) != catalog) continue;
         exec::stored_catalog::write(transaction, *catalog, *next, defined.objects);
-        if (auto const* const node = cluster_node::of(parts)) node->prepare_schema_change(transaction, *next, defined);
+        if (auto const* const node = parts.node.get()) node->prepare_schema_change(transaction, *next, defined);
         return parts.catalog->commit(transaction, std::move(next), defined);
     }
 }

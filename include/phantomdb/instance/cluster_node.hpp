@@ -3,9 +3,6 @@
 
 #include <phantomdb/instance/directory_engine.hpp>
 
-#include <memory>
-#include <utility>
-
 namespace phantomdb {
 
 /// The SQL library implements this interface. The engine of a node owns the object together with its `sql_part`, and
@@ -24,33 +21,11 @@ public:
     /// Adds to a transaction what the cluster needs for its schema change, such as the entries of the shard map.
     virtual void prepare_schema_change(exec::sql_transaction& transaction, schema::catalog const& next,
                                        exec::own_definitions const& changes) const = 0;
-
-    /// Returns null for a directory that is not a node, and for a simulated node.
-    static cluster_node const* of(data_directory::engine const& parts) {
-        // Only a node's `sql_part` is constant, so that of another directory must not be read here.
-        auto const* const holder = parts.group.await_reads ? std::get_deleter<owner>(parts.sql_part) : nullptr;
-        return holder != nullptr ? holder->node.get() : nullptr;
-    }
-    /// Makes `of` return `node`. No other thread may have the directory yet.
-    static void install(data_directory::engine& parts, std::unique_ptr<cluster_node> node) {
-        parts.sql_part = std::shared_ptr<void>(parts.sql_part.get(), owner{parts.sql_part, std::move(node)});
-    }
-
-private:
-    struct owner {
-        std::shared_ptr<void> sql_part;
-        std::unique_ptr<cluster_node> node;
-
-        void operator()(void*) {
-            node.reset();
-            sql_part.reset();
-        }
-    };
 };
 
 /// Returns true if the typed transactions of this directory lock and commit through whichever node is the leader.
 inline bool typed_writes_anywhere(data_directory::engine const& parts) {
-    auto const* const node = cluster_node::of(parts);
+    auto const* const node = parts.node.get();
     return node != nullptr && node->writes_anywhere();
 }
 

@@ -43,6 +43,8 @@ std::shared_ptr<board> make_board();
 
 namespace phantomdb {
 
+class cluster_node;  // instance/cluster_node.hpp
+
 struct data_directory::engine {
     /// Without any part yet: `use` and `read_catalog` put them in.
     engine() = default;
@@ -53,6 +55,7 @@ struct data_directory::engine {
     engine(engine const&) = delete;
     engine& operator=(engine const&) = delete;
     ~engine() {
+        node.reset();  // It hands leadership over, so the replica must still run.
         sql_part.reset();
         close();
         if (!temporary.empty()) env::remove_tree(temporary);
@@ -133,8 +136,9 @@ struct data_directory::engine {
     std::shared_ptr<simulation_hooks> simulation;
     std::function<exec::sql_transaction(mvcc::transaction_options const&)> begin_simulated;
 
-    std::mutex joining;              ///< held by who makes `sql_part`
-    std::shared_ptr<void> sql_part;  ///< sql::instance::shared_state
+    std::mutex joining;                        ///< held by who makes `sql_part`
+    std::shared_ptr<void> sql_part;            ///< sql::instance::shared_state
+    std::shared_ptr<cluster_node const> node;  ///< It is set before the directory is shared. A simulated node has none.
 
     /// For rules of tables in programs without SQL.
     std::unique_ptr<rule_surroundings> const surroundings = std::make_unique<rule_surroundings>(clock());

@@ -156,7 +156,7 @@ std::unique_ptr<data_directory> start_program_node(std::string const& directory,
     try {
         auto opened = sql::open_unshared(directory, std::move(options));
         auto& shared = *static_cast<sql::instance::shared_state*>(opened->parts().sql_part.get());
-        cluster_node::install(opened->parts(), std::make_unique<program_node>(shared, configuration, log));
+        opened->parts().node = std::make_shared<program_node>(shared, configuration, log);
         return opened;
     } catch (error const& failure) {
         if (failure.code != errc::admin_shutdown) throw;
@@ -189,7 +189,7 @@ std::shared_ptr<data_directory> open_program_node(std::string const& directory, 
     auto opened = data_directory::share(directory, [&] {
         return start_program_node(directory, configuration, program_node_log(options.logs), deadline);
     });
-    auto const* const node = dynamic_cast<program_node const*>(cluster_node::of(opened->parts()));
+    auto const* const node = dynamic_cast<program_node const*>(opened->parts().node.get());
     if (node == nullptr || node->configuration() != configuration) {
         throw error(errc::cant_change_runtime_param,
                     "this program has \"" + directory + "\" open with other cluster options")

@@ -282,7 +282,7 @@ std::unique_ptr<data_directory> open_with_sql(std::string const& directory, inst
     auto parts = std::make_unique<data_directory::engine>();
     auto const shared = std::make_shared<instance::shared_state>(*parts, directory, options);
     parts->sql_part = shared;
-    if (options.replica) cluster_node::install(*parts, std::make_unique<replica_node>(*shared));
+    if (options.replica) parts->node = std::make_shared<replica_node>(*shared);
     return std::make_unique<data_directory>(std::move(parts));
 }
 
