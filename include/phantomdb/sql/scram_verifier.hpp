@@ -4,7 +4,8 @@
 /// Passwords go through SASLprep (RFC 4013). One that it refuses is taken as it is, as clients do.
 #pragma once
 
-#include <array>
+#include <phantomdb/codec/digest.hpp>
+
 #include <cstdint>
 #include <optional>
 #include <string>
@@ -12,7 +13,8 @@
 
 namespace phantomdb::sql {
 
-using sha256_digest = std::array<unsigned char, 32>;
+using codec::base64, codec::bytes_of, codec::equal_in_constant_time, codec::from_base64, codec::hmac_sha256,
+    codec::random_bytes, codec::sha256, codec::sha256_digest;
 
 /// The keys that check a SCRAM exchange without revealing the password.
 struct scram_verifier {
@@ -31,19 +33,5 @@ struct scram_verifier {
     static std::optional<scram_verifier> parse(std::string_view stored);
     std::string text() const;
 };
-
-sha256_digest sha256(std::string_view bytes);
-sha256_digest hmac_sha256(std::string_view key, std::string_view message);
-/// `size` bytes nobody can guess. XX000 if the system has none.
-std::string random_bytes(std::size_t size);
-std::string base64(std::string_view bytes);
-/// Strict: padding required, no spaces; nothing if malformed.
-std::optional<std::string> from_base64(std::string_view text);
-/// The digest's bytes as text, to hash further.
-inline std::string_view bytes_of(sha256_digest const& digest) {
-    return {reinterpret_cast<char const*>(digest.data()), digest.size()};
-}
-/// Compares in a time that doesn't depend on where they differ.
-bool equal_in_constant_time(std::string_view left, std::string_view right);
 
 }  // namespace phantomdb::sql

@@ -3,11 +3,6 @@
 #include <phantomdb/base/error.hpp>
 #include <phantomdb/sql/scram_verifier.hpp>
 
-#include <openssl/crypto.h>
-#include <openssl/evp.h>
-#include <openssl/hmac.h>
-#include <openssl/rand.h>
-#include <openssl/sha.h>
 #include <unicode/unistr.h>
 #include <unicode/usprep.h>
 
@@ -18,11 +13,9 @@ namespace phantomdb::sql {
 
 namespace {
 
-unsigned char const* octets(std::string_view text) { return reinterpret_cast<unsigned char const*>(text.data()); }
-
 bool copy_digest(std::optional<std::string> const& bytes, sha256_digest& into) {
     if (!bytes || bytes->size() != into.size()) return false;
-    std::copy_n(octets(*bytes), into.size(), into.begin());
+    std::copy_n(codec::octets(*bytes), into.size(), into.begin());
     return true;
 }
 
@@ -51,66 +44,8 @@ std::string sasl_prepared(std::string_view password) {
 
 }  // namespace
 
-sha256_digest sha256(std::string_view bytes) {
-    sha256_digest digest;
-    SHA256(octets(bytes), bytes.size(), digest.data());
-    return digest;
-}
-
-sha256_digest hmac_sha256(std::string_view key, std::string_view message) {
-    sha256_digest digest;
-    unsigned length = 0;
-    if (!HMAC(EVP_sha256(), key.data(), static_cast<int>(key.size()), octets(message), message.size(), digest.data(),
-              &length)) {
-        throw error(errc::internal_error, "could not compute HMAC-SHA-256");
-    }
-    return digest;
-}
-
-std::string random_bytes(std::size_t size) {
-    std::string bytes(size, '\0');
-    if (RAND_bytes(reinterpret_cast<unsigned char*>(bytes.data()), static_cast<int>(size)) != 1) {
-        throw error(errc::internal_error, "could not generate random bytes");
-    }
-    return bytes;
-}
-
-std::string base64(std::string_view bytes) {
-    std::string text((bytes.size() + 2) / 3 * 4 + 1, '\0');
-    int const length =
-        EVP_EncodeBlock(reinterpret_cast<unsigned char*>(text.data()), octets(bytes), static_cast<int>(bytes.size()));
-    text.resize(static_cast<std::size_t>(length));
-    return text;
-}
-
-std::optional<std::string> from_base64(std::string_view text) {
-    if (text.empty()) return std::string{};
-    if (text.size() % 4 != 0) return std::nullopt;
-    std::size_t const padding = text.ends_with("==") ? 2 : text.ends_with('=') ? 1 : 0;
-    bool const clean = std::all_of(text.begin(), text.end() - static_cast<std::ptrdiff_t>(padding), [](char c) {
-        return (c >= 'A' && c <= 'Z') || (c >= 'a' && c <= 'z') || (c >= '0' && c <= '9') || c == '+' || c == '/';
-    });
-    if (!clean) return std::nullopt;
-    std::string bytes(text.size() / 4 * 3, '\0');
-    int const length =
-        EVP_DecodeBlock(reinterpret_cast<unsigned char*>(bytes.data()), octets(text), static_cast<int>(text.size()));
-    if (length < 0) return std::nullopt;
-    bytes.resize(static_cast<std::size_t>(length) - padding);
-    return bytes;
-}
-
-bool equal_in_constant_time(std::string_view left, std::string_view right) {
-    return left.size() == right.size() && CRYPTO_memcmp(left.data(), right.data(), left.size()) == 0;
-}
-
 scram_verifier scram_verifier::of(std::string_view password, std::string_view salt, int iterations) {
-    std::string const prepared = sasl_prepared(password);
-    sha256_digest salted;
-    if (PKCS5_PBKDF2_HMAC(prepared.data(), static_cast<int>(prepared.size()), octets(salt),
-                          static_cast<int>(salt.size()), iterations, EVP_sha256(), static_cast<int>(salted.size()),
-                          salted.data()) != 1) {
-        throw error(errc::internal_error, "could not derive a key from the password");
-    }
+    sha256_digest const salted = codec::salted_password(sasl_prepared(password), salt, iterations);
     scram_verifier made;
     made.iterations = iterations;
     made.salt = salt;
