@@ -250,20 +250,23 @@ any_expression plan_compiler::subquery(query::expression const& e, output_layout
     plan::source_set bound;
     for (auto const& [source, column] : outside) {
         int position = in.position(source, column);
-        if (position < 0) continue;
+        if (position < 0) {
+            bindings.inherited.push_back(slot_of(source, column));
+            continue;
+        }
         bindings.columns.push_back({slot_of(source, column), static_cast<std::size_t>(position)});
         bound.add(source);
     }
     bindings.renewed = tables_reading(e.relation, bound, none);
-    bool independent = outside.empty() && !reads_round_outside(e.relation);
+    bool independent = bindings.columns.empty() && !reads_round_outside(e.relation);
     if (e.kind == query::expression_kind::scalar_subquery && e.flag) {
         // Of the columns of `SET (a, b) = (SELECT …)`, only the first one has the subquery computed again.
         node const shared = q_.relations[q_.relations[e.relation].left].left;
         if (!shared_subqueries_.insert(shared).second) bindings.renewed.clear();
     }
-    compiled inner =
-        compile(plan_.subplan_of(e.relation),
-                {.limited = e.kind == query::expression_kind::exists, .repeated = true, .reruns = !independent});
+    compiled inner = compile(plan_.subplan_of(e.relation), {.limited = e.kind == query::expression_kind::exists,
+                                                            .repeated = true,
+                                                            .reruns = !independent || !outside.empty()});
     switch (e.kind) {
         case query::expression_kind::exists:
             return std::make_unique<exists_subquery>(std::move(inner.run), std::move(bindings), independent, e.flag);

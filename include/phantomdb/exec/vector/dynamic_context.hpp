@@ -76,6 +76,7 @@ struct statement_state {
     cluster::placed_rows const* holders = nullptr;       ///< of `view`; null: all operators run on this node
     mvcc::interrupt const* cancel = nullptr;             ///< ends waits for `holders`
     bool wants_first_rows = false;                       ///< it may never be read to its end
+    std::vector<std::uint64_t> outer_versions{};         ///< It counts the rows that each slot of `outer` has held.
 };
 
 /// What is handed down a run. A subquery gets a copy with scratch memory of its own, so that making its rows does not free

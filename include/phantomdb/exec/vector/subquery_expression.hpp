@@ -1,7 +1,8 @@
 /// @file Defines subqueries as expressions: scalar, EXISTS, and ANY/ALL.
 ///
 /// A correlated subquery runs once per row, after the columns it uses were put into their slots; one that uses nothing from
-/// outside runs once per statement and keeps its answer.
+/// outside runs once per statement and keeps its answer. One that reads only queries further out keeps its answer
+/// until one of those moves to another row, as in PostgreSQL.
 #pragma once
 
 #include <phantomdb/exec/vector/any_operator.hpp>
@@ -22,9 +23,14 @@ struct outer_binding {
 struct outer_bindings {
     std::vector<outer_binding> columns;
     std::vector<query::node> renewed;
+    std::vector<std::size_t> inherited;  ///< These are the slots that the subquery reads and queries further out fill.
 
     void bind(statement_state& shared, chunk const& rows, std::size_t row) const {
-        for (auto const& b : columns) shared.outer[b.slot] = rows.at(b.position, row);
+        shared.outer_versions.resize(shared.outer.size());
+        for (auto const& b : columns) {
+            shared.outer[b.slot] = rows.at(b.position, row);
+            ++shared.outer_versions[b.slot];
+        }
         for (query::node table : renewed) shared.common.erase(table);
     }
 };
@@ -49,14 +55,22 @@ protected:
         plan_.run(inner, sink);
     }
     /// Whether an answer kept from before still holds.
-    bool remembered(dynamic_context& context) const { return independent_ && known_for_ == context.shared.execution; }
+    bool remembered(dynamic_context& context) const {
+        return independent_ && known_for_ == version_of_inputs(context.shared);
+    }
     /// To be said once there is an answer: a subquery that fails is asked again where its row is looked at by itself.
-    void remember(dynamic_context& context) { known_for_ = context.shared.execution; }
+    void remember(dynamic_context& context) { known_for_ = version_of_inputs(context.shared); }
+    std::pair<std::uint64_t, std::uint64_t> version_of_inputs(statement_state const& shared) const {
+        std::uint64_t rows = 0;
+        for (std::size_t const slot : bindings_.inherited)
+            rows += slot < shared.outer_versions.size() ? shared.outer_versions[slot] : 0;
+        return {shared.execution, rows};
+    }
 
     any_operator plan_;
     outer_bindings bindings_;
     bool independent_;
-    std::uint64_t known_for_ = 0;
+    std::pair<std::uint64_t, std::uint64_t> known_for_;
     arena memory_;
 };
 
