@@ -35,6 +35,18 @@ using tasks = pdb::table<"tasks", task, pdb::primary_key<&task::id>, pdb::check_
 
 }  // namespace
 
+TEST_CASE("rows keep the names of enum labels and of objects") {
+    pdb::connection sql(pdb::instance::in_memory());
+    sql.run("create type mood as enum ('sad', 'very glad')");
+    auto const rows =
+        sql.query("select m, array[m], row(1, m), 'pg_class'::regclass, null::mood from cast('very glad' as mood) m");
+    sql.run("drop type mood");
+    CHECK(rows[0][0].as<std::string>() == "very glad");
+    CHECK(rows[0][1].as<std::vector<std::string>>() == std::vector<std::string>{"very glad"});
+    CHECK(rows[0][2].text() + rows[0][3].text() + rows[0][4].text() == "(1,\"very glad\")pg_class");
+    CHECK(rows[0][3].as<std::int64_t>() == 1259);
+}
+
 TEST_CASE("the SQL of nested results, pages and upserts runs") {
     auto const db = filled();
     pdb::connection sql(db);

@@ -49,7 +49,7 @@ struct text_call {
         message_reader in(fields);
         for (std::size_t i = 0; i < columns.size(); ++i) {
             auto const field = take_field(in);
-            rows.append(i, field ? parse_binary(columns[i].type, *field, memory_) : nullable_datum{});
+            rows.append(i, field ? parse_binary(columns[i].type, *field, memory_) : nullable_datum{}, formats);
         }
         ++rows.rows;
     }

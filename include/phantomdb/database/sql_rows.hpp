@@ -50,8 +50,9 @@ private:
 /// One value of a result, borrowed from its row.
 class sql_cell {
 public:
-    sql_cell(sql_type type, nullable_datum held, format_settings const* formats)
-        : type_(type), held_(held), formats_(formats) {}
+    sql_cell(sql_type type, nullable_datum held, format_settings const* formats,
+             std::string_view const* spelled = nullptr)
+        : type_(type), held_(held), formats_(formats), spelled_(spelled) {}
 
     bool is_null() const { return held_.null; }
     sql_type type() const { return type_; }
@@ -86,6 +87,7 @@ private:
     sql_type type_;
     nullable_datum held_;
     format_settings const* formats_;
+    std::string_view const* spelled_;
 };
 
 namespace detail {
@@ -96,6 +98,8 @@ struct row_columns {
     std::vector<datum const*> values;
     std::vector<std::uint8_t const*> nulls;  ///< non-zero: NULL
     format_settings const* formats = nullptr;
+    /// Rows that outlive their statement keep the text of values that need the catalog, such as enum labels.
+    std::vector<std::vector<std::string_view>> spelled;
 
     /// 42703 where no column has the name.
     std::size_t find(std::string_view name) const;
@@ -114,7 +118,8 @@ public:
         if (column >= size()) raise(errc::undefined_column, "the result has no column of this number");
         bool const null = of_->nulls[column][at_] != 0;
         return {(*of_->columns)[column].type, null ? nullable_datum{} : nullable_datum{of_->values[column][at_]},
-                of_->formats};
+                of_->formats,
+                of_->spelled.empty() || of_->spelled[column].empty() ? nullptr : &of_->spelled[column][at_]};
     }
     /// By name; 42703.
     template <std::convertible_to<std::string_view> Name>

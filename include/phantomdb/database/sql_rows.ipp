@@ -20,6 +20,7 @@ value sql_argument::converted(sql_type wanted, format_settings const& formats) c
 }
 
 std::string sql_cell::text() const {
+    if (spelled_ != nullptr) return std::string(*spelled_);
     return is_null() ? std::string() : to_text(type_, held_.value, formats_ ? *formats_ : format_settings{});
 }
 
@@ -31,6 +32,8 @@ void sql_cell::require_value() const {
 }
 
 datum sql_cell::converted(sql_type to, arena& memory) const {
+    if (spelled_ != nullptr && (is_string(to.id) || is_string(element_of(to.id))))
+        return parse_text(to, *spelled_, memory, *formats_);
     return cast(held_.value, type_, to, memory, formats_ ? *formats_ : format_settings{}, cast_context{});
 }
 

@@ -2,7 +2,7 @@
 #pragma once
 
 #include <phantomdb/database/sql_rows.hpp>
-#include <phantomdb/value/format_settings.hpp>
+#include <phantomdb/value/text_io.hpp>
 
 namespace phantomdb {
 
@@ -20,12 +20,18 @@ struct sql_rows::content {
         columns = now;
         values.assign(now.size(), {});
         nulls.assign(now.size(), {});
+        view.spelled.clear();
         rows = 0;
     }
     /// Copies one value of a row. The caller counts the rows.
-    void append(std::size_t column, nullable_datum cell) {
+    void append(std::size_t column, nullable_datum cell, format_settings const& session) {
         values[column].push_back(cell.null ? datum{} : kept_in(text, columns[column].type.id, cell.value));
         nulls[column].push_back(cell.null);
+        sql_type const type = columns[column].type;
+        if (!is_catalog_type(type.id) && !is_object_reference(is_array(type.id) ? element_of(type.id) : type.id))
+            return;
+        view.spelled.resize(columns.size());
+        view.spelled[column].push_back(cell.null ? std::string_view() : text.copy(to_text(type, cell.value, session)));
     }
     /// To be called once everything is there.
     void finish(format_settings const& as) {

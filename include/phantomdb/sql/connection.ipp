@@ -204,17 +204,20 @@ sql_rows connection::query(std::string_view text, std::span<sql_argument const> 
     if (state_->remote) return state_->remote->query(text, arguments);
     struct keeping final : sql::result_sink {
         std::shared_ptr<sql_rows::content> kept = std::make_shared<sql_rows::content>();
+        sql::session* session = nullptr;
         void begin_rows(std::vector<sql::result_column> const& columns) override { kept->begin(columns); }
         bool rows(sql::row_block const& block) override {
             for (std::size_t c = 0; c < kept->columns.size(); ++c) {
                 for (std::size_t r = 0; r < block.rows; ++r)
-                    kept->append(c, block.nulls[c][r] != 0 ? nullable_datum{} : nullable_datum{block.columns[c][r]});
+                    kept->append(c, block.nulls[c][r] != 0 ? nullable_datum{} : nullable_datum{block.columns[c][r]},
+                                 session->formats());
             }
             kept->rows += block.rows;
             return true;
         }
         void complete(std::string_view tag) override { kept->tag = tag; }
     } sink;
+    sink.session = &state_->client();
     state_->ask(text, arguments, sink);
     sink.kept->finish(state_->client().formats());
     return sql_rows(std::move(sink.kept));
