@@ -135,6 +135,8 @@ TEST_CASE("numbers keep their value or are refused") {
     auto db = pdb::test::empty_database<diary>();
     db.insert(entry{.id = 1, .about = remarks{.digest = ~std::uint64_t{0}}, .flag = mark::high});
     CHECK(db.run<reweigh>("weight"_arg = 0.5) == 1);
+    static constexpr auto too_long = pdb::from<entries> | pdb::where(pdb::cast<pdb::decimal<4, 2>>(500) > 0);
+    CHECK(thrown_by([&] { db.run<too_long>(); }) == "22003");
     CHECK(thrown_by([&] { db.run<reweigh>("weight"_arg = 1e300); }) == "22003");
     entry const stored = db.find<entries>(1).value();
     CHECK(stored.flag == mark::high);

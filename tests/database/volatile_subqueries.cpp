@@ -36,6 +36,12 @@ std::size_t count_distinct(Rows const& rows) {
 
 }  // namespace
 
+TEST_CASE("a sort by a selected volatile value is refused") {
+    static constexpr auto lots =
+        pdb::from<tickets> | pdb::select(pdb::as<"lot">(pdb::call<"random">() + 1)) | pdb::order_by(pdb::asc<"lot">);
+    CHECK(pdb::problem_of_query<lots>.ends_with("a selected volatile value; select it in a view"));
+}
+
 TEST_CASE("a volatile subquery has one value for all rows of a run") {
     static constexpr auto announced =
         pdb::from<tickets> |

@@ -295,6 +295,17 @@ constexpr sort_key lowering::direction_of(node& key_term) const {
     return key;
 }
 
+/// A sort and a project each compute their expressions, so they would get different values of such a one.
+constexpr bool lowering::is_volatile(node e) const {
+    if (at(e).kind == expression_kind::call &&
+        (signature_of(at(e).function).flags & function_signature::volatile_) != 0)
+        return true;
+    for (node i = 0; i < at(e).arguments.count; ++i) {
+        if (is_volatile(out_.ir.lists[at(e).arguments.first + i])) return true;
+    }
+    return false;
+}
+
 /// The sort over `below`. `over`: the source that keys refer to when they must be selected values, or none.
 constexpr node lowering::lower_order(clauses const& said, node below, query_scope& scope,
                                      array_view<selected_value> values, node over) {
@@ -315,6 +326,8 @@ constexpr node lowering::lower_order(clauses const& said, node below, query_scop
         if (what.kind == term_kind::output && selected < 0) {
             return fail("nothing that is selected is called `", what.text, "`");
         }
+        if (over == none && selected >= 0 && is_volatile(values[static_cast<std::size_t>(selected)].expression))
+            return fail("order_by cannot sort by a selected volatile value; select it in a view");
         if (over != none) {
             if (selected < 0 && what.kind == term_kind::column && !scope.tables.empty()) {
                 node e = lower_column(root, scope);

@@ -304,7 +304,7 @@ constexpr node lowering::coerce(node e, sql_type wanted, bool explicitly) {
             l.type = x.type = wanted;
             return e;
         }
-        if (is_integer(x.type.id) && wanted.id == type_id::numeric) {
+        if (is_integer(x.type.id) && wanted.id == type_id::numeric && (!explicitly || wanted.modifier == -1)) {
             l = literal_of({wanted.id, -1}, datum{to_numeric(static_cast<std::int64_t>(l.low))});
             x.type = l.type;
             return e;

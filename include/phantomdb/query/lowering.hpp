@@ -176,6 +176,7 @@ private:
     constexpr growing_array<selected_value> lower_values(clauses const& said, query_scope& scope);
     constexpr node lower_order(clauses const& said, node below, query_scope& scope, array_view<selected_value> values,
                                node over);
+    constexpr bool is_volatile(node e) const;
     constexpr sort_key direction_of(node& key_term) const;
     constexpr void add_whole(query_scope& scope, visible_table const& table, growing_array<selected_value>& into);
     constexpr node filtered(node below, array_view<node> conjuncts);
