@@ -8,7 +8,7 @@ if(missing)
     message(FATAL_ERROR "phantomdb needs: ${missing}. ${advice}")
 endif()
 
-if(PHANTOMDB_CLIENT STREQUAL "AUTO" AND NOT CMAKE_SYSTEM_NAME STREQUAL "Linux")
+if(PHANTOMDB_CLIENT STREQUAL "AUTO" AND NOT (PHANTOMDB_SQL AND CMAKE_SYSTEM_NAME STREQUAL "Linux"))
     set(PHANTOMDB_CLIENT OFF)
 endif()
 foreach(part client sql tools)

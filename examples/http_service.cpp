@@ -7,6 +7,7 @@
 ///     POST /stock/NAME    adds one to the stock
 ///     POST /orders/NAME   takes one from the stock, and records an order
 ///
+/// LOCATION is a directory or, if the program is linked with phantomdb::client, a postgresql:// URL.
 /// The header Timeout-Ms shortens the time that a request may spend in the database.
 #include <phantomdb/asio.hpp>
 

@@ -21,7 +21,7 @@ import servers  # noqa: E402
 from stage import Stage  # noqa: E402
 
 BUILD = pathlib.Path(sys.argv[1]).resolve()
-GUIDES = ("typed-queries", "typed-services")
+GUIDES = ("typed-queries", "typed-services", "checked-sql", "async")
 
 
 def url_of(nodes):
@@ -44,7 +44,8 @@ def typed_api(only=""):
     for stage in stages("server", "postgres"):
         excluded = "~[embedded]" + ("~[phantomdb]" if stage.name == "postgres" else "")
         command = [BUILD / "tests/test_database", "--filenames-as-tags", only or ",".join(f"[#{name}]{excluded}" for name in users)]
-        failures += subprocess.run(command, env=os.environ | {"PHANTOMDB_TEST_URL": url_of(stage.nodes)}, check=False).returncode != 0
+        for words in (command, [BUILD / "tests/test_client", "--filenames-as-tags", "[#async_sql]"]):
+            failures += subprocess.run(words, env=os.environ | {"PHANTOMDB_TEST_URL": url_of(stage.nodes)}, check=False).returncode != 0
     return failures
 
 
@@ -61,7 +62,7 @@ def guide_output(guide, location, before_example=lambda number: None):
             else:
                 lines.append(line)
     assert program.returncode == 0, f"{guide} ended with {program.returncode} in the example at line {max(printed)}"
-    ordered = {block.line for block in pages.blocks(f"docs/guides/{guide}.md") if "order_by" in block.text}
+    ordered = {block.line for block in pages.blocks(f"docs/guides/{guide}.md") if re.search("order[_ ]by", block.text)}
     return {line: lines if line in ordered else sorted(lines) for line, lines in printed.items()}
 
 

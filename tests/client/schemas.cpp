@@ -132,3 +132,15 @@ TEST_CASE("engines change only with permission") {
                      "where relname in ('books', 'by_shelf')") == "lsm btree");
     CHECK(server.sql("select title from books") == "Emma");
 }
+
+TEST_CASE("shard options are stored and compared") {
+    using sharded =
+        pdb::schema_of<pdb::table<"books", book, pdb::primary_key<&book::id, &book::title>, pdb::shard_by<&book::id>>,
+                       pdb::table<"shelves", shelf, pdb::primary_key<&shelf::id>, pdb::placed_everywhere>>;
+    empty_server server;
+    pdb::open<sharded>(server.url, {.migrate = true});
+    CHECK(server.sql("select string_agg(reloptions[1], ' ' order by relname) from pg_class where relname in ('books', "
+                     "'shelves')") == "shard_by=id place=everywhere");
+    server.sql("alter table books set (shard_by = 'id, title')");
+    CHECK(code_of([&] { pdb::open<sharded>(server.url, {.migrate = true}); }) == "42804");
+}

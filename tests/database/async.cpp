@@ -2,6 +2,7 @@
 #include <set>
 
 #include "database/async_scenarios.hpp"
+#include "database/empty_database.hpp"
 #include "support/folder.hpp"
 
 namespace async_scenarios {
@@ -32,13 +33,18 @@ int rows_until_stopped(database& db) {
 
 }  // namespace
 
-TEST_CASE("asynchronous calls over a directory") {
+TEST_CASE("asynchronous calls") {
+    auto db = pdb::test::empty_database<schema>();
+    run_all(db);
+}
+
+TEST_CASE("asynchronous calls over a directory", "[embedded]") {
     pdb::test::temporary_folder const folder;
     auto db = pdb::open<schema>(folder / "db");
     run_all(db);
 }
 
-TEST_CASE("cancellation stops scans and joins between their rows") {
+TEST_CASE("cancellation stops scans and joins between their rows", "[embedded]") {
     auto db = pdb::in_memory<schema>();
     fill(db, 5000);
     CHECK(rows_until_stopped<all_ids>(db) < 2500);
@@ -50,7 +56,7 @@ TEST_CASE("cancellation stops scans and joins between their rows") {
     CHECK(rows_until_stopped<looked_up>(db) < 2500);
 }
 
-TEST_CASE("a cancelled transaction refuses statements and its commit") {
+TEST_CASE("a cancelled transaction refuses statements and its commit", "[embedded]") {
     auto db = pdb::in_memory<schema>();
     fill(db);
     procedure const steps[] = {[](transaction& tx) { tx.find<accounts>(1); },
@@ -71,7 +77,7 @@ TEST_CASE("a cancelled transaction refuses statements and its commit") {
     CHECK(balance_of(db, 1) == 100);
 }
 
-TEST_CASE("the last copy of a database is closed before the handler runs") {
+TEST_CASE("the last copy of a database is closed before the handler runs", "[embedded]") {
     pdb::test::temporary_folder const folder;
     for (int id = 1; id <= 10; ++id) {
         std::optional db(pdb::open<schema>(folder / "db"));
@@ -91,7 +97,7 @@ TEST_CASE("the last copy of a database is closed before the handler runs") {
     }
 }
 
-TEST_CASE("the pool starts a thread only when all are busy") {
+TEST_CASE("the pool starts a thread only when all are busy", "[embedded]") {
     auto db = pdb::in_memory<schema>();
     std::set<std::thread::id> threads;
     procedure const work = [&](transaction&) { threads.insert(std::this_thread::get_id()); };
@@ -101,7 +107,7 @@ TEST_CASE("the pool starts a thread only when all are busy") {
                       pdb::test::contains("has no threads"));
 }
 
-TEST_CASE("a pool of one thread runs calls in order") {
+TEST_CASE("a pool of one thread runs calls in order", "[embedded]") {
     auto db = pdb::in_memory<schema>({.async_threads = 1});
     std::string order;
     std::future<void> last;

@@ -7,11 +7,10 @@
 #endif
 
 #include <cstdlib>
+#include <random>
 #include <string>
 
 namespace phantomdb::test {
-
-inline int made_schemas = 0;
 
 /// Opens a database in memory, or a new schema on the server that PHANTOMDB_TEST_URL names. tests/client/run.py sets
 /// that variable, and leaves out the cases that are tagged [embedded].
@@ -19,13 +18,13 @@ template <class Schema>
 database<Schema> empty_database(open_options options = {}) {
 #ifdef PHANTOMDB_HAS_CLIENT
     if (char const* const url = std::getenv("PHANTOMDB_TEST_URL")) {
-        options.schema = "test_" + std::to_string(++made_schemas);
+        options.schema = "test_" + std::to_string(std::random_device()());
         options.migrate = true;
         client::pool(url).transact([&](client::transaction& tx) { tx.query("create schema " + options.schema); });
         return open<Schema>(url, options);
     }
 #endif
-    return in_memory<Schema>(std::move(options));
+    return in_memory<Schema>(options);
 }
 
 /// Opens the tables of `db` with another schema.

@@ -1,7 +1,8 @@
 # docs.<page>    The examples of a page, taken from the page: compiled, run, and compared with what the page shows (check.py).
 # docs.links     The files, pages and headings that the documentation names exist.
 if(TARGET phantomdb_sql)
-    foreach(page README.md docs/guides/typed-queries.md docs/guides/typed-services.md docs/guides/sql-from-cpp.md)
+    foreach(page README.md docs/guides/typed-queries.md docs/guides/typed-services.md docs/guides/sql-from-cpp.md
+                 docs/guides/checked-sql.md docs/guides/async.md)
         cmake_path(GET page STEM name)
         string(TOLOWER "${name}" name)
         set(source "${CMAKE_CURRENT_BINARY_DIR}/${name}.cpp")
@@ -11,9 +12,10 @@ if(TARGET phantomdb_sql)
                            COMMENT "taking the program out of ${page}" VERBATIM)
         add_executable(docs_${name} EXCLUDE_FROM_ALL "${source}")
         target_link_libraries(docs_${name} PRIVATE phantomdb_sql phantomdb_strict)
-        if(name MATCHES "^typed-")  # client.guides also runs these against servers.
+        if(name MATCHES "^(typed-|checked-|async)")  # client.guides also runs these against servers.
             target_link_libraries(docs_${name} PRIVATE phantomdb_client)
         endif()
+        target_compile_options(docs_${name} PRIVATE -O0)  # These programs compile far longer than they run.
         target_include_directories(docs_${name} PRIVATE "${CMAKE_CURRENT_SOURCE_DIR}")
         add_test(NAME docs.${name} COMMAND Python3::Interpreter "${CMAKE_CURRENT_SOURCE_DIR}/check.py" ${page}
                                            "${PROJECT_BINARY_DIR}" "${CMAKE_COMMAND}")

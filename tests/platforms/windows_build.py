@@ -112,7 +112,7 @@ def write_ninja_file(work: pathlib.Path) -> None:
 
     def add_program(name: str, objects: list[str]) -> None:
         objects = [*objects, "phantomdb.o", "lz4.o", "zstd.o"]
-        edges.append(edge(name, objects, f"{target} -fuse-ld=lld -static -pthread -s {' '.join(objects)} -o {name}"))
+        edges.append(edge(name, objects, f"{target} -fuse-ld=lld -static -pthread -s {' '.join(objects)} -lws2_32 -lmswsock -o {name}"))
 
     common.write(work / "prelude.hpp", "".join(f"#include {header}\n" for header in PRECOMPILED))
     add_object("prelude.pch", "prelude.hpp", "-fpch-instantiate-templates -x c++-header")

@@ -45,15 +45,19 @@ struct filled_shop {
 };
 
 constexpr auto recent = checked_sql<shop, "select id, price from sales where day = '2024-02-01' order by price desc">;
-constexpr auto recent_verbs = pdb::from<sales> | pdb::where(col<&sale::day> == pdb::date(8797)) | pdb::select(col<&sale::id>, col<&sale::price>) | pdb::order_by(pdb::desc(col<&sale::price>));
+constexpr auto recent_verbs = pdb::from<sales> | pdb::where(col<&sale::day> == pdb::date(8797)) |
+                              pdb::select(col<&sale::id>, col<&sale::price>) |
+                              pdb::order_by(pdb::desc(col<&sale::price>));
 static_assert(recent.terms == recent_verbs.terms);
 static_assert(std::is_same_v<pdb::row_of<recent>, pdb::row_of<recent_verbs>>);
 static_assert(pdb::must_use_index<recent, "by_day">);
 
-constexpr auto with_comma = checked_sql<shop, "select name from sales s, people p where p.id = person_id and s.id = :id">;
+constexpr auto with_comma =
+    checked_sql<shop, "select name from sales s, people p where p.id = person_id and s.id = :id">;
 static_assert(!pdb::scans<with_comma>);
 
-constexpr auto levels = checked_sql<shop, "select l, max(l), count(*) from (select level as l from people) t group by 1">;
+constexpr auto levels =
+    checked_sql<shop, "select l, max(l), count(*) from (select level as l from people) t group by 1">;
 static_assert(std::is_same_v<pdb::row_of<levels>, std::tuple<tier, int, std::int64_t>>);
 static_assert(std::is_same_v<pdb::row_of<levels, pdb::strict_schema_of<people>>, std::tuple<tier, tier, std::int64_t>>);
 
@@ -62,17 +66,20 @@ constexpr auto wide = checked_sql<shop, "select *, *, *, *, * from sales">;
 static_assert(std::tuple_size_v<pdb::row_of<wide>> == 30);
 
 constexpr auto misspelled = checked_sql<shop, "select * from peple"> | pdb::take(1);
-static_assert(pdb::problem_of_query<misspelled> == "phantomdb: line 1, column 15, at `peple`: table `peple` does not exist");
+static_assert(pdb::problem_of_query<misspelled> ==
+              "phantomdb: line 1, column 15, at `peple`: table `peple` does not exist");
 
 }  // namespace
 
 TEST_CASE_METHOD(filled_shop, "checked SQL returns the rows of its text") {
-    compare<R"(select -2 ^ 2, 7 / 2, 7. / 2, 5::numeric(8, 2), (-1)::text, 'abc'::varchar(2), ratio = 0.1, ratio = '0.1',
+    compare<
+        R"(select -2 ^ 2, 7 / 2, 7. / 2, 5::numeric(8, 2), (-1)::text, 'abc'::varchar(2), ratio = 0.1, ratio = '0.1',
                       amount = 0.1, "isValid" is not true, at + '1 month', current_date > at,
                       extract(day from 'infinity'::text::date), -id as id
                from readings order by readings.id)">();
     compare<"select id, null, '2024-01-01' from people union select price, id, day from sales order by 1, 2">();
-    compare<R"(with recursive up (id, steps) as (select 7, 0 union all select boss, steps + 1 from up join people using (id))
+    compare<
+        R"(with recursive up (id, steps) as (select 7, 0 union all select boss, steps + 1 from up join people using (id))
                select *, sum(steps) over (order by steps rows 1 preceding) from up order by steps)">();
     compare<"select name, (select p.name from people p where p.id = people.boss) from people order by 1">();
     compare<"select * from counters full join old_counters using (word) order by word">();
@@ -81,15 +88,19 @@ TEST_CASE_METHOD(filled_shop, "checked SQL returns the rows of its text") {
 TEST_CASE_METHOD(filled_shop, "checked SQL changes rows as its text does") {
     compare<R"(insert into counters values ('a', 2.5, null), ('z', '4', 1)
                on conflict (word) do update set n = counters.n + excluded.n returning *)">();
-    compare<"update sales s set note = name, state = 'open' from people p where p.id = person_id and s.id = 1 returning note, state::text, boss">();
+    compare<
+        "update sales s set note = name, state = 'open' from people p where p.id = person_id and s.id = 1 returning "
+        "note, state::text, boss">();
 }
 
 TEST_CASE_METHOD(filled_shop, "checked SQL takes arguments and further verbs") {
     static constexpr auto add = checked_sql<shop, "insert into counters (n, word) values (:Count, :word)">;
     CHECK(db.run<add>("word"_arg = "new", "Count"_arg = 9) == 1);
 
-    static constexpr auto some = checked_sql<shop, "select * from counters where word = any(:words)"> | pdb::where_given(col<&counter::n> > "least"_arg);
-    std::vector<counter> const rows = db.run<some>("words"_arg = std::vector<std::string>{"a", "new"}, "least"_arg = 1).to_vector();
+    static constexpr auto some = checked_sql<shop, "select * from counters where word = any(:words)"> |
+                                 pdb::where_given(col<&counter::n> > "least"_arg);
+    std::vector<counter> const rows =
+        db.run<some>("words"_arg = std::vector<std::string>{"a", "new"}, "least"_arg = 1).to_vector();
     REQUIRE(rows.size() == 1);
     CHECK(rows[0].n == 9);
 }

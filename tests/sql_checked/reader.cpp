@@ -23,7 +23,9 @@ void check_meaning(std::string const& text, Run const& run, bool may_fail_on_dat
     pdb::query::lowered_query const lowered = pdb::query::lowering(statement.terms()).run();
     CHECK(std::string(lowered.problem.view()) == "");
     if (!lowered.problem.empty() || !lowered.ir.parameters.empty()) return;
+    auto const no_enum = [](pdb::table_shape const&, std::size_t) { return std::string_view(); };
     std::string const printed = pdb::query::sql_text(statement.terms(), lowered.ir.view());
+    std::string const sent = pdb::query::sql_text(statement.terms(), lowered.ir.view(), {no_enum, ""});
     INFO(printed);
     sql_result expected = run(text);
     if (may_fail_on_data && !expected.ok()) {
@@ -35,7 +37,8 @@ void check_meaning(std::string const& text, Run const& run, bool may_fail_on_dat
     sql_result actual = run(printed);
     CHECK(expected.message + actual.message == "");
     if (!expected.ok() || !actual.ok()) return;
-    if (text.find(" order by") == std::string::npos) std::sort(expected.rows.begin(), expected.rows.end()), std::sort(actual.rows.begin(), actual.rows.end());
+    if (text.find(" order by") == std::string::npos)
+        std::sort(expected.rows.begin(), expected.rows.end()), std::sort(actual.rows.begin(), actual.rows.end());
     CHECK(shown(actual.rows) == shown(expected.rows));
     CHECK(actual.tag == expected.tag);
     CHECK(actual.types == expected.types);
@@ -45,7 +48,8 @@ void check_meaning(std::string const& text, Run const& run, bool may_fail_on_dat
     for (std::size_t i = 0; i < columns.size(); ++i) {
         bool const is_enum = expected.types[i] >= 16384;
         CHECK(pdb::oid_of(columns[i].type) == (is_enum ? pdb::facts(pdb::type_id::text).oid : expected.types[i]));
-        if (!statement.columns().empty()) CHECK(std::string(lowered.ir.view().name(columns[i].name)) == expected.columns[i]);
+        if (!statement.columns().empty())
+            CHECK(std::string(lowered.ir.view().name(columns[i].name)) == expected.columns[i]);
         for (auto const& row : expected.rows) CHECK((row[i] || columns[i].nullable));
     }
 }
@@ -64,7 +68,8 @@ TEST_CASE("checked SQL means what the same text means in a connection") {
         sql_result result;
         sql.run("begin");
         pdb::sql_rows const rows = sql.query(text);
-        for (auto const& column : rows.columns()) result.columns.push_back(column.name), result.types.push_back(pdb::oid_of(column.type));
+        for (auto const& column : rows.columns())
+            result.columns.push_back(column.name), result.types.push_back(pdb::oid_of(column.type));
         result.rows = text_of(rows);
         result.tag = rows.tag();
         sql.run("rollback");
@@ -106,19 +111,23 @@ TEST_CASE("a diagnostic of checked SQL names its position") {
         INFO(line);
         std::size_t const mark = line.find("@@"), arrow = line.find(" ==> ");
         std::string const before = line.substr(0, mark), problem = problem_in(line.substr(0, arrow).erase(mark, 2));
-        std::string const position = "line " + std::to_string(std::count(before.begin(), before.end(), '\n') + 1) + ", column " + std::to_string(mark - before.rfind('\n')) + ",";
+        std::string const position = "line " + std::to_string(std::count(before.begin(), before.end(), '\n') + 1) +
+                                     ", column " + std::to_string(mark - before.rfind('\n')) + ",";
         CHECK_THAT(problem, pdb::test::contains(position) && pdb::test::contains(line.substr(arrow + 5)));
     }
     CHECK(problem_in("select 'äö', x") == "line 1, column 14, at `x`: column `x` does not exist; no FROM applies here");
     CHECK(problem_in("select '\xff'") == "line 1, column 8, at `'`: the string is not valid UTF-8");
     CHECK(problem_in(std::string("select 1\0+1", 11)) == "line 1, column 9: the text contains a zero byte");
-    CHECK_THAT(problem_in("select " + std::string(99, '(') + "1" + std::string(99, ')')), pdb::test::contains("too deeply"));
+    CHECK_THAT(problem_in("select " + std::string(99, '(') + "1" + std::string(99, ')')),
+               pdb::test::contains("too deeply"));
 }
 
 TEST_CASE("in a strict schema, a warning about checked SQL is an error with a position") {
     CHECK(problem_in("select id, level + 1 from people") == "");
-    CHECK_THAT(problem_in("select id, level + 1 from people", true), pdb::test::contains("column 18, at `+`: `+` computes with the enumeration"));
-    CHECK_THAT(problem_in("update counters set n = extra", true), pdb::test::contains("column 21, at `n`: `n` is not optional"));
+    CHECK_THAT(problem_in("select id, level + 1 from people", true),
+               pdb::test::contains("column 18, at `+`: `+` computes with the enumeration"));
+    CHECK_THAT(problem_in("update counters set n = extra", true),
+               pdb::test::contains("column 21, at `n`: `n` is not optional"));
 }
 
 TEST_CASE("a truncated text is refused with a position, or lowers") {
@@ -126,7 +135,8 @@ TEST_CASE("a truncated text is refused with a position, or lowers") {
         for (std::size_t size = 0; size < text.size(); ++size) {
             reader const statement(shop::shapes, std::string_view(text).substr(0, size));
             pdb::wording const problem = pdb::query::lowering(statement.terms()).run().problem;
-            if (statement.failed() ? !problem.view().starts_with("phantomdb: line ") : !problem.empty()) FAIL(text.substr(0, size));
+            if (statement.failed() ? !problem.view().starts_with("phantomdb: line ") : !problem.empty())
+                FAIL(text.substr(0, size));
         }
     }
 }
@@ -138,8 +148,12 @@ TEST_CASE("checked SQL reads the SQL of verbs back to their IR") {
     constexpr auto n = col<&counter::n>;
     check(from<sales> | where(in(id, "ids"_arg), not_in(id, "others"_arg)) | take("n"_arg) | for_share(nowait));
     check(from<people> | where(col<&person::about> / &profile::city == "city"_arg) | erase());
-    check(from<sales> | select(over(filter(sum(id), id > 1), partition_by(col<&sale::day>), order_by(nulls_last(desc(id))), rows_between(preceding("n"_arg), current_row))));
-    check(except(from<sales> | select(id) | distinct(), from<people> | select(col<&person::id>)) | order_by(desc<"id">));
-    check(from<sales> | order_by(col<&sale::day>) | take(2) | for_update(skip_locked) | assign<&sale::price>(0) | select(id));
-    check(from<old_counters> | insert_into<counters> | on_conflict<&counter::word>() | assign<&counter::n>(n + incoming<&counter::n>) | where(n < "most"_arg));
+    check(from<sales> | select(over(filter(sum(id), id > 1), partition_by(col<&sale::day>),
+                                    order_by(nulls_last(desc(id))), rows_between(preceding("n"_arg), current_row))));
+    check(except(from<sales> | select(id) | distinct(), from<people> | select(col<&person::id>)) |
+          order_by(desc<"id">));
+    check(from<sales> | order_by(col<&sale::day>) | take(2) | for_update(skip_locked) | assign<&sale::price>(0) |
+          select(id));
+    check(from<old_counters> | insert_into<counters> | on_conflict<&counter::word>() |
+          assign<&counter::n>(n + incoming<&counter::n>) | where(n < "most"_arg));
 }

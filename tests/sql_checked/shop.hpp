@@ -15,7 +15,8 @@ enum class stage { open, paid };
 }  // namespace checked_shop
 
 template <>
-struct phantomdb::column_type<checked_shop::stage> : phantomdb::sql_enum<checked_shop::stage, "stage", "open", "paid"> {};
+struct phantomdb::column_type<checked_shop::stage> : phantomdb::sql_enum<checked_shop::stage, "stage", "open", "paid"> {
+};
 
 namespace checked_shop {
 
@@ -55,7 +56,8 @@ struct counter {
 };
 
 using people = pdb::table<"people", person, pdb::primary_key<&person::id>>;
-using sales = pdb::table<"sales", sale, pdb::primary_key<&sale::id>, pdb::index<"by_day", &sale::day>, pdb::renamed<&sale::remark, "note">>;
+using sales = pdb::table<"sales", sale, pdb::primary_key<&sale::id>, pdb::index<"by_day", &sale::day>,
+                         pdb::renamed<&sale::remark, "note">>;
 using readings = pdb::table<"readings", reading, pdb::primary_key<&reading::id>>;
 using counters = pdb::table<"counters", counter, pdb::primary_key<&counter::word>>;
 using old_counters = pdb::table<"old_counters", counter, pdb::primary_key<&counter::word>>;

@@ -17,7 +17,8 @@ inline std::vector<std::string> statements_in(char const* name) {
     std::ifstream file(phantomdb::test::source_path("tests/sql_checked/") + name);
     std::vector<std::string> lines;
     for (std::string line; std::getline(file, line);) {
-        for (std::size_t at = line.find("\\n"); at != std::string::npos; at = line.find("\\n")) line.replace(at, 2, "\n");
+        for (std::size_t at = line.find("\\n"); at != std::string::npos; at = line.find("\\n"))
+            line.replace(at, 2, "\n");
         if (!line.empty() && line[0] != '#') lines.push_back(line);
     }
     if (lines.empty()) throw std::runtime_error(std::string("cannot read ") + name);
@@ -28,7 +29,8 @@ inline std::vector<std::string> statements_in(char const* name) {
 inline std::string mutated(std::vector<std::string> const& texts, std::mt19937& random) {
     auto const some_words = [&](std::string const& text) {
         auto const is_inside = [&](std::size_t at) {
-            return at > 0 && std::isalnum(static_cast<unsigned char>(text[at - 1])) != 0 && std::isalnum(static_cast<unsigned char>(text[at])) != 0;
+            return at > 0 && std::isalnum(static_cast<unsigned char>(text[at - 1])) != 0 &&
+                   std::isalnum(static_cast<unsigned char>(text[at])) != 0;
         };
         std::size_t first = random() % (text.size() + 1);
         std::size_t end = std::min<std::size_t>(text.size(), first + (random() % 3 == 0 ? random() % 24 : 1));

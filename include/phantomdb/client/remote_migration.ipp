@@ -176,9 +176,10 @@ private:
         std::string const present = ";" + stored.of(shape).options + ";";
         auto const compare = [&](std::string const& name, std::string const& value) {
             if (!is_phantomdb_ || value.empty() || present.find(";" + name + "=" + value + ";") != present.npos) return;
-            if (!migrates_ || present.find(";" + name + "=") != present.npos)
+            if (present.find(";" + name + "=") != present.npos)
                 detail::throw_difference(shape, "its option " + name + " is not '" + value + "'",
                                          "Set the option with ALTER TABLE, or change the program.");
+            require_migration(errc::undefined_object, "table " + identifier(shape.name) + " lacks the option " + name);
             append_item(missing, name + " = " + sql::quote_text(value));
         };
         compare("shard_by", key);

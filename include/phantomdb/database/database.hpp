@@ -51,22 +51,22 @@ public:
     using schema_type = Schema;
     using transaction = unit_of_work<Schema>;
 
-    database(std::shared_ptr<data_directory> directory, open_options options)
-        : open_(std::move(directory), std::move(options), Schema::shapes) {
+    database(std::shared_ptr<data_directory> directory, open_options const& options)
+        : open_(std::move(directory), options, Schema::shapes) {
         static_assert(must_be_sound<Schema>::done);
     }
 
     /// See `open`.
-    database(std::string const& location, open_options options)
-        : open_(untyped_database::open(location, std::move(options), Schema::shapes)) {
+    database(std::string const& location, open_options const& options)
+        : open_(untyped_database::open(location, options, Schema::shapes)) {
         static_assert(must_be_sound<Schema>::done);
     }
 
     /// Over what is open already: `database<store> db(data)`, with an instance (sql.hpp) or another typed database.
     template <class Open>
         requires requires(Open const& data) { data.shared_directory(); }
-    explicit database(Open const& data, open_options options = {})
-        : database(data.shared_directory(), std::move(options)) {}
+    explicit database(Open const& data, open_options const& options = detail::default_open_options())
+        : database(data.shared_directory(), options) {}
 
     // ---- one call, one transaction ----
 
@@ -248,14 +248,14 @@ private:
 /// Throws F0001 while another process has it open, 42804 where it differs from the schema, XX001 where files are damaged,
 /// and 0A000 for the address of a server. With <phantomdb/client.hpp>, the location may be a `postgresql://` URL.
 template <class Schema>
-database<Schema> open(std::string const& location, open_options options = {}) {
-    return database<Schema>(location, std::move(options));
+database<Schema> open(std::string const& location, open_options const& options = detail::default_open_options()) {
+    return database<Schema>(location, options);
 }
 
 /// A database that ends with the process.
 template <class Schema>
-database<Schema> in_memory(open_options options = {}) {
-    return database<Schema>(data_directory::in_memory(), std::move(options));
+database<Schema> in_memory(open_options const& options = detail::default_open_options()) {
+    return database<Schema>(data_directory::in_memory(), options);
 }
 
 }  // namespace phantomdb

@@ -66,4 +66,9 @@ struct open_options {
     node_options cluster{};
 };
 
+namespace detail {
+/// With this default argument, a program that sets no option compiles no code for all those strings.
+open_options const& default_open_options();
+}  // namespace detail
+
 }  // namespace phantomdb

@@ -19,10 +19,10 @@ class remote_database;
 class untyped_database {
 public:
     /// Migrates where the options say so, and reports what differs. `shapes` must stay.
-    untyped_database(std::shared_ptr<data_directory> directory, open_options options,
+    untyped_database(std::shared_ptr<data_directory> directory, open_options const& options,
                      array_view<table_shape const*> shapes);
     /// The same for the path of a directory, or for a URL.
-    static untyped_database open(std::string const& location, open_options options,
+    static untyped_database open(std::string const& location, open_options const& options,
                                  array_view<table_shape const*> shapes);
 
     /// A transaction to commit oneself.

@@ -92,6 +92,11 @@ inline bool needs_migration(error const& failure) {
         .with_hint("Pass them to the first `open` of the node's directory.");
 }
 
+open_options const& default_open_options() {
+    static auto const* const options = new open_options;  // Static destructors may still open databases.
+    return *options;
+}
+
 void refuse_on_server() {
     throw error(errc::feature_not_supported, "this call is not supported for a database that was opened by a URL")
         .with_hint("Sagas in C++, analyze, step, backup, check and serve need a directory.");
@@ -105,9 +110,9 @@ void refuse_embedded_plan() {
 
 }  // namespace detail
 
-untyped_database::untyped_database(std::shared_ptr<data_directory> directory, open_options options,
+untyped_database::untyped_database(std::shared_ptr<data_directory> directory, open_options const& options,
                                    array_view<table_shape const*> shapes)
-    : shared_(std::make_shared<state>(std::move(directory), std::move(options), shapes)) {
+    : shared_(std::make_shared<state>(std::move(directory), options, shapes)) {
     std::shared_ptr<data_directory> node;
     auto& parts = shared_->serving(simulation_hooks::purpose::opening, node)->parts();
     open_options const& chosen = shared_->options;
@@ -138,7 +143,7 @@ untyped_database::untyped_database(std::shared_ptr<data_directory> directory, op
         });
 }
 
-untyped_database untyped_database::open(std::string const& location, open_options options,
+untyped_database untyped_database::open(std::string const& location, open_options const& options,
                                         array_view<table_shape const*> shapes) {
     bool const is_url = location.starts_with("postgresql:") || location.starts_with("postgres:");
     if (options.cluster.is_requested()) {
@@ -149,16 +154,17 @@ untyped_database untyped_database::open(std::string const& location, open_option
                 .with_hint("Include <phantomdb/sql.hpp> and link phantomdb::sql.");
         }
         auto node = detail::open_cluster_node(location, options.cluster);
-        return {std::move(node), std::move(options), shapes};
+        return {std::move(node), options, shapes};
     }
     if (remote_database::connect != nullptr && is_url) {
-        auto remote = remote_database::connect(location, options, shapes);
+        open_options resolved = options;
+        auto remote = remote_database::connect(location, resolved, shapes);
         untyped_database db;
-        db.shared_ = std::make_shared<state>(nullptr, std::move(options), shapes);
+        db.shared_ = std::make_shared<state>(nullptr, std::move(resolved), shapes);
         db.shared_->remote = std::move(remote);
         return db;
     }
-    return {data_directory::open(location), std::move(options), shapes};
+    return {data_directory::open(location), options, shapes};
 }
 
 void untyped_database::require_open() const {

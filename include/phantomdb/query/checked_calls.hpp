@@ -7,7 +7,9 @@ namespace phantomdb::query::checked {
 
 /// These can return NULL for arguments that are not. Their terms say so with `low` 1. Lowering does not assume it, as
 /// that would change the row types of existing programs.
-inline constexpr keyword partial_functions[] = {"array_dims", "array_length", "array_lower", "array_ndims", "array_upper", "date_part", "min_scale", "regexp_substr", "scale", "to_number"};
+inline constexpr keyword partial_functions[] = {"array_dims",  "array_length", "array_lower", "array_ndims",
+                                                "array_upper", "date_part",    "min_scale",   "regexp_substr",
+                                                "scale",       "to_number"};
 
 constexpr node reader::read_call() {
     int const place = here();
@@ -15,9 +17,11 @@ constexpr node reader::read_call() {
         node const rows = read_subquery().root;
         return with_name(add(term_kind::exists, place, {rows}), "exists");
     }
-    if (is_among(place, {"rollup", "cube", "grouping", "row"})) return fail(place, "`", peek().text, "` is not supported");
+    if (is_among(place, {"rollup", "cube", "grouping", "row"}))
+        return fail(place, "`", peek().text, "` is not supported");
     if (peek().kind == token_kind::name) return fail(place, "a quoted function name is not supported");
-    if (!is_among(place, {"cast", "extract", "position", "substring", "trim", "coalesce", "nullif", "greatest", "least"}))
+    if (!is_among(place,
+                  {"cast", "extract", "position", "substring", "trim", "coalesce", "nullif", "greatest", "least"}))
         return read_ordinary_call();
     node const value = read_special_call();
     expect(")");
@@ -36,13 +40,18 @@ constexpr node reader::read_special_call() {
             return read_cast(value, place);
         }
         case key_of("extract"): {
-            constexpr keyword fields[] = {"century", "day", "decade", "dow", "doy", "epoch", "hour", "isodow", "isoyear", "julian", "microseconds", "millennium", "milliseconds", "minute", "month", "quarter", "second", "timezone", "timezone_hour", "timezone_minute", "week", "year"};
+            constexpr keyword fields[] = {
+                "century", "day",     "decade", "dow",          "doy",           "epoch",           "hour",
+                "isodow",  "isoyear", "julian", "microseconds", "millennium",    "milliseconds",    "minute",
+                "month",   "quarter", "second", "timezone",     "timezone_hour", "timezone_minute", "week",
+                "year"};
             if (!is_among(here(), fields)) return fail(here(), "expected a field of a date or time, such as YEAR");
             node const field = add(term{.type = detail::text_type, .text = next().text}, place);
             expect("from");
             node const value = add_function("extract", place, {field, read_expression()});
             // The other fields of an infinite date are NULL.
-            if (!is_among(place + 2, {"century", "decade", "epoch", "isoyear", "julian", "millennium", "year"})) nodes_[value].value.low = 1;
+            if (!is_among(place + 2, {"century", "decade", "epoch", "isoyear", "julian", "millennium", "year"}))
+                nodes_[value].value.low = 1;
             return value;
         }
         case key_of("position"): {
@@ -73,8 +82,10 @@ constexpr node reader::read_special_call() {
     }
     read_expressions(arguments);
     if (is_at(place, "nullif"))
-        return arguments.size() == 2 ? add(term_kind::nullif, place, arguments) : fail(place, "NULLIF takes two values");
-    if (!is_at(place, "coalesce")) return add(is_at(place, "least") ? term_kind::least : term_kind::greatest, place, arguments);
+        return arguments.size() == 2 ? add(term_kind::nullif, place, arguments)
+                                     : fail(place, "NULLIF takes two values");
+    if (!is_at(place, "coalesce"))
+        return add(is_at(place, "least") ? term_kind::least : term_kind::greatest, place, arguments);
     origin const member = nodes_[arguments[0]].member;
     for (node const argument : arguments) check_label(member, argument);
     node const value = add(term_kind::coalesce, place, arguments);
@@ -95,7 +106,8 @@ constexpr node reader::read_ordinary_call() {
     refuse("order", "ORDER BY in an aggregate");
     expect(")");
     refuse("within", "WITHIN GROUP");
-    node value = add(term_of(is_aggregate ? term_kind::aggregate : term_kind::call, name, is_distinct), place, arguments);
+    node value =
+        add(term_of(is_aggregate ? term_kind::aggregate : term_kind::call, name, is_distinct), place, arguments);
     if (is_among(place, partial_functions)) nodes_[value].value.low = 1;
     if (accept("filter")) {
         if (!is_aggregate) return fail(here() - 1, "FILTER needs an aggregate");
@@ -124,7 +136,8 @@ constexpr node reader::read_ordinary_call() {
     if (!arguments.empty() && (is_extreme || window > window_function::ntile)) {
         origin const member = nodes_[arguments[0]].member;
         // The default of `lag` need not fit the type of the member.
-        nodes_[value].member = {member.table, member.ordinal, member.needs_strict || is_extreme || arguments.size() == 3};
+        nodes_[value].member = {member.table, member.ordinal,
+                                member.needs_strict || is_extreme || arguments.size() == 3};
     }
     return with_name(value, name);
 }
@@ -177,7 +190,8 @@ constexpr named_window reader::read_window() {
         if (has_end) expect("and");
         term const current{.kind = term_kind::frame_bound, .ordinal = static_cast<std::int16_t>(frame_bound::current)};
         node const end = has_end ? read_frame_bound() : add(current, frame_place);
-        window.frame = add(term{.kind = term_kind::frame, .ordinal = static_cast<std::int16_t>(unit)}, frame_place, {start, end});
+        window.frame =
+            add(term{.kind = term_kind::frame, .ordinal = static_cast<std::int16_t>(unit)}, frame_place, {start, end});
         refuse("exclude", "EXCLUDE");
     }
     expect(")");
@@ -193,7 +207,8 @@ constexpr node reader::read_frame_bound() {
     } else {
         if (!accept("unbounded")) offset.push_back(read_expression());
         if (accept("preceding")) bound = offset.empty() ? frame_bound::unbounded_preceding : frame_bound::preceding;
-        else if (accept("following")) bound = offset.empty() ? frame_bound::unbounded_following : frame_bound::following;
+        else if (accept("following"))
+            bound = offset.empty() ? frame_bound::unbounded_following : frame_bound::following;
         else fail(here(), "expected PRECEDING or FOLLOWING");
     }
     if (!offset.empty() && contains(offset[0], [](tree_node const& part) { return part.source != none; }))

@@ -61,7 +61,10 @@ constexpr node reader::read_assignments(node rows) {
         node const value = read_expression();
         if (failed()) return 0;
         check_label({row_table_, ordinal}, value);
-        rows = add(term{.kind = term_kind::assign, .ordinal = static_cast<std::int16_t>(ordinal), .record = shape_of(row_table_).record}, place, {rows, value});
+        rows = add(term{.kind = term_kind::assign,
+                        .ordinal = static_cast<std::int16_t>(ordinal),
+                        .record = shape_of(row_table_).record},
+                   place, {rows, value});
         nodes_[rows].source = scope_->sources[0];
     } while (accept(","));
     return rows;
@@ -82,7 +85,9 @@ constexpr node reader::read_locked_rows(node rows, int open) {
     table_shape const& table = shape_of(row_table_);
     int const source = scope_->sources[0];
     auto const require = [&](bool condition) {
-        if (!condition) fail(open, "a subquery that locks must be the whole condition, and select the primary key of the changed table");
+        if (!condition)
+            fail(open,
+                 "a subquery that locks must be the whole condition, and select the primary key of the changed table");
     };
     require(table.has_primary_key() && scope_->sources.size() == 1);
     growing_array<node> keys;
@@ -105,9 +110,11 @@ constexpr node reader::read_locked_rows(node rows, int open) {
     seek(list);
     query_result locked;
     read_select_list(locked);
-    require(!failed() && here() == list_end && keys.size() == table.keys[0].columns.size() && keys.size() == locked.columns.size());
+    require(!failed() && here() == list_end && keys.size() == table.keys[0].columns.size() &&
+            keys.size() == locked.columns.size());
     for (std::size_t i = 0; !failed() && i < keys.size(); ++i) {
-        require(kind_of(keys[i]) == term_kind::column && nodes_[keys[i]].value.ordinal == table.keys[0].columns[i] && is_same_value(keys[i], locked.columns[i].value));
+        require(kind_of(keys[i]) == term_kind::column && nodes_[keys[i]].value.ordinal == table.keys[0].columns[i] &&
+                is_same_value(keys[i], locked.columns[i].value));
         locked.columns[i].label = {};
     }
     seek(from_end);
@@ -118,7 +125,8 @@ constexpr node reader::read_locked_rows(node rows, int open) {
 
     bool is_single = false;
     for (node verb = locked.root; !failed() && verb != rows; verb = child(verb, 0))
-        is_single = is_single || (kind_of(verb) == term_kind::take && nodes_[child(verb, 1)].value == whole_number_term(1));
+        is_single =
+            is_single || (kind_of(verb) == term_kind::take && nodes_[child(verb, 1)].value == whole_number_term(1));
     if (is_at(open - 1, "=") && !is_single) fail(open - 1, "a subquery that locks needs IN, or LIMIT 1");
     return locked.root;
 }
@@ -131,14 +139,16 @@ constexpr node reader::read_insert() {
     bool const are_listed = !opens_query(here()) && accept("(");
     for (bool has_more = are_listed; has_more; has_more = accept(",")) {
         int const ordinal = read_target_column();
-        if (holds_for_any(ordinals, [&](int other) { return other == ordinal; })) fail(here() - 1, "the column is listed twice");
+        if (holds_for_any(ordinals, [&](int other) { return other == ordinal; }))
+            fail(here() - 1, "the column is listed twice");
         ordinals.push_back(ordinal);
     }
     if (are_listed) expect(")");
     refuse("default", "DEFAULT VALUES");
     refuse("overriding", "OVERRIDING");
     if (failed()) return 0;
-    while (!are_listed && ordinals.size() < scope_->columns.size()) ordinals.push_back(static_cast<int>(ordinals.size()));
+    while (!are_listed && ordinals.size() < scope_->columns.size())
+        ordinals.push_back(static_cast<int>(ordinals.size()));
 
     name_scope no_names;  // The new rows cannot read the table's columns.
     name_scope* const target_scope = std::exchange(scope_, &no_names);
@@ -193,7 +203,8 @@ constexpr node reader::read_values(array_view<int> ordinals, bool are_listed) {
             row.columns[i].label = member.name;
             if (has_several) row.columns[i].value = add_cast(row.columns[i].value, {member.type.id, -1}, place);
         }
-        term const both{.kind = term_kind::set_operation, .flag = true, .ordinal = static_cast<std::int16_t>(set_kind::union_)};
+        term const both{
+            .kind = term_kind::set_operation, .flag = true, .ordinal = static_cast<std::int16_t>(set_kind::union_)};
         node const selected = add_select(row, place);
         rows = rows == none ? selected : add(both, place, {rows, selected});
     } while (accept(","));
@@ -205,7 +216,8 @@ constexpr void reader::refuse_aggregates(node value, char const* clause) {
     if (kind == term_kind::aggregate || kind == term_kind::window)
         fail(nodes_[value].place, clause, " cannot have an aggregate or a window function");
     bool const has_query = kind == term_kind::exists || kind == term_kind::subquery || kind == term_kind::in_query;
-    for (int i = 0; i < nodes_[value].value.arity - (has_query ? 1 : 0); ++i) refuse_aggregates(child(value, i), clause);
+    for (int i = 0; i < nodes_[value].value.arity - (has_query ? 1 : 0); ++i)
+        refuse_aggregates(child(value, i), clause);
 }
 
 constexpr node reader::read_conflict(node rows) {

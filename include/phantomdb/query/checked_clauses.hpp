@@ -33,7 +33,8 @@ constexpr int reader::read_output_reference(query_result const& rows, bool prefe
         std::optional<term> const number = literal_parser(key.text).parse(type_id::int4);
         if (number && number->low >= 1 && number->low <= rows.columns.size()) match = static_cast<int>(number->low - 1);
         else fail(place, "position ", key.text, " is not in the select list");
-    } else if (is_alone && is_name(place) && !(prefers_input && find_visible(*scope_, 0, scope_->columns.size(), key.text, place) != none)) {
+    } else if (is_alone && is_name(place) &&
+               !(prefers_input && find_visible(*scope_, 0, scope_->columns.size(), key.text, place) != none)) {
         for (std::size_t i = 0; i < rows.columns.size(); ++i) {
             if (rows.columns[i].name != key.text) continue;
             if (match == none) match = static_cast<int>(i);
@@ -48,7 +49,8 @@ constexpr int reader::read_output_reference(query_result const& rows, bool prefe
 constexpr node reader::read_key_expression() {
     int const place = here();
     node const key = read_expression();
-    if (kind_of(key) == term_kind::literal || kind_of(key) == term_kind::null) fail(place, "a constant cannot be a key");
+    if (kind_of(key) == term_kind::literal || kind_of(key) == term_kind::null)
+        fail(place, "a constant cannot be a key");
     return key;
 }
 
@@ -82,11 +84,14 @@ constexpr node reader::read_sort_key(query_result const& rows) {
     for (std::size_t i = 0; ordinal == none && i < rows.columns.size(); ++i) {
         if (is_same_value(key, rows.columns[i].value)) ordinal = static_cast<int>(i);
     }
-    auto const printed_name = [](output_column const& column) { return column.label.empty() ? column.name : column.label; };
+    auto const printed_name = [](output_column const& column) {
+        return column.label.empty() ? column.name : column.label;
+    };
     // A column may be printed without its table, and would then mean a selected value of its name.
-    bool const is_hidden = kind_of(key) == term_kind::column && holds_for_any(rows.columns, [&](output_column const& column) {
-        return printed_name(column) == nodes_[key].name && !is_same_value(key, column.value);
-    });
+    bool const is_hidden =
+        kind_of(key) == term_kind::column && holds_for_any(rows.columns, [&](output_column const& column) {
+            return printed_name(column) == nodes_[key].name && !is_same_value(key, column.value);
+        });
     if (ordinal == none) {
         if (!is_hidden || scope_->sources.size() > 1) return key;
         return add_cast(key, {nodes_[key].value.record->members[nodes_[key].value.ordinal].type.id, -1}, place);
@@ -99,7 +104,8 @@ constexpr node reader::read_sort_key(query_result const& rows) {
     int uses = 0;
     for (output_column const& column : rows.columns) uses += printed_name(column) == selected.label ? 1 : 0;
     auto const is_label = [label = key_of(selected.label)](keyword word) { return word.key == label; };
-    if (uses == 1 && !holds_for_any(reserved_words, is_label)) return add(term_of(term_kind::output, selected.label), place);
+    if (uses == 1 && !holds_for_any(reserved_words, is_label))
+        return add(term_of(term_kind::output, selected.label), place);
     term position = whole_number_term(ordinal + 1);
     position.flag = true;
     return add(position, place);
@@ -153,7 +159,9 @@ constexpr node reader::read_limits(node rows) {
         } else {
             return rows;
         }
-        if (contains(count, [&](tree_node const& part) { return part.value.kind == term_kind::column && sources_[part.source].depth == scope_->depth; }))
+        if (contains(count, [&](tree_node const& part) {
+                return part.value.kind == term_kind::column && sources_[part.source].depth == scope_->depth;
+            }))
             fail(place + 1, "LIMIT and OFFSET cannot read the columns of their query");
         if (kind_of(count) == term_kind::literal) give_type(count, type_id::int8);
         rows = add(is_at(place, "offset") ? term_kind::skip : term_kind::take, place, {rows, count});
@@ -172,7 +180,10 @@ constexpr node reader::read_lock(node rows) {
         return fail(place, "only the first table can be locked; write OF ", first);
     lock_wait const wait = accept("nowait") ? lock_wait::fail : accept("skip") ? lock_wait::skip : lock_wait::wait;
     if (wait == lock_wait::skip) expect("locked");
-    return add(term{.kind = term_kind::lock, .ordinal = static_cast<std::int16_t>(strength), .low = static_cast<std::uint64_t>(wait)}, place, {rows});
+    return add(term{.kind = term_kind::lock,
+                    .ordinal = static_cast<std::int16_t>(strength),
+                    .low = static_cast<std::uint64_t>(wait)},
+               place, {rows});
 }
 
 }  // namespace phantomdb::query::checked

@@ -57,7 +57,8 @@ struct draft {
             append(terms, sizes.terms, {value, name, statement.table_of_term(sizes.terms)});
         }
         for (derived_table const& table : statement.derived_tables()) {
-            append(tables, sizes.tables, {add_text(table.shape.name), add_text(table.record.name), {sizes.members, table.members.size()}});
+            append(tables, sizes.tables,
+                   {add_text(table.shape.name), add_text(table.record.name), {sizes.members, table.members.size()}});
             for (member_shape member : table.members) {
                 draft_range const name = add_text(std::exchange(member.name, {}));
                 append(members, sizes.members, {member, name});
@@ -85,7 +86,8 @@ inline constexpr draft<Capacity> draft_of(Schema::shapes, Text.view(), Schema::i
 /// Only a statement that does not fit the first draft is read twice.
 template <class Schema, fixed_string Text>
 constexpr auto const& whole_draft() {
-    constexpr draft_sizes guess = Text.size() < 200 ? draft_sizes{256, 64, 2, 8, 24} : draft_sizes{1024, 256, 8, 48, 64};
+    constexpr draft_sizes guess =
+        Text.size() < 200 ? draft_sizes{256, 64, 2, 8, 24} : draft_sizes{1024, 256, 8, 48, 64};
     if constexpr (draft_of<Schema, Text, guess>.is_whole) return draft_of<Schema, Text, guess>;
     else return draft_of<Schema, Text, draft_of<Schema, Text, guess>.sizes>;
 }
@@ -128,7 +130,9 @@ struct constant_query {
         copy_first(source.characters.data(), source.sizes.characters, copy.data());
         return copy;
     }();
-    static constexpr std::string_view text_of(draft_range range) { return {characters.data() + range.first, range.count}; }
+    static constexpr std::string_view text_of(draft_range range) {
+        return {characters.data() + range.first, range.count};
+    }
 
     static constexpr auto members = [] {
         std::array<member_shape, source.sizes.members> shapes{};
@@ -139,14 +143,20 @@ struct constant_query {
         return shapes;
     }();
     template <std::size_t I>
-    static constexpr record_shape record{text_of(source.tables[I].record_name), {members.data() + source.tables[I].members.first, source.tables[I].members.count}};
+    static constexpr record_shape record{
+        text_of(source.tables[I].record_name),
+        {members.data() + source.tables[I].members.first, source.tables[I].members.count}};
     template <std::size_t I>
     static constexpr table_shape table{text_of(source.tables[I].name), &record<I>, {}, {}, {}, {}, {}};
 
     template <std::size_t... Column, std::size_t... Table>
     static constexpr auto build(std::index_sequence<Column...>, std::index_sequence<Table...>) {
-        using selected = type_list<typename decltype(selected_type<Schema, source.columns[Column].table, source.columns[Column].ordinal, source.columns[Column].needs_strict>())::type...>;
-        query_of<source.sizes.terms, typename slots_of<Schema, source.row_table>::type, std::conditional_t<sizeof...(Column) == 0, void, selected>> result;
+        using selected = type_list<
+            typename decltype(selected_type<Schema, source.columns[Column].table, source.columns[Column].ordinal,
+                                            source.columns[Column].needs_strict>())::type...>;
+        query_of<source.sizes.terms, typename slots_of<Schema, source.row_table>::type,
+                 std::conditional_t<sizeof...(Column) == 0, void, selected>>
+            result;
         growing_array<table_shape const*> shapes;
         shapes.append(Schema::shapes);
         (shapes.push_back(&table<Table>), ...);
@@ -154,7 +164,8 @@ struct constant_query {
             draft_term const& entry = source.terms[i];
             term& value = result.terms[i] = entry.value;
             value.text = text_of(entry.text);
-            if (value.kind == term_kind::column || value.kind == term_kind::assign) value.record = shapes[entry.table]->record;
+            if (value.kind == term_kind::column || value.kind == term_kind::assign)
+                value.record = shapes[entry.table]->record;
             else if (entry.table != none) value.table = shapes[entry.table];
             else if (value.kind == term_kind::from) value.table = &no_table;
         }

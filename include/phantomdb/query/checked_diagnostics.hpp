@@ -38,7 +38,8 @@ constexpr void reader::report(node at, std::string_view diagnostic) {
         std::string_view original = diagnostic.substr(0, 1), replacement = original;
         if (diagnostic[0] == '`') is_quoted = !is_quoted;
         for (auto const& phrase : sql_phrases) {
-            if (!is_quoted && diagnostic[0] == phrase[0][0] && diagnostic.starts_with(phrase[0])) original = phrase[0], replacement = phrase[1];
+            if (!is_quoted && diagnostic[0] == phrase[0][0] && diagnostic.starts_with(phrase[0]))
+                original = phrase[0], replacement = phrase[1];
         }
         message.add(replacement);
         diagnostic.remove_prefix(original.size());
@@ -67,7 +68,8 @@ constexpr void reader::check_value(node at, lowered_query const& lowered, loweri
     if (entry.stored_in != none) {
         type_id const wanted = member_of({row_table_, entry.stored_in}).type.id;
         if (castable(value.type.id, wanted) < cast_context::assignment)
-            fail(entry.place, "column `", shape_of(row_table_).column_name(entry.stored_in), "` (", facts(wanted).name, ") cannot be assigned ", facts(value.type.id).name);
+            fail(entry.place, "column `", shape_of(row_table_).column_name(entry.stored_in), "` (", facts(wanted).name,
+                 ") cannot be assigned ", facts(value.type.id).name);
     }
     if (terms_[at].kind == term_kind::call && value.kind == expression_kind::call) {
         function_signature const& function = signature_of(value.function);
@@ -77,7 +79,8 @@ constexpr void reader::check_value(node at, lowered_query const& lowered, loweri
             // Lowering casts whatever is compared with an array.
             if (takes_array && detail::is_comparison_symbol(function.name)) {
                 type_id const given = type_of_term(children_of(terms_, at)[i]);
-                if (given != type_id::unknown && lowered.ir.expressions[lowered.ir.lists[value.arguments.first + i]].type.id != given)
+                if (given != type_id::unknown &&
+                    lowered.ir.expressions[lowered.ir.lists[value.arguments.first + i]].type.id != given)
                     fail(entry.place, "an array can be compared only with an array of its type");
             }
             bool const takes_element = function.argument(i) == any_compatible || function.argument(i) == any_element;
@@ -91,7 +94,8 @@ constexpr void reader::check_value(node at, lowered_query const& lowered, loweri
         if (is_array(type_of_term(parts[0]))) fail(entry.place, "IN is not supported for arrays");
         if (parts.size() == 2) return;
         auto const is_real = [&](node part) { return type_of_term(part) == type_id::float4; };
-        if (holds_for_any(parts, is_real) && !holds_for_all(parts, [&](node part) { return is_real(part) || type_of_term(part) == type_id::unknown; }))
+        if (holds_for_any(parts, is_real) &&
+            !holds_for_all(parts, [&](node part) { return is_real(part) || type_of_term(part) == type_id::unknown; }))
             fail(entry.place, "IN mixes real with another type; cast its values to one type");
     }
 }
@@ -110,7 +114,8 @@ constexpr void reader::check_label(origin member, node value) {
     if (member.table == none || kind_of(value) != term_kind::literal || !is_untyped(value)) return;
     member_shape const& column = member_of(member);
     std::string_view const text = nodes_[value].value.text;
-    if (!column.enum_name.empty() && !holds_for_any(column.labels, [&](std::string_view label) { return label == text; }))
+    if (!column.enum_name.empty() &&
+        !holds_for_any(column.labels, [&](std::string_view label) { return label == text; }))
         fail(nodes_[value].place, "enum `", column.enum_name, "` has no such label");
 }
 

@@ -33,11 +33,26 @@ constexpr precedence reader::next_precedence() const {
     switch (peek().key) {
         case key_of("or"): return precedence::disjunction;
         case key_of("and"): return precedence::conjunction;
-        case key_of("is"): case key_of("isnull"): case key_of("notnull"): return precedence::test;
-        case key_of("="): case key_of("<>"): case key_of("<"): case key_of("<="): case key_of(">"): case key_of(">="): return precedence::comparison;
-        case key_of("not"): case key_of("between"): case key_of("in"): case key_of("like"): case key_of("ilike"): case key_of("similar"): return precedence::pattern;
-        case key_of("+"): case key_of("-"): return precedence::sum;
-        case key_of("*"): case key_of("/"): case key_of("%"): return precedence::product;
+        case key_of("is"):
+        case key_of("isnull"):
+        case key_of("notnull"): return precedence::test;
+        case key_of("="):
+        case key_of("<>"):
+        case key_of("<"):
+        case key_of("<="):
+        case key_of(">"):
+        case key_of(">="): return precedence::comparison;
+        case key_of("not"):
+        case key_of("between"):
+        case key_of("in"):
+        case key_of("like"):
+        case key_of("ilike"):
+        case key_of("similar"): return precedence::pattern;
+        case key_of("+"):
+        case key_of("-"): return precedence::sum;
+        case key_of("*"):
+        case key_of("/"):
+        case key_of("%"): return precedence::product;
         case key_of("^"): return precedence::power;
         case key_of("at"): return is_at(here() + 1, "time") ? precedence::zone : precedence::no_operator;
         default: return peek().kind == token_kind::operator_symbol ? precedence::symbol : precedence::no_operator;
@@ -98,7 +113,8 @@ constexpr node reader::read_pattern(node left) {
         refuse("symmetric", "BETWEEN SYMMETRIC");
         node const low = add_operator(is_negated ? "<" : ">=", place, {left, read_expression(precedence::pattern)});
         expect("and");
-        node const high = add_operator(is_negated ? ">" : "<=", place, {copy_of(left), read_expression(precedence::pattern)});
+        node const high =
+            add_operator(is_negated ? ">" : "<=", place, {copy_of(left), read_expression(precedence::pattern)});
         return add(is_negated ? term_kind::logical_or : term_kind::logical_and, place, {low, high});
     }
     std::string_view const symbol = is("ilike") ? "!~~*" : "!~~";
@@ -185,7 +201,9 @@ constexpr node reader::read_primary() {
         case key_of("localtimestamp"):
         case key_of("localtime"): {
             node time = add_function("now", place, {});
-            type_id const type = is("current_date") ? type_id::date : is("localtime") ? type_id::time : type_id::timestamp;
+            type_id const type = is("current_date") ? type_id::date
+                                 : is("localtime")  ? type_id::time
+                                                    : type_id::timestamp;
             if (!is("current_timestamp")) time = add_cast(time, {type, -1}, place);
             return with_name(time, next().text);
         }
@@ -194,7 +212,8 @@ constexpr node reader::read_primary() {
         default: break;
     }
     bool const is_call = is_at(place + 1, "(");
-    if (!is_name(place) && !(is_call && is_among(place, {"cast", "left", "right"}))) return fail(place, "expected a value");
+    if (!is_name(place) && !(is_call && is_among(place, {"cast", "left", "right"})))
+        return fail(place, "expected a value");
     if (is_call) return read_call();
     if (peek(1).kind == token_kind::string || (is("timestamp") && is_among(place + 1, {"with", "without"})))
         return read_typed_string();

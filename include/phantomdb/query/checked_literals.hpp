@@ -34,7 +34,8 @@ constexpr bool fits_integer(int128 value, type_id type) {
 /// Returns the constant of a number that is written without a point or an exponent.
 constexpr term whole_number_term(numeric value) {
     for (type_id const type : {type_id::int4, type_id::int8}) {
-        if (fits_integer(value.coefficient(), type)) return constant_term(type, static_cast<std::int64_t>(value.coefficient()));
+        if (fits_integer(value.coefficient(), type))
+            return constant_term(type, static_cast<std::int64_t>(value.coefficient()));
     }
     return constant_term(type_id::numeric, value);
 }
@@ -43,7 +44,8 @@ constexpr term whole_number_term(numeric value) {
 constexpr std::optional<double> exact_quotient(numeric value) {
     constexpr int128 most = int128{1} << 53;
     if (value.coefficient() < -most || value.coefficient() > most || value.tag() > 22) return std::nullopt;
-    return static_cast<double>(value.coefficient()) / static_cast<double>(phantomdb::detail::power_of_ten(value.scale()));
+    return static_cast<double>(value.coefficient()) /
+           static_cast<double>(phantomdb::detail::power_of_ten(value.scale()));
 }
 
 constexpr bool is_utf8(std::string_view text) {
@@ -112,7 +114,8 @@ private:
     constexpr void require(bool condition) { is_valid_ = is_valid_ && condition; }
     constexpr bool accept(char c) { return !rest_.empty() && rest_[0] == c && (rest_.remove_prefix(1), true); }
     constexpr bool accept_word(std::string_view word) {
-        return phantomdb::detail::is_word(rest_.substr(0, word.size()), word) && (rest_.remove_prefix(word.size()), true);
+        return phantomdb::detail::is_word(rest_.substr(0, word.size()), word) &&
+               (rest_.remove_prefix(word.size()), true);
     }
     constexpr int read_sign() { return !accept('+') && accept('-') ? -1 : 1; }
     constexpr int128 read_digits(int least, int most) {
@@ -190,15 +193,22 @@ private:
             char const *stem, *ending;
             interval size;
         };
-        unit const units[] = {{"year", "", {0, 0, 12}}, {"mon", "th", {0, 0, 1}}, {"week", "", {0, 7, 0}}, {"day", "", {0, 1, 0}},
-            {"hour", "", {microseconds_per_hour}}, {"min", "ute", {microseconds_per_minute}}, {"sec", "ond", {microseconds_per_second}},
-            {"millisecond", "", {1000}}, {"microsecond", "", {1}}};
+        unit const units[] = {{"year", "", {0, 0, 12}},
+                              {"mon", "th", {0, 0, 1}},
+                              {"week", "", {0, 7, 0}},
+                              {"day", "", {0, 1, 0}},
+                              {"hour", "", {microseconds_per_hour}},
+                              {"min", "ute", {microseconds_per_minute}},
+                              {"sec", "ond", {microseconds_per_second}},
+                              {"millisecond", "", {1000}},
+                              {"microsecond", "", {1}}};
         constexpr std::size_t hours = 4;
         interval sum;
         std::size_t place = 0;
         do {
             int const sign = read_sign();
-            if (rest_.size() > 2 && rest_[2] == ':' && place <= hours) return {sign * read_time(99), sum.days, sum.months};
+            if (rest_.size() > 2 && rest_[2] == ':' && place <= hours)
+                return {sign * read_time(99), sum.days, sum.months};
             int const count = sign * static_cast<int>(read_digits(1, 8));
             accept(' ');
             while (place < std::size(units) && !accept_word(units[place].stem)) ++place;
@@ -206,7 +216,8 @@ private:
             accept_word(units[place].ending);
             accept_word("s");
             interval const size = units[place++].size;
-            sum = {sum.microseconds + count * size.microseconds, sum.days + count * size.days, sum.months + count * size.months};
+            sum = {sum.microseconds + count * size.microseconds, sum.days + count * size.days,
+                   sum.months + count * size.months};
         } while (accept(' '));
         return sum;
     }

@@ -22,9 +22,11 @@ constexpr std::string_view reader::keep(wording const& text) {
 /// Returns a name that is not in the text or the schema, and that no earlier call has returned.
 constexpr std::string_view reader::unused_name(std::string_view stem) {
     for (;;) {
-        std::string_view const name = keep(wording(stem.size() > 50 ? "t" : stem, "_", static_cast<std::int64_t>(texts_.size() + 1)));
+        std::string_view const name =
+            keep(wording(stem.size() > 50 ? "t" : stem, "_", static_cast<std::int64_t>(texts_.size() + 1)));
         bool is_used = find_table(name, true) != none;
-        for (int place = 0; token_at(place).kind != token_kind::end; ++place) is_used = is_used || token_at(place).text == name;
+        for (int place = 0; token_at(place).kind != token_kind::end; ++place)
+            is_used = is_used || token_at(place).text == name;
         if (!is_used) return name;
     }
 }
@@ -54,7 +56,8 @@ constexpr int reader::find_column(int table, std::string_view name, int place) {
 }
 
 /// Returns the place of a name among some columns of a scope, or none.
-constexpr int reader::find_visible(name_scope const& scope, std::size_t first, std::size_t end, std::string_view name, int place) {
+constexpr int reader::find_visible(name_scope const& scope, std::size_t first, std::size_t end, std::string_view name,
+                                   int place) {
     int match = none;
     for (std::size_t i = first; i < end; ++i) {
         if (scope.columns[i].name != name) continue;
@@ -74,10 +77,12 @@ constexpr int reader::add_source(int table, std::string_view name, int place) {
         for (int const source : scope->sources) {
             table_use& other = sources_[source];
             bool const is_outer = scope->depth != use.depth;
-            if (other.name == name && !is_outer) return fail(place, "table `", name, "` is used twice; give one of them an alias");
+            if (other.name == name && !is_outer)
+                return fail(place, "table `", name, "` is used twice; give one of them an alias");
             if (other.name == name && other.table == table && !other.is_excluded) continue;
             if (other.name == name) use.alias = unused_name(name);
-            if (other.alias.empty() && !other.is_excluded && (is_outer || use.alias.empty()) && is_same(*shape_of(other.table).record, *shape.record))
+            if (other.alias.empty() && !other.is_excluded && (is_outer || use.alias.empty()) &&
+                is_same(*shape_of(other.table).record, *shape.record))
                 other.alias = shape_of(other.table).name;
         }
     }
@@ -85,7 +90,8 @@ constexpr int reader::add_source(int table, std::string_view name, int place) {
     sources_.push_back(use);
     scope_->sources.push_back(source);
     for (std::size_t i = 0; i < shape.record->members.size(); ++i)
-        scope_->columns.push_back({is_derived(table) ? derived(table).column_names[i] : shape.column_name(i), source, static_cast<int>(i)});
+        scope_->columns.push_back(
+            {is_derived(table) ? derived(table).column_names[i] : shape.column_name(i), source, static_cast<int>(i)});
     return source;
 }
 
@@ -93,9 +99,14 @@ constexpr node reader::add_column(visible_column const& column, int place) {
     if (failed()) return 0;
     if (column.merged != none) return with_name(copy_of(column.merged), column.name);
     table_use const& use = sources_[column.source];
-    node const value = add(term{.kind = term_kind::column, .flag = use.is_excluded, .ordinal = static_cast<std::int16_t>(column.ordinal), .record = shape_of(use.table).record}, place);
+    node const value = add(term{.kind = term_kind::column,
+                                .flag = use.is_excluded,
+                                .ordinal = static_cast<std::int16_t>(column.ordinal),
+                                .record = shape_of(use.table).record},
+                           place);
     nodes_[value].source = column.source;
-    nodes_[value].member = is_derived(use.table) ? derived(use.table).origins[column.ordinal] : origin{use.table, column.ordinal};
+    nodes_[value].member =
+        is_derived(use.table) ? derived(use.table).origins[column.ordinal] : origin{use.table, column.ordinal};
     return with_name(value, column.name);
 }
 
@@ -111,7 +122,8 @@ constexpr int reader::read_qualifier() {
             return scope->sources[i];
         }
     }
-    return fail(place, "table `", name, "` is not in FROM", defining_ == none ? "" : "; a CTE or a subquery in FROM sees no outer query");
+    return fail(place, "table `", name, "` is not in FROM",
+                defining_ == none ? "" : "; a CTE or a subquery in FROM sees no outer query");
 }
 
 constexpr node reader::read_column() {

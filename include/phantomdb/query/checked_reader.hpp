@@ -34,10 +34,10 @@ struct origin {
 /// A node of the tree. Node 0 is a NULL, which every function of the grammar may return after a failure.
 struct tree_node {
     term value{};
-    int place = 0;            ///< the token that diagnostics point at
-    int first_child = 0;      ///< in the reader's list of children
-    int source = none;        ///< the table of a column or a verb
-    std::string_view name{};  ///< what PostgreSQL calls the value, if that differs from `?column?`
+    int place = 0;              ///< the token that diagnostics point at
+    int first_child = 0;        ///< in the reader's list of children
+    int source = none;          ///< the table of a column or a verb
+    std::string_view name{};    ///< what PostgreSQL calls the value, if that differs from `?column?`
     bool is_weak_name = false;  ///< A cast replaces the name.
     bool is_number = false, is_whole_number = false;  ///< The text has a number here, which takes up a minus sign.
     origin member{};
@@ -110,7 +110,21 @@ struct derived_table {
 };
 
 /// From the weakest to the strongest, as in PostgreSQL.
-enum class precedence { no_operator, disjunction, conjunction, negation, test, comparison, pattern, symbol, sum, product, power, zone, sign };
+enum class precedence {
+    no_operator,
+    disjunction,
+    conjunction,
+    negation,
+    test,
+    comparison,
+    pattern,
+    symbol,
+    sum,
+    product,
+    power,
+    zone,
+    sign
+};
 
 /// Reads one statement in its constructor, in the compiler or at run time. It owns what its terms point at, except for
 /// the schema's tables. Mistakes in the text are reported by `problem`, and never thrown. Not for concurrent use.
@@ -122,9 +136,12 @@ public:
     constexpr array_view<term> terms() const { return terms_; }
     /// Returns the number of the table that a term names, or none.
     constexpr int table_of_term(std::size_t at) const {
-        return failed() || nodes_[term_nodes_[at]].source == none ? none : sources_[nodes_[term_nodes_[at]].source].table;
+        return failed() || nodes_[term_nodes_[at]].source == none ? none
+                                                                  : sources_[nodes_[term_nodes_[at]].source].table;
     }
-    constexpr array_view<derived_table> derived_tables() const { return {derived_.data(), failed() ? 0 : derived_count_}; }
+    constexpr array_view<derived_table> derived_tables() const {
+        return {derived_.data(), failed() ? 0 : derived_count_};
+    }
     /// Returns the selected values; nothing if the rows are the structs of `row_table`, or if there are no rows.
     constexpr array_view<output_column> columns() const { return columns_; }
     constexpr int row_table() const { return row_table_; }
@@ -200,7 +217,8 @@ private:
     constexpr member_shape const& member_of(origin member) const;
     constexpr int find_table(std::string_view name, bool is_stored) const;
     constexpr int find_column(int table, std::string_view name, int place);
-    constexpr int find_visible(name_scope const& scope, std::size_t first, std::size_t end, std::string_view name, int place);
+    constexpr int find_visible(name_scope const& scope, std::size_t first, std::size_t end, std::string_view name,
+                               int place);
     constexpr int add_source(int table, std::string_view name, int place);
     constexpr node add_column(visible_column const& column, int place);
     constexpr int read_qualifier();
@@ -217,7 +235,8 @@ private:
     constexpr node read_join(node left, bool follows_comma);
     constexpr node add_cross_join(node left, int source, int place);
     constexpr node add_table_verb(term_kind kind, int source, int place, array_view<node> children = {});
-    constexpr void merge_columns(std::size_t first_right, join_kind kind, bool is_natural, growing_array<node>& conditions);
+    constexpr void merge_columns(std::size_t first_right, join_kind kind, bool is_natural,
+                                 growing_array<node>& conditions);
     constexpr int read_source();
     constexpr int read_table(bool is_stored);
     constexpr void read_with();
@@ -288,7 +307,7 @@ private:
 constexpr reader::reader(array_view<table_shape const*> schema, std::string_view text, bool is_strict)
     : token_stream(text), schema_(schema), is_strict_(is_strict) {
     nodes_.push_back({term_of(term_kind::null)});
-    sources_.emplace_back();  // Source 0 stands in after a failure, as node 0 does.
+    sources_.emplace_back();      // Source 0 stands in after a failure, as node 0 does.
     std::size_t most_tables = 1;  // The query of the last one may be missing.
     for (int place = 0; token_at(place).kind != token_kind::end; ++place)
         most_tables += is_at(place, "(") && (opens_query(place) || (place > 0 && is_at(place - 1, "as"))) ? 1 : 0;

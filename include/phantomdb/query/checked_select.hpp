@@ -9,7 +9,9 @@ namespace phantomdb::query::checked {
 constexpr bool reader::opens_query(int place) const {
     if (!is_at(place, "(")) return false;
     for (++place; is_at(place, "("); ++place) {
-        if (!is_among(token_at(place).last + 1, {")", "union", "intersect", "except", "order", "limit", "offset", "fetch"})) return false;
+        if (!is_among(token_at(place).last + 1,
+                      {")", "union", "intersect", "except", "order", "limit", "offset", "fetch"}))
+            return false;
     }
     return is_among(place, {"select", "with"}) || (is_at(place, "values") && is_at(place + 1, "("));
 }
@@ -22,7 +24,9 @@ constexpr int reader::find_clause(array_view<keyword> words) const {
         if (candidate.kind == token_kind::end || candidate.key == keyword(")").key) return place;
         if (candidate.kind != token_kind::word || !is_among(place, words)) continue;
         // A label can be any word, and IS DISTINCT FROM begins no clause.
-        if (place < 2 || !(is_at(place - 1, "as") || (is_at(place - 1, "distinct") && is_among(place - 2, {"is", "not"})))) return place;
+        if (place < 2 ||
+            !(is_at(place - 1, "as") || (is_at(place - 1, "distinct") && is_among(place - 2, {"is", "not"}))))
+            return place;
     }
 }
 
@@ -59,7 +63,8 @@ constexpr query_result reader::read_query(query_context context) {
 constexpr origin reader::common_origin(output_column const& left, output_column const& right) const {
     if (left.member.table == none || right.member.table == none) return {};
     member_shape const &first = member_of(left.member), &second = member_of(right.member);
-    bool const is_one_type = first.type == second.type && first.cpp_type == second.cpp_type && (!first.cpp_type.empty() || first.type.modifier != -1);
+    bool const is_one_type = first.type == second.type && first.cpp_type == second.cpp_type &&
+                             (!first.cpp_type.empty() || first.type.modifier != -1);
     return left.member == right.member || (is_one_type && !right.member.needs_strict) ? left.member : origin{};
 }
 
@@ -83,7 +88,10 @@ constexpr query_result reader::read_set_operations(query_context context, bool i
         query_result const right = read_side({});
         for (std::size_t i = 0; i < rows.columns.size() && i < right.columns.size(); ++i)
             rows.columns[i].member = common_origin(rows.columns[i], right.columns[i]);
-        term const operation{.kind = term_kind::set_operation, .flag = keeps_duplicates, .ordinal = static_cast<std::int16_t>(kind), .low = 1};
+        term const operation{.kind = term_kind::set_operation,
+                             .flag = keeps_duplicates,
+                             .ordinal = static_cast<std::int16_t>(kind),
+                             .low = 1};
         rows.root = add(operation, place, {rows.root, right.root});
         rows.is_set_operation = true;
     }
@@ -102,7 +110,8 @@ constexpr query_result reader::read_select(query_context context, bool is_operan
     }
     int const place = here();
     refuse("values", "VALUES outside of INSERT");
-    if (!accept("select")) fail(place, context.is_statement ? "expected SELECT, INSERT, UPDATE or DELETE" : "expected SELECT");
+    if (!accept("select"))
+        fail(place, context.is_statement ? "expected SELECT, INSERT, UPDATE or DELETE" : "expected SELECT");
     bool const is_distinct = !accept("all") && accept("distinct");
     if (is_distinct) refuse("on", "DISTINCT ON");
     name_scope scope = inner_scope();
@@ -126,12 +135,14 @@ constexpr query_result reader::read_select(query_context context, bool is_operan
 
     seek(list);
     read_select_list(rows);
-    for (std::size_t i = 0; i < rows.columns.size() && i < context.labels.size(); ++i) rows.columns[i].label = context.labels[i];
+    for (std::size_t i = 0; i < rows.columns.size() && i < context.labels.size(); ++i)
+        rows.columns[i].label = context.labels[i];
     if (has_from && here() != list_end) fail(here(), "expected a comma or FROM");
     if (has_from) seek(from_end);
     if (accept("where")) rows.root = read_condition(term_kind::where, rows.root);
-    bool const has_structs = context.is_statement && !failed() && is_at(list, "*") && list_end == list + 1 && scope.sources.size() == 1 &&
-                             !is_derived(sources_[scope.sources[0]].table) && !is("group") && !is("having");
+    bool const has_structs = context.is_statement && !failed() && is_at(list, "*") && list_end == list + 1 &&
+                             scope.sources.size() == 1 && !is_derived(sources_[scope.sources[0]].table) &&
+                             !is("group") && !is("having");
     if (is("group")) rows.root = read_group_by(rows);
     if (accept("having")) rows.root = read_condition(term_kind::having, rows.root);
     if (is("window") && !scope.windows.empty()) seek(windows_end);
@@ -170,7 +181,8 @@ constexpr void reader::read_select_list(query_result& rows) {
             int const source = read_qualifier(), table = sources_[source].table;
             next();
             for (std::size_t i = 0; !failed() && i < shape_of(table).record->members.size(); ++i) {
-                std::string_view const name = is_derived(table) ? derived(table).column_names[i] : shape_of(table).column_name(i);
+                std::string_view const name =
+                    is_derived(table) ? derived(table).column_names[i] : shape_of(table).column_name(i);
                 append(add_column({name, source, static_cast<int>(i)}, place), {});
             }
         } else {
@@ -179,7 +191,8 @@ constexpr void reader::read_select_list(query_result& rows) {
                 append(value, peek().kind == token_kind::word ? next().text : read_name());
                 continue;
             }
-            if (is_among(here(), {"char", "character", "day", "filter", "hour", "minute", "month", "over", "precision", "second", "varying", "within", "without", "year"}))
+            if (is_among(here(), {"char", "character", "day", "filter", "hour", "minute", "month", "over", "precision",
+                                  "second", "varying", "within", "without", "year"}))
                 fail(here(), "this word needs AS to be a column name");
             append(value, is_name(here()) ? next().text : std::string_view());
         }

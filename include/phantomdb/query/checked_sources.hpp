@@ -6,7 +6,8 @@
 namespace phantomdb::query::checked {
 
 constexpr node reader::add_table_verb(term_kind kind, int source, int place, array_view<node> children) {
-    term const verb{.kind = kind, .absent = source == none, .table = &shape_of(source == none ? none : sources_[source].table)};
+    term const verb{
+        .kind = kind, .absent = source == none, .table = &shape_of(source == none ? none : sources_[source].table)};
     node const root = add(verb, place, children);
     nodes_[root].source = source;
     return root;
@@ -42,7 +43,10 @@ constexpr node reader::read_join(node left, bool follows_comma) {
     int const place = here();
     if (accept("cross")) return expect("join"), add_cross_join(left, read_source(), place);
     bool const is_natural = accept("natural");
-    join_kind const kind = accept("left") ? join_kind::left_outer : accept("right") ? join_kind::right_outer : accept("full") ? join_kind::full_outer : join_kind::inner;
+    join_kind const kind = accept("left")    ? join_kind::left_outer
+                           : accept("right") ? join_kind::right_outer
+                           : accept("full")  ? join_kind::full_outer
+                                             : join_kind::inner;
     if (kind == join_kind::inner) accept("inner");
     else accept("outer");
     expect("join");
@@ -61,14 +65,16 @@ constexpr node reader::read_join(node left, bool follows_comma) {
 }
 
 /// Reads the list of USING. Each pair of columns becomes one, which comes before the other columns of the join.
-constexpr void reader::merge_columns(std::size_t first_right, join_kind kind, bool is_natural, growing_array<node>& conditions) {
+constexpr void reader::merge_columns(std::size_t first_right, join_kind kind, bool is_natural,
+                                     growing_array<node>& conditions) {
     growing_array<visible_column>& columns = scope_->columns;
     std::size_t const first = scope_->first_column;
     int place = here() - 1;
     growing_array<std::string_view> names;
     if (!is_natural) read_names(names);
     for (std::size_t i = first; is_natural && i < first_right; ++i) {
-        if (find_visible(*scope_, first_right, columns.size(), columns[i].name, place) != none) names.push_back(columns[i].name);
+        if (find_visible(*scope_, first_right, columns.size(), columns[i].name, place) != none)
+            names.push_back(columns[i].name);
     }
     growing_array<visible_column> joined(array_view<visible_column>(columns).first(first));
     for (std::string_view const name : names) {
@@ -77,8 +83,11 @@ constexpr void reader::merge_columns(std::size_t first_right, join_kind kind, bo
         int const right = find_visible(*scope_, first_right, columns.size(), name, place);
         if (left == none || right == none) fail(place, "each side of the join needs a column `", name, "`");
         if (failed()) return;
-        auto const type_of_column = [&](int at) { return member_of({sources_[columns[at].source].table, columns[at].ordinal}).type.id; };
-        if (type_of_column(left) != type_of_column(right)) fail(place, "the columns `", name, "` have different types; use ON");
+        auto const type_of_column = [&](int at) {
+            return member_of({sources_[columns[at].source].table, columns[at].ordinal}).type.id;
+        };
+        if (type_of_column(left) != type_of_column(right))
+            fail(place, "the columns `", name, "` have different types; use ON");
         node const sides[] = {add_column(columns[left], place), add_column(columns[right], place)};
         conditions.push_back(add_operator("=", place, sides));
         joined.push_back(columns[kind == join_kind::right_outer ? right : left]);
@@ -99,7 +108,8 @@ constexpr int reader::read_table(bool is_stored) {
     int const table = find_table(name, is_stored);
     if (table == none) fail(place, "table `", name, "` does not exist");
     if (is_derived(table) && derived(table).body == none) {
-        if (table != defining_) fail(place, "the recursive part of `", name, "` may read it once, and not in a subquery");
+        if (table != defining_)
+            fail(place, "the recursive part of `", name, "` may read it once, and not in a subquery");
         derived(table).reads_itself = true;
     }
     return table;
@@ -135,7 +145,8 @@ constexpr void reader::read_with() {
             if (visible_tables_[i] == hidden) fail(place, "WITH defines `", token_at(place).text, "` twice");
         }
         // Under RECURSIVE, the name would also hide that table from the definitions before it.
-        if (is_recursive && hidden != none) fail(place, "a CTE under WITH RECURSIVE cannot have the name of another table");
+        if (is_recursive && hidden != none)
+            fail(place, "a CTE under WITH RECURSIVE cannot have the name of another table");
         int const table = read_derived_name();
         expect("as");
         if (is("not") || is("materialized")) fail(here(), "MATERIALIZED is not supported");
@@ -178,7 +189,8 @@ constexpr void reader::read_definition(int table, bool is_recursive) {
 constexpr void reader::declare_columns(int table, query_result const& rows) {
     growing_array<column> const columns = infer_types(rows.root);
     derived_table& target = derived(table);
-    if (target.column_names.size() > columns.size()) fail(target.place, "`", target.name, "` names more columns than its query selects");
+    if (target.column_names.size() > columns.size())
+        fail(target.place, "`", target.name, "` names more columns than its query selects");
     target.members.clear();
     target.origins.clear();
     for (std::size_t i = 0; i < columns.size(); ++i) {
@@ -213,12 +225,14 @@ constexpr void reader::check_recursion(int table, query_result const& rows) {
         }
     }
     sources_.push_back({table});
-    infer_types(add_definition(add_table_verb(term_kind::from, static_cast<int>(sources_.size() - 1), target.place), table));
+    infer_types(
+        add_definition(add_table_verb(term_kind::from, static_cast<int>(sources_.size() - 1), target.place), table));
 }
 
 constexpr node reader::add_definition(node root, int table) {
     sources_.push_back({table});
-    node const verb = add_table_verb(term_kind::with, static_cast<int>(sources_.size() - 1), derived(table).place, {root, derived(table).body});
+    node const verb = add_table_verb(term_kind::with, static_cast<int>(sources_.size() - 1), derived(table).place,
+                                     {root, derived(table).body});
     nodes_[verb].value.flag = derived(table).reads_itself;
     return verb;
 }
@@ -229,7 +243,9 @@ constexpr node reader::add_definitions(node root) {
     growing_array<int> tables;
     for (std::size_t i = definitions_.size(); i-- > 0;) {
         int const table = definitions_[i];
-        auto const names_it = [&](tree_node const& part) { return part.source != none && sources_[part.source].table == table; };
+        auto const names_it = [&](tree_node const& part) {
+            return part.source != none && sources_[part.source].table == table;
+        };
         if (!holds_for_any(readers, [&](node rows) { return contains(rows, names_it); })) continue;
         readers.push_back(derived(table).body);
         tables.push_back(table);

@@ -29,8 +29,106 @@ struct keyword {
 };
 
 /// PostgreSQL takes these words for tables and columns only in quotes.
-inline constexpr keyword reserved_words[] = {
-    "all", "analyse", "analyze", "and", "any", "array", "as", "asc", "asymmetric", "authorization", "binary", "both", "case", "cast", "check", "collate", "collation", "column", "concurrently", "constraint", "create", "cross", "current_catalog", "current_date", "current_role", "current_schema", "current_time", "current_timestamp", "current_user", "default", "deferrable", "desc", "distinct", "do", "else", "end", "except", "false", "fetch", "for", "foreign", "freeze", "from", "full", "grant", "group", "having", "ilike", "in", "initially", "inner", "intersect", "into", "is", "isnull", "join", "lateral", "leading", "left", "like", "limit", "localtime", "localtimestamp", "natural", "not", "notnull", "null", "offset", "on", "only", "or", "order", "outer", "overlaps", "placing", "primary", "references", "returning", "right", "select", "session_user", "similar", "some", "symmetric", "table", "tablesample", "then", "to", "trailing", "true", "union", "unique", "user", "using", "variadic", "verbose", "when", "where", "window", "with"};
+inline constexpr keyword reserved_words[] = {"all",
+                                             "analyse",
+                                             "analyze",
+                                             "and",
+                                             "any",
+                                             "array",
+                                             "as",
+                                             "asc",
+                                             "asymmetric",
+                                             "authorization",
+                                             "binary",
+                                             "both",
+                                             "case",
+                                             "cast",
+                                             "check",
+                                             "collate",
+                                             "collation",
+                                             "column",
+                                             "concurrently",
+                                             "constraint",
+                                             "create",
+                                             "cross",
+                                             "current_catalog",
+                                             "current_date",
+                                             "current_role",
+                                             "current_schema",
+                                             "current_time",
+                                             "current_timestamp",
+                                             "current_user",
+                                             "default",
+                                             "deferrable",
+                                             "desc",
+                                             "distinct",
+                                             "do",
+                                             "else",
+                                             "end",
+                                             "except",
+                                             "false",
+                                             "fetch",
+                                             "for",
+                                             "foreign",
+                                             "freeze",
+                                             "from",
+                                             "full",
+                                             "grant",
+                                             "group",
+                                             "having",
+                                             "ilike",
+                                             "in",
+                                             "initially",
+                                             "inner",
+                                             "intersect",
+                                             "into",
+                                             "is",
+                                             "isnull",
+                                             "join",
+                                             "lateral",
+                                             "leading",
+                                             "left",
+                                             "like",
+                                             "limit",
+                                             "localtime",
+                                             "localtimestamp",
+                                             "natural",
+                                             "not",
+                                             "notnull",
+                                             "null",
+                                             "offset",
+                                             "on",
+                                             "only",
+                                             "or",
+                                             "order",
+                                             "outer",
+                                             "overlaps",
+                                             "placing",
+                                             "primary",
+                                             "references",
+                                             "returning",
+                                             "right",
+                                             "select",
+                                             "session_user",
+                                             "similar",
+                                             "some",
+                                             "symmetric",
+                                             "table",
+                                             "tablesample",
+                                             "then",
+                                             "to",
+                                             "trailing",
+                                             "true",
+                                             "union",
+                                             "unique",
+                                             "user",
+                                             "using",
+                                             "variadic",
+                                             "verbose",
+                                             "when",
+                                             "where",
+                                             "window",
+                                             "with"};
 
 /// A `name` is quoted or follows a dot, so it is never a keyword.
 enum class token_kind : std::uint8_t { end, word, name, number, string, argument, operator_symbol, punctuation };
@@ -83,7 +181,8 @@ protected:
     }
     constexpr std::string_view read_name() {
         if (!is_name(cursor_))
-            fail(cursor_, "expected a name", peek().kind == token_kind::word ? "; a reserved word needs double quotes" : "");
+            fail(cursor_, "expected a name",
+                 peek().kind == token_kind::word ? "; a reserved word needs double quotes" : "");
         return next().text;
     }
     /// Fails if the next token is `word`, which begins `feature`.
@@ -107,7 +206,8 @@ private:
         return c == '+' || c == '-' || c == '*' || c == '/' || c == '<' || c == '>' || c == '=';
     }
     static constexpr bool is_operator(char c) {
-        return is_standard_operator(c) || c == '~' || c == '!' || c == '@' || c == '#' || c == '%' || c == '^' || c == '&' || c == '|' || c == '`' || c == '?';
+        return is_standard_operator(c) || c == '~' || c == '!' || c == '@' || c == '#' || c == '%' || c == '^' ||
+               c == '&' || c == '|' || c == '`' || c == '?';
     }
     static constexpr bool starts_comment(char const* at) {
         return (at[0] == '-' && at[1] == '-') || (at[0] == '/' && at[1] == '*');

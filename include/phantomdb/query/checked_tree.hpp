@@ -114,8 +114,10 @@ constexpr void reader::write_subtree(node root, node parent) {
     if (is_operand && is_like(value)) wrap_last_term({.kind = term_kind::coalesce});
     type_id const type = value.type.id;
     if (value.kind != term_kind::literal || !is_number(type)) return;
-    if (type != type_id::float8 && type != type_id::int4 && number_of(value).scale() == 0 && whole_number_term(number_of(value)).type.id != type) {
-        if (type == type_id::int2 && !fits_integer(-number_of(value).coefficient(), type)) wrap_last_term({.kind = term_kind::coalesce});
+    if (type != type_id::float8 && type != type_id::int4 && number_of(value).scale() == 0 &&
+        whole_number_term(number_of(value)).type.id != type) {
+        if (type == type_id::int2 && !fits_integer(-number_of(value).coefficient(), type))
+            wrap_last_term({.kind = term_kind::coalesce});
         wrap_last_term({.kind = term_kind::cast, .type = value.type});
     }
     bool const is_negative = (type == type_id::numeric ? value.high : value.low) >> 63 != 0;

@@ -7,13 +7,22 @@ namespace phantomdb::query::checked {
 
 constexpr type_id type_named(std::uint64_t key) {
     switch (key) {
-        case key_of("bool"): case key_of("boolean"): return type_id::boolean;
-        case key_of("int2"): case key_of("smallint"): return type_id::int2;
-        case key_of("int4"): case key_of("int"): case key_of("integer"): return type_id::int4;
-        case key_of("int8"): case key_of("bigint"): return type_id::int8;
-        case key_of("numeric"): case key_of("decimal"): return type_id::numeric;
-        case key_of("float4"): case key_of("real"): return type_id::float4;
-        case key_of("float8"): case key_of("float"): case key_of("double"): return type_id::float8;
+        case key_of("bool"):
+        case key_of("boolean"): return type_id::boolean;
+        case key_of("int2"):
+        case key_of("smallint"): return type_id::int2;
+        case key_of("int4"):
+        case key_of("int"):
+        case key_of("integer"): return type_id::int4;
+        case key_of("int8"):
+        case key_of("bigint"): return type_id::int8;
+        case key_of("numeric"):
+        case key_of("decimal"): return type_id::numeric;
+        case key_of("float4"):
+        case key_of("real"): return type_id::float4;
+        case key_of("float8"):
+        case key_of("float"):
+        case key_of("double"): return type_id::float8;
         case key_of("text"): return type_id::text;
         case key_of("varchar"): return type_id::varchar;
         case key_of("bytea"): return type_id::bytea;
@@ -46,7 +55,8 @@ constexpr sql_type reader::read_type() {
         expect("time"), expect("zone");
     if ((type.id == type_id::numeric || type.id == type_id::varchar) && accept("(")) {
         type.modifier = read_type_modifier(1, type.id == type_id::numeric ? numeric::max_scale : 10'485'760);
-        if (type.id == type_id::numeric) type = numeric_type(type.modifier, accept(",") ? read_type_modifier(0, type.modifier) : 0);
+        if (type.id == type_id::numeric)
+            type = numeric_type(type.modifier, accept(",") ? read_type_modifier(0, type.modifier) : 0);
         expect(")");
     }
     refuse("(", "a modifier of this type");
@@ -76,7 +86,8 @@ constexpr node reader::explicit_cast(node value, sql_type type, int place) {
     std::string_view const name = keeps_name ? nodes_[value].name : facts(type.id).pg_name;
     // The modifier has its own cast, because lowering drops it when it changes the type of a constant or an argument.
     // A text keeps its cast, so that it is not printed as an untyped string.
-    if (kind_of(value) == term_kind::literal && is_untyped(value) && type.id != type_id::text) give_type(value, type.id);
+    if (kind_of(value) == term_kind::literal && is_untyped(value) && type.id != type_id::text)
+        give_type(value, type.id);
     else if (type.modifier == -1 || kind_of(value) != term_kind::column) value = add_cast(value, {type.id, -1}, place);
     if (type.modifier != -1) value = add_cast(value, type, place);
     nodes_[value].is_weak_name = !keeps_name;
@@ -111,7 +122,8 @@ constexpr void reader::give_type(node value, type_id type) {
 }
 
 /// Returns, by term, the type that lowering converted it to, or `unknown`.
-constexpr growing_array<type_id> target_types(array_view<term> terms, query_builder const& ir, lowering_trace const& trace) {
+constexpr growing_array<type_id> target_types(array_view<term> terms, query_builder const& ir,
+                                              lowering_trace const& trace) {
     growing_array<type_id> casts(ir.expressions.size()), targets = trace.set_types;
     for (expression const& cast : ir.expressions) {
         if (cast.kind == expression_kind::cast) casts[ir.lists[cast.arguments.first]] = cast.type.id;

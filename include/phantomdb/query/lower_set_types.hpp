@@ -35,7 +35,8 @@ constexpr void lowering::unify_sides(node root, rows& left, rows& right) {
         for (int side = 0; side < 2; ++side) {
             column const input = out_.ir.view().columns_of(sides[side]->source)[i];
             untyped[side] = trace_ == nullptr ? none : untyped_value(queries[side], *sides[side], i);
-            values[side] = add_column(sides[side]->source, i, untyped[side] == none ? input.type : sql_type{}, input.nullable);
+            values[side] =
+                add_column(sides[side]->source, i, untyped[side] == none ? input.type : sql_type{}, input.nullable);
         }
         sql_type const common{common_type(values, "a set operation"), -1};
         for (int side = 0; side < 2; ++side) {
@@ -43,7 +44,8 @@ constexpr void lowering::unify_sides(node root, rows& left, rows& right) {
                 fail("a set operation mixes ", describe(values[0]), " and ", describe(values[1]));
             if (untyped[side] != none) {
                 trace_->set_types[untyped[side]] = common.id;
-                if (terms_[untyped[side]].kind == term_kind::parameter) coerce(lower_parameter(terms_[untyped[side]]), common);
+                if (terms_[untyped[side]].kind == term_kind::parameter)
+                    coerce(lower_parameter(terms_[untyped[side]]), common);
             }
             has_casts[side] = has_casts[side] || type_at(values[side]) != common.id;
             (side == 0 ? left_values : right_values).push_back({coerce(values[side], common), none, names[i]});

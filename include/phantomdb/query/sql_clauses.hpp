@@ -115,6 +115,10 @@ protected:
             output_column const output = find_output(verbs.back(), key);
             if (output.member != none) return void(write_column(column_term(output.at, output.member), tables));
             if (output.at != none) key = output.at;
+        } else if (terms_[key].kind == term_kind::literal &&
+                   terms_[key].flag) {  // SQL text selects only single values.
+            key = parts_of(verbs, term_kind::select)[terms_[key].low - 1];
+            if (terms_[key].kind == term_kind::named) --key;
         }
         if (terms_[key].kind == term_kind::literal) write_cast(key, terms_[key].type, tables);
         else write(key, tables, place);
@@ -123,6 +127,8 @@ protected:
     /// Text that is run sorts by the numbers of result columns, because SQL may give them other names.
     void write_sort_key(growing_array<node> const& verbs, node key, scope const& tables) {
         std::string const direction = take_direction(key);
+        if (terms_[key].kind == term_kind::literal && terms_[key].flag)
+            return void(out_ += std::to_string(terms_[key].low) + direction);
         bool const is_named = terms_[key].kind == term_kind::output;
         bool const is_numbered = is_named ? is_executed() : tables.empty();
         if (std::size_t const number = is_numbered ? find_output(verbs.back(), key).number : 0)

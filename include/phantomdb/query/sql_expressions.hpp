@@ -157,7 +157,11 @@ protected:
                 if (!write_column(said, tables).empty()) out_ += "::text";
                 break;
             case term_kind::literal: write_literal(said); break;
-            case term_kind::null: out_ += "null"; break;
+            case term_kind::null:
+                out_ += "null";
+                if (server_ != nullptr && said.type.id != type_id::unknown)
+                    out_ += "::", out_ += facts(said.type.id).pg_name;
+                break;
             case term_kind::parameter: write_parameter(said); break;
             case term_kind::window: write_window(parts, tables); break;
             case term_kind::filtered:

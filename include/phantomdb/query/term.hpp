@@ -28,10 +28,10 @@ enum class term_kind : std::uint8_t {
     // values
     column,     ///< `record`, `ordinal`; `text`: the alias it was asked from, or empty; `flag`: of the incoming row
     output,     ///< `text`: the name of a selected expression
-    literal,    ///< `type`, `low`, `high`, or `text`
+    literal,    ///< `type`, `low`, `high`, or `text`; `flag`: a position in the select list
     null,       ///< NULL
     parameter,  ///< `text`: its name; `type`: unknown if the context is to say
-    call,       ///< function `text`; `flag` for an operator
+    call,       ///< function `text`; `flag` for an operator; `low` 1 if the result can be null
     aggregate,  ///< aggregate `text`; `flag` for DISTINCT
     logical_and,
     logical_or,
@@ -61,8 +61,8 @@ enum class term_kind : std::uint8_t {
     whole,        ///< all columns of `table`; `text`: alias
     nested,       ///< the child is a query whose rows (`flag`) or only row are selected
     // verbs: the first child is the query so far
-    from,  ///< no child; `table`, `text`: alias
-    join,  ///< `table`, `text`, `join`; then the conditions
+    from,  ///< no child; `table`, `text`: alias. If `absent`, there is no FROM, or `text` is a diagnostic.
+    join,  ///< `table`, `text`, `join`; then the conditions; `flag` for a cross join
     where,  ///< `flag` for where_given; then `ordinal` 1 says that its arguments may be null, and the conditions hold if one is
     group_by,
     having,
@@ -71,7 +71,7 @@ enum class term_kind : std::uint8_t {
     take,
     skip,
     distinct,
-    set_operation,  ///< two queries; `ordinal` is a `set_kind`, `flag` for ALL
+    set_operation,  ///< two queries; `ordinal` is a `set_kind`, `flag` for ALL; `low` 1 unifies types
     assign,         ///< member `ordinal` of `record` gets the value after the query
     erase,
     with,  ///< a query under the name of `table`; `flag` for RECURSIVE; `ordinal` 1 for a view

@@ -2,16 +2,17 @@
 #include <phantomdb/sql.hpp>
 
 #include "database/async_scenarios.hpp"
+#include "database/empty_database.hpp"
 
 namespace async_scenarios {
 
 TEST_CASE("cancellation stops SQL within an asynchronous transaction") {
-    auto db = pdb::in_memory<schema>();
+    auto db = pdb::test::empty_database<schema>();
     cancels_sql<pdb::connection>(db);
 }
 
 TEST_CASE("a commit that has begun is not cancelled") {
-    auto db = pdb::in_memory<schema>();
+    auto db = pdb::test::empty_database<schema>();
     fill(db);
     pdb::connection sql(db);
     sql.run(R"(
