@@ -144,3 +144,21 @@ TEST_CASE("shard options are stored and compared") {
     server.sql("alter table books set (shard_by = 'id, title')");
     CHECK(code_of([&] { pdb::open<sharded>(server.url, {.migrate = true}); }) == "42804");
 }
+
+TEST_CASE("a check reads columns whose names are keywords") {
+    using awkward = pdb::table<"books", book, pdb::renamed<&book::title, "current_role">,
+                               pdb::renamed<&book::pages, "left">, pdb::check_constraint<"has_pages", has_pages>>;
+    on_both_servers([](empty_server& server) {
+        CHECK(code_of([&] {
+                  pdb::open<pdb::schema_of<awkward>>(server.url, {.migrate = true}).insert(book{1, "?"});
+              }) == "23514");
+    });
+}
+
+TEST_CASE("a role must be allowed to use the schema") {
+    on_both_servers([](empty_server& server) {
+        server.sql("create role visitor login");
+        CHECK(failure_of([&] { pdb::open<library>(server.url + "?user=visitor"); }) ==
+              "42501 permission denied for schema public");
+    });
+}

@@ -159,3 +159,65 @@ TEST_CASE("collections and their changes work on a server") {
     }
     CHECK(seen == "I-5I-50U56T--");
 }
+
+TEST_CASE("nested results follow a foreign key to the same table") {
+    using tree =
+        pdb::table<"tree", account, pdb::primary_key<&account::id>, pdb::foreign_key<&account::money, &account::id>>;
+    static constexpr auto family =
+        pdb::from<tree> | pdb::where(id == 2) | pdb::select(pdb::one<tree>(), pdb::many<tree>(pdb::select(id)));
+    on_both_servers([](empty_server& server) {
+        auto db = pdb::open<pdb::schema_of<tree>>(server.url, {.migrate = true});
+        db.insert(std::vector<account>{{3, 2}, {2, 1}, {1, 1}});
+        auto const row = db.run<family>().front();
+        CHECK(std::get<0>(row).id == 1);
+        CHECK(std::get<1>(row) == std::vector{std::tuple(3)});
+    });
+}
+
+TEST_CASE("the settings of SQL text do not reach typed calls") {
+    static constexpr auto day =
+        pdb::from<accounts> | pdb::select(pdb::cast<std::string>(pdb::arg<"at", pdb::timestamptz>));
+    on_both_servers([](empty_server& server) {
+        bank db = opened(server, {.pool_size = 1});
+        auto const at = "at"_arg = pdb::timestamptz(0);
+        pdb::client::pool(db).transact([](auto& tx) { tx.query("set timezone = 'Asia/Tokyo'"); });
+        CHECK(std::get<0>(db.run<day>(at).front()) == "2000-01-01 00:00:00+00");
+        auto tx = db.begin();
+        pdb::connection sql(tx);
+        sql.run("set timezone = 'Asia/Tokyo'; set datestyle = german; create temp table accounts (like accounts)");
+        CHECK(std::get<0>(tx.run<day>(at).front()) == "2000-01-01 00:00:00+00");
+        CHECK(tx.erase<accounts>(1));
+        CHECK(sql.query("show timezone")[0][0].text() == "Asia/Tokyo");
+    });
+}
+
+TEST_CASE("calls that could lose or repeat a write say so") {
+    on_both_servers([](empty_server& server) {
+        bank db = opened(server);
+        CHECK(code_of([&] { pdb::client::pool(db).transact([](auto& tx) { tx.query("rollback and chain"); }); }) ==
+              "2D000");
+        db.transact([](bank::transaction& tx) {
+            auto const start = tx.savepoint();
+            CHECK(code_of([&] { tx.for_each<pdb::from<accounts>>([&](account const&) { tx.rollback_to(start); }); }) ==
+                  "55000");
+        });
+        pdb::connection sql(db);
+        auto const nested = [&] {
+            sql.each("select 1", [&](pdb::sql_row const&) { sql.run("delete from accounts"); });
+        };
+        CHECK(code_of(nested) == "55000");
+        sql.transact(nested);
+        CHECK_FALSE(db.find<accounts>(1));
+        server.end_sessions();
+        CHECK(code_of([&] { sql.run("delete from accounts"); }) == "08007");
+    });
+}
+
+TEST_CASE("a watch returns a document that is JSON's null") {
+    using blanks = pdb::collection<"blanks", std::optional<int>>;
+    empty_server server;
+    auto db = pdb::open<pdb::schema_of<blanks>>(server.url, {.migrate = true});
+    pdb::keep_changes<blanks>(db, 1h);
+    server.sql("insert into blanks values ('a', 'null')");
+    CHECK_FALSE(pdb::watch<blanks>(db, "oldest").next().value().after->doc->has_value());
+}

@@ -23,9 +23,11 @@ void check_meaning(std::string const& text, Run const& run, bool may_fail_on_dat
     pdb::query::lowered_query const lowered = pdb::query::lowering(statement.terms()).run();
     CHECK(std::string(lowered.problem.view()) == "");
     if (!lowered.problem.empty() || !lowered.ir.parameters.empty()) return;
-    auto const no_enum = [](pdb::table_shape const&, std::size_t) { return std::string_view(); };
+    auto const enum_type = [](pdb::table_shape const& table, std::size_t member) {
+        return std::ranges::count(shop::shapes, &table) > 0 ? table.record->members[member].enum_name : "";
+    };
     std::string const printed = pdb::query::sql_text(statement.terms(), lowered.ir.view());
-    std::string const sent = pdb::query::sql_text(statement.terms(), lowered.ir.view(), {no_enum, ""});
+    std::string const sent = pdb::query::sql_text(statement.terms(), lowered.ir.view(), {enum_type, ""});
     INFO(printed);
     sql_result expected = run(text);
     if (may_fail_on_data && !expected.ok()) {
@@ -40,6 +42,10 @@ void check_meaning(std::string const& text, Run const& run, bool may_fail_on_dat
     if (text.find(" order by") == std::string::npos)
         std::sort(expected.rows.begin(), expected.rows.end()), std::sort(actual.rows.begin(), actual.rows.end());
     CHECK(shown(actual.rows) == shown(expected.rows));
+    INFO(sent);
+    sql_result remote = run(sent);  // This is the text that the client sends.
+    if (text.find(" order by") == std::string::npos) std::sort(remote.rows.begin(), remote.rows.end());
+    CHECK(remote.message + remote.tag + shown(remote.rows) == expected.tag + shown(expected.rows));
     CHECK(actual.tag == expected.tag);
     CHECK(actual.types == expected.types);
     if (lowered.result == pdb::query::none) return;

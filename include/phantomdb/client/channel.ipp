@@ -33,6 +33,7 @@ struct channel::state {
     error_code read_failure;
     std::optional<error_code> step_result;  // It is that of connecting, or of the handshake.
     host peer;
+    int acknowledgement_ms = 0;
 
     asio::io_context context{BOOST_ASIO_CONCURRENCY_HINT_UNSAFE};
     asio::executor_work_guard<asio::io_context::executor_type> keeps_running{context.get_executor()};
@@ -81,8 +82,18 @@ struct channel::state {
         socket.set_option(asio::ip::tcp::no_delay(true));
         socket.set_option(asio::socket_base::keep_alive(true));
 #ifdef TCP_USER_TIMEOUT
-        for (auto const& [name, value] : {std::pair(TCP_KEEPIDLE, 10), {TCP_KEEPINTVL, 5}, {TCP_USER_TIMEOUT, 25'000}})
+        for (auto const& [name, value] : {std::pair(TCP_KEEPIDLE, 10), {TCP_KEEPINTVL, 5}, {TCP_KEEPCNT, 3}})
             ::setsockopt(socket.native_handle(), IPPROTO_TCP, name, &value, sizeof value);
+#endif
+    }
+
+    /// Keepalive does not cover unacknowledged bytes, so they have their own limit. That would also expire while a healthy
+    /// server waits for a lock and leaves a long pipeline unread, so such a pipeline has none.
+    void limit_acknowledgement(std::size_t size) {
+        int const limit_ms = size < 32'768 ? 25'000 : 0;
+        if (peer.is_local_socket() || std::exchange(acknowledgement_ms, limit_ms) == limit_ms) return;
+#ifdef TCP_USER_TIMEOUT
+        ::setsockopt(socket.native_handle(), IPPROTO_TCP, TCP_USER_TIMEOUT, &limit_ms, sizeof limit_ms);
 #endif
     }
 
@@ -181,6 +192,7 @@ channel::channel(address const& settings, host const& target, instant until) try
 channel::~channel() = default;
 
 void channel::send(std::string& bytes) {
+    state_->limit_acknowledgement(bytes.size());
     if (!state_->tls && state_->sending.empty()) {
         state::error_code ignored;
         bytes.erase(0, state_->socket.write_some(asio::buffer(bytes), ignored));

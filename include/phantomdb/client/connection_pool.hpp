@@ -13,6 +13,10 @@
 
 namespace phantomdb::client {
 
+/// Each session starts with these settings, and the server reports their changes.
+inline constexpr std::pair<char const*, char const*> default_formats[] = {
+    {"TimeZone", "UTC"}, {"DateStyle", "ISO, MDY"}, {"IntervalStyle", "postgres"}};
+
 /// Spaces the attempts of one call, and ends them.
 class retry_timer {
 public:

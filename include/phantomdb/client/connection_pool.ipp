@@ -34,12 +34,9 @@ connection_pool::connection_pool(address settings, client_options options)
     : settings_(std::move(settings)), options_(options) {
     if (options.pool_size == 0 || options.deadline.count < 0 || options.failover_timeout.count < 0)
         throw error(errc::invalid_parameter_value, "pool_size must be positive, and time limits must not be negative");
-    settings_.startup.insert({{"client_encoding", "UTF8"},
-                              {"TimeZone", "UTC"},
-                              {"DateStyle", "ISO, MDY"},
-                              {"IntervalStyle", "postgres"},
-                              {"standard_conforming_strings", "on"},
-                              {"extra_float_digits", "1"}});
+    settings_.startup.insert(std::begin(default_formats), std::end(default_formats));
+    settings_.startup.insert(
+        {{"client_encoding", "UTF8"}, {"standard_conforming_strings", "on"}, {"extra_float_digits", "1"}});
     if (options.deadline.count != 0)
         settings_.startup["statement_timeout"] = std::to_string(clamped_ms(options.deadline));
     for (retry_timer timer(options_);;) {

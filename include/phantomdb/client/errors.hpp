@@ -15,13 +15,14 @@ inline constexpr sqlstate unable_to_connect{"08001"}, transaction_resolution_unk
 /// COMMIT was sent, and no server reported its outcome in time. Pass the id to `pool::outcome` later.
 class outcome_unknown : public error {
 public:
-    explicit outcome_unknown(std::string id)
+    explicit outcome_unknown(std::string id, std::string cause = {})
         : error(transaction_resolution_unknown, "it is not known whether the transaction has committed"),
           transaction_id(std::move(id)) {
+        detail = std::move(cause);
         if (!transaction_id.empty()) hint = "Run select phantom.transaction_status('" + transaction_id + "') later.";
     }
 
-    std::string transaction_id;  ///< It is empty on PostgreSQL.
+    std::string transaction_id;  ///< It is empty on PostgreSQL, and for SQL text outside of `transact`.
 };
 
 enum class error_kind { other, unique, foreign_key, check, not_null, conflict, timeout, unavailable, unknown_outcome };

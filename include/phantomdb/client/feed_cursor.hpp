@@ -67,9 +67,9 @@ public:
     void read(std::size_t most, function_ref<void(untyped_change const&)> use) override {
         constexpr std::int64_t microseconds_before_2000 = 946'684'800'000'000;
         std::string const record = "jsonb_populate_record(null::" + identifier(table_.shape.name);
-        statement const sql("select c.position, c.committed_at, upper(c.operation), " + table_.selection("earlier") +
-                                ", " + table_.selection("later") + " from phantom.changes($1, $2, " +
-                                std::to_string(most) + ") c, " + record +
+        statement const sql("select c.position, c.committed_at, upper(c.operation), " +
+                                table_.selection("earlier", true) + ", " + table_.selection("later", true) +
+                                " from phantom.changes($1, $2, " + std::to_string(most) + ") c, " + record +
                                 ", coalesce(c.old_row, c.new_row)) earlier, " + record +
                                 ", coalesce(c.new_row, c.old_row)) later order by c.position collate \"C\"",
                             {type_id::text, type_id::text});

@@ -96,6 +96,7 @@ private:
     void repeat(function_ref<void(transaction&)> work, transaction_options const& options) const;
 
     std::shared_ptr<connection_pool> connections_;
+    bool resets_sessions_ = false;  // Typed queries rely on the settings of the connections.
 };
 
 }  // namespace phantomdb::client

@@ -23,6 +23,7 @@ pool::pool(std::string_view url, client_options options) {
 
 void pool::repeat(function_ref<void(transaction&)> work, transaction_options const& options) const {
     apply_once(connections_, options, [&](std::shared_ptr<server_transaction> const& attempt) {
+        attempt->resets_session = resets_sessions_;
         transaction tx(attempt);
         work(tx);
     });

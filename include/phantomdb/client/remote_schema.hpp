@@ -29,6 +29,7 @@ public:
 private:
     query_statement write(query_shape const& query, object_columns const* objects, std::string_view inserted) const;
 
+    std::string name_;
     std::map<table_shape const*, remote_table> tables_;
     mutable std::mutex mutex_;
     mutable std::map<std::pair<query_shape const*, std::string>, query_statement> statements_;

@@ -15,7 +15,7 @@ std::size_t width_of(query_shape const& query) {
 
 }  // namespace
 
-remote_schema::remote_schema(stored_schema const& stored, array_view<table_shape const*> shapes) {
+remote_schema::remote_schema(stored_schema const& stored, array_view<table_shape const*> shapes) : name_(stored.name) {
     for (table_shape const* shape : shapes) tables_.try_emplace(shape, *shape, stored.of(*shape));
 }
 
@@ -46,7 +46,7 @@ remote_schema::query_statement remote_schema::write(query_shape const& query, ob
         }
     }
     query_statement written;
-    std::string text = query::sql_text(query.terms, query.lowered, {enum_type, inserted});
+    std::string text = query::sql_text(query.terms, query.lowered, {enum_type, inserted, name_});
     for (query::relation const& change : query.lowered.relations) {
         if (change.kind != query::relation_kind::insert && change.kind != query::relation_kind::update) continue;
         table_shape const& table = *query.tables[change.table];

@@ -45,8 +45,8 @@ public:
     /// Returns what follows `INSERT INTO table`. Its parameters come after `earlier` others.
     std::string inserted_objects(object_columns const& objects, std::size_t earlier) const;
 
-    /// Returns all members as columns of `source`.
-    std::string selection(std::string const& source) const;
+    /// Returns all members as columns of `source`. A record that was made from JSON has SQL's null for JSON's.
+    std::string selection(std::string const& source, bool is_from_json = false) const;
     std::string_view enum_type(std::size_t member) const { return columns_[member].enum_type; }
     /// Returns false if no row can have this key.
     bool bind_key(array_view<nullable_datum> key, bound_values& values) const;

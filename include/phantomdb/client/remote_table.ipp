@@ -58,7 +58,7 @@ void object_columns::append_values(bound_values& values) const {
 }
 
 remote_table::remote_table(table_shape const& table, stored_table const& stored)
-    : shape(table), layout(descriptor_of(table)), name_(identifier(table.name)) {
+    : shape(table), layout(descriptor_of(table)), name_(stored.qualified_name) {
     std::vector<type_id> types, key_types;
     for (member_shape const& member : shape.record->members) {
         schema::column_descriptor const& known = *stored.column(shape.column_name(columns_.size()));
@@ -72,15 +72,20 @@ remote_table::remote_table(table_shape const& table, stored_table const& stored)
     if (!shape.has_primary_key()) return;
     for (std::int16_t const member : shape.keys[0].columns)
         key_types.push_back(types[static_cast<std::size_t>(member)]);
-    find = statement("select " + selection(name_) + " from " + name_ + key_condition(false), key_types);
+    find =
+        statement("select " + selection(identifier(table.name)) + " from " + name_ + key_condition(false), key_types);
     erase = statement("delete from " + name_ + key_condition(false), key_types);
     update = statement("update " + name_ + assignments({}, false) + key_condition(true), types);
 }
 
-std::string remote_table::selection(std::string const& source) const {
+std::string remote_table::selection(std::string const& source, bool is_from_json) const {
     std::string list;
-    for (column const& entry : columns_)
-        append_item(list, source + "." + entry.name + (entry.enum_type.empty() ? "" : "::text"));
+    for (std::size_t i = 0; i < columns_.size(); ++i) {
+        member_shape const& member = shape.record->members[i];
+        std::string const value = source + "." + columns_[i].name + (columns_[i].enum_type.empty() ? "" : "::text");
+        bool const may_be_json_null = is_from_json && member.not_null && member.type.id == type_id::jsonb;
+        append_item(list, may_be_json_null ? "coalesce(" + value + ", 'null')" : value);
+    }
     return list;
 }
 

@@ -92,8 +92,10 @@ void server_transaction::run_sql(std::string_view text, function_ref<void()> ste
     } catch (...) {
         failure = std::current_exception();
     }
-    bool const has_ended = connection_ && (connection_->is_idle() || connection_->commits() != commits);
-    if (has_ended || (connection_ && !connection_->is_open() && control_of(text) == transaction_control::ends)) {
+    bool const is_end_reported = connection_ && (connection_->is_idle() || connection_->commits() != commits);
+    if (is_end_reported || (connection_ && control_of(text) == transaction_control::ends)) {
+        bool const has_ended =
+            is_end_reported || connection_->is_open();  // The replies do not show ROLLBACK AND CHAIN.
         rollback();
         try {
             may_have_committed_ = has_ended || has_committed_after_all(false);

@@ -129,15 +129,21 @@ private:
         if (!connection_) connection_ = pool_->run(timer, [&](server_connection& fresh) { resume(fresh); });
         auto const connection = connection_;
         bool const is_nested = connection.use_count() > 2;  // A callback of `each` runs this statement.
-        bool const was_in_block = !connection->is_idle();
+        if (is_nested && !began_in_block_) {
+            throw error(errc::object_not_in_prerequisite_state,
+                        "the connection is still streaming the rows of a statement")
+                .with_hint("Call each within a transaction, or use a second connection.");
+        }
+        if (!is_nested) began_in_block_ = !connection->is_idle();
         connection->deadline = timer.deadline();
         try {
             work([&](round_trip step) { step(*connection); });
-        } catch (error const&) {
+        } catch (error const& failure) {
             if (connection->is_open() || is_nested) throw;
-            has_lost_transaction_ = was_in_block && control_of(text) != transaction_control::ends;
+            has_lost_transaction_ = began_in_block_ && control_of(text) != transaction_control::ends;
             connection_.reset();
-            throw;
+            if (has_lost_transaction_) throw;
+            throw outcome_unknown("", failure.message);
         }
     }
 
@@ -154,7 +160,7 @@ private:
     std::shared_ptr<connection_pool> pool_;
     std::shared_ptr<server_connection> connection_;  // It is the pool's lease, except during `transact`.
     std::weak_ptr<server_transaction> attempt_;
-    bool has_lost_transaction_ = false;
+    bool began_in_block_ = false, has_lost_transaction_ = false;
 };
 
 }  // namespace

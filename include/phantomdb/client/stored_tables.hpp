@@ -18,6 +18,7 @@ struct stored_index {
 };
 
 struct stored_table {
+    std::string qualified_name;
     char kind = 0;  ///< It is `pg_class.relkind`, or 0 if no relation has the name.
     std::string method, options;
     bool has_children = false;
@@ -36,13 +37,14 @@ struct stored_table {
 };
 
 struct stored_schema {
+    std::string name;
     std::map<std::string, stored_table, std::less<>> tables;  ///< It has an entry for each table of the program.
     std::map<std::string, std::vector<std::string>> labels;   ///< by the qualified name of each enum type
 
     stored_table const& of(table_shape const& shape) const { return tables.find(shape.name)->second; }
 };
 
-/// Reads `pg_catalog` in a constant number of round trips. Throws `invalid_schema_name`.
+/// Reads `pg_catalog` in a constant number of round trips. Throws `invalid_schema_name` or `insufficient_privilege`.
 stored_schema read_stored_schema(server_connection& connection, std::string const& schema,
                                  array_view<table_shape const*> shapes);
 

@@ -30,7 +30,12 @@ public:
     stored_schema read(array_view<table_shape const*> shapes) && {
         if (query_rows(connection_, "select from pg_namespace where nspname = $1", {schema_}).empty())
             throw error(errc::invalid_schema_name, "schema \"" + schema_ + "\" does not exist");
-        for (table_shape const* shape : shapes) stored_.tables[names_.emplace_back(shape->name)];
+        if (!query_rows(connection_, "select has_schema_privilege($1::text, 'usage')", {schema_})[0][0].as<bool>())
+            throw error(errc::insufficient_privilege, "permission denied for schema " + schema_);
+        stored_.name = schema_;
+        for (table_shape const* shape : shapes)
+            stored_.tables[names_.emplace_back(shape->name)].qualified_name =
+                identifier(schema_) + "." + identifier(shape->name);
         read_types();
         read_tables();
         read_columns();
@@ -100,8 +105,9 @@ private:
             if (row[5].text().empty()) continue;
             column.generated = row[5].text() == "a" ? schema::generation::always_as_identity
                                                     : schema::generation::by_default_as_identity;
-            column.default_expression = "nextval(pg_get_serial_sequence(" + sql::quote_text(identifier(row[0].text())) +
-                                        ", " + sql::quote_text(column.name) + "))";
+            column.default_expression = "nextval(pg_get_serial_sequence(" +
+                                        sql::quote_text(table_of(row).qualified_name) + ", " +
+                                        sql::quote_text(column.name) + "))";
         }
     }
 

@@ -1,6 +1,7 @@
 /// @file Implements the typed API's database and transaction (database/remote.hpp) over a pool of connections.
 #pragma once
 
+#include <phantomdb/catalog/quoting.hpp>
 #include <phantomdb/client/feed_cursor.hpp>
 #include <phantomdb/client/object_batch.hpp>
 #include <phantomdb/client/remote_migration.hpp>
@@ -28,6 +29,24 @@ void find_object(round_trip_runner run, remote_table const& table, array_view<nu
     if (!row.empty()) use(table.layout, row);
 }
 
+/// A constant query computes in UTC and with ISO dates, even if SQL text in its transaction has chosen other settings.
+void in_default_formats(server_connection& connection, round_trip step) {
+    std::string before, after;
+    for (auto const& [name, value] : default_formats) {
+        if (connection.setting(name) == value) continue;
+        before += "set local " + std::string(name) + " to default;";
+        after += "set local " + std::string(name) + " to " + sql::quote_text(connection.setting(name)) + ";";
+    }
+    if (!before.empty()) connection.run_script(before);
+    step(connection);
+    if (!after.empty()) connection.run_script(after);
+}
+
+struct counted_scope {
+    int& count;
+    ~counted_scope() { --count; }
+};
+
 class typed_transaction final : public remote_work {
 public:
     typed_transaction(std::shared_ptr<remote_schema const> schema, std::shared_ptr<server_transaction> transaction)
@@ -39,11 +58,18 @@ public:
     }
     void run(remote_query const& query) override {
         query_call call(*schema_, query);
-        if (query.is_collected) return run_statement([&](server_connection& connection) { call.collect(connection); });
-        read_in_batches(
-            [transaction = transaction_](round_trip step) { transaction->run_guarded(step); }, call.sql(),
-            call.values(),
-            [&](description const& described, std::string_view fields) { return call.deliver(described, fields); });
+        if (query.is_collected) {
+            return run_statement([&](server_connection& connection) {
+                in_default_formats(connection, [&](server_connection&) { call.collect(connection); });
+            });
+        }
+        counted_scope const running{++running_reads_};
+        auto const guarded = [&](round_trip step) {
+            transaction_->run_guarded([&](server_connection& connection) { in_default_formats(connection, step); });
+        };
+        read_in_batches(guarded, call.sql(), call.values(), [&](description const& described, std::string_view fields) {
+            return call.deliver(described, fields);
+        });
     }
     void change_objects(table_shape const& table, function_ref<void(object_changes&)> make) override {
         object_batch batch(schema_->of(table));
@@ -71,10 +97,7 @@ public:
 private:
     /// The program's range may call back into the transaction.
     void pass_objects(function_ref<void(object_changes&)> make, object_batch& batch) {
-        struct scope {
-            int& writes;
-            ~scope() { --writes; }
-        } const running{++running_writes_};
+        counted_scope const running{++running_writes_};
         make(batch);
     }
     void refuse_running_write() const {
@@ -98,6 +121,9 @@ private:
         return static_cast<std::size_t>(known - savepoints_.begin());
     }
     std::size_t run_command(std::string const& command, std::size_t depth) {
+        if (running_writes_ + running_reads_ > 0)
+            throw error(errc::object_not_in_prerequisite_state,
+                        "savepoints cannot be used while the transaction runs a statement");
         transaction_->run([&](server_connection& connection) {
             connection.queue(statement(command + " phantomdb_" + std::to_string(depth)));
             connection.sync();
@@ -108,7 +134,7 @@ private:
     std::shared_ptr<remote_schema const> schema_;
     std::shared_ptr<server_transaction> transaction_;
     std::vector<std::uint64_t> savepoints_;
-    int running_writes_ = 0;
+    int running_writes_ = 0, running_reads_ = 0;
 };
 
 class typed_database final : public remote_database {
@@ -187,7 +213,7 @@ std::shared_ptr<remote_database> connect_database(std::string const& url, open_o
 
 }  // namespace
 
-pool::pool(untyped_database const& db) {
+pool::pool(untyped_database const& db) : resets_sessions_(true) {
     if (db.remote() == nullptr)
         throw error(errc::feature_not_supported, "a database in a directory has no connections");
     connections_ = static_cast<typed_database const*>(db.remote())->connections();

@@ -15,6 +15,9 @@ public:
     constexpr migrate_option(bool is_on) : is_on_(is_on), is_set_(true) {}
 
     constexpr operator bool() const { return is_on_; }
+    constexpr operator bool&() { return is_on_; }
+    constexpr migrate_option& operator&=(bool other) { return is_on_ &= other, *this; }
+    constexpr migrate_option& operator|=(bool other) { return other ? *this = true : *this; }
     constexpr bool is_requested() const { return is_on_ && is_set_; }
 
 private:

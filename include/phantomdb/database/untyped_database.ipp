@@ -145,7 +145,7 @@ untyped_database::untyped_database(std::shared_ptr<data_directory> directory, op
 
 untyped_database untyped_database::open(std::string const& location, open_options const& options,
                                         array_view<table_shape const*> shapes) {
-    bool const is_url = location.starts_with("postgresql:") || location.starts_with("postgres:");
+    bool const is_url = location.starts_with("postgresql:/") || location.starts_with("postgres:/");
     if (options.cluster.is_requested()) {
         if (is_url) detail::refuse_cluster_options();
         if (detail::open_cluster_node == nullptr) {

@@ -203,8 +203,12 @@ protected:
     }
 
     void write_source(term const& source) {
+        auto const defines_it = [&](term const& verb) {
+            return verb.kind == term_kind::with && !verb.absent && verb.table == source.table;
+        };
+        if (server_ != nullptr && !holds_for_any(terms_, defines_it)) add_name(server_->schema), out_ += '.';
         add_name(source.table->name);
-        if (!source.text.empty()) out_ += " as ", add_name(source.text);
+        if (!source.text.empty() || inner_names_.contains(&source)) out_ += " as ", add_name(name_of_source(source));
     }
 
     void write_selection(growing_array<node> const& verbs, scope const& tables) {

@@ -4,6 +4,7 @@
 #include <phantomdb/base/array_view.hpp>
 #include <phantomdb/base/error.hpp>
 #include <phantomdb/base/growing_array.hpp>
+#include <phantomdb/query/checked_tokens.hpp>
 #include <phantomdb/query/lower.hpp>
 #include <phantomdb/query/to_sql.hpp>
 #include <phantomdb/value/modifier.hpp>
@@ -15,6 +16,7 @@
 #include <algorithm>
 #include <charconv>
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -62,15 +64,8 @@ protected:
         out_ += '"';
     }
     static bool is_reserved(std::string_view name) {
-        for (std::string_view word :
-             {"all",      "and",    "as",      "asc",        "case",   "check", "column", "default", "desc",
-              "distinct", "do",     "else",    "end",        "false",  "for",   "from",   "grant",   "group",
-              "having",   "in",     "into",    "limit",      "not",    "null",  "offset", "on",      "only",
-              "or",       "order",  "primary", "references", "select", "table", "then",   "to",      "true",
-              "union",    "unique", "user",    "using",      "when",   "where", "with"}) {
-            if (word == name) return true;
-        }
-        return false;
+        return holds_for_any(checked::reserved_words,
+                             [key = checked::key_of(name)](checked::keyword word) { return word.key == key; });
     }
     void add_text(std::string_view text) {
         out_ += '\'';
@@ -371,18 +366,34 @@ protected:
         out_ += ')';
     }
 
-    static std::string_view name_of_source(term const& source) {
+    static std::string_view declared_name(term const& source) {
         return source.text.empty() ? source.table->name : source.text;
+    }
+    std::string_view name_of_source(term const& source) const {
+        auto const alias = inner_names_.find(&source);
+        return alias == inner_names_.end() ? declared_name(source) : alias->second;
+    }
+    /// Gives another name to each table of a subquery that would hide a table of the queries around it.
+    void rename_hiding(scope const& tables) {
+        for (term const* const inner : tables) {
+            auto const has_name = [&](term const* outer) { return declared_name(*outer) == declared_name(*inner); };
+            if (holds_for_any(scopes_, [&](scope const* outer) { return holds_for_any(*outer, has_name); }))
+                inner_names_.try_emplace(inner, "inner " + std::to_string(inner_names_.size() + 1));
+        }
     }
 
     /// Writes all columns of a table in the order of its struct.
     void write_whole(term const& source) {
         bool const is_absent = std::ranges::any_of(
-            switched_off_, [&](term const* join) { return name_of_source(*join) == name_of_source(source); });
+            switched_off_, [&](term const* join) { return declared_name(*join) == declared_name(source); });
+        std::string_view name = declared_name(source);
+        for (term const* const table : *scopes_.back()) {
+            if (declared_name(*table) == declared_name(source)) name = name_of_source(*table);
+        }
         for (std::size_t i = 0; i < source.table->record->members.size(); ++i) {
             if (i > 0) out_ += ", ";
             if (is_absent) write_null(source.table->record->members[i]);
-            else add_name(name_of_source(source)), out_ += '.', add_name(source.table->column_name(i));
+            else add_name(name), out_ += '.', add_name(source.table->column_name(i));
             if (!enum_type(*source.table, i).empty()) out_ += "::text";
         }
     }
@@ -450,6 +461,7 @@ protected:
     growing_array<scope const*> scopes_;
     growing_array<term const*> switched_off_;  // joins
     bool is_in_conflict_ = false;              // ON CONFLICT also sees the incoming row.
+    std::map<term const*, std::string> inner_names_;
     std::string out_;
 };
 

@@ -23,6 +23,7 @@ struct server_dialect {
     /// Returns the SQL name of the enum type that a member is stored as, or an empty text.
     function_ref<std::string_view(table_shape const& table, std::size_t member)> enum_type;
     std::string_view inserted_objects;  ///< The columns and rows of an INSERT of objects.
+    std::string_view schema = "public";
 };
 /// The SQL that gives a server's result the columns and types of `lowered`, with the keys of a page's cursor.
 std::string sql_text(array_view<term> terms, query_view const& lowered, server_dialect const& dialect);

@@ -145,6 +145,7 @@ private:
             else tables.push_back(&terms_[at]);
         }
         write_common_tables(verbs);
+        if (is_executed() || find_verb(verbs, term_kind::related) != none) rename_hiding(tables);
         scopes_.push_back(&tables);
         bool erases = false, assigns = false;
         for (node at : verbs) {

@@ -52,6 +52,8 @@ def groups(build: pathlib.Path, files: list[pathlib.Path]) -> dict[str, list[pat
     for path in files:
         if path in joinable or (path.suffix != ".cpp" and path.is_relative_to(TESTS)):
             name = "tests"
+        elif path.parent == TESTS / "compile_fail":
+            name = "compile_fail"
         elif path.is_relative_to(PROJECT / "tools"):
             name = f"tool_{path.parent.name}"
         else:
@@ -62,7 +64,7 @@ def groups(build: pathlib.Path, files: list[pathlib.Path]) -> dict[str, list[pat
 
 def unit_text(name: str, files: list[pathlib.Path]) -> str:
     """Joins tests as cmake/joined_tests.cmake does: first all that they include, and then each in a namespace of its own."""
-    tests = [path for path in files if name == "tests" and path.suffix == ".cpp"]
+    tests = [path for path in files if name in ("tests", "compile_fail") and path.suffix == ".cpp"]
     lines = []
     for path in tests:
         for included in re.findall(r'^#include ([<"].*?[>"])', path.read_text(), re.M):
