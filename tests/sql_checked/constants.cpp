@@ -93,6 +93,17 @@ TEST_CASE_METHOD(filled_shop, "checked SQL changes rows as its text does") {
         "note, state::text, boss">();
 }
 
+TEST_CASE_METHOD(filled_shop, "a value that would be lost is refused") {
+    static constexpr auto add = checked_sql<shop, "insert into counters (word, n) values ('q', 1)">;
+    static constexpr auto reset = checked_sql<shop, "update counters set n = 0">;
+    pdb::connection other(db);
+    other.run("alter table counters alter n add generated always as identity");
+    CHECK_THROWS_WITH(db.run<add>(), "column \"n\" is GENERATED ALWAYS, and cannot be given a value");
+    CHECK_THROWS_WITH(db.run<reset>(), "column \"n\" is GENERATED ALWAYS, and cannot be given a value");
+    CHECK_THROWS_WITH(other.query("select array[[1], [2]]")[0][0].as<std::vector<int>>(),
+                      "a std::vector cannot hold an array with several dimensions");
+}
+
 TEST_CASE_METHOD(filled_shop, "checked SQL takes arguments and further verbs") {
     static constexpr auto add = checked_sql<shop, "insert into counters (n, word) values (:Count, :word)">;
     CHECK(db.run<add>("word"_arg = "new", "Count"_arg = 9) == 1);

@@ -89,11 +89,26 @@ constexpr void warn_or_refuse() {
     else if constexpr (!nothing_is_wrong<Sentence>) static_assert(warn<Sentence>());
 }
 
+/// In SQL text, a wrong label is an error. A plan compares labels as text, and would only find it unequal to all.
+constexpr bool is_enum_label(array_view<query::term> terms, std::string_view argument) {
+    for (query::term const& use : terms) {
+        if (use.flag && use.kind == query::term_kind::parameter && use.text == argument) return true;
+    }
+    return false;
+}
+
 template <auto const& Query, bool IsStrict, class Argument>
 constexpr void check_cpp_type() {
     using given = plain_type<typename Argument::type>;
     if constexpr (query::detail::is_value_list<given>) {
         check_cpp_type<Query, IsStrict, bound_argument<Argument::fixed_name, typename given::value_type>>();
+    } else if constexpr (!is_distinct_type<given>() && std::is_convertible_v<given const&, std::string_view>) {
+        if constexpr (is_enum_label(Query.terms, Argument::name)) {
+            static_assert(say<make_sentence([] {
+                return wording("phantomdb: argument `", Argument::name,
+                               "` is a label of an enum; pass a value of its enumeration");
+            })>::done);
+        }
     } else if constexpr (is_distinct_type<given>() && !query::lowered<Query>.has_warning) {
         warn_or_refuse<IsStrict, make_sentence([] {
                            return query::cpp_type_checker(Query.terms).run(Argument::name, name_of_type<given>());

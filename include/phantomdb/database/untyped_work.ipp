@@ -111,6 +111,18 @@ struct untyped_work::changes::statement {
             [&](auto& values, auto& nulls, arena& memory) { work.apply_rules(*table.stored, values, nulls, memory); });
     }
 
+    /// An object always has all its members, but a query must not name one that is GENERATED ALWAYS.
+    void require_writable(array_view<std::int16_t> members) const {
+        for (std::int16_t const member : members) {
+            auto const& column =
+                table.stored->table->columns[static_cast<std::size_t>(table.columns[static_cast<std::size_t>(member)])];
+            if (column.generated == schema::generation::always_stored ||
+                column.generated == schema::generation::always_as_identity)
+                throw error(sqlstate{"428C9"},
+                            "column \"" + column.name + "\" is GENERATED ALWAYS, and cannot be given a value");
+        }
+    }
+
     void set_default(std::size_t column) { draft.set(column, work.default_of(*table.stored->table, column)); }
     /// Gives a generated member its default, unless the object has a value for it.
     void generate(std::size_t member, datum given) {
@@ -221,6 +233,8 @@ datum untyped_work::changes::insert_generated(array_view<nullable_datum> row, st
 std::optional<std::string_view> untyped_work::changes::insert_row(exec::row_insertion const& how,
                                                                   array_view<nullable_datum> values) {
     bound_table const& table = statement_.table;
+    if (!how.is_object) statement_.require_writable(how.members);
+    statement_.require_writable(how.assigned);
     statement_.draft.clear(table);
     for (std::size_t i = 0; i < values.size(); ++i)
         statement_.draft.put(table, static_cast<std::size_t>(how.members[i]), values[i]);
@@ -315,6 +329,7 @@ void untyped_work::changes::fire_statement_triggers(kind of, array_view<std::int
 std::optional<std::string_view> untyped_work::changes::assign(std::string_view row_key,
                                                               array_view<std::int16_t> members,
                                                               array_view<nullable_datum> values) {
+    statement_.require_writable(members);
     auto const bytes = statement_.take(row_key);
     if (!bytes || !statement_.update_row(row_key, *bytes, members, values)) return std::nullopt;
     return statement_.as_read(statement_.writer.written_row());

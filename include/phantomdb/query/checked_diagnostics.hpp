@@ -111,6 +111,8 @@ constexpr void reader::check_result(query_result const& rows, array_view<column>
 
 /// Plans see a SQL enum as text, so nothing else would notice a wrong label.
 constexpr void reader::check_label(origin member, node value) {
+    if (member.table != none && kind_of(value) == term_kind::parameter && !member_of(member).enum_name.empty())
+        nodes_[value].value.flag = true;
     if (member.table == none || kind_of(value) != term_kind::literal || !is_untyped(value)) return;
     member_shape const& column = member_of(member);
     std::string_view const text = nodes_[value].value.text;

@@ -30,7 +30,7 @@ enum class term_kind : std::uint8_t {
     output,     ///< `text`: the name of a selected expression
     literal,    ///< `type`, `low`, `high`, or `text`; `flag`: a position in the select list
     null,       ///< NULL
-    parameter,  ///< `text`: its name; `type`: unknown if the context is to say
+    parameter,  ///< `text`: its name; `type`: unknown if the context is to say; `flag`: it takes no plain text
     call,       ///< function `text`; `flag` for an operator; `low` 1 if the result can be null
     aggregate,  ///< aggregate `text`; `flag` for DISTINCT
     logical_and,

@@ -412,7 +412,7 @@ struct column_type<std::vector<T>, std::enable_if_t<detail::is_array_element<T>(
     }
     static std::vector<T> from_datum(datum raw) {
         std::vector<T> value;
-        for (nullable_datum const& one : values_of_array(raw.t)) value.push_back(from_nullable<T>(one));
+        for (nullable_datum const& one : values_of_vector(raw.t)) value.push_back(from_nullable<T>(one));
         return value;
     }
 };

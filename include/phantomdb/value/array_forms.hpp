@@ -27,6 +27,8 @@ std::uint64_t hash_of_array(std::string_view array);
 /// An array of one dimension, and the elements of one, row by row. Text is copied into the array, and borrowed from it.
 std::string array_of_values(type_id element, std::span<nullable_datum const> values);
 std::vector<nullable_datum> values_of_array(std::string_view array);
+/// The same for a std::vector, which would lose further dimensions. Throws `feature_not_supported` for those.
+std::vector<nullable_datum> values_of_vector(std::string_view array);
 
 /// `{1,"b c",NULL}`, with `[0:2]=` before it where subscripts don't begin at 1. int2vector and oidvector: `1 2`.
 void append_array_text(std::string& out, sql_type type, std::string_view array, format_settings const& settings);

@@ -58,6 +58,12 @@ std::vector<nullable_datum> values_of_array(std::string_view array) {
     return values;
 }
 
+std::vector<nullable_datum> values_of_vector(std::string_view array) {
+    if (array_value(array).dimensions() > 1)
+        throw error(errc::feature_not_supported, "a std::vector cannot hold an array with several dimensions");
+    return values_of_array(array);
+}
+
 // ---- text ----
 
 namespace detail {
