@@ -3,6 +3,7 @@
 #include <filesystem>
 #include <future>
 #include <optional>
+#include <phantomdb/base/cancellation.hpp>
 #include <string>
 
 #include "cluster/certificates.hpp"
@@ -47,6 +48,15 @@ std::string state_of_opening(bank_database const& db, bool migrates = true) {
 sql_client client_of(int port) { return sql_client("host=127.0.0.1 user=postgres port=" + std::to_string(port)); }
 
 }  // namespace
+
+TEST_CASE("cancellation ends the wait for a leader") {
+    three_programs programs;
+    programs.open_all(2);
+    programs.nodes.erase(2);
+    std::atomic<bool> const is_cancelled{true};
+    phantomdb::cancellable const scope(&is_cancelled);
+    CHECK(state_of([&] { programs.nodes.at(1).find<accounts>(1); }) == "57014");
+}
 
 TEST_CASE("wrong cluster options are reported by their names, and create nothing") {
     temporary_folder const folder;

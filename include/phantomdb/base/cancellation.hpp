@@ -25,8 +25,10 @@ public:
     /// Whether anybody could cancel what the calling thread does.
     static bool is_possible() { return flag_ != nullptr; }
 
+    static bool is_requested() { return flag_ != nullptr && flag_->load(std::memory_order_relaxed); }
+
     static void check() {
-        if (flag_ != nullptr && flag_->load(std::memory_order_relaxed)) [[unlikely]]
+        if (is_requested()) [[unlikely]]
             raise(errc::query_canceled, "canceling statement due to user request");
     }
 

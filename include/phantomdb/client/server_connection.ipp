@@ -312,12 +312,7 @@ void server_connection::await_input() {
 }
 
 bool server_connection::is_cancelled() const {
-    try {
-        check_cancelled();
-    } catch (error const&) {
-        return true;
-    }
-    return cancel_flag != nullptr && cancel_flag->load();
+    return cancellable::is_requested() || (cancel_flag != nullptr && cancel_flag->load());
 }
 
 /// Waits until the server has handled the request, so that it cannot hit a later statement. Throws if that is not certain.

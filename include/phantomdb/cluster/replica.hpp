@@ -167,9 +167,9 @@ public:
     /// Returns once this node has applied everything that was acknowledged anywhere before the call. 57P03 where that cannot be
     /// made sure of within `limit`: nobody leads, or this node does not hear from whoever does.
     /// With `max_staleness`, everything that was acknowledged so long before the call is enough: then it mostly needs to ask nobody.
-    /// Returns how long before the call that moment is.
+    /// Returns how long before the call that moment is. With `is_cancellable`, the thread's `cancellable` flag ends the wait.
     std::chrono::microseconds wait_for_reads(std::chrono::milliseconds limit,
-                                             std::chrono::milliseconds max_staleness = {});
+                                             std::chrono::milliseconds max_staleness = {}, bool is_cancellable = false);
     /// Whether transactions that begin now can write.
     bool takes_writes() const;
     /// The refusal of a write here, with whom to ask instead. 25006.

@@ -1,3 +1,4 @@
+#include <phantomdb/base/cancellation.hpp>
 #include <phantomdb/cluster/replica_lone_commit.ipp>
 #include <phantomdb/cluster/replica_loop.ipp>
 #include <phantomdb/cluster/replica_members.ipp>
@@ -410,7 +411,7 @@ storage::lsn_type replica::state::applied() const {
 // ---- reads ----
 
 std::chrono::microseconds replica::state::wait_for_reads(std::chrono::milliseconds limit,
-                                                         std::chrono::milliseconds max_staleness) {
+                                                         std::chrono::milliseconds max_staleness, bool is_cancellable) {
     member_type::read mine;
     std::unique_lock hold(mutex_);
     auto const asked_at = clock::now();
@@ -421,13 +422,18 @@ std::chrono::microseconds replica::state::wait_for_reads(std::chrono::millisecon
         if (options.reads_by_lease && member_->is_fresh() && clock::now() < next_tick_) return {};
         member_->ask(mine);
         wake_.notify_all();
-        mine.settled.wait_for(hold, limit, [&] { return mine.done || stopping_ || !failed_.empty(); });
+        auto const is_settled = [&] { return mine.done || stopping_ || !failed_.empty(); };
+        auto const step = is_cancellable && cancellable::is_possible() ? std::chrono::milliseconds(10) : limit;
+        while (!mine.settled.wait_for(hold, step, is_settled) && clock::now() < asked_at + limit &&
+               !cancellable::is_requested()) {
+        }
     }
     if (mine.done) {
         fresh_at_ = std::max(fresh_at_.value_or(asked_at), asked_at);
         return {};
     }
     if (member_) member_->forget(mine);
+    if (is_cancellable) check_cancelled();
     throw error(codes::cannot_connect_now, failed_.empty() ? "this node cannot reach a leader of its cluster"
                                                            : "this node no longer participates in its cluster")
         .with_detail(failed_)
@@ -556,8 +562,8 @@ std::unique_ptr<storage::log_kind> replica::open_log(storage::lsn_type applied) 
 void replica::start(state_machine& machine) { state_->start(machine); }
 void replica::stop() { state_->stop(); }
 std::chrono::microseconds replica::wait_for_reads(std::chrono::milliseconds limit,
-                                                  std::chrono::milliseconds max_staleness) {
-    return state_->wait_for_reads(limit, max_staleness);
+                                                  std::chrono::milliseconds max_staleness, bool is_cancellable) {
+    return state_->wait_for_reads(limit, max_staleness, is_cancellable);
 }
 bool replica::takes_writes() const { return state_->epoch() != 0; }
 error replica::not_the_leader() const { return state_->not_the_leader(); }

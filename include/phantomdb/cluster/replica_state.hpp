@@ -111,7 +111,8 @@ struct replica::state : std::enable_shared_from_this<replica::state> {
     std::uint64_t epoch() const { return running_.load(std::memory_order_acquire) ? member_->epoch() : 0; }
     storage::lsn_type applied() const;
 
-    std::chrono::microseconds wait_for_reads(std::chrono::milliseconds limit, std::chrono::milliseconds max_staleness);
+    std::chrono::microseconds wait_for_reads(std::chrono::milliseconds limit, std::chrono::milliseconds max_staleness,
+                                             bool is_cancellable);
     error not_the_leader() const;
     leader_place leader() const;
     std::string who_leads() const;  // with the lock held

@@ -119,7 +119,7 @@ instance::shared_state::shared_state(data_directory::engine& opened, std::string
 /// What typed databases have to heed on a node.
 void instance::shared_state::tell_group_rules() {
     engine.group.await_reads = [this] {
-        replica->wait_for_reads(std::chrono::milliseconds(configuration.number("phantomdb.cluster_timeout")));
+        replica->wait_for_reads(std::chrono::milliseconds(configuration.number("phantomdb.cluster_timeout")), {}, true);
     };
     engine.group.refuse_writes = [this] {
         if (!replica->takes_writes()) throw replica->not_the_leader();
