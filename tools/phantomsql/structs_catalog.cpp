@@ -92,7 +92,9 @@ private:
 
     void read_relations() {
         each_row(R"(SELECT c.oid, nspname, relname, format('%I.%I', nspname, relname), amname,
-                        obj_description(c.oid, 'pg_class'), relkind,
+                        obj_description(c.oid, 'pg_class'),
+                        (SELECT substr(o, 10) FROM unnest(reloptions) o WHERE starts_with(o, 'shard_by=')),
+                        (SELECT substr(o, 7) FROM unnest(reloptions) o WHERE starts_with(o, 'place=')), relkind,
                         has_schema_privilege(n.oid, 'USAGE') AND has_table_privilege(c.oid, 'SELECT')
                     FROM pg_class c JOIN pg_namespace n ON n.oid = relnamespace LEFT JOIN pg_am m ON m.oid = relam
                     WHERE relkind IN ('r', 'p', 'v', 'm', 'f') AND)" +
@@ -105,6 +107,8 @@ private:
                                             .sql_name = row.text(),
                                             .method = row.text(),
                                             .comment = row.text(),
+                                            .shard_key = row.text(),
+                                            .place = row.text(),
                                             .kind = row.letter(),
                                             .is_readable = row.flag()};
                  });

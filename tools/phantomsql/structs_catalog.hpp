@@ -44,7 +44,8 @@ struct foreign_key_entry {
 struct table_entry {
     oid id = 0;
     std::string schema, name, sql_name, method, comment;
-    char kind = 'r';  ///< This is `relkind`.
+    std::string shard_key, place;  ///< These are the values of the options `shard_by` and `place`.
+    char kind = 'r';               ///< This is `relkind`.
     bool is_readable = false, has_children = false, has_insertion_order = false;
     std::map<int, column_entry> columns{};
     std::vector<index_entry> indexes{};  ///< The primary key is the first, and the others are sorted by name.

@@ -70,6 +70,20 @@ std::string index_option(table_mapping const& table, index_entry const& index) {
     return kind + cpp_literal(index.name) + ", " + pointers + ">";
 }
 
+/// The shard key is a prefix of the primary key, so only its length is needed.
+void map_shard_key(table_mapping& table, column_numbers primary_key) {
+    if (table.source->shard_key.empty()) return;
+    std::size_t length = 1;
+    bool is_quoted = false;
+    for (char const c : table.source->shard_key) {
+        if (c == '"') is_quoted = !is_quoted;
+        if (c == ',' && !is_quoted) ++length;
+    }
+    primary_key.resize(std::min(length, primary_key.size()));
+    table.options.push_back("pdb::shard_by<" + member_pointers(table, primary_key) + ">");
+    if (table.source->place == "by region") table.options.emplace_back("pdb::placed_by_region");
+}
+
 void map_index(table_mapping& table, index_entry const& index, name_scope& scope) {
     if (std::string const reason = obstacle_of_index(table, index); !reason.empty())
         return table.leave_out(index.is_primary ? "Primary key" : "Index", index.name, reason);
@@ -77,7 +91,7 @@ void map_index(table_mapping& table, index_entry const& index, name_scope& scope
     if (index.is_primary && !table.source->has_insertion_order) {
         if (!table.is_collection())
             table.options.push_back("pdb::primary_key<" + member_pointers(table, index.columns) + ">");
-        return;
+        return map_shard_key(table, index.columns);
     }
     if (index.is_primary)
         table.warnings.emplace_back(
@@ -137,6 +151,7 @@ void map_foreign_key(table_mapping& table, foreign_key_entry const& key, table_m
 
 void map_indexes(table_mapping& table, name_scope& scope) {
     for (index_entry const& index : table.source->indexes) map_index(table, index, scope);
+    if (table.source->place == "everywhere") table.options.emplace_back("pdb::placed_everywhere");
     if (is_named_engine(table.source->method)) table.options.push_back("pdb::engine::" + table.source->method);
 }
 
