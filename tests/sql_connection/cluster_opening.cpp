@@ -51,8 +51,9 @@ sql_client client_of(int port) { return sql_client("host=127.0.0.1 user=postgres
 
 TEST_CASE("cancellation ends the wait for a leader") {
     three_programs programs;
-    programs.open_all(2);
+    programs.open_all();
     programs.nodes.erase(2);
+    programs.nodes.erase(3);
     std::atomic<bool> const is_cancelled{true};
     phantomdb::cancellable const scope(&is_cancelled);
     CHECK(state_of([&] { programs.nodes.at(1).find<accounts>(1); }) == "57014");
