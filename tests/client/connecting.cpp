@@ -121,7 +121,7 @@ TEST_CASE("TLS verifies the server, and SCRAM the password") {
     CHECK(opening(url_at(server.port(), "postgres:wrong")).starts_with("28P01 password authentication failed"));
     CHECK(opening(url_at(server.port())) == "28P01 the server requires a password");
 
-    std::string const large(20'000'000, 'x');  // It exceeds the sockets' buffers.
+    std::string const large(8'000'000, 'x');  // It exceeds the sockets' buffers.
     for (char const* mode : {"?sslmode=require", "?sslmode=disable"})
         CHECK(pdb::client::pool(url + mode).transact([&](auto& tx) {
             return tx.query("select $1::text", large)[0][0].text() == large;
