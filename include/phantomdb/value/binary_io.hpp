@@ -116,6 +116,7 @@ inline void append_binary(std::string& out, sql_type type, datum value, format_s
         case type_id::regclass:
         case type_id::regtype:
         case type_id::regconfig:
+        case type_id::regdictionary:
         case type_id::regnamespace:
         case type_id::regrole:
         case type_id::oid:
@@ -166,6 +167,7 @@ inline datum parse_binary(sql_type type, std::string_view bytes, arena& memory, 
         case type_id::regclass:
         case type_id::regtype:
         case type_id::regconfig:
+        case type_id::regdictionary:
         case type_id::regnamespace:
         case type_id::regrole:
         case type_id::oid: value.i = take_big_endian<std::uint32_t>(bytes); break;

@@ -49,6 +49,7 @@ void append_text(std::string& out, sql_type type, datum value, format_settings c
         case type_id::regclass:
         case type_id::regtype:
         case type_id::regconfig:
+        case type_id::regdictionary:
         case type_id::regnamespace:
         case type_id::regrole: return detail::append_reference(out, type.id, value.i, settings);
         case type_id::record: return append_record_text(out, value.t, settings);
@@ -96,6 +97,7 @@ datum parse_text(sql_type type, std::string_view text, arena& memory, format_set
         case type_id::regclass:
         case type_id::regtype:
         case type_id::regconfig:
+        case type_id::regdictionary:
         case type_id::regnamespace:
         case type_id::regrole: return detail::parse_reference(type.id, text, settings);
         case type_id::record: return parse_record_text(type, text, memory, settings);

@@ -86,9 +86,13 @@ enum class type_id : std::uint8_t {
     // All that CREATE TYPE … AS RANGE makes; which one, the modifier says.
     user_range,
     user_multirange,
+    tsquery,
+    box,
+    circle,
+    regdictionary,  ///< It is an object reference, and not packed.
 };
 /// Types with a name of their own; each may have an array, see `array_of`.
-inline constexpr int type_count = static_cast<int>(type_id::user_multirange) + 1;
+inline constexpr int type_count = static_cast<int>(type_id::regdictionary) + 1;
 
 /// The array of a type has the type's number and this bit. Between the two lie pseudo-types (query/function.hpp).
 inline constexpr unsigned array_bit = 0x80;
@@ -201,6 +205,10 @@ inline constexpr type_facts type_table[type_count] = {
     {"ltxtquery", "ltxtquery", 16378, 16379, -1, 'U', physical::text, 0},
     {"anyrange", "anyrange", 3831, 0, -1, 'R', physical::text, 0},
     {"anymultirange", "anymultirange", 4537, 0, -1, 'R', physical::text, 0},
+    {"tsquery", "tsquery", 3615, 3645, -1, 'U', physical::text, 0},
+    {"box", "box", 603, 1020, 32, 'G', physical::text, 0},
+    {"circle", "circle", 718, 719, 24, 'G', physical::text, 0},
+    {"regdictionary", "regdictionary", 3769, 3770, 4, 'N', physical::integer, 4},
 };
 
 namespace detail {
@@ -292,7 +300,8 @@ constexpr std::uint32_t oid_of(sql_type type) {
     return static_cast<std::uint32_t>(type.modifier) + (is_array(type.id) ? 1 : 0);
 }
 /// Whether all that is done with values of the type is behind packed.hpp.
-constexpr bool is_packed(type_id id) { return id >= type_id::int4range && id <= type_id::user_multirange; }
+constexpr bool is_packed(type_id id) { return id >= type_id::int4range && id <= type_id::circle; }
+constexpr bool is_geometric(type_id id) { return id == type_id::point || id == type_id::box || id == type_id::circle; }
 constexpr bool is_range(type_id id) {
     return (id >= type_id::int4range && id <= type_id::tstzrange) || id == type_id::user_range;
 }
@@ -316,7 +325,9 @@ constexpr bool is_extension_type(type_id id) {
 }
 constexpr bool is_integer(type_id id) { return id == type_id::int2 || id == type_id::int4 || id == type_id::int8; }
 /// regclass, regtype and their kin.
-constexpr bool is_object_reference(type_id id) { return id >= type_id::regproc && id <= type_id::regrole; }
+constexpr bool is_object_reference(type_id id) {
+    return (id >= type_id::regproc && id <= type_id::regrole) || id == type_id::regdictionary;
+}
 constexpr bool is_object_id(type_id id) { return id == type_id::oid || is_object_reference(id); }
 constexpr bool is_number(type_id id) { return facts(id).category == 'N' && !is_object_id(id) && id != type_id::money; }
 constexpr bool is_string(type_id id) { return facts(id).category == 'S'; }

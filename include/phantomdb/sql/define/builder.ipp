@@ -328,7 +328,7 @@ void table_builder::add_key(ast constraint, std::string_view column, bool primar
         }
         index.keys.push_back({ordinal, false, false});
         auto& described = table.columns[static_cast<std::size_t>(ordinal)];
-        if (type_id const held = described.type.id; held == type_id::json || held == type_id::point) {
+        if (type_id const held = described.type.id; held == type_id::json || is_geometric(held)) {
             throw error(errc::undefined_object, "data type " + std::string(facts(held).name) +
                                                     " has no default operator class for access method \"btree\"");
         }
