@@ -18,6 +18,7 @@ set(units_of_engine
     "instance           instance/* instance/*/*"
     "table              table/* table/*/* catalog/*"
     "patterns           functions/regex/* functions/documents/*"
+    "key_classes        functions/search/*"
     "value              base/* codec/* query/* schema/* value/*")
 set(units_of_sql
     "exec               exec/*/* table/*/*"

@@ -83,6 +83,15 @@
 #include <phantomdb/functions/regex/program.ipp>
 #include <phantomdb/functions/regex_cache.ipp>
 #include <phantomdb/functions/scalar_calls.ipp>
+#include <phantomdb/functions/search/document_keys.ipp>
+#include <phantomdb/functions/search/hierarchy_keys.ipp>
+#include <phantomdb/functions/search/json_path_query.ipp>
+#include <phantomdb/functions/search/key_classes.ipp>
+#include <phantomdb/functions/search/query_parts.ipp>
+#include <phantomdb/functions/search/range_keys.ipp>
+#include <phantomdb/functions/search/scalar_keys.ipp>
+#include <phantomdb/functions/search/shape_keys.ipp>
+#include <phantomdb/functions/search/trigram_keys.ipp>
 #include <phantomdb/functions/similar_pattern.ipp>
 #include <phantomdb/instance/archive/archive.ipp>
 #include <phantomdb/instance/backup.ipp>

@@ -1,10 +1,8 @@
 /// @file Defines the functions and operators of pg_trgm.
-///
-/// The trigrams of a text are those of its words in lower case, each with two blanks in front and one behind. Two sets of
-/// trigrams are as similar as the share of their union that they have in common.
 #pragma once
 
 #include <phantomdb/functions/packed/registry.hpp>
+#include <phantomdb/functions/packed/trigram.hpp>
 #include <phantomdb/value/array.hpp>
 #include <phantomdb/value/letter_case.hpp>
 
@@ -17,41 +15,8 @@ namespace phantomdb::packed {
 
 namespace {
 
-/// Three characters of 21 bits.
-using trigram = std::uint64_t;
-constexpr trigram two_blanks = trigram{' '} << 21 | ' ', last_character = (1 << 21) - 1;
-
 bool begins_word(trigram one) { return one >> 21 == two_blanks; }
 bool ends_word(trigram one) { return (one & last_character) == ' '; }
-
-std::vector<trigram> trigrams_in_order(std::string_view text) {
-    std::vector<trigram> trigrams;
-    trigram window = two_blanks;
-    auto push = [&](char32_t c) {
-        if (c == ' ' && window == two_blanks) return;
-        trigrams.push_back((window << 21 | c) & ~sign_bit);
-        window = c == ' ' ? two_blanks : trigrams.back();
-    };
-    long_loop pace;
-    for (std::size_t at = 0; at < text.size(); pace.step()) {
-        char32_t const c = utf8::next(text, at);
-        push(utf8::is_alphanumeric(c) ? utf8::to_lower(c) : U' ');
-    }
-    push(' ');
-    return trigrams;
-}
-
-std::vector<trigram> trigram_set(std::string_view text) {
-    auto set = trigrams_in_order(text);
-    long_loop pace;
-    std::sort(set.begin(), set.end(), [&](trigram a, trigram b) { return pace.step(), a < b; });
-    set.erase(std::unique(set.begin(), set.end()), set.end());
-    return set;
-}
-
-float common_share(std::size_t common, std::size_t a, std::size_t b) {
-    return common == 0 ? 0 : static_cast<float>(common) / static_cast<float>(a + b - common);
-}
 
 float text_similarity(call in) {
     auto const a = trigram_set(in.bytes(0)), b = trigram_set(in.bytes(1));
@@ -114,12 +79,6 @@ std::string trigram_text(std::array<signed char, 3> const& code) {
     return text;
 }
 
-constexpr std::string_view similarity_setting = "pg_trgm.similarity_threshold";
-
-double trigram_threshold(call in, std::string_view setting) {
-    return parse_float8(in.ask(function_id::current_setting, {datum{setting}}).value.t);
-}
-
 }  // namespace
 
 void add_trigrams(registry& all) {
@@ -130,16 +89,18 @@ void add_trigrams(registry& all) {
     all.add("<-> similarity_dist", {text, text}, real, [](call in) { return 1 - text_similarity(in); });
     all.add_pair("<<->", "<->>", text, text, real, [](call in) { return 1 - word_similarity<false>(in); });
     all.add_pair("<<<->", "<->>>", text, text, real, [](call in) { return 1 - word_similarity<true>(in); });
-    all.add<registry::stable>("%", {text, text}, boolean,
-                              [](call in) { return text_similarity(in) >= trigram_threshold(in, similarity_setting); });
+    all.add<registry::stable>("%", {text, text}, boolean, [](call in) {
+        return text_similarity(in) >= trigram_threshold(in.context, similarity_setting);
+    });
     all.add_pair<registry::stable>("<%", "%>", text, text, boolean, [](call in) {
-        return word_similarity<false>(in) >= trigram_threshold(in, "pg_trgm.word_similarity_threshold");
+        return word_similarity<false>(in) >= trigram_threshold(in.context, word_similarity_setting);
     });
     all.add_pair<registry::stable>("<<%", "%>>", text, text, boolean, [](call in) {
-        return word_similarity<true>(in) >= trigram_threshold(in, "pg_trgm.strict_word_similarity_threshold");
+        return word_similarity<true>(in) >= trigram_threshold(in.context, strict_word_similarity_setting);
     });
-    all.add<registry::stable>("show_limit", {}, real,
-                              [](call in) { return static_cast<float>(trigram_threshold(in, similarity_setting)); });
+    all.add<registry::stable>("show_limit", {}, real, [](call in) {
+        return static_cast<float>(trigram_threshold(in.context, similarity_setting));
+    });
     all.add<function_signature::volatile_>("set_limit", {real}, real, [](call in) {
         std::string const limit = to_text(sql_type{type_id::float4}, in[0]);
         in.ask(function_id::set_config,
