@@ -16,6 +16,7 @@ set(units_of_engine
     "packed_functions   functions/packed/*"
     "database           database/* exec/* exec/*/*"
     "instance           instance/* instance/*/*"
+    "search_indexes     table/postings/* table/search/*"
     "table              table/* table/*/* catalog/*"
     "patterns           functions/regex/* functions/documents/*"
     "key_classes        functions/search/*"

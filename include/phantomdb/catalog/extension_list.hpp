@@ -34,6 +34,7 @@ inline constexpr built_in_extension built_in_extensions[] = {
      " ltree lquery ltxtquery subltree subpath nlevel index lca text2ltree ltree2text gist_ltree_ops gist__ltree_ops "},
     {"pg_stat_statements", "1.10", "track planning and execution statistics of all SQL statements executed",
      " pg_stat_statements_reset "},
+    {"pg_textsearch", "1.0", "full-text search with BM25 ranking", " to_bm25query "},
     {"pg_trgm", "1.6", "text similarity measurement and index searching based on trigrams",
      " similarity word_similarity strict_word_similarity show_trgm show_limit set_limit gin_trgm_ops gist_trgm_ops "},
     {"pgcrypto", "1.3", "cryptographic functions", " digest hmac gen_random_bytes crypt gen_salt ",

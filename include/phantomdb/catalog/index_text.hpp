@@ -35,11 +35,10 @@ public:
             options += (options.empty() ? "" : ", ") + option.substr(0, at) +
                        (quote_name(said) == said ? said : quote_text(said));
         }
-        std::string const engine(codec::engine_name(index_.primary ? table_.method : index_.method));
+        std::string const method(index_.primary ? codec::engine_name(table_.method) : index_.method_name());
         return std::string("CREATE ") + (index_.unique ? "UNIQUE " : "") + "INDEX " + quote_name(index_.name) + " ON " +
-               quote_name(table_.schema_name) + "." + quote_name(table_.name) + " USING " +
-               (index_.is_definition_only() ? index_.absent_method : engine) + " (" + keys + ")" + included() +
-               nulls() + (options.empty() ? "" : " WITH (" + options + ")") +
+               quote_name(table_.schema_name) + "." + quote_name(table_.name) + " USING " + method + " (" + keys + ")" +
+               included() + nulls() + (options.empty() ? "" : " WITH (" + options + ")") +
                (index_.predicate.empty() ? "" : " WHERE " + expression(index_.predicate));
     }
 

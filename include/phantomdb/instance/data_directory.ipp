@@ -125,6 +125,7 @@ std::shared_ptr<data_directory> data_directory::in_memory() {
     parts->temporary = place;
     parts->use(mvcc::local_shard::open(place, std::move(options)));
     parts->read_catalog();
+    parts->packing.enable(true);
     return std::make_shared<data_directory>(std::move(parts));
 }
 

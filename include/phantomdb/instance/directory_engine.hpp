@@ -9,6 +9,7 @@
 #include <phantomdb/functions/call_context.hpp>
 #include <phantomdb/instance/configuration.hpp>
 #include <phantomdb/instance/data_directory.hpp>
+#include <phantomdb/instance/index_packing.hpp>
 #include <phantomdb/instance/prepared_transactions.hpp>
 #include <phantomdb/instance/rule_surroundings.hpp>
 #include <phantomdb/instance/settings.hpp>
@@ -51,10 +52,12 @@ struct data_directory::engine {
     explicit engine(std::unique_ptr<mvcc::local_shard> opened) {
         use(std::move(opened));
         read_catalog();
+        packing.enable(true);
     }
     engine(engine const&) = delete;
     engine& operator=(engine const&) = delete;
     ~engine() {
+        packing.stop();
         node.reset();  // It hands leadership over, so the replica must still run.
         sql_part.reset();
         close();
@@ -72,6 +75,7 @@ struct data_directory::engine {
         heed_prepared_transactions(*this);
     }
     void close() {
+        packing.stop();
         host = nullptr;
         shard.reset();
     }
@@ -130,6 +134,8 @@ struct data_directory::engine {
         std::function<void()> await_reads;    ///< returns once a snapshot shows all that the group has committed; 57P03
         std::function<void()> refuse_writes;  ///< 25006 where another node leads
     } group;
+
+    index_packing packing{*this};
 
     std::shared_ptr<sagas::board> const saga_board = sagas::make_board();
     /// Of a simulation; both empty elsewhere. There is no `shard` then: a simulated one is of another type.

@@ -14,6 +14,7 @@
 
 #include <phantomdb/base/error.hpp>
 #include <phantomdb/mvcc/late_writes.hpp>
+#include <phantomdb/mvcc/notice_keys.hpp>
 #include <phantomdb/mvcc/read_set.hpp>
 #include <phantomdb/storage/write_batch.hpp>
 
@@ -160,8 +161,11 @@ private:
     }
     void refuse_if_read(read_set const& reads, storage::write_batch const& writes, char const* detail,
                         std::vector<std::string> const* added = nullptr) {
+        bool is_exempt = false;
         auto const refuse_if = [&](bool was_read) {
-            if (!was_read) return;
+            if (!was_read || is_exempt) return;
+            is_exempt = only_packs_postings(writes);
+            if (is_exempt) return;
             serialization_failures_.fetch_add(1, std::memory_order_relaxed);
             throw error(errc::serialization_failure,
                         "could not serialize access due to read/write dependencies among transactions")
@@ -174,6 +178,14 @@ private:
         };
         writes.for_each(check, check,
                         [&](std::string_view from, std::string_view to) { refuse_if(reads.overlaps(from, to)); });
+    }
+
+    static bool only_packs_postings(storage::write_batch const& writes) {
+        std::string const notice = notice_prefix(notice_kind::packing);
+        bool has_notice = false;
+        auto const ignore = [](auto&&...) {};
+        writes.for_each(ignore, [&](std::string_view key) { has_notice |= key == notice; }, ignore);
+        return has_notice;
     }
 
     [[noreturn]] void throw_broken() const {

@@ -7,6 +7,7 @@
 ///     7 · 'c' · u64 process · u64 transaction                             cluster/calls.hpp
 ///     7 · 'm' · …                                                         a row has a new key: mvcc/row_history.hpp
 ///     7 · 'n' · u32 database · u32 session · u32 number · channel · 0 · payload      NOTIFY: sql/session/notifications.hpp
+///     7 · 'p'                                                             no query can see this commit: table/postings/packer.hpp
 #pragma once
 
 #include <cstdint>
@@ -16,7 +17,7 @@ namespace phantomdb::mvcc {
 
 inline constexpr std::uint32_t notices_id = 7;
 
-enum class notice_kind : char { commit_mark = 'c', row_move = 'm', notification = 'n' };
+enum class notice_kind : char { commit_mark = 'c', row_move = 'm', notification = 'n', packing = 'p' };
 
 inline std::string notice_prefix(notice_kind kind) {
     return {'\0', '\0', '\0', static_cast<char>(notices_id), static_cast<char>(kind)};

@@ -200,6 +200,10 @@ public:
         }
         return snapshot_.get(key);
     }
+    /// Makes SERIALIZABLE validate a key that was read through `untracked_view`.
+    void record_read(std::string_view key) const {
+        if (reads_ != nullptr) reads_->add_key(key);
+    }
     /// The newest committed value under `key`, or the own one.
     std::optional<std::string> latest(std::string_view key) const {
         if (writes_ != nullptr) {  // without a view of the own writes: making one would have the next write copy pages

@@ -41,6 +41,7 @@ struct access_choice {
     access kind = access::full;
     node index = none;
     growing_array<node> equal;
+    growing_array<node> search;  ///< see `plan_node`
     key_bound lower{}, upper{};
     node any_of = none;  ///< see `plan_node`
     growing_array<node> residual;

@@ -5,6 +5,7 @@
 #include <phantomdb/plan/costs.hpp>
 #include <phantomdb/plan/estimates.hpp>
 #include <phantomdb/plan/index_conditions.hpp>
+#include <phantomdb/plan/search_access.hpp>
 
 #include <optional>
 
@@ -67,6 +68,7 @@ public:
     constexpr std::optional<priced_access> cheapest(array_view<query::sort_key> order = {}) const {
         growing_array<index_match> matches;
         for (std::size_t i = 0; i < table_.indexes.size(); ++i) {
+            if (!table_.indexes[i].search_keys.empty()) continue;
             if (table_.indexes[i].partial && !table_.expressions->covers(q, source_, i, conjuncts_)) continue;
             matches.push_back(match_index(q, table_, i, source_, usable_, true));
             // One row by its key needs no statistics, and stays right however the table grows.
@@ -100,6 +102,14 @@ public:
             if (match.bounding.empty() && index.primary) match.choice.kind = access::full;
             consider(match, 1, total * estimate_.share(source_, match.bounding));
         }
+        for (std::size_t i = 0; i < table_.indexes.size(); ++i) {
+            if (table_.indexes[i].search_keys.empty()) continue;
+            auto const candidate = search_path(i, order);
+            if (!candidate) continue;
+            // As with paths, a common operand must not make the rare ones scan the table.
+            if (!has_best || best.choice.kind == access::full || candidate->cost <= best.cost) best = *candidate;
+            has_best = true;
+        }
         if (!has_best) return std::nullopt;
         if (!best.choice.residual.empty()) {
             best.choice.rows = larger(lesser(total * estimate_.share(source_, conjuncts_), best.choice.visited), 1);
@@ -108,6 +118,19 @@ public:
     }
 
 private:
+    constexpr std::optional<priced_access> search_path(std::size_t ordinal, array_view<query::sort_key> order) const {
+        auto const match = match_search(q, table_, ordinal, source_, conjuncts_, unbound_, takes_any_bound_, order);
+        if (!match || (table_.expressions != nullptr && !table_.expressions->covers(q, source_, ordinal, conjuncts_)))
+            return std::nullopt;
+        constexpr double joined_selectivity = 0.001;  // The operands of a lookup are not known yet.
+        double selectivity = estimate_.share(source_, match->bounding);
+        for (node const c : match->bounding) {
+            if (!uses(q, c).within(source_set(source_)) || has_subquery(q, c))
+                selectivity = lesser(selectivity, joined_selectivity);
+        }
+        return priced(*match, 2, larger(estimates::rows_of(table_) * selectivity, 1));
+    }
+
     constexpr std::optional<index_match> path_match(std::size_t ordinal, array_view<query::sort_key> order) const {
         index_match match = match_paths(q, table_, ordinal, source_, conjuncts_, unbound_, usable_);
         if (match.bounding.empty()) return std::nullopt;
@@ -144,7 +167,8 @@ private:
         for (node c : conjuncts_) {
             // An OR says more than the bounds it gave.
             bool const is_wider = q.expressions[c].kind == expression_kind::logical_or && c != match.choice.any_of;
-            if (is_wider || !contains(match.decided, c)) path.choice.residual.push_back(c);
+            if ((is_wider && !is_search(match.choice.kind)) || !contains(match.decided, c))
+                path.choice.residual.push_back(c);
         }
         path.choice.rows = path.choice.visited = visited;
         double each = costs::scanned_row + costs::condition * static_cast<double>(path.choice.residual.size());

@@ -158,6 +158,7 @@ private:
         std::size_t widest = 0;
         for (index_facts const& index : tables[rel(target.relation).table].indexes) {
             if (index.columns.size() > widest) widest = index.columns.size();
+            if (index.search_keys.size() > widest) widest = index.search_keys.size();
         }
         if (widest == 0) return prices;
         double const distance = tables[rel(target.relation).table].distance;
@@ -178,8 +179,7 @@ private:
             }
             if (path.choice.any_of != none) bound_by |= graph.leaves_of(path.choice.any_of) & ~only(number);
             // Plain lookups share their calls (exec/vector/read_ahead.hpp), but each still has to be sent and kept.
-            double const call =
-                path.choice.any_of == none && !enters_arrays(path.choice.kind) ? distance / 16 : distance;
+            double const call = path.choice.any_of == none && !uses_method(path.choice.kind) ? distance / 16 : distance;
             if (bound_by != 0)
                 prices.push_back({bound_by, path.cost + call + path.choice.visited * filtering, path.choice.visited});
         };

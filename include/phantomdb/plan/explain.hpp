@@ -10,6 +10,7 @@
 #include <phantomdb/plan/expression_facts.hpp>
 #include <phantomdb/plan/facts.hpp>
 #include <phantomdb/plan/plan.hpp>
+#include <phantomdb/plan/search_steps.hpp>
 #include <phantomdb/value/text_io.hpp>
 
 #include <cstdint>
@@ -298,6 +299,7 @@ private:
         }
         made.label = p.reverse ? "Index Scan Backward" : "Index Scan";
         if (names_) made.index = names_(r.table, p.index);
+        if (is_search(p.access)) return search(p, made);
         std::string condition;
         auto add = [&](std::string part) { condition += (condition.empty() ? "" : " AND ") + part; };
         auto columns = columns_(r.table, p.index);
@@ -316,6 +318,16 @@ private:
                 text_.write(p.upper.expression) + ")");
         }
         if (!condition.empty()) made.details.emplace_back("Index Cond", condition);
+    }
+    void search(plan_node const& p, explained_node& made) {
+        auto const steps = plan_.list(p.search);
+        bool const is_ordered = p.access == access::nearest;
+        growing_array<node> conjuncts;
+        for (std::size_t at = is_ordered; at < step_count(steps);
+             at += static_cast<std::size_t>(step_at(steps, at).size))
+            conjuncts.push_back(step_at(steps, at).expression);
+        if (!conjuncts.empty()) made.details.emplace_back("Index Cond", text_.conjunction(conjuncts));
+        if (is_ordered) made.details.emplace_back("Order By", text_.write(step_at(steps, 0).expression));
     }
     std::string column_name(node source, growing_array<std::int16_t> const& columns, std::size_t at) const {
         if (at >= columns.size()) return "key";

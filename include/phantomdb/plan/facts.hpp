@@ -24,6 +24,15 @@ protected:
     constexpr ~index_expressions() = default;
 };
 
+/// A column of a GIN, GiST or BM25 index.
+struct search_key_facts {
+    std::int16_t column = 0;
+    std::string_view operators;  ///< The names of the operators that it serves are separated by spaces.
+    bool is_prefix = false;      ///< It restricts the other columns' entries, so it serves no predicate within an OR.
+    bool has_postings = false;   ///< Its rows come in the order of the primary key.
+    std::uint32_t index_id = 0;  ///< A BM25 score names its index by this ID. It is 0 in typed queries.
+};
+
 /// An index as the planner sees it.
 struct index_facts {
     growing_array<std::int16_t> columns;
@@ -36,6 +45,8 @@ struct index_facts {
     bool partial = false;                            ///< all of the above holds only for the rows that it covers
     double entries = 0;                              ///< of a partial index
     index_expressions const* expressions = nullptr;  ///< if a key is computed
+    /// Only a search index has these. It has no `columns`, and counts as `partial`.
+    growing_array<search_key_facts> search_keys{};
 };
 
 /// What is known of the values in a table. Asked only where a plan depends on it, as finding it out takes time.

@@ -55,9 +55,15 @@ enum class access : std::uint8_t {
     path_range,
     ordered_path_range,  ///< in the order of the index's columns behind the equal prefix
     path_list,           ///< the last of the equal prefix is a JSON array of alternatives
+    // Through a GIN, GiST or BM25 index. `plan_node::search` has the predicates, and `equal` their operands.
+    inverted,
+    nearest,  ///< The rows come in ascending order of a distance, which is the first step.
 };
 
-constexpr bool enters_arrays(access kind) { return kind >= access::path_range; }
+/// Whether an `exec::index_method` runs the scan.
+constexpr bool uses_method(access kind) { return kind >= access::path_range; }
+constexpr bool is_search(access kind) { return kind >= access::inverted; }
+constexpr bool enters_arrays(access kind) { return uses_method(kind) && !is_search(kind); }
 
 /// A bound on the key column after the equal prefix.
 struct key_bound {
@@ -78,6 +84,7 @@ struct plan_node {
     node index = none;               ///< table_scan: ordinal in `table_facts::indexes`
     slice filter{};                  ///< into `lists`: conjuncts
     slice equal{};                   ///< into `lists`: one expression per key column of the prefix
+    slice search{};                  ///< into `lists`: plan/search_steps.hpp
     key_bound lower{}, upper{};
     /// table_scan: a conjunct that says which values the key column after the prefix may have (`as_alternatives`); the index is read for
     /// each of them. There are no other bounds then.

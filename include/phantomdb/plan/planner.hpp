@@ -19,6 +19,7 @@
 #include <phantomdb/plan/expression_facts.hpp>
 #include <phantomdb/plan/facts.hpp>
 #include <phantomdb/plan/plan.hpp>
+#include <phantomdb/plan/search_access.hpp>
 
 namespace phantomdb::plan {
 
@@ -254,6 +255,9 @@ protected:
             case operator_kind::table_scan: {
                 if (p.any_of != none || p.access == access::path_range || p.access == access::path_list) return false;
                 node source = rel(p.relation).source;
+                if (is_search(p.access))
+                    return search_has_order(q, tables[rel(p.relation).table], p.index, source, p.access,
+                                            out.view().list(p.search), keys);
                 auto const& indexes = tables[static_cast<std::size_t>(rel(p.relation).table)].indexes;
                 if (p.access == access::primary_equal || p.access == access::index_equal) {
                     for (auto const& key : keys) {
@@ -285,6 +289,7 @@ protected:
         made.index = choice.index;
         made.reverse = choice.reverse;
         made.equal = out.add_list(choice.equal);
+        if (is_search(choice.kind)) made.search = out.add_list(choice.search);
         made.lower = choice.lower;
         made.upper = choice.upper;
         made.any_of = choice.any_of;

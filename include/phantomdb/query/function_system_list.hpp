@@ -202,4 +202,9 @@
     X(has_function_privilege_user, "has_function_privilege", (text, text, text), boolean, stable) \
     X(has_function_privilege_user_oid, "has_function_privilege", (text, oid, text), boolean, stable) \
     X(has_function_privilege_id, "has_function_privilege", (oid, text, text), boolean, stable) \
-    X(has_function_privilege_id_oid, "has_function_privilege", (oid, oid, text), boolean, stable)
+    X(has_function_privilege_id_oid, "has_function_privilege", (oid, oid, text), boolean, stable) \
+    X(gin_clean_pending_list, "gin_clean_pending_list", (regclass), int8, volatile_) \
+    X(bm25_operator, "<@>", (text, text), float8, op | stable) \
+    X(bm25_score, "phantom.bm25", (text, text, oid), float8, stable) \
+    X(to_bm25query, "to_bm25query", (text), text, stable) \
+    X(to_bm25query_index, "to_bm25query", (text, text), text, stable)

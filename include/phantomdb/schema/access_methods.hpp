@@ -31,16 +31,18 @@ inline constexpr access_method access_methods[] = {
     {9004, "hybrid", "hybridhandler", false, schema::engine::hybrid},
 };
 
-/// PostgreSQL's methods that no engine stands for. Their indexes are definitions without entries.
-inline constexpr access_method absent_methods[] = {{783, "gist", "gisthandler"},
-                                                   {2742, "gin", "ginhandler"},
-                                                   {3580, "brin", "brinhandler"},
-                                                   {4000, "spgist", "spghandler"},
-                                                   {9005, "bloom", "blhandler"}};
+/// The index methods that are not storage engines. Indexes of `brin` and `bloom` are definitions without entries.
+inline constexpr access_method index_methods[] = {{783, "gist", "gisthandler"},  {2742, "gin", "ginhandler"},
+                                                  {3580, "brin", "brinhandler"}, {4000, "spgist", "spghandler"},
+                                                  {9005, "bloom", "blhandler"},  {9006, "bm25", "bm25handler"}};
 
-inline access_method const* find_absent_method(std::string_view name) {
-    auto const* const method = std::ranges::find(absent_methods, name, &access_method::name);
-    return method == std::end(absent_methods) ? nullptr : method;
+inline bool is_search_method(std::string_view name) {
+    return name == "gin" || name == "gist" || name == "spgist" || name == "bm25";
+}
+
+inline access_method const* find_index_method(std::string_view name) {
+    auto const* const method = std::ranges::find(index_methods, name, &access_method::name);
+    return method == std::end(index_methods) ? nullptr : method;
 }
 
 inline access_method const& method_of_table(schema::engine kept_by) {
@@ -52,7 +54,7 @@ inline access_method const& method_of_index(schema::engine kept_by) {
 /// A primary key is the table itself, and kept by the table's engine.
 inline access_method const& method_of_index(schema::table_descriptor const& table,
                                             schema::index_descriptor const& index) {
-    if (auto const* absent = find_absent_method(index.absent_method)) return *absent;
+    if (auto const* method = find_index_method(index.method_name())) return *method;
     return method_of_index(index.primary ? table.method : index.method);
 }
 

@@ -121,6 +121,7 @@ void serialize(Archive& a, schema::index_descriptor& i, unsigned version) {
         a & i.predicate & i.predicate_code & i.included & i.options & i.absent_method & i.nulls_not_distinct &
             i.deferrable & i.initially_deferred & i.stands_for_primary & i.comment_of_index;
     }
+    if (version >= 3) a & i.search_method & i.text_configuration & i.stemmer_version;
 }
 template <class Archive>
 void serialize(Archive& a, schema::domain_origin& o, unsigned) {
@@ -248,7 +249,7 @@ void serialize(Archive& a, schema::role_descriptor& r, unsigned version) {
 }  // namespace boost::serialization
 
 BOOST_CLASS_VERSION(phantomdb::schema::column_descriptor, 5)
-BOOST_CLASS_VERSION(phantomdb::schema::index_descriptor, 2)
+BOOST_CLASS_VERSION(phantomdb::schema::index_descriptor, 3)
 BOOST_CLASS_VERSION(phantomdb::schema::index_key, 1)
 BOOST_CLASS_VERSION(phantomdb::schema::check_descriptor, 5)
 BOOST_CLASS_VERSION(phantomdb::schema::foreign_key_descriptor, 2)

@@ -115,7 +115,7 @@ struct index_key {
     bool nulls_first = false;
     std::string expression{};      ///< SQL text
     expression_code code{};        ///< the same as `expression`
-    std::string operator_class{};  ///< only shown; empty for the default
+    std::string operator_class{};  ///< empty for the default
     collation_descriptor collation{};
     bool says_collation = false;  ///< by a COLLATE of its own
     std::string sort_version{};   ///< of ICU's sort keys, if entries hold those in place of the text
@@ -143,15 +143,35 @@ struct index_descriptor {
     std::string predicate{};          ///< SQL text; only rows for which it holds have entries
     expression_code predicate_code{};
     std::vector<std::int16_t> included{};  ///< INCLUDE; only shown
-    std::vector<std::string> options{};    ///< "name=value"; only shown
-    std::string absent_method{};           ///< "gin" and its like: the index has no entries
+    std::vector<std::string> options{};    ///< "name=value"
+    std::string absent_method{};           ///< "brin", or "gin" from an older version: the index has no entries
     bool nulls_not_distinct = false;
     bool deferrable = false, initially_deferred = false;
     bool stands_for_primary = false;  ///< a PRIMARY KEY that is kept as a unique index over numbered rows
+    /// `gin`, `gist`, `spgist` or `bm25` for a *search index*, whose entries table/postings/key_format.hpp describes.
+    std::string search_method{};
+    std::string text_configuration{};  ///< A BM25 index finds its terms with it: functions/text_search/analyzer.hpp.
+    std::string stemmer_version{};     ///< It is empty unless the entries depend on a stemmer.
 
+    /// Older versions refuse version 3, so they cannot write rows without maintaining the index.
+    unsigned archive_version() const { return is_search() || !stemmer_version.empty() ? 3 : 2; }
+
+    std::optional<std::string_view> option(std::string_view wanted) const {
+        for (std::string_view const entry : options) {
+            if (entry.substr(0, entry.find('=')) == wanted) return entry.substr(wanted.size() + 1);
+        }
+        return std::nullopt;
+    }
+    bool is_search() const { return !search_method.empty(); }
+    /// Returns the name after USING, except for a primary key.
+    std::string_view method_name() const {
+        if (is_definition_only()) return absent_method;
+        return is_search() ? std::string_view(search_method) : codec::engine_name(method);
+    }
     bool is_primary_constraint() const { return primary || stands_for_primary; }
     bool is_definition_only() const { return !absent_method.empty(); }
-    bool is_partial() const { return !predicate.empty() || is_definition_only(); }
+    /// Whether a row may lack an entry of the form above.
+    bool is_partial() const { return !predicate.empty() || is_definition_only() || is_search(); }
     bool is_computed() const {
         return std::any_of(keys.begin(), keys.end(), [](index_key const& key) { return key.is_computed(); });
     }

@@ -15,7 +15,7 @@ key_path path_of(index_key const& key) {
 
 std::vector<key_path> paths_of(index_descriptor const& index) {
     std::vector<key_path> paths;
-    for (std::size_t k = 0; k < index.keys.size() && !index.is_definition_only(); ++k) {
+    for (std::size_t k = 0; k < index.keys.size() && !index.is_definition_only() && !index.is_search(); ++k) {
         if (!path_of(index.keys[k])) continue;
         paths.resize(index.keys.size());
         paths[k] = path_of(index.keys[k]);

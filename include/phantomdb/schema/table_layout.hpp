@@ -95,19 +95,24 @@ struct row_order {
 datum value_of_label(enum_type const& type, std::string_view label);
 datum label_of_value(enum_type const& type, datum value);
 
+/// Selects the code that writes and reads an index. All but `ordered` have an `exec::index_method`.
+enum class index_kind : std::uint8_t { ordered, paths, search };
+
 /// Immutable once made; read from any thread. Making one is O(columns): keep it for as long as the descriptor is current.
 struct table_layout {
     struct index {
         object_id id = 0;
         std::vector<key_part> parts;
         bool unique = false, primary = false;
-        bool hashed = false;            ///< found by the hash of all columns, in no order
-        bool partial = false;           ///< rows may lack entries
-        bool computed = false;          ///< some parts are no columns of the table
-        bool nulls_collide = false;     ///< NULLS NOT DISTINCT
-        bool deferrable = false;        ///< unique by a later check; `unique` is false
+        bool hashed = false;         ///< found by the hash of all columns, in no order
+        bool partial = false;        ///< rows may lack entries
+        bool computed = false;       ///< some parts are no columns of the table
+        bool nulls_collide = false;  ///< NULLS NOT DISTINCT
+        bool deferrable = false;     ///< unique by a later check; `unique` is false
+        index_kind kind = index_kind::ordered;
         std::vector<key_path> paths{};  ///< by part; empty unless it is a path index
 
+        bool has_method() const { return kind != index_kind::ordered; }
         bool is_plain() const { return !partial && !computed; }
     };
 

@@ -10,10 +10,15 @@ table_layout::table_layout(std::shared_ptr<table_descriptor const> described) : 
     std::vector<type_id> types;
     for (auto const& column : table->columns) types.push_back(column.type.id);
     rows = codec::make_row_layout(types);
-    for (auto const& one : table->indexes)
+    for (auto const& one : table->indexes) {
+        std::vector<key_path> paths = paths_of(one);
+        index_kind const kind = one.is_search() ? index_kind::search
+                                : paths.empty() ? index_kind::ordered
+                                                : index_kind::paths;
         indexes.push_back({one.id, key_parts(*table, one), one.unique && !one.deferrable, one.primary,
                            one.method == engine::hash, one.is_partial(), one.is_computed(), one.nulls_not_distinct,
-                           one.deferrable, paths_of(one)});
+                           one.deferrable, kind, std::move(paths)});
+    }
     if (auto const* primary = table->primary_key()) row_key = key_parts(*table, *primary);
 }
 

@@ -114,6 +114,7 @@ instance::shared_state::shared_state(data_directory::engine& opened, std::string
     sagas = std::make_shared<saga_service>(*this);
     sagas->configure();  // last: steps may run at once, and reload the settings
     if (replicated) replicated->take_calls();
+    engine.packing.enable(configuration.value("phantomdb.index_packing") == "on");
 }
 
 /// What typed databases have to heed on a node.
@@ -218,6 +219,7 @@ void instance::shared_state::join_group(instance_options const& options) {
 instance::shared_state::~shared_state() {
     sagas->stop();  // first: a step that reloads the settings uses the pointer
     sagas.reset();
+    engine.packing.stop();
     idle_sessions.clear();
     if (replicated) replicated->stop();
     engine.close();
@@ -228,6 +230,7 @@ bool instance::shared_state::reload() {
     mvcc::try_tune(*shard, tuning_of(configuration));
     limit_memory(configuration);
     if (sagas) sagas->configure();
+    engine.packing.enable(configuration.value("phantomdb.index_packing") == "on");
     return true;
 }
 

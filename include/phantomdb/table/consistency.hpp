@@ -18,7 +18,7 @@
 #include <phantomdb/storage/ordered_store.hpp>
 #include <phantomdb/table/constraints/reference_key.hpp>
 #include <phantomdb/table/constraints/row_errors.hpp>
-#include <phantomdb/table/index/index_rows.hpp>
+#include <phantomdb/table/index/index_method.hpp>
 #include <phantomdb/table/index/unfinished_indexes.hpp>
 #include <phantomdb/table/sequences.hpp>
 #include <phantomdb/value/validity.hpp>
@@ -215,9 +215,10 @@ private:
         std::vector<one_index> indexes;
         for (std::size_t i = 0; i < of.indexes.size(); ++i) {
             if (of.indexes[i].primary) continue;
-            if (!has_current_sort_keys(table.indexes[i])) {
+            if (!has_current_keys(table.indexes[i])) {
                 if (linked_collations != nullptr)
-                    found("index \"" + table.indexes[i].name + "\" was built with another version of ICU");
+                    found("index \"" + table.indexes[i].name + "\" was built with another version of " +
+                          (table.indexes[i].stemmer_version.empty() ? "ICU" : "libstemmer"));
                 continue;
             }
             indexes.push_back(
@@ -228,7 +229,7 @@ private:
             if (!key.validated) continue;
             auto parent = layout_of(key.referenced_table);
             auto const* const target = parent ? schema::target_index(*parent->table, key) : nullptr;
-            if (target && !has_current_sort_keys(*target)) continue;  // dealt with at its own table
+            if (target && !has_current_keys(*target)) continue;  // dealt with at its own table
             if (parent) references.push_back({&key, std::move(parent), {}});
             else found("foreign key \"" + key.name + "\" refers to a table that does not exist");
         }
@@ -346,8 +347,19 @@ private:
               name_of(*one.parent->table) + " that does not exist");
     }
 
+    bool verify_by_method(layout const& of, one_index const& one) {
+        auto const describe_row = [&](storage::slice row) { return describe(of, row); };
+        auto const report = [&](std::string problem) { found(std::move(problem)); };
+        std::uint64_t steps = 0;
+        auto const step = [&] {
+            if (++steps % batch == 0 && report_.on_progress) report_.on_progress(one.object, steps, steps);
+        };
+        return method_of(*one.index).verify({of, *one.index}, {view_, describe_row, report, step});
+    }
+
     /// Entries are as many as rows call for, or each is followed.
     void check_entries(layout const& of, one_index const& one, bool rows_readable) {
+        if (one.index->has_method() && verify_by_method(of, one)) return;
         std::string const from = storage::object_prefix(one.index->id), to = storage::object_end(one.index->id);
         std::array<storage::slice, batch> slices;
         std::uint64_t entries = 0;

@@ -163,7 +163,7 @@ private:
             auto const& index = layout_.indexes[i];
             schema::index_descriptor const& described = layout_.table->indexes[i];
             if (object == (index.primary ? layout_.table->id : described.id))
-                return index.deferrable || !index.paths.empty() ? nullptr : &described;
+                return index.deferrable || index.has_method() ? nullptr : &described;
         }
         return nullptr;
     }

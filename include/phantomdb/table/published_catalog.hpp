@@ -77,6 +77,13 @@ public:
         publish(std::move(edit).finish(next_version));
     }
 
+    /// Calls `observer` with the current catalog and each later one, in place of any earlier observer. It must not throw or block.
+    void observe(std::function<void(schema::catalog const&)> observer) {
+        std::lock_guard const hold(publishing_mutex_);
+        observer_ = std::move(observer);
+        observer_(*current());
+    }
+
 private:
     std::optional<schema::catalog_header> publish_stored(sql_view const& view);
 
@@ -89,6 +96,7 @@ private:
 
     void publish(shared next) {
         std::uint64_t const next_version = next->version();
+        if (observer_) observer_(*next);
         std::lock_guard const hold(current_mutex_);
         current_ = std::move(next);
         version_.store(next_version, std::memory_order_release);
@@ -96,8 +104,9 @@ private:
 
     std::function<sql_view()> const newest_;
 
-    std::mutex publishing_mutex_;  // guards the next three members; taken before `current_mutex_`
+    std::mutex publishing_mutex_;  // guards the next four members; taken before `current_mutex_`
     system_objects add_system_;
+    std::function<void(schema::catalog const&)> observer_;
     shared staged_;
     storage::lsn_type published_lsn_ = 0;  // `current_` has every record up to here
 

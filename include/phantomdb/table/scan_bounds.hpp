@@ -8,11 +8,21 @@
 
 namespace phantomdb::exec {
 
+struct call_context;  // functions/call_context.hpp
+
+/// The predicates of a scan of a search index. Their operands are in `scan_bounds::equal`.
+struct search_request {
+    array_view<std::int32_t> steps;  ///< See plan/search_steps.hpp.
+    call_context* context = nullptr;
+    bool needs_rows = true;  ///< If it is false, the scan may return rows that have only their key and nulls.
+};
+
 /// Values for the bounds of an access path, in the order of the index's columns.
 struct scan_bounds {
     array_view<nullable_datum> equal;
     std::optional<nullable_datum> lower, upper;
     bool lower_inclusive = false, upper_inclusive = false;
+    search_request const* search = nullptr;  ///< Without it, a search index returns no rows.
 };
 
 }  // namespace phantomdb::exec

@@ -80,6 +80,9 @@ public:
         reload();
     }
 
+    /// See `published_catalog::observe`.
+    void observe(std::function<void(schema::catalog const&)> observer) { published_->observe(std::move(observer)); }
+
     /// The newest committed catalog.
     shared current() const { return published_->current(); }
     std::uint64_t version() const { return published_->version(); }

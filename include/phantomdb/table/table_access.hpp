@@ -7,7 +7,7 @@
 #include <phantomdb/schema/table_layout.hpp>
 #include <phantomdb/storage/ordered_store.hpp>
 #include <phantomdb/table/flow_signal.hpp>
-#include <phantomdb/table/index/path_scan.hpp>
+#include <phantomdb/table/index/index_method.hpp>
 #include <phantomdb/table/scan_bounds.hpp>
 
 #include <algorithm>
@@ -177,7 +177,7 @@ public:
     bool is_through_index() const { return index_ != nullptr && !index_->primary; }
     /// Whether `read` begins at the front of what `span_of` gives.
     bool reads_one_span_forward() const {
-        return access_ != plan::access::full && !plan::enters_arrays(access_) && !reverse_;
+        return access_ != plan::access::full && !plan::uses_method(access_) && !reverse_;
     }
     /// The keys of the rows, or of their index entries.
     key_span span_of(scan_bounds const& bounds) const {
@@ -194,7 +194,7 @@ public:
         if (access_ == plan::access::full && !through_index) {
             return walk(view, whole_table(*layout_), sink);
         }
-        if (plan::enters_arrays(access_)) return read_paths(view, bounds, sink);
+        if (plan::uses_method(access_)) return read_by_method(view, bounds, sink);
         key_span const span = span_of(bounds);
         if (span.empty) return flow_signal::more;
         if (!through_index) {
@@ -209,15 +209,16 @@ public:
 
 private:
     template <class View>
-    flow_signal read_paths(View const& view, scan_bounds const& bounds, path_scan::row_sink sink) {
-        auto const has_entries = [&](key_span const& span) {
-            storage::slice first;
-            return view.scan(span.from, span.to).next_chunk(std::span(&first, 1)) > 0;
-        };
-        auto const follow_entries = [&](key_span const& span, path_scan::row_sink rows) {
-            return follow(view, span, rows);
-        };
-        return path_scan{*layout_, *index_, access_, reverse_, has_entries, follow_entries}.read(bounds, sink);
+    flow_signal read_by_method(View const& view, scan_bounds const& bounds, stored_row_sink sink) {
+        if constexpr (std::is_convertible_v<View const&, sql_view const&>) {
+            auto const follow_entries = [&](key_span const& span, stored_row_sink rows) {
+                return follow(view, span, rows);
+            };
+            return method_of(*index_).read({*layout_, *index_}, {view, access_, reverse_, bounds, follow_entries},
+                                           sink);
+        } else {
+            raise(errc::feature_not_supported, "index methods read only the store of a database");
+        }
     }
 
     /// The rows that a span of index entries leads to.

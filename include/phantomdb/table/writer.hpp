@@ -17,7 +17,7 @@
 #include <phantomdb/table/constraints/reference_key.hpp>
 #include <phantomdb/table/constraints/row_errors.hpp>
 #include <phantomdb/table/feed/change_feed.hpp>
-#include <phantomdb/table/index/index_rows.hpp>
+#include <phantomdb/table/index/index_method.hpp>
 #include <phantomdb/table/relation_usage.hpp>
 #include <phantomdb/table/remote_counters.hpp>
 #include <phantomdb/table/request_meter.hpp>
@@ -136,8 +136,8 @@ public:
                 row_key_ = schema::row_key(layout, row);
                 with_.transaction.lock(row_key_);
                 if (is_there(row_key_)) return conflict{row_key_, i};
-            } else if (!one.paths.empty()) {
-                if (auto rival = find_path_conflict(layout, i, row)) return rival;
+            } else if (one.has_method()) {
+                if (auto rival = conflict_by_method(layout, i, row)) return conflict{*std::move(rival), i};
             } else if (!schema::needs_row_key(one, keys)) {
                 schema::make_entry_key(entry_key_, one, keys, {});
                 with_.transaction.lock(entry_key_);
@@ -165,7 +165,7 @@ public:
         changed_.assign(layout.indexes.size(), false);
         for (std::size_t i = 0; i < layout.indexes.size(); ++i) {
             auto const& index = layout.indexes[i];
-            if (index.primary || !index.paths.empty()) continue;
+            if (index.primary || index.has_method()) continue;
             make_entry_key(entry_key_, layout, i, before, old_key);
             make_entry_key(other_key_, layout, i, after, row_key_);
             changed_[i] = entry_key_ != other_key_;  // also right where one of the two, or both, have no entry
@@ -181,8 +181,8 @@ public:
         if (moves && !claim_row_key(locks, old_key)) refuse_duplicate(layout, 0, after, row_key_);
         if (moves && layout.table->indexes[0].documents_by_bytes) refuse_equal_document(layout, 0, after, old_key);
         for (std::size_t i = 0; i < layout.indexes.size(); ++i) {
-            if (!layout.indexes[i].paths.empty()) {
-                update_path_entries(layout, i, before, old_key, after, locks);
+            if (layout.indexes[i].has_method()) {
+                change_by_method(layout, i, {old_key, before}, {row_key_, after}, locks);
                 continue;
             }
             if (layout.indexes[i].primary || (!changed_[i] && !moves)) continue;
@@ -242,7 +242,7 @@ public:
         row_key_ = row_key;
         auto const& one = layout.indexes[index];
         if (layout.table->indexes[index].stands_for_primary) refuse_nulls(layout, row);
-        if (!one.paths.empty()) return add_path_entries(layout, index, row, false);
+        if (one.has_method()) return change_by_method(layout, index, {}, {row_key_, row}, false);
         if (!admit(layout, index, row)) return 0;
         schema::make_entry_key(entry_key_, one, row, row_key_);
         auto const shared = schema::deferrable_key(one, row);
@@ -400,7 +400,7 @@ private:
 
     void add_entry(schema::table_layout const& layout, std::size_t i, schema::row_reference row, bool locks) {
         auto const& index = layout.indexes[i];
-        if (!index.paths.empty()) return static_cast<void>(add_path_entries(layout, i, row, locks));
+        if (index.has_method()) return static_cast<void>(change_by_method(layout, i, {}, {row_key_, row}, locks));
         if (layout.table->indexes[i].documents_by_bytes) refuse_equal_document(layout, i, row, {});
         if (!admit(layout, i, row)) return;
         schema::make_entry_key(entry_key_, index, row, row_key_);
@@ -421,7 +421,7 @@ private:
     void remove_entry(schema::table_layout const& layout, std::size_t i, schema::row_reference row,
                       std::string_view row_key, bool locks) {
         auto const& index = layout.indexes[i];
-        if (!index.paths.empty()) return remove_path_entries(layout, i, row, row_key, locks);
+        if (index.has_method()) return static_cast<void>(change_by_method(layout, i, {row_key, row}, {}, locks));
         if (!admit(layout, i, row)) return;
         schema::make_entry_key(entry_key_, index, row, row_key);
         if (locks && !schema::needs_row_key(index, row)) with_.transaction.lock(entry_key_);
@@ -446,18 +446,12 @@ private:
     void refuse_equal_document(schema::table_layout const& layout, std::size_t i, schema::row_reference row,
                                std::string_view own_key);
 
-    // --- path indexes, in path_entries.ipp; `kept` are sorted entries that the row has both before and after
-    /// The rest of the key of the row that has this unique value. Leaves that row's entry in `other_key_`.
-    std::optional<std::string> holder_of_path_value(std::string_view entry, bool locks);
-    std::optional<conflict> find_path_conflict(schema::table_layout const& layout, std::size_t i,
-                                               schema::row_reference row);
-    /// Returns their size in bytes.
-    std::size_t add_path_entries(schema::table_layout const& layout, std::size_t i, schema::row_reference row,
-                                 bool locks, std::span<std::string const> kept = {});
-    void remove_path_entries(schema::table_layout const& layout, std::size_t i, schema::row_reference row,
-                             std::string_view row_key, bool locks, std::span<std::string const> kept = {});
-    void update_path_entries(schema::table_layout const& layout, std::size_t i, schema::row_reference before,
-                             std::string_view old_key, schema::row_reference after, bool locks);
+    // --- indexes with an `index_method`, in writer_methods.ipp
+    /// A row with an empty key is absent. Returns the bytes added.
+    std::size_t change_by_method(schema::table_layout const& layout, std::size_t i, keyed_row const& before,
+                                 keyed_row const& after, bool locks);
+    std::optional<std::string> conflict_by_method(schema::table_layout const& layout, std::size_t i,
+                                                  schema::row_reference row);
 
     // --- deferrable unique keys, in deferrable_keys.ipp
     /// The value of an entry that begins with `key`, after `skipped` of them, in the newest state.

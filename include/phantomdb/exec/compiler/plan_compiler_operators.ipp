@@ -74,6 +74,7 @@ dynamic_bounds plan_compiler::bounds_of(plan::plan_node const& p, output_layout 
     made.equal = row_of(plan_.list(p.equal), in);
     if (p.lower.expression != none) made.lower = expression(p.lower.expression, in);
     if (p.upper.expression != none) made.upper = expression(p.upper.expression, in);
+    made.search.steps = plan_.list(p.search);
     made.lower_inclusive = p.lower.inclusive;
     made.upper_inclusive = p.upper.inclusive;
     return made;

@@ -55,8 +55,10 @@ struct dynamic_bounds {
     /// Conditions without columns. Where one does not hold nothing is read, nor are the bounds computed, which it may guard:
     /// `$1 <> 0 and id = 100 / $1`.
     std::vector<expression_row> guards;
+    search_request search;
 
     void prepare(dynamic_context& context, chunk const& rows) {
+        search.context = &context.call;
         equal.prepare(context, rows);
         if (lower) lower_input = lower->evaluate(context, rows);
         if (upper) upper_input = upper->evaluate(context, rows);
@@ -64,6 +66,7 @@ struct dynamic_bounds {
     scan_bounds at(std::size_t row) {
         scan_bounds made;
         made.equal = equal.get(row);
+        made.search = &search;
         if (one_of) {
             prefix_.assign(made.equal.begin(), made.equal.end());
             prefix_.push_back(*one_of);

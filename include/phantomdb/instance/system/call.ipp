@@ -5,6 +5,7 @@
 #include <phantomdb/instance/system/catalog_functions.hpp>
 #include <phantomdb/instance/system/privilege_functions.hpp>
 #include <phantomdb/instance/system/routine_functions.hpp>
+#include <phantomdb/instance/system/search_functions.hpp>
 #include <phantomdb/instance/system/sequence_functions.hpp>
 #include <phantomdb/instance/system/storage_functions.hpp>
 
@@ -70,6 +71,7 @@ nullable_datum system_call::common_answer(function_id which) const {
     if (auto const result = catalog_functions(*this).answer(which)) return *result;
     if (auto const result = storage_functions(*this).answer(which)) return *result;
     if (auto const result = privilege_functions(*this).answer(which)) return *result;
+    if (auto const result = search_functions(*this).answer(which)) return *result;
     throw error(errc::internal_error,
                 "function " + std::string(signature_of(which).name) + " is not answered by its caller");
 }

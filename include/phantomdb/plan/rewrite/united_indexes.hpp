@@ -9,6 +9,7 @@
 
 #include <phantomdb/plan/index_conditions.hpp>
 #include <phantomdb/plan/rewrite/query_editor.hpp>
+#include <phantomdb/plan/search_access.hpp>
 #include <phantomdb/query/function_resolution.hpp>
 
 #include <algorithm>
@@ -107,10 +108,22 @@ private:
             auto const values = as_alternatives(view(), part, table.source, own, facts.expressions);
             return values ? values->column : none;
         };
+        auto const is_searched = [&](node part) {
+            query_view const query = view();
+            for (std::size_t i = 0; i < facts.indexes.size(); ++i) {
+                if (facts.indexes[i].search_keys.empty() || !facts.expressions->covers(query, table.source, i, {}))
+                    continue;
+                if (search_matcher(query, facts, i, table.source, own, false).add_conjunct(part))
+                    return uses(query, part).within(own);
+            }
+            return false;
+        };
+        if (is_searched(conjunct)) return {};
         auto const leads_index = [&](node part) {
-            return std::ranges::any_of(facts.indexes, [&, first = bounded_column(part)](index_facts const& index) {
-                return !index.partial && !index.columns.empty() && index.columns[0] == first;
-            });
+            return is_searched(part) ||
+                   std::ranges::any_of(facts.indexes, [&, first = bounded_column(part)](index_facts const& index) {
+                       return !index.partial && !index.columns.empty() && index.columns[0] == first;
+                   });
         };
         std::vector<nodes> sides;
         for (node side : written) {
@@ -118,6 +131,7 @@ private:
             flatten(expression_kind::logical_and, side, parts);
             // A part may fail for rows that the others rule out, unless an index has computed it for all rows.
             parts.erase_if([&](node part) {
+                if (is_searched(part)) return false;
                 return bounded_column(part) == none || !(cannot_fail(view(), part) || leads_index(part));
             });
             if (std::ranges::none_of(parts, leads_index)) return {};

@@ -137,7 +137,7 @@ std::vector<dropped_object> dropping::users_of(object_parts const& parts, droppe
             for (type_facts const& type : type_table) {
                 if (extension_with(type.pg_name) == object.name) types.insert(types.end(), {type.oid, type.array_oid});
             }
-            if (auto const* const method = find_absent_method(object.name)) types = {method->id};
+            if (auto const* const method = find_index_method(object.name)) types = {method->id};
             return parts.users(types, [&](object_part const& part) {
                 return (part.is_query ? uses_of_query(names, part.text) : uses_of_expression(names, part.text))
                     .extensions.contains(object.name);

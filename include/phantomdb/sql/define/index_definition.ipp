@@ -12,6 +12,7 @@
 #include <phantomdb/sql/define/ddl.hpp>
 #include <phantomdb/sql/define/expression_code.hpp>
 #include <phantomdb/sql/define/index_definition.hpp>
+#include <phantomdb/sql/define/search_definition.hpp>
 #include <phantomdb/sql/parse/source_text.hpp>
 #include <phantomdb/table/row_program.hpp>
 
@@ -24,10 +25,6 @@ namespace {
 
 std::string from_indexed(schema::table_descriptor const& table) {
     return " FROM ONLY " + quote_name(table.schema_name) + "." + quote_name(table.name);
-}
-
-std::string index_method_name(schema::index_descriptor const& index) {
-    return index.is_definition_only() ? index.absent_method : std::string(codec::engine_name(index.method));
 }
 
 /// Whether labels of enums or names of objects, which can change, are read or written.
@@ -67,8 +64,9 @@ public:
             else if (!key.says_collation)
                 key.collation = table_.columns[static_cast<std::size_t>(key.column)].collation;
             if (key.says_collation) require_collatable(schema::type_of_key(table_, key).id, 0);
-            if (!index_.is_definition_only()) choose_form(key);
+            if (!index_.is_definition_only() && !index_.is_search()) choose_form(key);
         }
+        bind_search_index(session_, table_, index_);
     }
 
 private:
@@ -97,14 +95,13 @@ private:
         if (std::ranges::any_of(q.expressions, calls_the_session)) {
             if (index_.unique)
                 throw error(errc::feature_not_supported, "a unique index can call built-in functions only");
-            index_.absent_method = index_method_name(index_);
+            index_.absent_method = std::string(index_.method_name());
+            index_.search_method.clear();
         }
         return stored;
     }
 
     void bind_expression(schema::index_key& key) const {
-        // Full-text search is not there, but its indexes should not stop a migration.
-        if (index_.is_definition_only() && key.expression.find("to_tsvector") != std::string::npos) return;
         bound_statement const statement = selected(key.expression);
         key.code = code_of(statement, "expression");
         if (auto const path = schema::path_of(key)) {
@@ -135,7 +132,7 @@ private:
         if (type == type_id::json || is_geometric(type)) {
             throw error(errc::undefined_object, "data type " + std::string(facts(type).name) +
                                                     " has no default operator class for access method \"" +
-                                                    index_method_name(index_) + "\"")
+                                                    std::string(index_.method_name()) + "\"")
                 .with_hint(
                     "You must specify an operator class for the index or define a default operator class for the data "
                     "type.");
@@ -155,15 +152,31 @@ private:
     schema::index_descriptor& index_;
 };
 
+/// Makes a GIN or GiST index of an older version a real one. Those versions also accepted definitions that cannot be built.
+void adopt_unbuilt_index(session_context& session, schema::table_descriptor const& table,
+                         schema::index_descriptor& index) {
+    schema::index_descriptor built = index;
+    built.search_method = std::exchange(built.absent_method, {});
+    try {
+        index_binder(session, table, built).run();
+        index = std::move(built);
+    } catch (error const& failure) {
+        if (!failure.code.view().starts_with("42") && failure.code != errc::feature_not_supported) throw;
+        session.note(severity::warning, errc::warning,
+                     "index \"" + index.name + "\" cannot be built: " + failure.message);
+    }
+}
+
 void require_method_features(ast node, std::string const& method) {
-    if (method != "hash" && find_absent_method(method) == nullptr) return;
+    if (method != "hash" && find_index_method(method) == nullptr) return;
     auto const refuse_if = [&](bool is_said, std::string const& what) {
         if (is_said)
             throw error(errc::feature_not_supported, "access method \"" + method + "\" does not support " + what);
     };
     refuse_if(node.flag("unique"), "unique indexes");
     refuse_if(node.has("indexIncludingParams") && !method.ends_with("gist"), "included columns");
-    refuse_if(node.list("indexParams").size() > 1 && (method == "hash" || method == "spgist"), "multicolumn indexes");
+    refuse_if(node.list("indexParams").size() > 1 && (method == "hash" || method == "spgist" || method == "bm25"),
+              "multicolumn indexes");
     for (ast element : node.list("indexParams")) {
         refuse_if(!element.text("ordering").ends_with("DEFAULT"), "ASC/DESC options");
         refuse_if(!element.text("nulls_ordering").ends_with("DEFAULT"), "NULLS FIRST/LAST options");
@@ -247,6 +260,7 @@ std::string name_of_index_expression(ast expression) {
 
 bool is_index_option(std::string_view method, std::string_view name) {
     if (method == "gin") return name == "fastupdate" || name == "gin_pending_list_limit";
+    if (method == "bm25") return name == "text_config" || name == "k1" || name == "b";
     if (method == "bloom") {
         for (int column = 1; column <= 32; ++column) {
             if (name == "col" + std::to_string(column)) return true;
@@ -273,7 +287,8 @@ schema::index_descriptor read_index(session_context& session, schema::table_desc
     auto const extensions = extensions_of(session.catalog(), session.database);
     bool const lacks_extension =
         method == "bloom" && std::ranges::count(extensions, method, &schema::extension_descriptor::name) == 0;
-    if (find_absent_method(method) != nullptr && !lacks_extension) index.absent_method = method;
+    if (is_search_method(method)) index.search_method = method;
+    else if (find_index_method(method) != nullptr && !lacks_extension) index.absent_method = method;
     else if (!method.empty()) index.method = index_engine_named(method);
     require_method_features(node, method);
     note_engine(session, index.method);
@@ -301,17 +316,18 @@ schema::index_descriptor read_index(session_context& session, schema::table_desc
             throw error(errc::feature_not_supported, "expressions are not supported in included columns");
         index.included.push_back(indexed_column(table, element.text("name")));
     }
+    set_index_options(session, index, node.list("options"));
     index_binder(session, table, index).run();
-    for (std::size_t i = 0; i < elements.size() && !index.is_definition_only(); ++i) {
+    for (std::size_t i = 0; i < elements.size() && !index.is_definition_only() && !index.is_search(); ++i) {
         schema::index_key& key = index.keys[i];
         check_operator_class(elements[i].list("opclass"), schema::type_of_key(table, key).id, index.method);
         bool const is_default = !key.operator_class.ends_with("_pattern_ops") && key.operator_class != "cidr_ops" &&
                                 key.operator_class != "varchar_ops";
         if (is_default) key.operator_class.clear();
     }
-    set_index_options(session, index, node.list("options"));
     if (index.is_definition_only()) {
-        std::string const which = find_absent_method(method) ? "using " + method : "over such a function";
+        std::string const which =
+            find_index_method(method) && !is_search_method(method) ? "using " + method : "over such a function";
         session.note(severity::warning, errc::warning,
                      "an index " + which + " speeds nothing up: only its definition is kept");
     }
@@ -339,7 +355,8 @@ void bind_indexes(session_context& session, schema::object_id table, schema::obj
     for (schema::index_descriptor& index : next.indexes) {
         if (only != 0 && index.id != only) continue;
         settle_primary_key(next, index);
-        index_binder(session, next, index).run();
+        if (is_search_method(index.absent_method)) adopt_unbuilt_index(session, next, index);
+        else index_binder(session, next, index).run();
     }
     session.edit().put(std::move(next));
 }
@@ -349,10 +366,10 @@ void set_index_options(session_context& session, schema::index_descriptor& index
         std::string const name(option.text("defname"));
         std::erase_if(index.options, [&](std::string const& one) { return one.starts_with(name + "="); });
         if (!sets) continue;
-        if (option.has("defnamespace") || !is_index_option(index_method_name(index), name))
+        if (option.has("defnamespace") || !is_index_option(index.method_name(), name))
             throw error(errc::invalid_parameter_value, "unrecognized parameter \"" + name + "\"");
         index.options.push_back(name + "=" + index_option_value(option["arg"]));
-        note_no_effect(session, "storage parameter \"" + name + "\"");
+        if (index.search_method != "bm25") note_no_effect(session, "storage parameter \"" + name + "\"");
     }
 }
 
@@ -362,7 +379,10 @@ void alter_index_options(session_context& session, schema::object_id table, sche
     session.lock_for_definition(table);
     schema::table_descriptor next = *session.edit().now().table(table);
     for (auto& one : next.indexes) {
-        if (one.id == index) set_index_options(session, one, options, sets);
+        if (one.id != index) continue;
+        schema::index_descriptor const before = one;
+        set_index_options(session, one, options, sets);
+        check_changed_search_options(before, one);
     }
     session.edit().put(std::move(next));
 }

@@ -82,7 +82,7 @@ void object_parts::add_parts(schema::table_descriptor const& table) {
     for (auto const& index : table.indexes) {
         dropped_object const self{object_kind::index, table.id, index.name};
         add({self, {}, index.predicate});
-        if (auto const* const method = find_absent_method(index.absent_method)) add({self, {method->id}});
+        if (auto const* const method = find_index_method(index.method_name())) add({self, {method->id}});
         for (auto const& key : index.keys) {
             if (key.says_collation) add({self, {key.collation.id}});
             if (key.column < 0) add({self, {}, key.expression});

@@ -60,7 +60,7 @@ std::string written(schema::table_descriptor const& table) {
 }  // namespace
 
 void fill_index(session_context& session, schema::table_descriptor const& table, std::size_t index, bool is_new) {
-    if (table.indexes[index].is_definition_only()) return;
+    if (session.catalog().table(table.id)->indexes[index].is_definition_only()) return;
     require_newest_rows(session, table.id);
     auto layout = session.layouts.of(session.catalog().table(table.id));
     std::vector<datum> values;
@@ -70,13 +70,18 @@ void fill_index(session_context& session, schema::table_descriptor const& table,
                   total = session.transaction()->view().estimate(table_begin(table.id), table_begin(table.id + 1));
     report.at(0, total);
     index_build build(session, table.indexes[index], total, is_new);
+    auto const& target = layout->indexes[index];
+    auto const builder = target.has_method() ? exec::method_of(target).make_builder({*layout, target}) : nullptr;
+    auto const put = [&](std::string_view key, std::string_view bytes) { build.put(key, bytes); };
     each_stored_batch(session, table.id, [&](std::span<storage::slice const> rows) {
         for (storage::slice const& row : rows) {
             if (++done % 1024 == 0) report.at(done, total);
             layout->decode(row.value, values, nulls);
-            build.add(*layout, index, row.key, {values.data(), nulls.data()});
+            if (builder) builder->add({row.key, {values.data(), nulls.data()}}, put);
+            else build.add(*layout, index, row.key, {values.data(), nulls.data()});
         }
     });
+    if (builder) builder->finish(put);
     build.finish();
 }
 

@@ -264,7 +264,8 @@ void rebuild_indexes(session_context& session, schema::table_descriptor const& g
     schema::table_descriptor table = given;
     bool renewed = false;
     for (auto& index : table.indexes) {
-        bool const is_outdated = schema::has_documents_by_bytes(given, index) || !exec::has_current_sort_keys(index);
+        bool const is_outdated = schema::has_documents_by_bytes(given, index) || !exec::has_current_keys(index) ||
+                                 index.is_definition_only() || index.is_search();
         if (index.primary || !is_meant(index) || !is_outdated) continue;
         index.documents_by_bytes = false;
         renewed = true;

@@ -122,6 +122,7 @@ void vacuum_table(session_core& session, std::shared_ptr<schema::table_descripto
         for (auto const& index : table.indexes) {
             if (index.primary) continue;
             report.next_index(index.id);
+            if (index.is_search()) session.shared.engine.packing.pack(table.id, index, [&] { session.cancel.check(); });
             mvcc::try_reclaim(shard, index.id, how.full, report.progress());
         }
         session.shared.usage.vacuumed(table.id, session.clock());

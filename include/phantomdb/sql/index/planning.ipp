@@ -6,6 +6,7 @@
 #include <phantomdb/sql/bind/implication.hpp>
 #include <phantomdb/sql/index/planning.hpp>
 #include <phantomdb/table/index/index_rows.hpp>
+#include <phantomdb/table/search/search_index.hpp>
 #include <phantomdb/value/compare.hpp>
 
 #include <algorithm>
@@ -58,7 +59,8 @@ public:
     bool covers(query::query_view const& q, query::node source, std::size_t ordinal,
                 array_view<query::node> conjuncts) const override {
         schema::index_descriptor const& index = table_->indexes[ordinal];
-        if (index.is_definition_only() || !exec::has_current_sort_keys(index)) return false;
+        if (index.is_definition_only() || !exec::has_current_keys(index)) return false;
+        if (index.predicate.empty()) return true;
         std::vector<schema::expression_code> conditions;
         for (query::node conjunct : conjuncts) conditions.push_back(code_over_source(q, conjunct, source));
         return implies(conditions, index.predicate_code);
@@ -100,6 +102,17 @@ struct index_constants {
     }
 };
 
+void add_search_keys(exec::search_index const& index, stored_index_expressions& expressions, plan::index_facts& facts) {
+    for (exec::search_column const& column : index.columns) {
+        schema::index_key const& key = index.descriptor.keys[facts.search_keys.size()];
+        if (key.is_computed()) facts.expressions = &expressions;
+        facts.search_keys.push_back({key.is_computed() ? expressions.add(key) : key.column,
+                                     index.is_scored() ? "<@>" : column.keys->operators,
+                                     column.storage == search::key_storage::scalar,
+                                     column.storage == search::key_storage::postings, index.descriptor.id});
+    }
+}
+
 }  // namespace
 
 std::shared_ptr<plan::index_expressions const> add_index_expressions(schema::table_layout const& layout,
@@ -110,8 +123,9 @@ std::shared_ptr<plan::index_expressions const> add_index_expressions(schema::tab
     for (std::size_t i = 0; i < layout.indexes.size(); ++i) {
         schema::index_descriptor const& index = layout.table->indexes[i];
         plan::index_facts& known = facts.indexes[i];
-        if (index.is_definition_only()) known = {};
-        known.partial = index.is_partial() || !exec::has_current_sort_keys(index);
+        if (index.is_definition_only() || index.is_search()) known = {};
+        if (index.is_search()) add_search_keys(exec::search_index(*layout.table, index), *expressions, known);
+        known.partial = index.is_partial() || !exec::has_current_keys(index);
         for (std::size_t k = 0; k < known.columns.size(); ++k) {
             if (!index.keys[k].is_computed()) continue;
             known.columns[k] = expressions->add(index.keys[k]);

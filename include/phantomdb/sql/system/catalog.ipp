@@ -560,7 +560,7 @@ void fill_am(system_rows& rows) {
     }
     bool const has_bloom = std::ranges::count(extensions_of(rows.catalog, rows.session.database), "bloom",
                                               &schema::extension_descriptor::name) > 0;
-    for (access_method const& one : absent_methods) {
+    for (access_method const& one : index_methods) {
         if (has_bloom || one.name != "bloom") rows.add(one.id, one.name, one.handler, "i");
     }
 }

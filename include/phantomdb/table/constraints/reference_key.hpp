@@ -112,7 +112,7 @@ inline target_key key_of_target(schema::table_layout const& parent, schema::fore
             detail::append_as_target(made.bytes, parent.table->columns[static_cast<std::size_t>(*at)], part.type,
                                      nullable_datum{*there}, part.order);
         }
-        if (matches && index.computed) require_current_sort_keys(described);
+        if (matches && index.computed) require_current_keys(described);
         if (matches) return made;
     }
     throw error(errc::internal_error, "foreign key \"" + key.name + "\" has no unique index to refer to");

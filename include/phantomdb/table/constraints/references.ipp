@@ -142,7 +142,7 @@ std::vector<std::pair<std::string, std::string>> table_writer::referring(schema:
         std::size_t run = 0;
         while (run < index.parts.size() && is_key(described(index).keys[run])) ++run;
         if (index.partial || (index.hashed && run < index.parts.size())) continue;
-        if (index.computed && !has_current_sort_keys(described(index))) continue;
+        if (index.computed && !has_current_keys(described(index))) continue;
         if (run > longest) longest = run, best = &index;
     }
     std::string from;

@@ -4,7 +4,6 @@
 #include <phantomdb/base/arena.hpp>
 #include <phantomdb/base/function_ref.hpp>
 #include <phantomdb/schema/table_layout.hpp>
-#include <phantomdb/value/document_view.hpp>
 
 #include <map>
 #include <memory>
@@ -23,10 +22,26 @@ public:
         return (index.is_plain() || extend(layout, index, row)) && schema::has_entry(index, row);
     }
 
-    /// Calls `visit(key, admitted row)` for each entry of a row; only path indexes have several. Also throws 54000. In path_entries.ipp.
+    /// Calls `visit(key, admitted row)` for each entry of a row; see `index_method::each_entry`.
     using entry_visitor = function_ref<void(std::string_view, schema::row_reference)>;
     void each_entry(schema::table_layout const& layout, schema::table_layout::index const& index,
                     schema::row_reference row, std::string_view row_key, entry_visitor visit);
+
+    /// Returns an object that an index method keeps here between rows, such as buffers. It is made again when the table changes.
+    template <class State, class... Arguments>
+    State& state_of(schema::table_layout const& layout, schema::object_id index, Arguments const&... arguments) {
+        auto& [table, state] = states_[index];
+        if (table != layout.table) {
+            state = std::make_shared<State>(arguments...);
+            table = layout.table;
+        }
+        return *static_cast<State*>(state.get());
+    }
+    /// Replaces a computed key of the row that was admitted last.
+    void set_computed(std::size_t place, nullable_datum cell) {
+        values_[place] = cell.value;
+        nulls_[place] = cell.null;
+    }
 
 private:
     struct programs;
@@ -37,14 +52,15 @@ private:
     std::vector<datum> values_;
     std::vector<std::uint8_t> nulls_;
     arena memory_;
-    std::vector<std::vector<std::optional<document_view>>> path_values_;
+    std::map<schema::object_id, std::pair<std::shared_ptr<schema::table_descriptor const>, std::shared_ptr<void>>>
+        states_;
     std::string key_;
 };
 
-/// Whether this program makes the same sort keys as those in the index; true if it has none.
-bool has_current_sort_keys(schema::index_descriptor const& index);
-/// Throws otherwise: 55000, or 0A000 without ICU.
-void require_current_sort_keys(schema::index_descriptor const& index);
+/// Whether this program makes the same sort keys and stems as those in the index; true if it has none.
+bool has_current_keys(schema::index_descriptor const& index);
+/// Throws otherwise: 55000, or 0A000 without the library.
+void require_current_keys(schema::index_descriptor const& index);
 
 /// Appends text to a key as an index over `column` holds it, whose collation is nondeterministic.
 void append_sort_key(std::string& key, schema::column_descriptor const& column, std::string_view text,

@@ -3,7 +3,7 @@
 
 #include <phantomdb/functions/call_context.hpp>
 #include <phantomdb/functions/collation_library.hpp>
-#include <phantomdb/table/index/index_rows.hpp>
+#include <phantomdb/table/index/index_method.hpp>
 #include <phantomdb/table/row_program.hpp>
 #include <phantomdb/value/format_settings.hpp>
 #include <phantomdb/value/named_time_zone.hpp>
@@ -30,7 +30,7 @@ struct index_rows::programs {
     programs(std::shared_ptr<schema::table_descriptor const> owner, schema::object_id id)
         : table(std::move(owner)), index(*std::ranges::find(table->indexes, id, &schema::index_descriptor::id)) {
         if (index.is_definition_only()) return;
-        require_current_sort_keys(index);
+        require_current_keys(index);
         predicate = program_of(index.predicate_code);
         for (schema::index_key const& key : index.keys) keys.push_back(program_of(key.code));
     }
@@ -82,15 +82,23 @@ bool index_rows::extend(schema::table_layout const& layout, schema::table_layout
     return true;
 }
 
-bool has_current_sort_keys(schema::index_descriptor const& index) {
+void index_rows::each_entry(schema::table_layout const& layout, schema::table_layout::index const& index,
+                            schema::row_reference row, std::string_view row_key, entry_visitor visit) {
+    if (index.has_method()) return method_of(index).each_entry({layout, index}, *this, {row_key, row}, visit);
+    if (!admit(layout, index, row)) return;
+    schema::make_entry_key(key_, index, row, row_key);
+    visit(key_, row);
+}
+
+bool has_current_keys(schema::index_descriptor const& index) {
     return std::ranges::all_of(index.keys, [](schema::index_key const& key) {
         return !key.has_sort_key() ||
                (linked_collations != nullptr && collations().version(key.collation.locale) == key.sort_version);
     });
 }
 
-void require_current_sort_keys(schema::index_descriptor const& index) {
-    if (has_current_sort_keys(index)) return;
+void require_current_keys(schema::index_descriptor const& index) {
+    if (has_current_keys(index)) return;
     collations();
     throw error(errc::object_not_in_prerequisite_state,
                 "index \"" + index.name + "\" was built with another version of ICU")

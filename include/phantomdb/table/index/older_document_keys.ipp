@@ -18,7 +18,7 @@ void table_writer::refuse_equal_document(schema::table_layout const& layout, std
                                          std::string_view own_key) {
     auto const& index = layout.indexes[i];
     schema::row_reference keys = row;
-    if (!index.unique || !index.paths.empty() || !admit(layout, i, keys) || schema::needs_row_key(index, keys)) return;
+    if (!index.unique || index.has_method() || !admit(layout, i, keys) || schema::needs_row_key(index, keys)) return;
     // Documents without numbers are equal only if their bytes are.
     bool const may_have_number = std::ranges::any_of(index.parts, [&](schema::key_part const& part) {
         nullable_datum const cell = keys.at(static_cast<std::size_t>(part.column));

@@ -150,14 +150,15 @@ flow_signal read_sorted_rows(path_scan const& scan, std::vector<key_span> const&
 
 }  // namespace
 
-flow_signal path_scan::read(scan_bounds const& bounds, row_sink sink) const {
+flow_signal path_scan::read(row_sink sink) const {
     std::vector<key_span> spans;
     bool has_further = false;
     for (std::string const& prefix : path_prefixes(*this, bounds.equal)) {
         check_cancelled();
         if (key_span first = path_range(index, prefix, bounds, false); !first.empty) spans.push_back(std::move(first));
         key_span further = path_range(index, schema::as_further_entry(prefix), bounds, true);
-        if (further.empty || !has_entries(further)) continue;
+        storage::slice entry;
+        if (further.empty || !view.scan(further.from, further.to).next(entry)) continue;
         spans.push_back(std::move(further));
         has_further = true;
     }

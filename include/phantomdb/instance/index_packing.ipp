@@ -1,0 +1,134 @@
+/// @file Decides when search indexes are packed.
+///
+/// Packing rewrites one block for each term, so it is cheaper for many deltas at once. An index is packed when it has
+/// `batch_deltas`, or when its backlog has stopped changing.
+#pragma once
+
+#include <phantomdb/instance/directory_engine.hpp>
+#include <phantomdb/instance/index_packing.hpp>
+#include <phantomdb/table/postings/packer.hpp>
+
+#include <condition_variable>
+#include <map>
+
+namespace phantomdb {
+
+class index_packing::worker {
+public:
+    explicit worker(data_directory::engine& engine) : parts(engine) {}
+
+    void notice(schema::catalog const& catalog) noexcept {
+        std::lock_guard const hold(mutex_);
+        if (is_stopping_ || thread_.joinable()) return;
+        auto const has_search_index = [](auto const& entry) {
+            return std::ranges::any_of(entry.second->indexes, &schema::index_descriptor::is_search);
+        };
+        if (std::none_of(catalog.tables().begin(), catalog.tables().end(), has_search_index)) return;
+        try {
+            thread_ = std::thread([this] { run(); });
+        } catch (std::exception const&) {
+            return;  // The next schema change tries again.
+        }
+    }
+
+    void stop() {
+        {
+            std::lock_guard const hold(mutex_);
+            is_stopping_ = true;
+        }
+        wake_.notify_all();
+        if (thread_.joinable()) thread_.join();
+    }
+
+    bool takes_writes() const {
+        try {
+            if (parts.group.refuse_writes) parts.group.refuse_writes();
+            return true;
+        } catch (error const&) {
+            return false;
+        }
+    }
+
+    /// A crash may lose the commit, and then the deltas are still there.
+    postings::packer::outcome step(postings::packer& pass) {
+        std::lock_guard const hold(step_mutex_);
+        return pass.step(parts.begin({.synchronous = false}));
+    }
+
+    data_directory::engine& parts;
+    std::atomic<bool> is_enabled{false};
+
+private:
+    static constexpr std::uint64_t batch_deltas = 65'536, idle_deltas = 256;
+    static constexpr std::chrono::milliseconds pause{500};
+
+    struct progress {
+        std::uint64_t backlog = 0;
+        storage::lsn_type idle_lsn = 0;  // The index needs no look while this is the newest commit.
+    };
+
+    void run() {
+        cancellable const stops(&is_stopping_);
+        std::unique_lock hold(mutex_);
+        while (!wake_.wait_for(hold, pause, [&] { return is_stopping_.load(); })) {
+            hold.unlock();
+            if (is_enabled) round();
+            hold.lock();
+        }
+    }
+
+    void round() noexcept {
+        auto const catalog = parts.catalog->current();
+        if (std::exchange(catalog_version_, catalog->version()) != catalog->version())
+            std::erase_if(indexes_, [&](auto const& entry) { return !catalog->table(entry.first.first); });
+        for (auto const& [id, table] : catalog->tables()) {
+            for (schema::index_descriptor const& index : table->indexes) {
+                try {
+                    if (index.is_search()) pack_if_due(id, index, indexes_[{id, index.id}]);
+                } catch (std::exception const&) {
+                    continue;  // The next round tries again. A lasting failure raises the alert for the backlog, and VACUUM reports it.
+                }
+            }
+        }
+    }
+
+    void pack_if_due(schema::object_id table, schema::index_descriptor const& index, progress& state) {
+        storage::lsn_type const lsn = parts.view().lsn();
+        if (lsn == state.idle_lsn || !takes_writes()) return;
+        if (!parts.view().is_reachable(storage::object_prefix(index.id), storage::object_end(index.id))) return;
+        std::uint64_t const before = std::exchange(state.backlog, postings::backlog_of(parts.view(), index.id));
+        if (state.backlog < idle_deltas) state.idle_lsn = lsn;
+        if (state.backlog < (state.backlog == before ? idle_deltas : batch_deltas)) return;
+        postings::packer pass(table, index);
+        // The pass is bounded, so that steady writes to one index do not starve the others.
+        while (!is_stopping_ && is_enabled && pass.packed() < 4 * state.backlog &&
+               step(pass) == postings::packer::outcome::more) {
+        }
+    }
+
+    std::mutex mutex_, step_mutex_;
+    std::condition_variable wake_;
+    std::atomic<bool> is_stopping_{false};
+    std::thread thread_;
+    std::uint64_t catalog_version_ = 0;
+    std::map<std::pair<schema::object_id, schema::object_id>, progress> indexes_;
+};
+
+index_packing::index_packing(data_directory::engine& parts) : worker_(std::make_shared<worker>(parts)) {}
+index_packing::~index_packing() { stop(); }
+
+void index_packing::enable(bool is_enabled) {
+    worker_->is_enabled = is_enabled;
+    worker_->parts.catalog->observe([shared = worker_](schema::catalog const& catalog) { shared->notice(catalog); });
+}
+
+void index_packing::stop() { worker_->stop(); }
+
+std::uint64_t index_packing::pack(schema::object_id table, schema::index_descriptor const& index,
+                                  function_ref<void()> check) {
+    postings::packer pass(table, index);
+    while (worker_->takes_writes() && worker_->step(pass) == postings::packer::outcome::more) check();
+    return pass.packed();
+}
+
+}  // namespace phantomdb
