@@ -33,7 +33,7 @@ configure_package_config_file(cmake/phantomdb-config.cmake.in "${PROJECT_BINARY_
                               INSTALL_DESTINATION ${package_folder})
 write_basic_package_version_file("${PROJECT_BINARY_DIR}/phantomdb-config-version.cmake" COMPATIBILITY SameMinorVersion)
 install(FILES "${PROJECT_BINARY_DIR}/phantomdb-config.cmake" "${PROJECT_BINARY_DIR}/phantomdb-config-version.cmake"
-        cmake/dependencies.cmake cmake/FindPgQuery.cmake DESTINATION ${package_folder})
+        cmake/dependencies.cmake cmake/FindPgQuery.cmake cmake/FindStemmer.cmake DESTINATION ${package_folder})
 install(FILES deploy/debian/copyright DESTINATION ${CMAKE_INSTALL_DATADIR}/doc/libphantomdb-dev)
 
 if(TARGET phantomd)

@@ -4,7 +4,7 @@
 function(write_third_party_notices output)
     file(GLOB console_notices CONFIGURE_DEPENDS "${PROJECT_SOURCE_DIR}/console/dist/assets/licences.*.txt")
     file(GLOB boost_notices "/usr/share/doc/libboost${phantomdb_boost_version}-dev/copyright")
-    set(notices ${boost_notices})
+    set(notices ${boost_notices} "${PROJECT_SOURCE_DIR}/deploy/debian/stop-words/copyright")
     foreach(package libcli11-dev librange-v3-dev libfmt-dev libspdlog-dev)
         list(APPEND notices "/usr/share/doc/${package}/copyright")
     endforeach()

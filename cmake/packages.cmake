@@ -43,7 +43,7 @@ list(TRANSFORM CPACK_DEBIAN_SERVER_PACKAGE_CONTROL_EXTRA PREPEND "${PROJECT_SOUR
 # Static libraries: a program has to be compiled with the Boost that they were compiled with.
 set(development_packages libboost${phantomdb_boost_version}-dev librange-v3-dev liblz4-dev libzstd-dev pkgconf)
 if(TARGET phantomdb_sql)
-    list(APPEND development_packages libboost-json${phantomdb_boost_version}-dev libssl-dev libicu-dev libcrypt-dev libfmt-dev
+    list(APPEND development_packages libboost-json${phantomdb_boost_version}-dev libssl-dev libicu-dev libstemmer-dev libcrypt-dev libfmt-dev
                 libspdlog-dev "${time_zone_packages}")
     if(NOT brings_pg_query)
         list(APPEND development_packages "libpg-query-dev (>= 15)" "libpg-query-dev (<< 16)")

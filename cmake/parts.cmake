@@ -32,4 +32,4 @@ if(PHANTOMDB_TESTS AND PHANTOMDB_SQL AND NOT (PHANTOMDB_TOOLS AND PHANTOMDB_CLIE
 endif()
 
 set(sql_dependencies PkgConfig::phantomdb_crypt PgQuery::PgQuery Boost::json OpenSSL::Crypto OpenSSL::SSL ICU::i18n ICU::uc fmt::fmt
-                     spdlog::spdlog)
+                     Stemmer::Stemmer spdlog::spdlog)

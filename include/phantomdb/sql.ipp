@@ -199,6 +199,8 @@
 #include <phantomdb/sql/define/table.ipp>
 #include <phantomdb/sql/define/temporary.ipp>
 #include <phantomdb/sql/define/temporary_objects.ipp>
+#include <phantomdb/sql/define/text_search.ipp>
+#include <phantomdb/sql/define/text_search_clauses.ipp>
 #include <phantomdb/sql/define/trigger.ipp>
 #include <phantomdb/sql/define/vacuum.ipp>
 #include <phantomdb/sql/define/view.ipp>
@@ -263,12 +265,14 @@
 #include <phantomdb/sql/routine/frame_queries.ipp>
 #include <phantomdb/sql/routine/frame_steps.ipp>
 #include <phantomdb/sql/routine/frame_values.ipp>
+#include <phantomdb/sql/routine/function_services.ipp>
 #include <phantomdb/sql/routine/invoke.ipp>
 #include <phantomdb/sql/routine/plpgsql_blocks.ipp>
 #include <phantomdb/sql/routine/plpgsql_statements.ipp>
 #include <phantomdb/sql/routine/program.ipp>
 #include <phantomdb/sql/routine/row_by_row.ipp>
 #include <phantomdb/sql/routine/triggers.ipp>
+#include <phantomdb/sql/routine/tsvector_trigger.ipp>
 #include <phantomdb/sql/sagas/functions.ipp>
 #include <phantomdb/sql/sagas/json_forms.ipp>
 #include <phantomdb/sql/sagas/service.ipp>

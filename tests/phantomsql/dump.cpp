@@ -38,7 +38,7 @@ TEST_CASE("phantomsql: a dump tells what PhantomDB will not load, and what it le
     CHECK(own_gaps(left_out.errors) ==
           "phantomsql: not in the dump: partitioned tables (but for their partitions) (1): public.parted\n");
 
-    auto const refused = dump("create table places (id int, words tsquery); create index on places (id)");
+    auto const refused = dump("create table places (id int, outline polygon); create index on places (id)");
     CHECK(refused.status == 3);
     CHECK(refused.errors.find("phantomsql: PhantomDB will not load: CREATE TABLE public.places: ") !=
           std::string::npos);

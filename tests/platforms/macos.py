@@ -19,7 +19,7 @@ SYSTEM_HEADERS = ["libcxx/include", "libcxxabi/include", "include", "libc/includ
 LIBCXX_SETTINGS = ["ABI_VERSION=1", "ABI_NAMESPACE=__1", "HARDENING_MODE=_LIBCPP_HARDENING_MODE_NONE", "PSTL_BACKEND_SERIAL"]
 INCLUDE = pathlib.Path("/usr/include")
 CORE_LIBRARIES = ["lz4.h", "zstd.h", "zstd_errors.h"]
-SQL_LIBRARIES = ["unicode", "fmt", "spdlog", "pg_query.h", "crypt.h"]
+SQL_LIBRARIES = ["unicode", "fmt", "spdlog", "pg_query.h", "crypt.h", "libstemmer.h"]
 # Fibers, and what includes them: phantomdb::testing is built on Linux alone.
 LINUX_HEADERS = {"include/phantomdb/sim/fiber.hpp", "include/phantomdb/testing/simulation/simulated_world.hpp"}
 

@@ -3,6 +3,7 @@
 
 #include <phantomdb/catalog/name_space.hpp>
 #include <phantomdb/catalog/quoting.hpp>
+#include <phantomdb/catalog/text_search_names.hpp>
 #include <phantomdb/catalog/token_reader.hpp>
 #include <phantomdb/schema/catalog.hpp>
 #include <phantomdb/schema/implied_types.hpp>
@@ -65,6 +66,7 @@ inline std::string rule_text(schema::catalog const& catalog, std::string const& 
         if (auto const sequence = catalog.sequence(id)) return shown(sequence);
         if (auto const schema = catalog.schema(id)) return quote_name(schema->name);
         if (auto const role = catalog.role(id)) return quote_name(role->name);
+        if (std::string name = text_search_name(catalog, id, is_visible); !name.empty()) return name;
         bool const is_array = catalog.type(id) == nullptr;
         if (auto const type = catalog.type(is_array ? id - 1 : id)) {
             return (is_visible(type->schema) ? "" : quote_name(type->schema_name) + ".") +
@@ -108,7 +110,8 @@ inline std::string rule_text(schema::catalog const& catalog, std::string const& 
             (tokens[i - 2].is_word("nextval") || tokens[i - 2].is_word("currval") || tokens[i - 2].is_word("setval"));
         if (!tokens[i].text.starts_with('\'')) continue;
         std::string_view as;
-        for (std::string_view const type : {"regclass", "regtype", "regnamespace", "regrole"}) {
+        for (std::string_view const type :
+             {"regclass", "regtype", "regnamespace", "regrole", "regconfig", "regdictionary"}) {
             if (is_cast(i + 1, type)) as = type;
         }
         if (counts && is_cast(i + 1, "oid")) as = "regclass";

@@ -27,12 +27,6 @@ inline constexpr system_view empty_catalog_tables[] = {
         label text)"},
     {12302, "pg_policies", R"(schemaname; tablename; policyname; permissive text; roles _name; cmd text; qual text; with_check text)"},
     {12303, "pg_rules", R"(schemaname; tablename; rulename; definition text)"},
-    {3602, "pg_ts_config", R"(oid oid; cfgname; cfgnamespace oid; cfgowner oid; cfgparser oid)"},
-    {3603, "pg_ts_config_map", R"(mapcfg oid; maptokentype int4; mapseqno int4; mapdict oid)"},
-    {3600, "pg_ts_dict", R"(oid oid; dictname; dictnamespace oid; dictowner oid; dicttemplate oid; dictinitoption text)"},
-    {3601, "pg_ts_parser", R"(oid oid; prsname; prsnamespace oid; prsstart regproc; prstoken regproc; prsend regproc; prsheadline regproc;
-        prslextype regproc)"},
-    {3764, "pg_ts_template", R"(oid oid; tmplname; tmplnamespace oid; tmplinit regproc; tmpllexize regproc)"},
     {6102, "pg_subscription_rel", R"(srsubid oid; srrelid oid; srsubstate char; srsublsn pg_lsn)"},
     {6000, "pg_replication_origin", R"(roident oid; roname text)"},
     {12306, "pg_replication_slots", R"(slot_name; plugin; slot_type text; datoid oid; database; temporary bool; active bool;

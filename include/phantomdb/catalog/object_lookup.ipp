@@ -9,6 +9,8 @@
 #include <phantomdb/catalog/operator_text.hpp>
 #include <phantomdb/catalog/quoting.hpp>
 #include <phantomdb/catalog/routine_text.hpp>
+#include <phantomdb/catalog/text_search_names.hpp>
+#include <phantomdb/catalog/text_search_templates.hpp>
 #include <phantomdb/catalog/value_functions.hpp>
 #include <phantomdb/catalog/valueless_types.hpp>
 #include <phantomdb/query/function_resolution.hpp>
@@ -238,8 +240,6 @@ error not_found(type_id type, std::string_view written, bool several) {
         case type_id::regtype: return {errc::undefined_object, "type " + quoted + " does not exist"};
         case type_id::regnamespace: return {errc::invalid_schema_name, "schema " + quoted + " does not exist"};
         case type_id::regrole: return {errc::undefined_object, "role " + quoted + " does not exist"};
-        case type_id::regconfig:
-            return {errc::undefined_object, "text search configuration " + quoted + " does not exist"};
         case type_id::regoper:
         case type_id::regoperator:
             if (several) return {errc::ambiguous_function, "more than one operator named " + name};
@@ -308,6 +308,7 @@ std::optional<std::uint32_t> object_lookup::look_up(type_id type, std::string_vi
 }
 
 std::uint32_t object_lookup::find(type_id type, std::string_view written) const {
+    if (type == type_id::regconfig || type == type_id::regdictionary) return text_search_object(names, type, written);
     if (auto const found = look_up(type, written)) return *found;
     bool const several =
         (type == type_id::regproc && routines_called(schema::split_name(written), false).size() +
@@ -346,6 +347,7 @@ void object_lookup::append(std::string& out, type_id type, std::uint32_t id) con
         if (estimator != std::end(estimator_functions)) return void(out += estimator->name);
         auto const* const of_values = std::ranges::find(value_functions, id, &value_function::id);
         if (of_values != std::end(value_functions)) return void(out += of_values->name);
+        if (auto const name = text_search_function_name(id); !name.empty()) return void(out += name);
         function_signature const* found = signature_with_id(id);
         bool const operators = type == type_id::regoper || type == type_id::regoperator;
         if (!found && type == type_id::regproc) return void(out += aggregate_part_name(*names.catalog, id));
@@ -385,6 +387,8 @@ void object_lookup::append(std::string& out, type_id type, std::uint32_t id) con
         case type_id::regprocedure:
         case type_id::regoper:
         case type_id::regoperator: return write_routine();
+        case type_id::regconfig:
+        case type_id::regdictionary: out += text_search_name(names, type, id); return;
         default: out += std::to_string(id);
     }
 }

@@ -6,6 +6,7 @@
 #include <phantomdb/catalog/object_rights.hpp>
 #include <phantomdb/catalog/quoting.hpp>
 #include <phantomdb/catalog/routine_text.hpp>
+#include <phantomdb/catalog/text_search_names.hpp>
 #include <phantomdb/schema/implied_types.hpp>
 
 #include <algorithm>
@@ -196,8 +197,10 @@ std::string trigger_definition(name_space const& names, schema::table_descriptor
     for (std::string const& argument : trigger.arguments)
         arguments += (arguments.empty() ? "" : ", ") + quote_text(argument);
     return text + " EXECUTE FUNCTION " +
-           routine_name(names, *names.catalog->get<schema::routine_descriptor>(trigger.routine)) + "(" + arguments +
-           ")";
+           (tsvector_trigger_name(trigger.routine).empty()
+                ? routine_name(names, *names.catalog->get<schema::routine_descriptor>(trigger.routine))
+                : std::string(tsvector_trigger_name(trigger.routine))) +
+           "(" + arguments + ")";
 }
 
 }  // namespace phantomdb::sql

@@ -85,6 +85,11 @@
     X(3079, "pg_extension", "oid oid, extname name, extowner oid, extnamespace oid, extrelocatable bool, extversion text, extconfig _oid, extcondition _text", fill_installed_extensions) \
     X(12200, "pg_available_extensions", "name name, default_version text, installed_version text, comment text", fill_available_extensions) \
     X(2617, "pg_operator", "oid oid, oprname name, oprnamespace oid, oprowner oid, oprkind char, oprcanmerge bool, oprcanhash bool, oprleft oid, oprright oid, oprresult oid, oprcom oid, oprnegate oid, oprcode regproc, oprrest regproc, oprjoin regproc", fill_operators) \
+    X(3602, "pg_ts_config", "oid oid, cfgname name, cfgnamespace oid, cfgowner oid, cfgparser oid", fill_ts_config) \
+    X(3603, "pg_ts_config_map", "mapcfg oid, maptokentype int4, mapseqno int4, mapdict oid", fill_ts_config_map) \
+    X(3600, "pg_ts_dict", "oid oid, dictname name, dictnamespace oid, dictowner oid, dicttemplate oid, dictinitoption text", fill_ts_dict) \
+    X(3601, "pg_ts_parser", "oid oid, prsname name, prsnamespace oid, prsstart regproc, prstoken regproc, prsend regproc, prsheadline regproc, prslextype regproc", fill_ts_parser) \
+    X(3764, "pg_ts_template", "oid oid, tmplname name, tmplnamespace oid, tmplinit regproc, tmpllexize regproc", fill_ts_template) \
     X(2605, "pg_cast", "oid oid, castsource oid, casttarget oid, castfunc oid, castcontext char, castmethod char", fill_built_in_casts) \
     X(12202, "phantomdb_identity_columns", "attrelid oid, attnum int2, seqrelid oid", fill_identity_columns) \
     X(12206, "phantomdb_updatable_columns", "attrelid oid, attnum int2", fill_updatable_columns) \

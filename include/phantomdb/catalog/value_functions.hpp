@@ -59,6 +59,8 @@ inline constexpr value_function value_functions[] = {
     {"jsonb_in", 3806}, {"regnamespacein", 4084}, {"regnamespaceout", 4085}, {"regroleout", 4092},
     {"regrolein", 4098}, {"record_in", 2290}, {"record_out", 2291},
     {"tsvectorin", 3610}, {"tsvectorout", 3611}, {"tsvectorsend", 3638}, {"tsvectorrecv", 3639},
+    {"tsqueryin", 3612}, {"tsqueryout", 3613}, {"tsquerysend", 3640}, {"tsqueryrecv", 3641},
+    {"regdictionaryin", 3771}, {"regdictionaryout", 3772}, {"regdictionaryrecv", 3773}, {"regdictionarysend", 3774},
     {"tidin", 48}, {"tidout", 49}, {"xidin", 50}, {"xidout", 51}, {"cidin", 52},
     {"cidout", 53}, {"macaddr_in", 436}, {"macaddr_out", 437}, {"cash_in", 886}, {"cash_out", 887},
     {"inet_in", 910}, {"inet_out", 911}, {"cidr_in", 1267}, {"timetz_in", 1350}, {"timetz_out", 1351},

@@ -37,6 +37,15 @@ public:
         raise(errc::feature_not_supported, "function phantom.changes needs a SQL session to run in");
     }
 
+    /// Runs a user's read-only query with the caller's privileges. Returns false unless it has exactly these columns.
+    virtual bool query_rows(std::string_view, std::span<type_id const>,
+                            std::function<void(std::span<nullable_datum const>)> const&) {
+        raise(errc::feature_not_supported, "the function requires a SQL session");
+    }
+
+    /// Sends the code, message and detail to the client as a NOTICE.
+    virtual void send_notice(error const&) {}
+
     /// The channels of LISTEN.
     virtual std::span<std::string const> listening_channels() const { return {}; }
 

@@ -74,6 +74,7 @@ private:
     std::shared_ptr<record_type const> find_record(std::uint32_t id) const override {
         return schema::describe_record(catalog(), id);
     }
+    schema::catalog const* find_catalog() const override { return &catalog(); }
 
     void follow_settings();
     void release_advisory_locks();

@@ -63,7 +63,7 @@ inline std::vector<setting_definition> const& setting_definitions() {
         {"default_statistics_target", integer, user, "100", empty, empty, false, 1, 10000, "Query Tuning / Other Planner Options", "Sets the default statistics target."},
         {"default_table_access_method", text, user, "heap", empty, empty, false, 0, 0, "Client Connection Defaults / Statement Behavior", "Sets the default table access method for new tables."},
         {"default_tablespace", text, user, "", empty, empty, false, 0, 0, "Client Connection Defaults / Statement Behavior", "There is one tablespace, pg_default."},
-        {"default_text_search_config", text, user, "pg_catalog.simple", empty, empty, false, 0, 0, "Client Connection Defaults / Locale and Formatting", pointless},
+        {"default_text_search_config", text, user, "pg_catalog.english", empty, empty, false, 0, 0, "Client Connection Defaults / Locale and Formatting", "Sets default text search configuration."},
         {"default_toast_compression", choice, user, "pglz", empty, "pglz,lz4", false, 0, 0, "Client Connection Defaults / Statement Behavior", pointless},
         {"default_transaction_deferrable", boolean, user, "off", empty, empty, false, 0, 0, "Client Connection Defaults / Statement Behavior", "Sets the default deferrable status of new transactions, which read-only serializable ones do not need here."},
         {"default_transaction_isolation", choice, user, "read committed", empty, "serializable,repeatable read,read committed,read uncommitted", false, 0, 0, "Client Connection Defaults / Statement Behavior", "Sets the transaction isolation level of each new transaction."},

@@ -79,5 +79,7 @@ template void catalog_edit::adopt(std::shared_ptr<type_descriptor const>);
 template void catalog_edit::adopt(std::shared_ptr<role_descriptor const>);
 template void catalog_edit::adopt(std::shared_ptr<routine_descriptor const>);
 template void catalog_edit::adopt(std::shared_ptr<operator_descriptor const>);
+template void catalog_edit::adopt(std::shared_ptr<ts_dictionary_descriptor const>);
+template void catalog_edit::adopt(std::shared_ptr<ts_configuration_descriptor const>);
 
 }  // namespace phantomdb::schema

@@ -30,6 +30,7 @@ public:
     std::shared_ptr<record_type const> find_record(std::uint32_t id) const override {
         return describe_record(catalog_, id);
     }
+    catalog const* find_catalog() const override { return &catalog_; }
 
 private:
     catalog const& catalog_;

@@ -7,6 +7,7 @@
 #include <phantomdb/schema/descriptor.hpp>
 #include <phantomdb/schema/operator_descriptor.hpp>
 #include <phantomdb/schema/routine_descriptor.hpp>
+#include <phantomdb/schema/text_search_descriptor.hpp>
 
 #include <type_traits>
 #include <utility>
@@ -16,9 +17,9 @@ namespace phantomdb::schema {
 template <class... Descriptors>
 struct kind_list {};
 
-using catalog_kinds =
-    kind_list<database_descriptor, schema_descriptor, table_descriptor, view_descriptor, sequence_descriptor,
-              type_descriptor, role_descriptor, routine_descriptor, operator_descriptor>;
+using catalog_kinds = kind_list<database_descriptor, schema_descriptor, table_descriptor, view_descriptor,
+                                sequence_descriptor, type_descriptor, role_descriptor, routine_descriptor,
+                                operator_descriptor, ts_dictionary_descriptor, ts_configuration_descriptor>;
 
 namespace detail {
 

@@ -42,6 +42,8 @@ enum class record_kind : char {
     type = 'Y',
     routine = 'F',
     operator_ = 'O',
+    ts_dictionary = 'W',
+    ts_configuration = 'X',
     role = 'R'
 };
 

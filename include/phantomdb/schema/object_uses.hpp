@@ -23,7 +23,9 @@ struct taken_name {
         role = 'o',
         statistics = 'x',
         routine = 'f',
-        operator_ = 'p'
+        operator_ = 'p',
+        ts_dictionary = 'w',
+        ts_configuration = 'c'
     };
     space where = space::relation;
     object_id parent = 0;  ///< the schema, or a schema's database; else 0
@@ -63,6 +65,12 @@ inline std::set<taken_name> names_of(routine_descriptor const& routine) {
 inline std::set<taken_name> names_of(operator_descriptor const& entry) {
     return {{taken_name::space::operator_, entry.schema, entry.identity()}};
 }
+inline std::set<taken_name> names_of(ts_dictionary_descriptor const& entry) {
+    return {{taken_name::space::ts_dictionary, entry.schema, entry.name}};
+}
+inline std::set<taken_name> names_of(ts_configuration_descriptor const& entry) {
+    return {{taken_name::space::ts_configuration, entry.schema, entry.name}};
+}
 
 /// Who has the name; 0: nobody.
 inline object_id holder_of(catalog const& in, taken_name const& name) {
@@ -71,6 +79,12 @@ inline object_id holder_of(catalog const& in, taken_name const& name) {
         for (auto const& [id, entry] : all) {
             if (entry->schema == name.parent && name.text.starts_with(entry->name) && entry->identity() == name.text)
                 return id;
+        }
+        return object_id{0};
+    };
+    auto const namesake_in = [&](auto const& all) {
+        for (auto const& [id, entry] : all) {
+            if (entry->schema == name.parent && entry->name == name.text) return id;
         }
         return object_id{0};
     };
@@ -83,6 +97,8 @@ inline object_id holder_of(catalog const& in, taken_name const& name) {
         case taken_name::space::statistics: return id_of(find_statistics(in, name.parent, name.text));
         case taken_name::space::routine: return overload_in(in.all<routine_descriptor>());
         case taken_name::space::operator_: return overload_in(in.all<operator_descriptor>());
+        case taken_name::space::ts_dictionary: return namesake_in(in.all<ts_dictionary_descriptor>());
+        case taken_name::space::ts_configuration: return namesake_in(in.all<ts_configuration_descriptor>());
     }
     return 0;
 }
@@ -123,6 +139,12 @@ inline void add_own_uses(std::set<object_id>& uses, routine_descriptor const& ro
 inline void add_own_uses(std::set<object_id>& uses, operator_descriptor const& entry) {
     uses.insert({object_of_type(entry.result.used_type()), entry.function.id});
     for (auto const& operand : entry.operands) uses.insert(object_of_type(operand.used_type()));
+}
+inline void add_own_uses(std::set<object_id>& uses, ts_dictionary_descriptor const& entry) {
+    uses.insert(static_cast<object_id>(entry.rules.method));
+}
+inline void add_own_uses(std::set<object_id>& uses, ts_configuration_descriptor const& entry) {
+    for (auto const& mapping : entry.mappings) uses.insert(mapping.dictionary);
 }
 inline void add_own_uses(std::set<object_id>& uses, view_descriptor const& view) {
     uses.insert(view.uses.begin(), view.uses.end());

@@ -15,6 +15,9 @@
 namespace phantomdb {
 
 struct record_type;  // record.hpp
+namespace schema {
+class catalog;
+}
 
 /// What the catalog knows of a type made by CREATE TYPE … AS ENUM. A datum is the `value` of a label.
 struct enum_type {
@@ -65,6 +68,8 @@ public:
     virtual type_id find_subtype(std::uint32_t) const { return type_id::unknown; }
     /// How values of the type with this object id are held; `unknown` where there is none.
     virtual sql_type find_type(std::uint32_t) const { return {}; }
+    /// Returns the catalog, if there is one, for functions that take the id of an object. It is borrowed for one call.
+    virtual schema::catalog const* find_catalog() const { return nullptr; }
     /// Throws 23502 or 23514 unless the value is one of the domain with this object id.
     virtual void require_domain(std::uint32_t, nullable_datum const&) const {}
     /// The columns of the table with this object id whose values an error may show; nothing where there is no restriction.

@@ -14,6 +14,7 @@
 #include <phantomdb/value/packed/network.hpp>
 #include <phantomdb/value/packed/point.hpp>
 #include <phantomdb/value/packed/range_forms.hpp>
+#include <phantomdb/value/packed/tsquery_forms.hpp>
 #include <phantomdb/value/packed/tsvector.hpp>
 #include <phantomdb/value/packed/zoned_time.hpp>
 
@@ -39,6 +40,7 @@ forms const& forms_of(type_id type) {
         case type_id::money: return money_forms;
         case type_id::jsonpath: return json_path_forms;
         case type_id::tsvector: return tsvector_forms;
+        case type_id::tsquery: return tsquery_forms;
         case type_id::hstore: return hstore_forms;
         case type_id::citext: return citext_forms;
         case type_id::ltree:

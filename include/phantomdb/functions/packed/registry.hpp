@@ -159,8 +159,11 @@ void add_hstore(registry& all);
 void add_citext(registry& all);
 void add_ltree(registry& all);
 void add_trigrams(registry& all);
-// In text_search.ipp.
+// In functions/text_search/.
 void add_tsvector(registry& all);
+void add_tsquery(registry& all);
+void add_text_analysis(registry& all);
+void add_text_inspection(registry& all);
 void add_unaccent(registry& all);
 // In functions/documents/functions.ipp.
 void add_documents(registry& all);

@@ -7,6 +7,7 @@
 #include <phantomdb/catalog/function_ids.hpp>
 #include <phantomdb/catalog/index_text.hpp>
 #include <phantomdb/catalog/operator_text.hpp>
+#include <phantomdb/catalog/text_search_names.hpp>
 #include <phantomdb/catalog/valueless_types.hpp>
 #include <phantomdb/instance/system/call.hpp>
 #include <phantomdb/schema/materialized.hpp>
@@ -273,7 +274,7 @@ private:
                 if ((index.constraint ? derived_id(table_id, index.name) : index.id) == id) return shown(index.comment);
             }
         }
-        nullable_datum found;
+        nullable_datum found = shown(built_in_text_search_comment(id));
         each_description(catalog_, names().database,
                          [&](schema::comment_address const& address, std::string const& comment) {
                              if (address.object == id && address.column == 0) found = made(comment);

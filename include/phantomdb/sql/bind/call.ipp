@@ -5,6 +5,7 @@
 #include <phantomdb/query/packed_resolution.hpp>
 #include <phantomdb/sql/bind/binding.hpp>
 #include <phantomdb/sql/bind/lineage.hpp>
+#include <phantomdb/sql/bind/text_search_calls.hpp>
 #include <phantomdb/sql/bind/types.hpp>
 
 #include <algorithm>
@@ -176,6 +177,19 @@ node binding::function_call(function_id id, std::vector<node> operands, std::int
     made.function = id;
     made.position = static_cast<node>(location + 1);
     made.type = coerce_arguments(signature, operands);
+    // Stored expressions run without a catalog, so a user's text search object is replaced by its definition. Queries get
+    // the same replacement, and therefore match an index only if it was built with the current definition.
+    if ((signature.arguments[0] == type_id::regconfig || signature.arguments[0] == type_id::regdictionary) &&
+        expr(operands[0]).kind == expression_kind::literal) {
+        auto const& constant = q_.literals[static_cast<std::size_t>(expr(operands[0]).detail)];
+        auto const object = static_cast<schema::object_id>(constant.null ? 0 : query::datum_of(q_.view(), constant).i);
+        source_of(operands[0]).decides = true;
+        if (auto const twin = portable_twin(signature, *context_.names.catalog, object)) {
+            made.function = *twin;
+            operands[0] =
+                add_text_literal({type_id::text}, text_search::portable_form(context_.names.catalog, object), -1);
+        }
+    }
     bool const any_nullable =
         std::any_of(operands.begin(), operands.end(), [&](node operand) { return expr(operand).nullable; });
     // Operators on plain values give a value for values; documents and functions may not.

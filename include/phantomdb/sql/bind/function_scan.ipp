@@ -9,6 +9,7 @@
 #include <phantomdb/schema/implied_types.hpp>
 #include <phantomdb/sql/bind/binding.hpp>
 #include <phantomdb/sql/bind/lineage.hpp>
+#include <phantomdb/sql/bind/text_search_calls.hpp>
 #include <phantomdb/sql/bind/types.hpp>
 
 #include <algorithm>
@@ -86,6 +87,10 @@ node binding::set_function(node called) {
                        true,
                        {},
                        0});
+    if (auto const own = text_search_columns(signature_of(expr(called).function)); !own.empty()) {
+        columns.clear();
+        for (auto const& [label, held] : own) columns.push_back({std::string(label), {held}, true, {}, 0});
+    }
     if (columns.size() > 1 && scope_->where != clause::from_function) {
         called = call_as_records(called, columns);
         q_.lists[static_cast<std::size_t>(scan.expressions.first)] = called;

@@ -54,6 +54,8 @@ inline constexpr inline_function inline_functions[] = {
         when 'pg_type' then 'type ' || nullif(format_type(arg2, null), repeat('?', 3))
         when 'pg_proc' then 'function ' || arg2::regprocedure::text
         when 'pg_operator' then 'operator ' || arg2::regoperator::text
+        when 'pg_ts_config' then 'text search configuration ' || arg2::regconfig::text
+        when 'pg_ts_dict' then 'text search dictionary ' || arg2::regdictionary::text
         when 'pg_namespace' then (select concat('schema ', nspname) from pg_namespace where oid = arg2)
         when 'pg_authid' then (select concat('role ', rolname) from pg_roles where oid = arg2)
         when 'pg_database' then (select concat('database ', datname) from pg_database where oid = arg2)
@@ -97,12 +99,15 @@ inline constexpr inline_function inline_functions[] = {
     {"pg_try_advisory_xact_lock", {"int4", "int4"}, "bool", "pg_try_advisory_xact_lock(_pg_advisory_key(arg1, arg2))"},
     {"pg_advisory_unlock", {"int4", "int4"}, "bool", "pg_advisory_unlock(_pg_advisory_key(arg1, arg2))"},
 
+    // ---- text search ----
+    {"pg_ts_config_is_visible", {"oid"}, "bool", "(select arg1::regconfig::text = quote_ident(cfgname) from pg_ts_config where oid = arg1)"},
+    {"pg_ts_dict_is_visible", {"oid"}, "bool", "(select arg1::regdictionary::text = quote_ident(dictname) from pg_ts_dict where oid = arg1)"},
+    {"pg_ts_parser_is_visible", {"oid"}, "bool", "(select true from pg_ts_parser where oid = arg1)"},
+    {"pg_ts_template_is_visible", {"oid"}, "bool",
+        "(select nspname = any (current_schemas(true)) from pg_ts_template t join pg_namespace n on n.oid = tmplnamespace where t.oid = arg1)"},
+
     // ---- kinds of objects that are not there: no id is that of one ----
     {"pg_conversion_is_visible", {"oid"}, "bool", "null"},
-    {"pg_ts_config_is_visible", {"oid"}, "bool", "null"},
-    {"pg_ts_dict_is_visible", {"oid"}, "bool", "null"},
-    {"pg_ts_parser_is_visible", {"oid"}, "bool", "null"},
-    {"pg_ts_template_is_visible", {"oid"}, "bool", "null"},
     {"pg_get_partition_constraintdef", {"oid"}, "text", "null"},
     {"pg_partition_root", {"regclass"}, "regclass", "null"},
     {"pg_partition_tree", {"regclass"}, "", "null::regclass as relid, null::regclass as parentrelid, true as isleaf, 0 as level where false"},

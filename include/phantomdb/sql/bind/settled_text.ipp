@@ -113,7 +113,7 @@ void settle_constants(bound_statement const& bound, std::string_view text, text_
         if (type.id == type_id::tsvector && text.find("||") != text.npos) return settle_tsvector(text, at, edits);
         type_id const element = is_array(type.id) ? element_of(type.id) : type.id;
         if (element != type_id::regclass && element != type_id::regtype && element != type_id::regnamespace &&
-            element != type_id::regrole)
+            element != type_id::regrole && element != type_id::regconfig && element != type_id::regdictionary)
             return;
         bool names_user_object = false;
         auto const spelled = [&](nullable_datum const& id) {

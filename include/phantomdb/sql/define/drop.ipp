@@ -1,6 +1,7 @@
 #include <phantomdb/catalog/catalog_text.hpp>
 #include <phantomdb/catalog/operator_text.hpp>
 #include <phantomdb/catalog/quoting.hpp>
+#include <phantomdb/functions/text_search/objects.hpp>
 #include <phantomdb/schema/access_methods.hpp>
 #include <phantomdb/schema/materialized.hpp>
 #include <phantomdb/schema/object_head.hpp>
@@ -138,6 +139,9 @@ std::vector<dropped_object> dropping::users_of(object_parts const& parts, droppe
                 if (extension_with(type.pg_name) == object.name) types.insert(types.end(), {type.oid, type.array_oid});
             }
             if (auto const* const method = find_index_method(object.name)) types = {method->id};
+            if (object.name == "unaccent")
+                types = {text_search::unaccent_dictionary_id,
+                         static_cast<schema::object_id>(schema::dictionary_template::unaccent)};
             return parts.users(types, [&](object_part const& part) {
                 return (part.is_query ? uses_of_query(names, part.text) : uses_of_expression(names, part.text))
                     .extensions.contains(object.name);

@@ -45,6 +45,8 @@ void add_used_id(expression_uses& uses, schema::catalog const& catalog, ast cast
     if (id < schema::first_user_id) return;
     if (type == "regclass" || (type == "oid" && catalog.sequence(id))) uses.objects.emplace(schema::pg_class_id, id);
     if (type == "regtype") uses.objects.emplace(schema::pg_type_id, id);
+    if (type == "regconfig") uses.objects.emplace(schema::pg_ts_config_id, id);
+    if (type == "regdictionary") uses.objects.emplace(schema::pg_ts_dict_id, id);
     if (type == "regnamespace") uses.objects.emplace(schema::pg_namespace_id, id);
 }
 

@@ -154,6 +154,9 @@ private:
         apply(entry.id, entry.schema, entry.operands, entry.result, entry.function.id, entry.commutator.id,
               entry.negator.id);
     }
+    void change(schema::ts_dictionary_descriptor& entry) const { apply(entry.id, entry.schema); }
+    void change(schema::token_mapping& mapping) const { apply(mapping.dictionary); }
+    void change(schema::ts_configuration_descriptor& entry) const { apply(entry.id, entry.schema, entry.mappings); }
     void change(schema::stray_comment& comment) const { apply(comment.address.object); }
 
     std::unordered_map<schema::object_id, schema::object_id> ids_;

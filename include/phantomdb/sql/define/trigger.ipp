@@ -2,6 +2,7 @@
 #pragma once
 
 #include <phantomdb/catalog/routine_text.hpp>
+#include <phantomdb/catalog/text_search_names.hpp>
 #include <phantomdb/sql/bind/settled_text.hpp>
 #include <phantomdb/sql/define/routine.hpp>
 #include <phantomdb/sql/parse/ast_walk.hpp>
@@ -84,6 +85,9 @@ schema::object_id trigger_function(session_context& session, written_name const&
         if (entry->result.pseudo != schema::pseudo_type::trigger)
             throw error(errc::invalid_object_definition, "function " + name.text() + " must return type trigger");
         return entry->id;
+    }
+    for (schema::object_id const id : {tsvector_trigger_id, tsvector_column_trigger_id}) {
+        if (name.name == tsvector_trigger_name(id) && (name.schema.empty() || name.schema == "pg_catalog")) return id;
     }
     throw error(errc::undefined_function, "function " + name.text() + "() does not exist");
 }

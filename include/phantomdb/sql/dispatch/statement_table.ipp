@@ -13,6 +13,7 @@
 #include <phantomdb/sql/define/routine.hpp>
 #include <phantomdb/sql/define/statistics.hpp>
 #include <phantomdb/sql/define/stored_meaning.hpp>
+#include <phantomdb/sql/define/text_search.hpp>
 #include <phantomdb/sql/define/vain_statements.hpp>
 #include <phantomdb/sql/dispatch/statement_table.hpp>
 #include <phantomdb/sql/dispatch/statement_words.hpp>
@@ -179,6 +180,16 @@ constexpr statement_entry statement_table[] = {
     {"CommentStmt", "OBJECT_STATISTIC_EXT", handle<ddl::define_statistics>},
     {"DropStmt", "OBJECT_STATISTIC_EXT", handle<ddl::define_statistics>},
 
+    // Text search
+    {"DefineStmt", "text search", handle<ddl::define_text_search>},
+    {"AlterTSDictionaryStmt", "", handle<ddl::define_text_search>},
+    {"AlterTSConfigurationStmt", "", handle<ddl::define_text_search>},
+    {"RenameStmt", "text search", handle<ddl::define_text_search>},
+    {"AlterObjectSchemaStmt", "text search", handle<ddl::define_text_search>},
+    {"AlterOwnerStmt", "text search", handle<ddl::define_text_search>, command_class::privileges},
+    {"CommentStmt", "text search", handle<ddl::define_text_search>},
+    {"DropStmt", "text search", handle<ddl::define_text_search>},
+
     // Publications and subscriptions
     {"CreatePublicationStmt", "", handle<ddl::define_replication>},
     {"AlterPublicationStmt", "", handle<ddl::define_replication>},
@@ -206,6 +217,7 @@ bool has_form(ast statement, std::string_view form) {
     if (form == "from") return statement.flag("is_from");
     if (form == "execute") return statement["query"].is("ExecuteStmt");
     if (form == "routine") return ddl::is_routine_type(ddl::object_type_of(statement));
+    if (form == "text search") return ddl::is_text_search_type(ddl::object_type_of(statement));
     return ddl::object_type_of(statement) == form;
 }
 

@@ -28,11 +28,9 @@ inline std::string statement_words(std::string_view kind) {
         {"DropTableSpace", "DROP TABLESPACE"},
         {"AlterTableSpaceOptions", "ALTER TABLESPACE"},
         {"AlterTableMoveAll", "ALTER TABLE ALL IN TABLESPACE"},
-        {"AlterTSDictionary", "ALTER TEXT SEARCH DICTIONARY"},
-        {"AlterTSConfiguration", "ALTER TEXT SEARCH CONFIGURATION"},
         {"AlterObjectDepends", "ALTER ... DEPENDS ON EXTENSION"},
         {"AlterExtensionContents", "ALTER EXTENSION ... ADD or DROP"},
-        {"Define", "CREATE OPERATOR, CREATE TEXT SEARCH, or CREATE TYPE of a base type"}};
+        {"Define", "CREATE TEXT SEARCH PARSER or TEMPLATE, or CREATE TYPE of a base type"}};
     if (kind.ends_with("Stmt")) kind.remove_suffix(4);
     for (auto const& [name, text] : irregular) {
         if (name == kind) return text;

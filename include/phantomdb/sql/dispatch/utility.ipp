@@ -6,6 +6,7 @@
 #include <phantomdb/sql/define/domain.hpp>
 #include <phantomdb/sql/define/enumeration.hpp>
 #include <phantomdb/sql/define/stored_settings.hpp>
+#include <phantomdb/sql/define/text_search.hpp>
 #include <phantomdb/sql/dispatch/statement_table.hpp>
 #include <phantomdb/sql/dispatch/utility.hpp>
 #include <phantomdb/sql/parse/source_text.hpp>
@@ -83,6 +84,8 @@ void change_setting(session_core& session, std::string_view name, std::string_vi
                     session_settings::scope where) {
     if (set_transaction_mode(session, name, value)) return;
     if (name == "role" || name == "session_authorization") return session.set_role(name, value, where);
+    if (name == "default_text_search_config")
+        return session.settings.set(name, ddl::qualified_configuration(session, value), where);
     session.settings.set(name, value, where);
     warn_if_vain(session, name, session.settings.raw(name));
 }

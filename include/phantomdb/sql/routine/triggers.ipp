@@ -6,6 +6,7 @@
 #include <phantomdb/sql/routine/frame.hpp>
 #include <phantomdb/sql/routine/transition_table.hpp>
 #include <phantomdb/sql/routine/triggers.hpp>
+#include <phantomdb/sql/routine/tsvector_trigger.hpp>
 #include <phantomdb/sql/session/compiled_query.hpp>
 #include <phantomdb/sql/session/lazy_query.hpp>
 #include <phantomdb/value/array.hpp>
@@ -51,6 +52,10 @@ struct trigger_firing {
 
     /// Returns false if the function returns NULL; else writes the row that it returns to `changed`, if there is one.
     bool run(exec::proposed_row const* changed = nullptr) const {
+        if (is_tsvector_trigger(trigger)) {
+            run_tsvector_trigger(session, table, trigger, changed);
+            return true;
+        }
         auto const code = cached('t', [&] {
             auto const entry = routine_with_id(session, trigger.routine);
             routine_surroundings const inside(session, *entry);
@@ -324,6 +329,7 @@ void running_statement::begin_change(schema::table_layout const& layout, trigger
         if (event == trigger_event::update && !stays && !trigger.columns.empty() &&
             std::ranges::none_of(trigger.columns, is_assigned))
             continue;
+        if (event == trigger_event::update && skips_tsvector_update(table, trigger, assigned)) continue;
         known->triggers.push_back(&trigger);
         known->keeps_old |= !trigger.old_table.empty(), known->keeps_new |= !trigger.new_table.empty();
         trigger_firing const firing{session_, table, trigger, event, nullptr, nullptr, before_levels_};

@@ -30,6 +30,7 @@ public:
     type_id find_subtype(std::uint32_t id) const override;
     std::shared_ptr<record_type const> find_record(std::uint32_t id) const override;
     sql_type find_type(std::uint32_t id) const override;
+    schema::catalog const* find_catalog() const override;
     void require_domain(std::uint32_t id, nullable_datum const& cell) const override;
     /// Defined in error_disclosure.ipp.
     std::optional<shown_columns> columns_shown_in(error_subject subject, std::uint32_t id) const override;
@@ -45,6 +46,7 @@ private:
     session_core& session_;
     mutable schema::record_type_cache records_;
     mutable std::shared_ptr<schema::type_descriptor const> asked_type_;  ///< what `find_enum` gave last
+    mutable std::shared_ptr<schema::catalog const> asked_catalog_;  ///< It keeps the result of `find_catalog` alive.
     // Indexes by id, of the catalog that was asked last: the catalog itself finds them by name alone.
     mutable std::uint64_t indexed_version_ = 0;
     mutable std::unordered_map<schema::object_id, index_place> indexes_;

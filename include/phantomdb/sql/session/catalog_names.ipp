@@ -73,6 +73,12 @@ sql_type catalog_names::find_type(std::uint32_t id) const {
         .value_or(sql_type{});
 }
 
+schema::catalog const* catalog_names::find_catalog() const {
+    if (session_.transaction()) return &session_.catalog();
+    asked_catalog_ = session_.shared.catalog.current();
+    return asked_catalog_.get();
+}
+
 void catalog_names::require_domain(std::uint32_t id, nullable_datum const& cell) const {
     arena memory;
     exec::call_context call = session_.call(memory);

@@ -167,6 +167,8 @@ public:
                        std::span<nullable_datum const> arguments) override;
     void check_database(exec::call_context& context,
                         std::function<bool(std::span<nullable_datum const>)> const& emit) override;
+    bool query_rows(std::string_view text, std::span<type_id const> columns, row_visitor const& visit) override;
+    void send_notice(error const& report) override;
     void feed_rows(exec::call_context& context, std::span<nullable_datum const> arguments,
                    std::function<bool(std::span<nullable_datum const>)> const& emit) override;
     void routine_rows(std::span<nullable_datum const> arguments,

@@ -6,6 +6,7 @@
 #include <phantomdb/sql/session/system_rows.hpp>
 #include <phantomdb/sql/system/information_sources.hpp>
 #include <phantomdb/sql/system/operators.hpp>
+#include <phantomdb/sql/system/text_search.hpp>
 #include <phantomdb/value/castable.hpp>
 
 #include <chrono>

@@ -21,6 +21,7 @@
 #include <phantomdb/sql/system/planner_statistics.hpp>
 #include <phantomdb/sql/system/routine_rows.hpp>
 #include <phantomdb/sql/system/session_tables.hpp>
+#include <phantomdb/sql/system/text_search.hpp>
 #include <phantomdb/value/array.hpp>
 
 namespace phantomdb::sql {
@@ -319,6 +320,7 @@ void fill_depend(system_rows& rows) {
     dependency_rows(rows).add_all();
     add_routine_dependencies(rows);
     add_operator_dependencies(rows);
+    add_text_search_dependencies(rows);
 }
 
 void fill_rewrite(system_rows& rows) {

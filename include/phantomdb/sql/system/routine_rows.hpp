@@ -91,7 +91,8 @@ inline void add_routine_dependencies(system_rows& rows) {
     rows.each_table([&](schema::table_descriptor const& table) {
         for (schema::trigger_descriptor const& trigger : table.triggers) {
             rows.add(pg_trigger_id, trigger.id, 0, schema::pg_class_id, table.id, 0, "a");
-            rows.add(pg_trigger_id, trigger.id, 0, pg_proc_id, trigger.routine, 0, "n");
+            if (trigger.routine >= schema::first_user_id)
+                rows.add(pg_trigger_id, trigger.id, 0, pg_proc_id, trigger.routine, 0, "n");
         }
     });
     for (auto const& call : ddl::stored_calls(rows.session)) {

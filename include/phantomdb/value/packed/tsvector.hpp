@@ -4,9 +4,12 @@
 #pragma once
 
 #include <phantomdb/base/cancellation.hpp>
+#include <phantomdb/value/letter_case.hpp>
 #include <phantomdb/value/packed/forms.hpp>
 
+#include <iterator>
 #include <map>
+#include <optional>
 #include <utility>
 
 namespace phantomdb::packed {
@@ -25,30 +28,124 @@ inline void add_position(lexeme_positions& positions, unsigned position, unsigne
     if (positions.size() > lexeme_positions_max) positions.erase(std::prev(positions.end()));
 }
 
-/// The room that PostgreSQL needs for words and positions. It limits and sorts by that.
-inline std::size_t lexeme_room(lexeme_map const& lexemes) {
-    std::size_t room = 0;
-    for (auto const& [word, positions] : lexemes) {
-        room += word.size();
-        if (!positions.empty()) room += room % 2 + 2 + 2 * positions.size();
-    }
-    return room;
+inline std::optional<unsigned> weight_of_letter(char letter) {
+    std::size_t const index = std::string_view("DdCcBbAa").find(letter);
+    return index == std::string_view::npos ? std::nullopt : std::optional(static_cast<unsigned>(index / 2));
 }
 
-inline std::string tsvector_of(lexeme_map const& lexemes) {
-    auto const limit = [](std::string const& complaint, std::size_t size, std::size_t most) {
-        if (size <= most) return;
-        throw error(errc::program_limit_exceeded,
-                    complaint + " (" + std::to_string(size) + " bytes, max " + std::to_string(most) + " bytes)");
-    };
-    std::string out = bytes_of(lexemes.size(), 4);
-    for (auto const& [word, positions] : lexemes) {
-        limit("word is too long", word.size(), lexeme_bytes_max);
-        out += word + '\0' + bytes_of(positions.size(), 2);
-        for (auto const& [position, weight] : positions) out += bytes_of(weight << lexeme_position_bits | position, 2);
+/// Whether the text begins with white space of Unicode that allows a line break.
+inline bool begins_with_space(std::string_view text) {
+    if (text.empty() || utf8::is_continuation(text[0])) return false;
+    std::size_t at = 0;
+    char32_t const c = utf8::next(text, at);
+    if (c < 0x80) return c == ' ' || (c >= '\t' && c <= '\r');
+    return c == 0x1680 || (c >= 0x2000 && c <= 0x200a && c != 0x2007) || c == 0x2028 || c == 0x2029 || c == 0x205f ||
+           c == 0x3000;
+}
+inline void skip_lexeme_spaces(std::string_view& text) {
+    while (begins_with_space(text)) text.remove_prefix(character_size(text[0]));
+}
+
+/// One word of a stored value, borrowed.
+struct lexeme_entry {
+    std::string_view word, position_bytes;
+
+    std::size_t size() const { return position_bytes.size() / 2; }
+    unsigned position(std::size_t i) const { return (byte(2 * i) << 8 | byte(2 * i + 1)) & lexeme_position_max; }
+    unsigned weight(std::size_t i) const { return byte(2 * i) >> 6; }
+
+private:
+    unsigned byte(std::size_t i) const { return static_cast<unsigned char>(position_bytes[i]); }
+};
+
+/// Consecutive words of a stored value, borrowed. It is its own iterator.
+class lexeme_range {
+public:
+    lexeme_range() = default;
+    explicit lexeme_range(std::string_view stored) : end_(stored.data() + stored.size()) { read(stored.data() + 4); }
+
+    bool empty() const { return entry_.word.data() == end_; }
+    /// Returns the words before `rest`, which is an advanced copy of this range.
+    lexeme_range before(lexeme_range const& rest) const {
+        lexeme_range front = *this;
+        front.end_ = rest.entry_.word.data();
+        return front;
     }
-    limit("string is too long for tsvector", lexeme_room(lexemes), tsvector_bytes_max);
-    return out;
+
+    lexeme_range begin() const { return *this; }
+    static std::default_sentinel_t end() { return {}; }
+    bool operator==(std::default_sentinel_t) const { return empty(); }
+    lexeme_entry const& operator*() const { return entry_; }
+    lexeme_entry const* operator->() const { return &entry_; }
+    void operator++() { read(entry_.position_bytes.data() + entry_.position_bytes.size()); }
+
+private:
+    void read(char const* at) {
+        entry_.word = {at, at == end_ ? 0 : std::char_traits<char>::length(at)};
+        if (at == end_) return;
+        at += entry_.word.size() + 1;
+        std::size_t const count =
+            std::size_t{static_cast<unsigned char>(at[0])} << 8 | static_cast<unsigned char>(at[1]);
+        entry_.position_bytes = {at + 2, 2 * count};
+    }
+
+    lexeme_entry entry_;
+    char const* end_ = nullptr;
+};
+
+/// Returns the number of words of a tsvector, or of nodes of a tsquery.
+inline std::uint32_t leading_count(std::string_view stored) { return take_big_endian<std::uint32_t>(stored); }
+
+inline void append_position(std::string& position_bytes, unsigned position, unsigned weight) {
+    position_bytes += static_cast<char>(weight << 6 | position >> 8);
+    position_bytes += static_cast<char>(position);
+}
+
+/// Adds the space that PostgreSQL needs for a word and its positions. It limits and sorts values by the sum.
+inline void add_lexeme_room(std::size_t& room, lexeme_entry const& entry) {
+    room += entry.word.size();
+    if (entry.size() != 0) room += room % 2 + 2 + entry.position_bytes.size();
+}
+
+/// Takes words in ascending order. Throws `program_limit_exceeded`.
+class tsvector_writer {
+public:
+    explicit tsvector_writer(std::size_t expected_bytes = 0) { out_.reserve(expected_bytes); }
+
+    void add(lexeme_entry const& entry) {
+        limit("word is too long", entry.word.size(), lexeme_bytes_max);
+        out_.append(entry.word) += '\0';
+        out_ += static_cast<char>(entry.size() >> 8);
+        out_ += static_cast<char>(entry.size());
+        out_ += entry.position_bytes;
+        add_lexeme_room(room_, entry);
+        ++count_;
+    }
+    std::string finish() {
+        limit("string is too long for tsvector", room_, tsvector_bytes_max);
+        std::ranges::copy(bytes_of(count_, 4), out_.begin());
+        return std::move(out_);
+    }
+
+private:
+    static void limit(char const* complaint, std::size_t size, std::size_t most) {
+        if (size <= most) return;
+        throw error(errc::program_limit_exceeded, std::string(complaint) + " (" + std::to_string(size) +
+                                                      " bytes, max " + std::to_string(most) + " bytes)");
+    }
+
+    std::string out_ = std::string(4, '\0');
+    std::size_t count_ = 0, room_ = 0;
+};
+
+inline std::string tsvector_of(lexeme_map const& lexemes) {
+    tsvector_writer out;
+    for (auto const& [word, positions] : lexemes) {
+        std::string bytes;
+        for (auto const& [position, weight] : positions) append_position(bytes, position, weight);
+        out.add({word, bytes});
+    }
+    return out.finish();
 }
 
 /// Checks the binary form, whose words may come in any order.
@@ -76,7 +173,7 @@ public:
 
     lexeme_map run() {
         lexeme_map lexemes;
-        for (skip_spaces(rest_); !rest_.empty(); skip_spaces(rest_)) {
+        for (skip_lexeme_spaces(rest_); !rest_.empty(); skip_lexeme_spaces(rest_)) {
             check_cancelled();
             lexeme_positions& positions = lexemes[read_word()];
             if (!take(rest_, ":")) continue;
@@ -88,7 +185,7 @@ public:
     }
 
 private:
-    bool at_gap() const { return rest_.empty() || is_space(rest_[0]); }
+    bool at_gap() const { return rest_.empty() || begins_with_space(rest_); }
     bool at_digit() const { return !rest_.empty() && is_digit(rest_[0]); }
     void require(bool condition, char const* complaint = "syntax error in tsvector") const {
         if (!condition) throw error(errc::syntax_error, complaint + (": " + in_quotes(text_)));
@@ -125,28 +222,37 @@ private:
     std::string_view text_, rest_;
 };
 
+inline void append_quoted_lexeme(std::string& out, std::string_view word) {
+    out += '\'';
+    for (char const c : word) {
+        if (c == '\'' || c == '\\') out += c;
+        out += c;
+    }
+    out += '\'';
+}
+
 inline void print_tsvector(std::string& out, type_id, std::string_view stored, format_settings const&) {
-    char const* opening = "'";
-    for (auto const& [word, positions] : lexemes_of(stored)) {
-        out += std::exchange(opening, " '");
-        for (char c : word) out.append(c == '\'' || c == '\\' ? 2 : 1, c);
-        out += '\'';
-        char separator = ':';
-        for (auto const& [position, weight] : positions) {
-            out += std::exchange(separator, ',');
-            out += std::to_string(position);
-            if (weight > 0) out += "DCBA"[weight];
+    char const* separator = "";
+    for (lexeme_entry const& entry : lexeme_range(stored)) {
+        out += std::exchange(separator, " ");
+        append_quoted_lexeme(out, entry.word);
+        for (std::size_t i = 0; i < entry.size(); ++i) {
+            out += i == 0 ? ':' : ',';
+            out += std::to_string(entry.position(i));
+            if (entry.weight(i) > 0) out += "DCBA"[entry.weight(i)];
         }
     }
 }
 
 /// PostgreSQL's order: the smaller value first, then by words; all about positions sorts downwards.
 inline void append_tsvector_key(std::string& out, std::string_view stored) {
-    lexeme_map const lexemes = lexemes_of(stored);
-    out += bytes_of(4 * lexemes.size() + lexeme_room(lexemes), 4) + bytes_of(lexemes.size(), 4);
-    for (auto const& [word, positions] : lexemes) {
-        out += bytes_of(positions.empty(), 1) + word + '\0' + bytes_of(~positions.size(), 2);
-        for (auto const& [position, weight] : positions) out += bytes_of(~(position << 2 | weight), 2);
+    std::size_t const count = leading_count(stored);
+    std::size_t room = 0;
+    for (lexeme_entry const& entry : lexeme_range(stored)) add_lexeme_room(room, entry);
+    out += bytes_of(4 * count + room, 4) + bytes_of(count, 4);
+    for (lexeme_entry const& entry : lexeme_range(stored)) {
+        out += bytes_of(entry.size() == 0, 1).append(entry.word) + '\0' + bytes_of(~entry.size(), 2);
+        for (std::size_t i = 0; i < entry.size(); ++i) out += bytes_of(~(entry.position(i) << 2 | entry.weight(i)), 2);
     }
 }
 
