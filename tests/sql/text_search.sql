@@ -1,4 +1,4 @@
--- What applications need of text search to make their tables: tsvector, unaccent, and indexes using bloom.
+-- The values of tsvector, unaccent, and indexes using bloom.
 select v::tsvector from unnest(array['', '  ', 'b a  b', 'a:3,1A,2b,4C,5d,6*', 'a:1 a:1B a:2 a', 'a:99999', 'ü ä z ab a', ':a', 'a,b',
     $$'two words':1 'it''s' it's$$, $$a\ b 'c\'d' e\\f$$, $$'a'b$$]) v;
 select ('a:' || string_agg(n::text, ','))::tsvector from generate_series(300, 1, -1) n;

@@ -17,6 +17,8 @@ select numnode((repeat('b | ', 5000) || 'c')::tsquery), 'c'::tsvector @@ ('c' ||
 -- Vectors
 select setweight('a:1 b:2B c', 'A') || 'b:1'::tsvector, setweight('a:1 b:2', 'c', '{b,null}'), strip('a:1 b:2'), length('a b'::tsvector);
 select ts_delete('a:1 b c', 'b'), ts_delete('a b c', '{c,null,a}'::text[]), tsvector_to_array('b a:1'), array_to_tsvector('{b,a,b}');
+select 'a:1dB,2c7'::tsvector, U&'a\2003b'::tsvector;
+select 'a:1Bd'::tsvector;
 select array_to_tsvector('{a,null}');
 select array_to_tsvector('{""}');
 select ts_filter('a:1', '{x}');
@@ -25,6 +27,7 @@ select unnest('a:2'::tsvector), unnest(array[1]);
 
 -- Queries
 select 'a'::tsquery && 'b | c', 'a'::tsquery || 'b', !! 'a & b'::tsquery, 'a'::tsquery <-> 'b <-> c', tsquery_phrase('a', 'b', 7);
+select to_tsquery('ship <-> (the | of <2> the) <-> boat'), 'b:16381 c:16382'::tsvector @@ '!d <2> (b <-> c <2> !c)';
 select tsquery_phrase('a', 'b', -1);
 select to_tsquery('the') && 'a', !! plainto_tsquery(''), 'a:A'::tsquery = 'a:*', 'slow ships' @@ 'ship', 'ships'::text @@ 'ship'::tsquery;
 select 'a'::tsquery @@@ 'a'::tsvector, ts_rank('a:1', 'a'), ts_rank_cd('{-1,0,0,1}', 'a:1 b:3A', 'a & b');

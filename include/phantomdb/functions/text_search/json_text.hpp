@@ -1,6 +1,7 @@
 /// @file Defines the handlers with which text search reads and replaces the strings of JSON text.
 #pragma once
 
+#include <phantomdb/base/function_ref.hpp>
 #include <phantomdb/functions/text_search/construction.hpp>
 #include <phantomdb/value/json.hpp>
 

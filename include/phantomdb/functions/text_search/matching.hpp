@@ -29,7 +29,7 @@ using lexeme_finder = function_ref<presence(std::size_t node, position_list* pos
 /// An empty query matches nothing.
 bool evaluate(query_nodes query, lexeme_finder find);
 
-/// A decoded query that finds all its lexemes in one pass over a stored vector.
+/// A decoded query that finds its lexemes in the bytes of a stored vector.
 class query_matcher {
 public:
     /// Returns an object from the calling thread's cache. It is valid until that thread's next call.

@@ -5,6 +5,8 @@
 #include <phantomdb/base/per_thread.hpp>
 #include <phantomdb/functions/text_search/matching.hpp>
 
+#include <cstring>
+
 namespace phantomdb::text_search {
 
 namespace {
@@ -36,7 +38,8 @@ phrase_match combine_phrase_operands(tsquery_node const& node, phrase_match cons
     for (std::size_t l = 0, r = 0; l < left.ends.size() || r < right.ends.size();) {
         std::int64_t const a = shifted(left.ends, l, result.width - left_width);
         std::int64_t const b = shifted(right.ends, r, is_phrase ? 0 : result.width - right_width);
-        if (holds(a <= b, b <= a) != result.is_complement)
+        // As in PostgreSQL, an end beyond the last position wraps around, and is dropped if it becomes 0.
+        if (holds(a <= b, b <= a) != result.is_complement && std::min(a, b) > 0)
             result.ends.push_back(static_cast<std::uint16_t>(std::min(a, b)));
         l += a <= b ? 1 : 0;
         r += b <= a ? 1 : 0;
@@ -81,6 +84,45 @@ bool evaluate_subquery(query_nodes query, std::size_t index, lexeme_finder find)
     return find(index, nullptr) != presence::absent;
 }
 
+/// Returns false only if the vector does not have the node's word. A vector has no directory, and comparing three bytes
+/// at sixteen offsets at once is much faster than walking from word to word.
+bool may_have_word(std::string_view vector, tsquery_node const& node) {
+    using block = char __attribute__((vector_size(16)));
+    std::string_view const pattern(node.word.data(), node.word.size() + (node.is_prefix ? 0 : 1));  // A zero ends both.
+    std::size_t const last = pattern.size() - 1;
+    if (vector.size() < last + sizeof(block)) return true;
+    std::size_t const final_start = vector.size() - last - sizeof(block);
+    for (std::size_t start = 0;; start = std::min(start + sizeof(block), final_start)) {
+        auto const equal_at = [&](std::size_t offset) {
+            block bytes;
+            std::memcpy(&bytes, vector.data() + start + offset, sizeof bytes);
+            return bytes == pattern[offset];
+        };
+        auto const candidates = equal_at(0) & equal_at(last / 2) & equal_at(last);
+        std::uint64_t halves[2];
+        std::memcpy(halves, &candidates, sizeof halves);
+        if ((halves[0] | halves[1]) != 0 && vector.substr(start, last + sizeof(block)).find(pattern) != vector.npos)
+            return true;
+        if (start == final_start) return false;
+    }
+}
+
+/// With more lexemes, one walk over the vector costs less than a search for each.
+constexpr std::size_t searched_lexemes_max = 4;
+
+/// Returns the words that the node accepts, and advances `rest` to the first of them.
+packed::lexeme_range seek_lexeme(packed::lexeme_range& rest, tsquery_node const& node) {
+    auto const precedes = [](std::string_view a, std::string_view b) {
+        return a[0] != b[0] ? std::char_traits<char>::lt(a[0], b[0]) : a < b;
+    };
+    if (node.is_prefix) check_cancelled();
+    packed::lexeme_range next = rest;
+    while (!next.empty() && precedes(next->word, node.word)) ++next;
+    rest = next;
+    while (!next.empty() && node.accepts_word(next->word)) ++next;
+    return rest.before(next);
+}
+
 }  // namespace
 
 bool evaluate(query_nodes query, lexeme_finder find) { return !query.empty() && evaluate_subquery(query, 0, find); }
@@ -109,17 +151,10 @@ void query_matcher::assign(std::string_view query) {
 }
 
 void query_matcher::locate(std::string_view vector) {
-    auto const precedes = [](std::string_view a, std::string_view b) {
-        return a[0] != b[0] ? std::char_traits<char>::lt(a[0], b[0]) : a < b;
-    };
     packed::lexeme_range rest(vector);
-    for (std::size_t const index : lexemes_) {
-        tsquery_node const& node = nodes_[index];
-        if (node.is_prefix) check_cancelled();
-        while (!rest.empty() && precedes(rest->word, node.word)) ++rest;
-        packed::lexeme_range after = rest;
-        while (!after.empty() && node.accepts_word(after->word)) ++after;
-        entries_[index] = rest.before(after);
+    for (std::size_t const node : lexemes_) {
+        bool const is_absent = lexemes_.size() <= searched_lexemes_max && !may_have_word(vector, nodes_[node]);
+        entries_[node] = is_absent ? packed::lexeme_range() : seek_lexeme(rest, nodes_[node]);
     }
 }
 
@@ -142,8 +177,16 @@ presence query_matcher::find(std::size_t node, position_list* positions) const {
 }
 
 bool query_matcher::matches(std::string_view vector) {
-    locate(vector);
-    return evaluate(nodes_, [&](std::size_t node, position_list* positions) { return find(node, positions); });
+    bool const is_lazy = lexemes_.size() <= searched_lexemes_max;
+    if (!is_lazy) locate(vector);
+    return evaluate(nodes_, [&](std::size_t node, position_list* positions) {
+        if (is_lazy) {
+            if (!may_have_word(vector, nodes_[node])) return presence::absent;
+            packed::lexeme_range all(vector);
+            entries_[node] = seek_lexeme(all, nodes_[node]);
+        }
+        return find(node, positions);
+    });
 }
 
 bool window_matcher::matches(std::size_t first, std::size_t last) const {

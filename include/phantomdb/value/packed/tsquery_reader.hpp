@@ -67,9 +67,9 @@ private:
             std::int64_t const gap = left.after + node.distance + right.before;
             if (has_both) node.distance = phrase_distance(gap);
             left = {has_any, left.is_present ? left.before : gap, right.is_present ? right.after : gap};
-        } else if (has_both || (!has_any && left.before != right.before)) {
-            left = {.is_present = has_any};
-        } else if (right.is_present) {
+        } else if (has_both) {
+            left = {.is_present = true};
+        } else if (right.is_present || (!has_any && right.before > left.before)) {
             left = right;
         }
         if (has_both) postfix_.push_back(node);

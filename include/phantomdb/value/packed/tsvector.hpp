@@ -179,7 +179,6 @@ public:
             if (!take(rest_, ":")) continue;
             read_position(positions);
             while (take(rest_, ",")) read_position(positions);
-            require(at_gap());
         }
         return lexemes;
     }
@@ -212,11 +211,15 @@ private:
         for (; at_digit(); rest_.remove_prefix(1))
             position = std::min(10 * position + static_cast<unsigned>(rest_[0] - '0'), lexeme_position_max);
         require(position > 0, "wrong position info in tsvector");
-        constexpr std::string_view letters = "DdCcBbAa*";
-        std::size_t const letter = rest_.empty() ? letters.npos : letters.find(rest_[0]);
-        if (letter == letters.npos) return add_position(positions, position, 0);
-        rest_.remove_prefix(1);
-        add_position(positions, position, std::min(static_cast<unsigned>(letter / 2), 3u));
+        // PostgreSQL ignores digits after a weight, and lets another weight follow D.
+        unsigned weight = 0;
+        for (; !at_gap() && rest_[0] != ','; rest_.remove_prefix(1)) {
+            if (at_digit()) continue;
+            auto const next = weight_of_letter(rest_[0] == '*' ? 'A' : rest_[0]);
+            require(next && weight == 0);
+            weight = *next;
+        }
+        add_position(positions, position, weight);
     }
 
     std::string_view text_, rest_;
