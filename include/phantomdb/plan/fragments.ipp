@@ -6,6 +6,7 @@
 
 #include <phantomdb/plan/expression_facts.hpp>
 #include <phantomdb/plan/fragments.hpp>
+#include <phantomdb/schema/descriptor.hpp>
 
 #include <algorithm>
 #include <optional>
@@ -195,12 +196,20 @@ private:
             e.kind == expression_kind::cast || (e.kind == expression_kind::call && !is_comparison(e.function));
         bool result = !converts || !needs_catalog(e.type.id);
         for_each_operand(q_, e, [&](node operand) {
+            if (is_built_in_configuration(e, q_.expressions[operand])) return;
             result = result && !(converts && needs_catalog(q_.expressions[operand].type.id)) &&
                      is_portable(operand, sources, depth + 1);
         });
         return result;
     }
 
+    /// The functions of text search need no catalog for such an operand.
+    bool is_built_in_configuration(query::expression const& call, query::expression const& operand) const {
+        return operand.type.id == type_id::regconfig && operand.kind == query::expression_kind::literal &&
+               call.kind == query::expression_kind::call &&
+               signature_of(call.function).arguments[0] == type_id::regconfig &&
+               query::datum_of(q_, q_.literals[operand.detail]).i < schema::first_user_id;
+    }
     static bool is_comparison(function_id function) {
         static constexpr std::string_view names[] = {"=", "<>", "<", "<=", ">", ">="};
         return std::ranges::count(names, signature_of(function).name) != 0;

@@ -12,11 +12,17 @@
 
 namespace phantomdb::schema {
 
-/// Knows the labels of a catalog's enumerations, for who reads and prints values without a session. All else is numbers to it.
+/// Returns the id of a built-in `regconfig` or `regdictionary`, which stored text has by name, or 0. It is defined in
+/// functions/text_search/objects.ipp.
+object_id built_in_text_search_id(type_id type, std::string_view written);
+
+/// Knows the labels of a catalog's enumerations and the built-in text search objects, for callers without a session.
+/// All else is numbers to it.
 class catalog_enums final : public object_names {
 public:
     explicit catalog_enums(catalog const& catalog) : catalog_(catalog) {}
     std::uint32_t find(type_id type, std::string_view name) const override {
+        if (object_id const id = built_in_text_search_id(type, name)) return id;
         throw error(
             errc::invalid_text_representation,
             "invalid input syntax for type " + std::string(facts(type).name) + ": \"" + std::string(name) + "\"");

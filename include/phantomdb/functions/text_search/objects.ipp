@@ -3,6 +3,8 @@
 
 #include <phantomdb/functions/text_search/normalizer.hpp>
 #include <phantomdb/functions/text_search/objects.hpp>
+#include <phantomdb/schema/catalog_enums.hpp>
+#include <phantomdb/schema/name_parts.hpp>
 
 namespace phantomdb::text_search {
 
@@ -176,3 +178,18 @@ definition read_portable_form(std::string_view text) {
 }
 
 }  // namespace phantomdb::text_search
+
+namespace phantomdb::schema {
+
+object_id built_in_text_search_id(type_id type, std::string_view written) {
+    if (type != type_id::regconfig && type != type_id::regdictionary) return 0;
+    std::string const name = split_name(written).back();
+    auto const id_in = [&](auto const& objects) {
+        auto const entry = std::ranges::find_if(objects, [&](auto const& object) { return object->name == name; });
+        return entry == objects.end() ? 0 : (*entry)->id;
+    };
+    if (type == type_id::regconfig) return id_in(text_search::built_in_configurations());
+    return name == "unaccent" ? text_search::unaccent_dictionary_id : id_in(text_search::built_in_dictionaries());
+}
+
+}  // namespace phantomdb::schema

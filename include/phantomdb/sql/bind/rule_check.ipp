@@ -1,4 +1,5 @@
 #include <phantomdb/exec/vector/executable.hpp>
+#include <phantomdb/functions/text_search/objects.hpp>
 #include <phantomdb/plan/planner.hpp>
 #include <phantomdb/schema/catalog_enums.hpp>
 #include <phantomdb/sql/bind/binder.hpp>
@@ -29,6 +30,14 @@ bool asks_session(function_id id) {
     }
 }
 
+/// Whether a call may use a text search object that ALTER has changed since the row was written.
+bool may_use_altered_text_search(query::query_view const& q, query::expression const& call) {
+    function_signature const& function = signature_of(call.function);
+    if (function.arguments[0] != type_id::regconfig && function.arguments[0] != type_id::regdictionary)
+        return function.name.starts_with(text_search::portable_prefix);
+    return q.expressions[static_cast<std::size_t>(q.list(call.arguments)[0])].kind != query::expression_kind::literal;
+}
+
 /// Whether the one column of a bound query is the same in any session. More than `is_immutable` asks: constants with a time zone were
 /// read in that of a session, and settings say how many digits of floating-point numbers are shown.
 bool is_certain(query::query_view const& q) {
@@ -36,7 +45,8 @@ bool is_certain(query::query_view const& q) {
     auto is_floating = [](type_id type) { return physical_of(type) == physical::floating; };
     bool const settled = std::none_of(q.expressions.begin(), q.expressions.end(), [&](query::expression const& e) {
         if (e.kind == query::expression_kind::literal) return e.type.id == type_id::timestamptz;
-        if (e.kind == query::expression_kind::call && asks_session(e.function)) return true;
+        if (e.kind == query::expression_kind::call && (asks_session(e.function) || may_use_altered_text_search(q, e)))
+            return true;
         auto const operands = q.list(e.arguments);
         return is_string(e.type.id) && std::any_of(operands.begin(), operands.end(), [&](query::node operand) {
                    return is_floating(q.expressions[static_cast<std::size_t>(operand)].type.id);
