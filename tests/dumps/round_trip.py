@@ -24,7 +24,8 @@ PROGRAMS = pathlib.Path("/usr/lib/postgresql/15/bin")
 LISTS = """d dA dAc dAf dAo dAp da db dc dconfig dC dd dD ddp dE des det deu dew df dF dFd dFp dFt dg di dl dL dm dn do dO dp dP
            drds dRp dRs ds dt dT du dv dx dX dy l"""
 SHOWN_ALIKE = ["d customer", 'd shop."Order"', "d tickets", "d paid", "dD+", "dd", "ddp", "dn+ shop", "dp", "du+", "dx", "dX shop.*",
-               "d archive", "d address", "dO shop.*", "dT address", "df shop.total", "sf shop.total", "do ===", "do !==", "do shop.!!", "d fitting"]
+               "d archive", "d address", "dO shop.*", "dT address", "df shop.total", "sf shop.total", "do ===", "do !==", "do shop.!!", "d fitting",
+               "dF", "dF+ shop.*", "dFd+ *.*", "dFp", "d review"]
 
 
 @dataclass(frozen=True)

@@ -199,3 +199,16 @@ insert into vehicle (wheels) values (2);
 insert into lorry (name, load, wheels) values ('long', 3, 10);
 create view own_vehicles as select id from only vehicle;
 create function whisper(text) returns text language internal immutable strict as 'lower';
+
+create extension unaccent with schema shop;
+create text search dictionary shop.stems (template = snowball, language = french, stopwords = french);
+create text search dictionary plain_letters (template = shop.unaccent, rules = unaccent);
+create text search configuration shop.wording (copy = english);
+alter text search configuration shop.wording alter mapping for word, asciiword with shop.unaccent, shop.stems;
+comment on text search configuration shop.wording is 'without accents';
+create table review (body text, language regconfig default 'shop.wording', wanted tsquery, fired tsvector,
+    words tsvector generated always as (setweight(to_tsvector('shop.wording', body), 'A')) stored);
+create index on review using gin (to_tsvector('shop.wording', body));
+create trigger fire before insert on review for each row execute function tsvector_update_trigger_column(fired, language, body);
+create view reviewed as select ts_headline('shop.wording', body, wanted), ts_lexize('plain_letters', body) from review;
+insert into review (body, wanted) values ('les Hôtels', 'hotel:* & !(a <2> b)');

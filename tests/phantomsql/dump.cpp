@@ -65,7 +65,8 @@ TEST_CASE("phantomsql: a dump of PostgreSQL names each kind of object that it le
         create type words as range (subtype = text, subtype_opclass = text_pattern_ops);
         create operator class ints for type int using hash as operator 1 =, function 1 hashint4(int);
         create conversion c for 'LATIN1' to 'UTF8' from iso8859_1_to_utf8;
-        create text search configuration c (copy = simple); create text search dictionary d (template = simple);
+        create text search parser p (start = prsd_start, gettoken = prsd_nexttoken, end = prsd_end, lextypes = prsd_lextype);
+        create text search template t (lexize = dsimple_lexize);
         create function e() returns event_trigger language plpgsql as 'begin end';
         create event trigger e on sql_drop execute function e();
         create language l handler plpgsql_call_handler; create access method m type table handler heap_tableam_handler;
@@ -89,8 +90,8 @@ TEST_CASE("phantomsql: a dump of PostgreSQL names each kind of object that it le
                                    "casts",
                                    "operator classes",
                                    "conversions",
-                                   "text search configurations",
-                                   "text search dictionaries",
+                                   "text search parsers",
+                                   "text search templates",
                                    "event triggers",
                                    "languages",
                                    "access methods",

@@ -4,6 +4,7 @@
 #include "dump_omissions.hpp"
 #include "dump_privileges.hpp"
 #include "dump_programs.hpp"
+#include "dump_text_search.hpp"
 #include "queries.hpp"
 #include "rehearsal.hpp"
 
@@ -107,6 +108,7 @@ public:
         if (has_rows(" FROM pg_class WHERE oid = 2617")) section("Schemas with operators", operator_search_path);
         if (has_rows(users_collations()))
             section("Collations", std::string("SELECT ") + collation_statement + users_collations() + "ORDER BY x.oid");
+        if (has_text_search()) section("Text search", text_search_statements());
         section("Types",
                 std::string("SELECT format('CREATE TYPE %I.%I AS ENUM (%s);', n.nspname, t.typname, (SELECT "
                             "string_agg(quote_literal(e.enumlabel::text), ', ' ORDER BY e.enumsortorder) FROM pg_enum "
@@ -220,6 +222,7 @@ public:
     void add_privileges() {
         trial_ = nullptr;
         section("Owners and privileges", owners_and_privileges);
+        if (has_text_search()) section("Owners of text search objects", text_search_owners());
         if (has_operators())
             section("Owners of operators",
                     "SELECT format('ALTER OPERATOR %s OWNER TO %I;', x.oid::regoperator, pg_get_userbyid(oprowner)) "
@@ -228,6 +231,12 @@ public:
     }
 
 private:
+    /// Older servers lack the catalogs or `ts_token_type`.
+    bool has_text_search() {
+        return has_rows(" FROM pg_class WHERE oid = 3602") &&
+               (has_rows(" FROM pg_ts_config WHERE oid >= 16384") || has_rows(" FROM pg_ts_dict WHERE oid >= 16384"));
+    }
+
     void define(std::string const& statement) {
         out_(statement + "\n");
         if (trial_ != nullptr) trial_->run(statement);

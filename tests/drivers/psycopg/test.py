@@ -58,6 +58,7 @@ class Driver(unittest.TestCase):
                  ("varbit", "101", "00000003 a0"), ("xid", "4294967295", "ffffffff"), ("tid", "(1,2)", "00000001 0002"),
                  ("pg_lsn", "1/A", "00000001 0000000a"), ("money", "-$0.01", "ff" * 8), ("jsonpath", "$", "01 24"),
                  ("tsvector", "'a':1A,2 'b'", "00000002 6100 0002 c001 0002 6200 0000"),
+                 ("tsquery", "!'a':*B <2> 'b'", "00000004 0204 0002 010000 6200 0201 010401 6100"),
                  ("hstore", '"a"=>NULL', "00000001 00000001 61 ffffffff"), ("citext", "Ä", "c384")]
         run = self.connection.pgconn.exec_params
         run(b'create type letters as range (subtype = text, collation = "C")', [])
