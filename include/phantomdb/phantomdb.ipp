@@ -67,6 +67,8 @@
 #include <phantomdb/functions/packed/quantities.ipp>
 #include <phantomdb/functions/packed/ranges.ipp>
 #include <phantomdb/functions/packed/row_version.ipp>
+#include <phantomdb/functions/packed/shapes.ipp>
+#include <phantomdb/functions/packed/text_search.ipp>
 #include <phantomdb/functions/packed/trigrams.ipp>
 #include <phantomdb/functions/records.ipp>
 #include <phantomdb/functions/regex/alphabet.ipp>

@@ -70,17 +70,19 @@ namespace detail {
 
 constexpr bool is_array_space(char c) { return c == ' ' || (c >= '\t' && c <= '\r'); }
 
-inline bool needs_quotes(std::string_view element) {
+constexpr char array_delimiter(type_id array) { return array == array_of(type_id::box) ? ';' : ','; }
+
+inline bool needs_quotes(std::string_view element, char delimiter) {
     if (element.empty() || is_word(element, "null")) return true;
-    return std::any_of(element.begin(), element.end(), [](char c) {
-        return c == '"' || c == '\\' || c == '{' || c == '}' || c == ',' || is_array_space(c);
+    return std::any_of(element.begin(), element.end(), [delimiter](char c) {
+        return c == '"' || c == '\\' || c == '{' || c == '}' || c == delimiter || is_array_space(c);
     });
 }
 
 /// Reads the text of an array in two passes, as PostgreSQL does: the first finds its shape and what is wrong with it.
 class array_text_reader {
 public:
-    array_text_reader(std::string_view text) : text_(text) {}
+    array_text_reader(std::string_view text, char delimiter) : text_(text), delimiter_(delimiter) {}
 
     template <class Add>
     std::vector<array_dimension> read(Add const& add) {
@@ -206,7 +208,7 @@ private:
                 items_before[level] = items[level];
                 items[level] = 1;
                 done = level == 0;
-            } else if (c == ',') {
+            } else if (c == delimiter_) {
                 if (!is(element_started, quoted_element_completed, level_completed)) unexpected(c);
                 now = now == level_completed ? level_delimited : element_delimited;
                 ++items[level - 1];
@@ -251,7 +253,7 @@ private:
             } else if (quoted) {
                 element += c;
                 kept = element.size();
-            } else if (c == '{' || c == '}' || c == ',') {
+            } else if (c == '{' || c == '}' || c == delimiter_) {
                 finish();
             } else if (!is_array_space(c)) {
                 some = true;
@@ -264,6 +266,7 @@ private:
     }
 
     std::string_view text_;
+    char delimiter_;
     std::size_t at_ = 0;
 };
 
@@ -306,7 +309,7 @@ void append_array_text(std::string& out, sql_type type, std::string_view array, 
     for (std::size_t d = shape.size(), span = 1; d-- > 0;) spans[d] = span *= static_cast<std::size_t>(shape[d].length);
     std::string text;
     for (std::size_t i = 0; i < all.size(); ++i) {
-        if (i != 0) out += ',';
+        if (i != 0) out += detail::array_delimiter(type.id);
         for (std::size_t span : spans) {
             if (i % span == 0) out += '{';
         }
@@ -315,7 +318,7 @@ void append_array_text(std::string& out, sql_type type, std::string_view array, 
         } else {
             text.clear();
             append_text(text, element, one.value, settings);
-            if (!detail::needs_quotes(text)) {
+            if (!detail::needs_quotes(text, detail::array_delimiter(type.id))) {
                 out += text;
             } else {
                 out += '"';
@@ -338,7 +341,8 @@ std::string_view parse_array_text(sql_type type, std::string_view text, arena& m
     sql_type const element = element_of(type);
     array_builder made(element.id);
     arena scratch;
-    auto const shape = detail::array_text_reader(text).read([&](std::string const* one) {
+    detail::array_text_reader reader(text, detail::array_delimiter(type.id));
+    auto const shape = reader.read([&](std::string const* one) {
         if (one == nullptr && settings.refuses_array_nulls)
             raise(errc::feature_not_supported, "NULL without quotes in an array is not supported with array_nulls off");
         made.add(one == nullptr ? nullable_datum{} : nullable_datum{parse_text(element, *one, scratch, settings)});

@@ -85,6 +85,9 @@ inline constexpr cast_rule cast_rules[] = {
     {type_id::int8, cast_context::assignment, {type_id::money}},
     {type_id::numeric, cast_context::assignment, {type_id::money}},
     {type_id::money, cast_context::assignment, {type_id::numeric}},
+    {type_id::point, cast_context::assignment, {type_id::box}},
+    {type_id::box, cast_context::explicit_only, {type_id::point, type_id::circle}},
+    {type_id::circle, cast_context::explicit_only, {type_id::point, type_id::box}},
     {type_id::hstore, cast_context::explicit_only, {type_id::json, type_id::jsonb}},
     {type_id::citext, cast_context::implicit, {type_id::text, type_id::varchar}},
 };

@@ -15,6 +15,7 @@
 #include <phantomdb/value/packed/point.hpp>
 #include <phantomdb/value/packed/range_forms.hpp>
 #include <phantomdb/value/packed/tsquery_forms.hpp>
+#include <phantomdb/value/packed/shape_forms.hpp>
 #include <phantomdb/value/packed/tsvector.hpp>
 #include <phantomdb/value/packed/zoned_time.hpp>
 
@@ -47,6 +48,8 @@ forms const& forms_of(type_id type) {
         case type_id::lquery:
         case type_id::ltxtquery: return ltree_forms;
         case type_id::point: return point_forms;
+        case type_id::box:
+        case type_id::circle: return shape_forms;
         default: PHANTOMDB_ASSERT(is_range(type) || is_multirange(type)); return range_forms;
     }
 }
@@ -128,6 +131,7 @@ datum apply_packed_modifier(datum value, sql_type type, arena& memory, bool is_e
 
 datum cast_packed(datum value, type_id from, sql_type to, arena& memory, format_settings const& settings) {
     if (from == type_id::money || to.id == type_id::money) refuse_localized(settings, localized_text::money);
+    if (is_geometric(from) && from != to.id) return memory.copy(packed::cast_shape(value.t, from, to.id));
     switch (to.id) {
         case type_id::cidr: return memory.copy(packed::ip_address::of(value.t).network().bytes());
         case type_id::macaddr: return memory.copy(packed::shortened_mac(value.t));

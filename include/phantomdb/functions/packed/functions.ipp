@@ -19,7 +19,7 @@ registry const& registered() {
     static registry const* const filled = [] {
         auto all = std::make_unique<registry>();
         for (auto add : {add_ranges, add_network, add_bits, add_quantities, add_json_path, add_points, add_tsvector,
-                         add_row_version, add_ordinary, add_operator_names, add_documents, add_collations})
+                         add_row_version, add_ordinary, add_operator_names, add_documents, add_collations, add_shapes})
             add(*all);
         for (auto add : {add_tsquery, add_text_analysis, add_text_inspection}) add(*all);
         all->adds_extensions = true;

@@ -1,8 +1,8 @@
 /// @file Defines the functions and operators of `point`. As in PostgreSQL, coordinates within a millionth count as equal.
 #pragma once
 
-#include <phantomdb/functions/packed/geometry.hpp>
 #include <phantomdb/functions/packed/registry.hpp>
+#include <phantomdb/value/packed/geometry.hpp>
 #include <phantomdb/value/packed/point.hpp>
 
 #include <cmath>

@@ -151,6 +151,7 @@ void add_bits(registry& all);
 void add_quantities(registry& all);
 void add_json_path(registry& all);
 void add_points(registry& all);
+void add_shapes(registry& all);
 void add_row_version(registry& all);
 void add_ordinary(registry& all);
 void add_operator_names(registry& all);

@@ -8,10 +8,10 @@
 #pragma once
 
 #include <phantomdb/codec/key.hpp>
-#include <phantomdb/functions/packed/geometry.hpp>
 #include <phantomdb/functions/search/class_functions.hpp>
 #include <phantomdb/functions/search/query_parts.hpp>
 #include <phantomdb/functions/search/z_order.hpp>
+#include <phantomdb/value/packed/geometry.hpp>
 
 namespace phantomdb::search {
 

@@ -75,6 +75,24 @@ node binding::row_operator(ast e) {
     return q_.add(made);
 }
 
+namespace {
+
+/// Returns the function by which `symbol` compares two boxes or two circles, or an empty name. It compares their areas
+/// within a tolerance, so the planner must not take it for an equality or an order.
+std::string area_comparison(std::string_view symbol, type_id left, type_id right) {
+    if (left == type_id::unknown) std::swap(left, right);
+    if (left != type_id::circle && (left != type_id::box || symbol == "<>")) return {};
+    if (right != left && right != type_id::unknown) return {};
+    constexpr std::string_view endings[][2] = {{"=", "_eq"},  {"<>", "_ne"}, {"<", "_lt"},
+                                               {"<=", "_le"}, {">", "_gt"},  {">=", "_ge"}};
+    for (auto const& [name, ending] : endings) {
+        if (name == symbol) return std::string(facts(left).name).append(ending);
+    }
+    return {};
+}
+
+}  // namespace
+
 /// `left symbol right`, or `symbol right` where `left` is none.
 node binding::operation(std::string_view symbol, node left, node right, std::int64_t location) {
     std::vector<node> operands;
@@ -90,6 +108,10 @@ node binding::operation(std::string_view symbol, node left, node right, std::int
             operands[i] = coerce(operands[i], {type_id::char_}, coercion::implicit);
             types[i] = type_id::char_;
         }
+    }
+    if (compares && operands.size() == 2) {
+        std::string const function = area_comparison(symbol, types[0], types[1]);
+        if (!function.empty()) return call(function, std::move(operands), location);
     }
     // Older versions concatenated a tsvector and an untyped constant as text. Newer stored text gives the constant its type.
     if (symbol == "||" && operands.size() == 2 && is_stored_text()) {

@@ -273,7 +273,7 @@ node binding::extreme_node(ast e) {
         value = must_coerce(value, made.type, coercion::implicit);
         made.nullable = made.nullable && expr(value).nullable;
     }
-    if (type_id const held = made.type.id; held == type_id::json || held == type_id::point) {
+    if (type_id const held = made.type.id; held == type_id::json || is_geometric(held)) {
         throw at(error(errc::undefined_function,
                        "could not identify a comparison function for type " + std::string(facts(held).name)),
                  e);
@@ -408,7 +408,8 @@ node binding::subscripted(node value, ast_list steps) {
     if (is_array(type(value))) return subscripts(value, steps, location_of(value));
     if (type(value) == type_id::hstore && steps.size() == 1 && !steps.front().flag("is_slice"))
         return call("fetchval", {value, subscript(steps.front()["uidx"])}, location_of(value));
-    if (type(value) == type_id::point && steps.size() == 1 && !steps.front().flag("is_slice"))
+    if ((type(value) == type_id::point || type(value) == type_id::box) && steps.size() == 1 &&
+        !steps.front().flag("is_slice"))
         return call("phantom_coordinate", {value, expression(steps.front()["uidx"])}, location_of(value));
     if (type(value) == type_id::name && steps.size() == 1 && !steps.front().flag("is_slice")) {
         return inline_expression("case when arg2 between 0 and 63 then substr(arg1::text, arg2 + 1, 1)::\"char\" end",

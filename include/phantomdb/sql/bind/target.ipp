@@ -237,7 +237,7 @@ std::vector<target_order> binding::order_by(ast_list items, std::vector<target>&
 }
 
 void binding::check_sortable(node value, std::int64_t location) {
-    if (type(value) != type_id::json && type(value) != type_id::jsonpath && type(value) != type_id::point &&
+    if (type(value) != type_id::json && type(value) != type_id::jsonpath && !is_geometric(type(value)) &&
         type(value) != type_id::lquery && type(value) != type_id::ltxtquery)
         return;
     throw at(error(errc::undefined_function, "could not identify an ordering operator for type " + shown_type(value))
@@ -246,7 +246,7 @@ void binding::check_sortable(node value, std::int64_t location) {
 }
 
 void binding::check_groupable(node value, std::int64_t location) {
-    if (type(value) != type_id::json && type(value) != type_id::jsonpath && type(value) != type_id::point &&
+    if (type(value) != type_id::json && type(value) != type_id::jsonpath && !is_geometric(type(value)) &&
         type(value) != type_id::lquery && type(value) != type_id::ltxtquery)
         return;
     throw at(error(errc::undefined_function, "could not identify an equality operator for type " + shown_type(value)),

@@ -184,8 +184,8 @@ void add_domain(system_rows& rows, schema::type_descriptor const& domain) {
     nullable_datum shown_default;
     if (!said.empty()) shown_default = nullable_datum{datum{std::string_view{said}}};
     rows.add(domain.id, domain.labels.name, domain.schema, owner_of(rows.catalog, domain), base.size,
-             base.size > 0 && base.size <= 8, "d", std::string(1, base.category), false, true, ",", 0, 0,
-             is_array(value.type.id) ? 0 : domain.id + 1, domain_in,
+             base.size > 0 && base.size <= 8, "d", std::string(1, base.category), false, true,
+             plain == type_id::box ? ";" : ",", 0, 0, is_array(value.type.id) ? 0 : domain.id + 1, domain_in,
              value_function_of(is_array(value.type.id) ? "array" : std::string(base.pg_name), "out"), value.not_null,
              over != 0 ? over : oid_of(value.type), has_modifier ? value.type.modifier + (adds_header ? 4 : 0) : -1,
              is_array(value.type.id) ? 1 : 0, base.category == 'S' ? value.collation.id : 0, shown_default,
@@ -207,7 +207,7 @@ void fill_type(system_rows& rows) {
             std::string const functions = name.starts_with('_') ? "array" : name;
             rows.add(oid, name, home, postgres_role, size, size > 0 && size <= 8,
                      pseudo ? "p" : kind_of_built_in_type(oid), std::string(1, category), preferred && element == 0,
-                     true, ",", 0, element, array, value_function_of(functions, "in"),
+                     true, type.pg_name == "box" ? ";" : ",", 0, element, array, value_function_of(functions, "in"),
                      value_function_of(functions, "out"), false, 0, -1, 0, category == 'S' ? 100 : 0, nullptr, nullptr);
         };
         type_id const element = element_of(static_cast<type_id>(i));

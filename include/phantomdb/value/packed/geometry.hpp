@@ -52,6 +52,11 @@ struct two_points {
 
 inline double point_distance(plane_point a, plane_point b) { return two_points{a, b}.distance(); }
 
+inline plane_point center_of(plane_box box) {
+    auto const [x, y] = two_points{box.high, box.low}.sum();
+    return {x / 2, y / 2};
+}
+
 inline plane_box bounds_of(plane_point point) { return {point, point}; }
 inline plane_box bounds_of(plane_box box) { return box; }
 inline plane_box bounds_of(plane_circle circle) {
