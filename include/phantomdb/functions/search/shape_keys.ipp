@@ -120,17 +120,11 @@ plane_box search_area(key_predicate const& predicate) {
     return half;
 }
 
-/// Returns a lower bound of the distance to the shapes whose corners have codes in [first, last]. Each split at the
-/// highest differing bit tightens it.
-double distance_to_codes(plane_point point, uint128 first, uint128 last, std::uint64_t extent, int splits) {
+/// Returns a lower bound of the distance to the shapes whose corners share the leading bits of both codes.
+double distance_to_codes(plane_point point, uint128 first, uint128 last, std::uint64_t extent) {
     uint128 open_bits = first ^ last;
     for (int shift = 1; shift < 128; shift *= 2) open_bits |= open_bits >> shift;
     uint128 const low = first & ~open_bits, high = first | open_bits;
-    if (splits > 0 && first < last && (first != low || last != high)) {
-        uint128 const middle = low | open_bits >> 1;
-        return std::min(distance_to_codes(point, first, middle, extent, splits - 1),
-                        distance_to_codes(point, middle + 1, last, extent, splits - 1));
-    }
     auto const gap = [&](double coordinate, std::uint64_t from, std::uint64_t to) {
         return std::max({0.0, grid::coordinate_of(from - std::min<std::uint64_t>(from, 1)) - coordinate,
                          coordinate - grid::coordinate_of(to + std::min(UINT64_MAX - to, extent + 1))});
@@ -181,9 +175,8 @@ double least_shape_distance(key_predicate const& predicate, std::string_view fir
     int const size_class = static_cast<unsigned char>(first[0]);
     if (!std::isfinite(point.x) || !std::isfinite(point.y) || size_class >= oversize_class) return 0;
     constexpr double rounding_allowance = 1 - 0x1p-44;
-    constexpr int splits = 3;
     return rounding_allowance * distance_to_codes(point, corner_code(first, 0), corner_code(last, 0xff),
-                                                  extent_of_class(predicate.column_type, size_class), splits);
+                                                  extent_of_class(predicate.column_type, size_class));
 }
 
 }  // namespace phantomdb::search
