@@ -1,7 +1,9 @@
 /// @file Defines what system tables show of indexes: pg_index, pg_opclass, and their part of pg_class and pg_attribute.
 #pragma once
 
+#include <phantomdb/catalog/extension_list.hpp>
 #include <phantomdb/catalog/index_text.hpp>
+#include <phantomdb/functions/search/key_class.hpp>
 #include <phantomdb/schema/access_methods.hpp>
 #include <phantomdb/sql/bind/collations.hpp>
 #include <phantomdb/sql/define/definition_text.hpp>
@@ -41,9 +43,11 @@ inline std::optional<std::string> index_options(schema::index_descriptor const& 
     return options.take();
 }
 
-inline std::string operator_class_name(schema::table_descriptor const& table, schema::index_key const& key) {
+inline std::string operator_class_name(schema::table_descriptor const& table, schema::index_descriptor const& index,
+                                       schema::index_key const& key) {
     if (!key.operator_class.empty()) return key.operator_class;
     type_id const type = schema::type_of_key(table, key).id;
+    if (auto const* keys = search::find_key_class(index.method_name(), {}, type)) return std::string(keys->name);
     if (is_array(type)) return "array_ops";
     if (is_range(type)) return "range_ops";
     if (is_multirange(type)) return "multirange_ops";
@@ -53,9 +57,18 @@ inline std::string operator_class_name(schema::table_descriptor const& table, sc
     return std::string(facts(type == type_id::varchar ? type_id::text : type).pg_name) + "_ops";
 }
 
-/// The operator classes that indexes and ranges use.
+/// Lists the classes of search indexes that the database and its extensions have, and other classes that are in use.
+/// All are in pg_catalog, so that pg_dump does not define them.
 inline void fill_opclass(system_rows& rows) {
     std::set<schema::object_id> seen;
+    auto const extensions = extensions_of(rows.catalog, rows.session.names().database);
+    for (search::key_class const& keys : search::key_classes()) {
+        if (!keys.extension.empty() &&
+            std::ranges::count(extensions, keys.extension, &schema::extension_descriptor::name) == 0)
+            continue;
+        schema::object_id const method = find_index_method(keys.method)->id, id = derived_id(method, keys.name);
+        if (seen.insert(id).second) rows.add(id, method, keys.name, schema::pg_catalog_id, keys.is_default);
+    }
     each_user_range(rows, [&](schema::object_id, schema::range_descriptor const& range, schema::object_id order) {
         if (seen.insert(order).second)
             rows.add(order, btree_method_id, range.operator_class(), schema::pg_catalog_id, true);
@@ -64,7 +77,7 @@ inline void fill_opclass(system_rows& rows) {
         for (auto const& index : table.indexes) {
             schema::object_id const method = method_of_index(table, index).id;
             for (auto const& key : index.keys) {
-                std::string const name = operator_class_name(table, key);
+                std::string const name = operator_class_name(table, index, key);
                 schema::object_id const id = derived_id(method, name);
                 if (seen.insert(id).second)
                     rows.add(id, method, name, schema::pg_catalog_id, key.operator_class.empty());
@@ -90,7 +103,7 @@ inline void fill_index(system_rows& rows) {
             for (auto const& key : index.keys) {
                 columns.push_back(key.column + 1);
                 collations.push_back(is_collatable(schema::type_of_key(table, key).id) ? key.collation.id : 0);
-                classes.push_back(derived_id(method_of_index(table, index).id, operator_class_name(table, key)));
+                classes.push_back(derived_id(method_of_index(table, index).id, operator_class_name(table, index, key)));
                 options.push_back((key.descending ? 1 : 0) | (key.nulls_first ? 2 : 0));
                 if (key.column < 0)
                     expressions = (expressions ? *expressions + ", " : "") + writer.expression(key.expression);
