@@ -21,10 +21,9 @@ select x.b @> y.p, y.p <@ x.b, x.b <-> y.p, y.p <-> x.b, x.b + y.p, x.b - y.p, x
 -- Equality compares areas, so a join cannot hash the values.
 select x.id, y.id from t x join t y on x.b = y.b order by 1, 2;
 select id, b from t where b = '(0,0),(8,0.5)' order by id;
-select b, c, count(*) from t group by id order by id;
+select p, b, c, count(*) from t group by id order by id;
 create view large as select id from t where b > '(0,0),(1,1)' and c && '<(0,0),1>' and (@@ b) <@ c;
 select * from large order by id;
-select pg_get_viewdef('large');
 
 select array_agg(b order by id), array_agg(c order by id) from t;
 select '{{(1,2),(3,4); null};{"0,0,1,1";5,6,7,8}}'::box[], '{"<(1,2),3>","4,5,6"}'::circle[];

@@ -128,6 +128,8 @@ void add_circles(registry& all) {
     all.add("circle", {point, real}, circle,
             [](call in) { return plane_circle{plane_point::of(in.bytes(0)), in[1].d}; });
     add_shape_cast<type_id::box, circle>(all, "circle");
+    // With a second overload, `circle('1,2,3')` is a cast of the constant, which is not read as a box.
+    all.add("circle", {circle}, circle, [](call in) { return in[0]; });
     add_shape_cast<circle, point>(all, "point center @@");
     all.add("area", {circle}, real, [](call in) { return shape_area(plane_circle::of(in.bytes(0))); });
     all.add("radius", {circle}, real, [](call in) { return plane_circle::of(in.bytes(0)).radius; });

@@ -264,9 +264,10 @@ node binding::grouped(node relation, std::vector<target>& targets, std::vector<s
             source_scopes_[static_cast<std::size_t>(part.source)] == scope_->number) {
             if (std::ranges::count(settled_by_first_row, part.source) != 0) return of_first_row(e);
             if (std::find(settled.begin(), settled.end(), part.source) != settled.end()) {
+                if (is_geometric(part.type.id)) return of_first_row(e);
                 // Values without equality are carried as their text. That of a shape may be rounded.
                 sql_type const type = part.type;
-                bool const as_text = !is_comparable(type.id) && !is_geometric(element_of(array_of(type.id)));
+                bool const as_text = !is_comparable(type.id) && !is_geometric(element_of(type.id));
                 keys.push_back(as_text ? coerce(e, {type_id::text}, coercion::explicit_) : e);
                 node const carried = reference(keys.back(), static_cast<node>(keys.size() - 1));
                 return as_text ? coerce(carried, type, coercion::explicit_) : carried;
