@@ -285,10 +285,10 @@ LTREE_OPERATORS = [
 EDGES = ["-0", 1e-9, -1e-9, 1.0000009, 1.0000011, 0.9999991, 2**38, 2**38 - 0.001, -(2**38), 1e15, -1e100]
 
 
-def coordinates(rng: Random, count: int, specials: Sequence[str] = ("NaN", "Infinity", "-Infinity")) -> str:
+def coordinates(rng: Random, count: int) -> str:
     def coordinate() -> object:
         if rng.random() < 0.15:
-            return rng.choice([*EDGES, *specials])
+            return rng.choice([*EDGES, "NaN", "Infinity", "-Infinity"])
         return rng.choice([rng.randint(0, 1), rng.randint(-3, 3), round(rng.uniform(-20, 20), 2)])
 
     return ",".join(str(coordinate()) for _ in range(count))
@@ -297,10 +297,9 @@ def coordinates(rng: Random, count: int, specials: Sequence[str] = ("NaN", "Infi
 POINT, BOX = (Type("point", lambda rng: coordinates(rng, 2)), Type("box", lambda rng: coordinates(rng, 4)))
 RADIUS = one_of([0, 1e-7, 0.5, 1, 1, 1.0000009, 2, 5, 20, 1e15, "Infinity", "NaN"])
 CIRCLE = Type("circle", lambda rng: f"{coordinates(rng, 2)},{RADIUS(rng)}")
-FINITE_POINT, FINITE_BOX = (
-    Type("point", lambda rng: coordinates(rng, 2, ())),
-    Type("box", lambda rng: coordinates(rng, 4, ())),
-)
+# PostgreSQL's distance to a box loses all its digits if a corner is very far away.
+MODEST_POINT = Type("point", lambda rng: ",".join(str(rng.randint(-80, 80) / 4) for _ in "xy"))
+MODEST_BOX = Type("box", lambda rng: f"{MODEST_POINT.text(rng)},{MODEST_POINT.text(rng)}")
 
 RANGE_SUBTYPES = {"num": "numeric", "ts": "timestamp", "tstz": "timestamptz"} | {
     name: name for name in ("int4", "int8", "date", "float8", "int2", "interval", "text")
@@ -336,7 +335,7 @@ KINDS = [
         [("<->", POINT)],
     ),
     Kind(BOX, ["gist", "spgist"], [*operators("&& @> <@ ~=", BOX), ("@>", POINT)]),
-    Kind(FINITE_BOX, ["gist"], operators("&&", BOX), [("<->", FINITE_POINT)]),
+    Kind(MODEST_BOX, ["gist"], operators("&&", BOX), [("<->", MODEST_POINT)]),
     Kind(CIRCLE, ["gist"], [*operators("&& @> <@ ~=", CIRCLE), ("@>", POINT)], [("<->", POINT)]),
     *SCALAR_KINDS,
 ]

@@ -50,7 +50,7 @@ class Scenario:
         self.other, self.other_class = rng.choice(partners)
         self.is_multicolumn = self.method != "spgist" and rng.random() < 0.4
         self.key = "(case when part < 4 then a end)" if rng.random() < 0.15 else "a"
-        self.scope = "part > 0" if rng.random() < 0.15 else ""
+        self.scope = "part <> 0" if rng.random() < 0.15 else ""
         self.create()
         self.queries()
         self.add("vacuum t")
@@ -68,9 +68,8 @@ class Scenario:
 
     def create(self) -> None:
         rng = self.rng
-        self.add(
-            f"create table t (id int, label text, part int, a {self.kind.type.name}, b {self.other.type.name}{rng.choice(PRIMARY_KEYS)})"
-        )
+        columns = f"id int, label text, part int, a {self.kind.type.name}, b {self.other.type.name}"
+        self.add(f"create table t ({columns}{rng.choice(PRIMARY_KEYS)})")
         for _ in range(2):
             self.insert(15 if self.kind in SCALAR_KINDS else rng.choice([40, 40, 200]))
         keys = [f"{self.key} {self.class_name}"]
