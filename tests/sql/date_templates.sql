@@ -35,3 +35,7 @@ select (timestamp '2024-01-01', timestamp '2024-01-05') overlaps (timestamp '202
     (date '2024-01-01', date '2024-01-05') overlaps (date '2024-01-04', date '2024-01-06');
 select (time '10:00', time '11:00') overlaps (time '12:00', interval '1 hour'), (time '12:00', interval '1 hour') overlaps (time '10:00', time '11:00'),
     (time '10:00', time '12:30') overlaps (time '12:00', interval '1 hour');
+-- A statement uses more templates than are cached, and some that are too long for the cache.
+select g, to_char(date '2024-02-28' + g, form), to_date(to_char(date '2024-02-28' + g, form), form),
+    to_char(g * interval '-1 day -61 minutes', 'DD HH24:MI FMMIth')
+from (select g, 'YYYY' || repeat('-', g % 12 * 25) || 'MM DD' form from generate_series(1, 30) g) forms order by g;

@@ -18,3 +18,5 @@ select to_char(1234.5, 'L9G999D99'), to_char(1, '9th'), to_char(12, '99TH'), to_
 select to_char(12, '99.-'), to_char(5, '9SP'), to_char(-0.1, '9.PR');
 select to_char(1, 'th');
 select to_char(1, 'S9S');
+-- A float that has too few digits for a template does not shorten it for the next row.
+select to_char(x::float4, '999999.9999'), to_char(x, '999999.9999') from (values (123456.5), (1.5), (12345.5), (2.25)) v(x);

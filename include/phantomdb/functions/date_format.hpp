@@ -2,6 +2,7 @@
 #pragma once
 
 #include <phantomdb/functions/kernel.hpp>
+#include <phantomdb/functions/template_cache.hpp>
 #include <phantomdb/value/format_settings.hpp>
 #include <phantomdb/value/interval.hpp>
 #include <phantomdb/value/locale_settings.hpp>
@@ -179,6 +180,14 @@ inline constexpr date_word date_words[] = {
     {"y", date_part::year, 1},
 };
 
+/// Returns the longest word that a nonempty text begins with, or null.
+inline date_word const* word_at_start(std::string_view text) {
+    for (auto const& word : date_words) {
+        if (word.text[0] == text[0] && text.starts_with(word.text)) return &word;
+    }
+    return nullptr;
+}
+
 inline constexpr std::string_view month_names[] = {"January",   "February", "March",    "April",
                                                    "May",       "June",     "July",     "August",
                                                    "September", "October",  "November", "December"};
@@ -200,9 +209,16 @@ struct date_item {
 struct date_template {
     std::vector<date_item> items;
     bool fixed = false;  ///< FX: no tolerance in reading
+    bool has_translated_name = false;
 
     /// Throws `feature_not_supported` for a name with the prefix TM that the session's `lc_time` would translate.
-    date_template(std::string_view text, format_settings const& settings) {
+    static std::shared_ptr<date_template const> of(std::string_view text, format_settings const& settings) {
+        auto form = cached_template<date_template>(text);
+        if (form->has_translated_name) refuse_localized(settings, localized_text::date_names);
+        return form;
+    }
+
+    explicit date_template(std::string_view text) {
         for (std::size_t at = 0; at < text.size();) {
             bool fill_mode = false;
             std::size_t begin = at;
@@ -213,18 +229,13 @@ struct date_template {
                 else break;
             }
             bool const translates = at != begin && text.substr(begin, at - begin).find("TM") != text.npos;
-            date_word const* found = nullptr;
-            for (auto const& word : date_words) {
-                if (text.substr(at, word.text.size()) == word.text &&
-                    (!found || word.text.size() > found->text.size())) {
-                    found = &word;
-                }
-            }
+            if (at >= text.size()) break;
+            date_word const* const found = word_at_start(text.substr(at));
             if (found) {
                 using enum date_part;
                 if (translates && (found->part == day_name || found->part == day_abbreviation ||
                                    found->part == month_name || found->part == month_abbreviation))
-                    refuse_localized(settings, localized_text::date_names);
+                    has_translated_name = true;
                 date_item item{found->part, text.substr(at, found->text.size()), found->digits, fill_mode, {}};
                 at += found->text.size();
                 if (phantomdb::detail::is_word(text.substr(at, 2), "th")) {
@@ -234,7 +245,6 @@ struct date_template {
                 items.push_back(item);
                 continue;
             }
-            if (at != begin && at >= text.size()) break;
             if (text[at] == '"') {
                 for (++at; at < text.size() && text[at] != '"';) {
                     if (text[at] == '\\' && at + 1 < text.size()) ++at;
@@ -289,9 +299,9 @@ private:
 
     void number(date_item const& item, std::int64_t value, int width) {
         char text[32];
-        if (value < 0) ++width;
-        int length =
-            std::snprintf(text, sizeof text, "%0*lld", item.fill_mode ? 0 : width, static_cast<long long>(value));
+        if (value < 0) out_ += '-';
+        auto const length = std::to_chars(text, text + sizeof text, std::abs(value)).ptr - text;
+        for (auto digits = length; digits < width && !item.fill_mode; ++digits) out_ += '0';
         out_.append(text, static_cast<std::size_t>(length));
         if (item.ordinal.empty()) return;
         char last = out_.back();
@@ -442,9 +452,8 @@ private:
         number(item, value, width);
     }
     void append_two(char const* before, std::int64_t value) {
-        char text[32];
-        std::snprintf(text, sizeof text, "%s%02lld", before, static_cast<long long>(value));
-        out_ += text;
+        out_ += before;
+        number({date_part::offset}, value, 2);
     }
     void roman(date_item const& item) {
         std::int64_t month = in_.month;
@@ -484,7 +493,7 @@ inline std::optional<std::string_view> timestamp_to_char(call_context& context, 
                                                          std::string_view form) {
     if (form.empty() || !is_finite_timestamp(local)) return std::nullopt;
     auto fields = detail::fields_of_local(local);
-    return context.memory.copy(detail::date_printer(fields).print(detail::date_template(form, context.settings)));
+    return context.memory.copy(detail::date_printer(fields).print(*detail::date_template::of(form, context.settings)));
 }
 inline std::optional<std::string_view> timestamptz_to_char(call_context& context, std::int64_t instant,
                                                            std::string_view form) {
@@ -494,7 +503,7 @@ inline std::optional<std::string_view> timestamptz_to_char(call_context& context
     fields.has_zone = true;
     fields.seconds_east = offset.seconds_east;
     fields.zone = offset.abbreviation;
-    return context.memory.copy(detail::date_printer(fields).print(detail::date_template(form, context.settings)));
+    return context.memory.copy(detail::date_printer(fields).print(*detail::date_template::of(form, context.settings)));
 }
 inline std::optional<std::string_view> interval_to_char(call_context& context, interval span, std::string_view form) {
     if (form.empty()) return std::nullopt;
@@ -509,7 +518,7 @@ inline std::optional<std::string_view> interval_to_char(call_context& context, i
     fields.microsecond = span.microseconds % microseconds_per_second;
     fields.day_of_year = span.months * std::int64_t{30} + span.days;
     fields.days = days_from_civil({fields.year, 1, 1}) + 30 * fields.month + fields.day - 1;
-    return context.memory.copy(detail::date_printer(fields).print(detail::date_template(form, context.settings)));
+    return context.memory.copy(detail::date_printer(fields).print(*detail::date_template::of(form, context.settings)));
 }
 
 }  // namespace phantomdb::exec::functions

@@ -403,16 +403,16 @@ private:
 }  // namespace detail
 
 inline std::int64_t to_date_formatted(call_context& context, std::string_view text, std::string_view form_text) {
-    detail::date_template form(form_text, context.settings);
-    std::int64_t days = detail::date_reader(text, form).read().days;
+    auto const form = detail::date_template::of(form_text, context.settings);
+    std::int64_t days = detail::date_reader(text, *form).read().days;
     if (!is_valid_date(days)) {
         throw error(errc::datetime_field_overflow, "date out of range: \"" + std::string(text) + "\"");
     }
     return days;
 }
 inline std::int64_t to_timestamp_formatted(call_context& context, std::string_view text, std::string_view form_text) {
-    detail::date_template form(form_text, context.settings);
-    auto read = detail::date_reader(text, form).read();
+    auto const form = detail::date_template::of(form_text, context.settings);
+    auto read = detail::date_reader(text, *form).read();
     int128 local = int128{read.days} * microseconds_per_day + read.time;
     if (local < temporal_limits::timestamp_first || local >= temporal_limits::timestamp_end)
         throw_timestamp_out_of_range();

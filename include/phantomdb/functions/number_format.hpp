@@ -6,6 +6,7 @@
 
 #include <phantomdb/functions/arithmetic.hpp>
 #include <phantomdb/functions/kernel.hpp>
+#include <phantomdb/functions/template_cache.hpp>
 #include <phantomdb/value/locale_settings.hpp>
 #include <phantomdb/value/numeric_text.hpp>
 #include <phantomdb/value/utf8.hpp>
@@ -29,14 +30,15 @@ public:
     }
 
     /// Throws `feature_not_supported` if the template has a pattern that the session's locales would change.
-    static void check_locale(std::string_view text, format_settings const& settings) {
-        if (settings.localized == 0) return;
-        number_template const form(text);
-        if (form.has_local_point_) refuse_localized(settings, localized_text::separators);
-        for (item const& one : form.items_) {
+    static std::shared_ptr<number_template const> of(std::string_view text, format_settings const& settings) {
+        auto form = cached_template<number_template>(text);
+        if (settings.localized == 0) return form;
+        if (form->has_local_point_) refuse_localized(settings, localized_text::separators);
+        for (item const& one : form->items_) {
             if (one.kind == item_kind::group) refuse_localized(settings, localized_text::separators);
             if (one.kind == item_kind::currency) refuse_localized(settings, localized_text::currency_symbol);
         }
+        return form;
     }
 
     bool is_roman() const { return roman_; }
@@ -508,8 +510,7 @@ inline std::string scientific(numeric n, int digits) {
     return to_text(exact::round(mantissa, digits, memory)) + ending;
 }
 
-inline std::string print_numeric(numeric value, std::string_view form_text) {
-    number_template form(form_text);
+inline std::string print_numeric(numeric value, number_template const& form) {
     if (form.is_roman()) return roman_number(to_integer(value, type_id::int4), form.roman_lower_, form.fills());
     bool negative = value.is_negative();
     if (form.is_scientific()) {
@@ -525,8 +526,7 @@ inline std::string print_numeric(numeric value, std::string_view form_text) {
 }
 
 template <int Digits>
-std::string print_double(double value, std::string_view form_text) {
-    number_template form(form_text);
+std::string print_double(double value, number_template form) {
     if (form.is_roman()) {
         bool small = std::fabs(value) < 100000;
         return roman_number(small ? static_cast<std::int64_t>(std::rint(value)) : 0, form.roman_lower_, form.fills());
@@ -552,32 +552,29 @@ std::string print_double(double value, std::string_view form_text) {
 }  // namespace detail
 
 inline std::string_view numeric_to_char(call_context& context, numeric value, std::string_view form) {
-    detail::number_template::check_locale(form, context.settings);
-    return context.memory.copy(detail::print_numeric(value, form));
+    return context.memory.copy(detail::print_numeric(value, *detail::number_template::of(form, context.settings)));
 }
 namespace detail {
 /// Digits added by V must not overflow the type.
 template <class Int>
 std::string_view integer_to_char(call_context& context, std::int64_t value, std::string_view form) {
+    auto const parsed = number_template::of(form, context.settings);
     std::int64_t shifted = value;
-    for (int i = number_template(form).shift(); i > 0; --i) shifted = integers<Int>::multiply(shifted, 10);
-    return numeric_to_char(context, numeric::from(value), form);
+    for (int i = parsed->shift(); i > 0; --i) shifted = integers<Int>::multiply(shifted, 10);
+    return context.memory.copy(print_numeric(numeric::from(value), *parsed));
 }
 }  // namespace detail
 inline constexpr auto int4_to_char = &detail::integer_to_char<std::int32_t>;
 inline constexpr auto int8_to_char = &detail::integer_to_char<std::int64_t>;
 inline std::string_view float8_to_char(call_context& context, double value, std::string_view form) {
-    detail::number_template::check_locale(form, context.settings);
-    return context.memory.copy(detail::print_double<15>(value, form));
+    return context.memory.copy(detail::print_double<15>(value, *detail::number_template::of(form, context.settings)));
 }
 inline std::string_view float4_to_char(call_context& context, double value, std::string_view form) {
-    detail::number_template::check_locale(form, context.settings);
-    return context.memory.copy(detail::print_double<6>(value, form));
+    return context.memory.copy(detail::print_double<6>(value, *detail::number_template::of(form, context.settings)));
 }
 inline std::optional<numeric> to_number(call_context& context, std::string_view text, std::string_view form) {
     if (form.empty()) return std::nullopt;
-    detail::number_template::check_locale(form, context.settings);
-    return detail::number_template(form).read_number(text, context.memory);
+    return detail::number_template::of(form, context.settings)->read_number(text, context.memory);
 }
 
 }  // namespace phantomdb::exec::functions
