@@ -91,6 +91,9 @@ TEST_CASE("windows have frames, shifts and filters") {
                pdb::over(pdb::filter(pdb::count(), day > 5), by_id));
     CHECK(text_of(db.run<rows>("back"_arg = 1)) == "5,0,0 12,5,1 14,0,2 9,0,2 11,7,3");
     CHECK(state_of([&] { db.run<rows>("back"_arg = -1); }) == "22013");
+    auto longer = filled();
+    longer.insert(std::vector<order>{{15, 4, 1, {}}, {16, 4, 3, {}}, {17, 4, 4, {}}});
+    CHECK(text_of(longer.run<rows>("back"_arg = 4)) == "5,0,0 12,5,1 19,0,2 21,0,2 30,7,3 26,0,3 22,1,3 19,3,3");
     static constexpr auto nearby = from<orders> | by_id |
                                    select(pdb::over(pdb::count(), order_by(pdb::desc(day)),
                                                     pdb::range_between(pdb::preceding("days"_arg), pdb::current_row)));

@@ -29,14 +29,66 @@ std::size_t row_at(array_view<window_entry> part, window_entry const& current, s
     return static_cast<std::size_t>(std::partition_point(part.begin(), part.end(), before) - part.begin());
 }
 
+/// Computes an aggregate over successive frames of one partition. It borrows its arguments.
+class sliding_aggregate {
+public:
+    sliding_aggregate(call_context const& call, array_view<window_entry> entries,
+                      window_partition::accumulator const& states)
+        : call_(call), entries_(entries), states_(states) {
+        states_.restart(back);
+    }
+
+    nullable_datum over(std::size_t start, std::size_t end) {
+        if (start < first_ || start > middle_ || end < end_) rebuild(start, end);
+        for (; end_ < end; ++end_) add(back, end_);
+        if (start == middle_) return states_.finish(back);
+        states_.restart(result);
+        states_.merge(result, suffix(start));
+        states_.merge(result, back);
+        return states_.finish(result);
+    }
+
+private:
+    static constexpr std::size_t back = 0, result = 1;  ///< These number the states that precede the suffixes.
+    static constexpr std::size_t short_frame = 4, rows_between_checks = 4096;
+
+    /// Returns the number of the state that holds the entries from `position` up to `middle_`.
+    std::size_t suffix(std::size_t position) const { return result + (middle_ - position); }
+
+    void rebuild(std::size_t start, std::size_t end) {
+        states_.restart(back);
+        first_ = middle_ = end_ = start;
+        if (!states_.may_merge || end - start <= short_frame) return;
+        states_.restart(result);
+        middle_ = end_ = end;
+        for (std::size_t position = end; position-- > start;) {
+            states_.restart(suffix(position));
+            add(suffix(position), position);
+            if (position + 1 < end) states_.merge(suffix(position), suffix(position + 1));
+        }
+    }
+
+    void add(std::size_t state, std::size_t position) {
+        if (++added_ % rows_between_checks == 0) call_.check_cancelled();
+        states_.add(state, entries_[position].row);
+    }
+
+    call_context const& call_;
+    array_view<window_entry> entries_;
+    window_partition::accumulator const& states_;
+    std::size_t first_ = 0, middle_ = 0, end_ = 0;  ///< The front part begins at `first_`, the back part at `middle_`.
+    std::size_t added_ = 0;
+};
+
 }  // namespace
 
 void sort_window_entries(call_context const& call, std::vector<window_entry>& entries) {
-    interruptible_sort(call, entries.begin(), entries.end(), [](window_entry const& a, window_entry const& b) {
+    auto const precedes = [](window_entry const& a, window_entry const& b) {
         if (int const order = a.partition.compare(b.partition); order != 0) return order < 0;
         if (int const order = a.order.compare(b.order); order != 0) return order < 0;
         return a.row < b.row;
-    });
+    };
+    if (!std::ranges::is_sorted(entries, precedes)) interruptible_sort(call, entries.begin(), entries.end(), precedes);
 }
 
 array_view<window_entry> partition_at(array_view<window_entry> entries, std::size_t first) {
@@ -186,36 +238,22 @@ void window_partition::compute(query::window_function function, std::size_t argu
     }
 }
 
-void window_partition::aggregate(call_context const& call, accumulator const& state,
+void window_partition::aggregate(call_context const& call, accumulator const& states,
                                  std::vector<nullable_datum>& out) const {
     out.assign(entries_.size(), {});
-    constexpr std::size_t rows_between_looks = 4096;
-    std::size_t added = 0;
-    std::size_t from = 0, to = 0;  // what `state` holds
+    sliding_aggregate sliding(call, entries_, states);
     for (std::size_t i = 0; i < entries_.size(); ++i) {
-        if (exclusion_ != query::frame_exclusion::no_others) {
-            call.check_cancelled();
-            state.restart();
-            for (auto const& [first, last] : runs(i)) {
-                for (std::size_t row = first; row < last; ++row) state.add(entries_[row].row);
-            }
-            out[i] = state.finish();
+        call.check_cancelled();
+        if (exclusion_ == query::frame_exclusion::no_others) {
+            bool const is_same = i != 0 && start_[i] == start_[i - 1] && end_[i] == end_[i - 1];
+            out[i] = is_same ? out[i - 1] : sliding.over(start_[i], end_[i]);
             continue;
         }
-        bool same = i != 0 && start_[i] == start_[i - 1] && end_[i] == end_[i - 1];
-        if (same) {
-            out[i] = out[i - 1];
-            continue;
+        states.restart(0);
+        for (auto const& [first, last] : runs(i)) {
+            for (std::size_t row = first; row < last; ++row) states.add(0, entries_[row].row);
         }
-        if (start_[i] != from || end_[i] < to) {
-            state.restart();
-            from = to = start_[i];
-        }
-        for (; to < end_[i]; ++to) {
-            if (++added % rows_between_looks == 0) call.check_cancelled();
-            state.add(entries_[to].row);
-        }
-        out[i] = state.finish();
+        out[i] = states.finish(0);
     }
 }
 

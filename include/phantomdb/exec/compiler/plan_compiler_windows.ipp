@@ -40,7 +40,10 @@ compiled plan_compiler::windowed(node number) {
         query::expression const& x = q_.expressions[static_cast<std::size_t>(e)];
         window_call call;
         call.function = x.window;
-        if (x.window == query::window_function::no_function) call.aggregate.kernel = &aggregate_kernel_of(x.aggregate);
+        if (x.window == query::window_function::no_function) {
+            call.aggregate.kernel = &aggregate_kernel_of(x.aggregate);
+            call.may_merge = merges_exactly(x.aggregate);
+        }
         call.arguments = row_of(q_.list(x.arguments), child.layout);
         call.argument_types = types_of(q_.list(x.arguments));
         call.filtered = x.filter != none;

@@ -41,19 +41,29 @@ struct typed_window_call {
                 e.window, width, [&](std::size_t row, std::size_t k) { return arguments[row * width + k]; }, results);
         } else {
             using function = typed_aggregate<Scope, E>;
-            typename function::state state{};
-            auto const restart = [&] { state = typename function::state{}; };
-            auto const add_row = [&](std::size_t row) {
+            using state_type = typename function::state;
+            constexpr bool may_merge = merges_exactly(e.aggregate) && !is_compiled(e.aggregate);
+            std::vector<state_type> states;
+            auto const restart = [&](std::size_t state) {
+                if (state == states.size()) states.emplace_back();
+                else states[state] = state_type{};
+            };
+            auto const merge = [&]([[maybe_unused]] std::size_t into, [[maybe_unused]] std::size_t from) {
+                if constexpr (may_merge) function::definition::merge(states[into], states[from]);
+            };
+            auto const add_row = [&](std::size_t state, std::size_t row) {
                 if (e.filter != none && !is_counted[row]) return;
                 [&]<std::size_t... I>(std::index_sequence<I...>) {
                     function::add_values(
-                        call, state,
+                        call, states[state],
                         from_nullable_datum<physical_type<expression_at<Scope, argument_at<Scope, E, I>>.type.id>>(
                             arguments[row * width + I])...);
                 }(std::make_index_sequence<width>{});
             };
-            auto const finish = [&] { return to_nullable_datum(copied(call.memory, function::finish(call, state))); };
-            partition.aggregate(call, {restart, add_row, finish}, results);
+            auto const finish = [&](std::size_t state) {
+                return to_nullable_datum(copied(call.memory, function::finish(call, states[state])));
+            };
+            partition.aggregate(call, {restart, add_row, merge, finish, may_merge}, results);
         }
     }
 };

@@ -2,6 +2,7 @@
 /// exec/window_partition.hpp has the algorithm.
 #pragma once
 
+#include <phantomdb/base/assert.hpp>
 #include <phantomdb/exec/vector/chunk_aggregates.hpp>
 #include <phantomdb/exec/vector/chunk_flow.hpp>
 #include <phantomdb/exec/window_partition.hpp>
@@ -22,6 +23,7 @@ struct window_call {
     std::vector<sql_type> argument_types;
     conjunction filter;
     bool filtered = false;
+    bool may_merge = false;  ///< See `merges_exactly`.
     sql_type result{};
 };
 
@@ -37,6 +39,38 @@ struct window_bound {
         one.count = 1;
         return checked_frame_offset(cell_at(count->evaluate(context, one), 0), end);
     }
+};
+
+/// Owns the numbered states of one aggregate. Adding a state moves the others, which `aggregate_kernel` allows.
+class window_states {
+public:
+    explicit window_states(aggregate_kernel const& functions)
+        : kernel_(functions), stride_((functions.size + sizeof(block) - 1) / sizeof(block)) {
+        PHANTOMDB_ASSERT(functions.alignment <= alignof(block));
+    }
+    window_states(window_states const&) = delete;
+    window_states& operator=(window_states const&) = delete;
+    ~window_states() {
+        for (std::size_t state = 0; kernel_.destroy != nullptr && state < count_; ++state) kernel_.destroy(at(state));
+    }
+
+    std::byte* at(std::size_t state) { return reinterpret_cast<std::byte*>(blocks_.data() + state * stride_); }
+
+    void restart(std::size_t state) {
+        if (state == count_) blocks_.resize((count_ + 1) * stride_);
+        else if (kernel_.destroy != nullptr) kernel_.destroy(at(state));
+        kernel_.init(at(state));
+        count_ = std::max(count_, state + 1);
+    }
+
+private:
+    struct alignas(16) block {
+        std::byte bytes[16];
+    };
+
+    aggregate_kernel const& kernel_;
+    std::size_t stride_, count_ = 0;
+    std::vector<block> blocks_;
 };
 
 struct window_rows {
@@ -141,42 +175,26 @@ private:
                           std::vector<bool> const& counted, window_partition const& part,
                           std::vector<nullable_datum>& out) {
         aggregate_kernel const& functions = *call.aggregate.kernel;
-        std::size_t room = (functions.size + 15) / 16 * 16;
-        struct holder {
-            aggregate_kernel const& of;
-            std::byte* bytes;
-            explicit holder(aggregate_kernel const& k, std::size_t size)
-                : of(k), bytes(static_cast<std::byte*>(::operator new(size, detail::state_alignment))) {
-                of.init(bytes);
-            }
-            holder(holder const&) = delete;
-            holder& operator=(holder const&) = delete;
-            ~holder() {
-                if (of.destroy != nullptr) of.destroy(bytes);
-                ::operator delete(bytes, detail::state_alignment);
-            }
-            void restart() {
-                if (of.destroy != nullptr) of.destroy(bytes);
-                of.init(bytes);
-            }
-        } state(functions, room);
-
+        window_states states(functions);
         std::size_t width = arguments.types().size();
         std::vector<nullable_datum> cells(width);
         std::vector<std::uint8_t> nulls(width);
         std::vector<kernel_input> inputs(width);
-        auto const add = [&](std::size_t row) {
+        auto const add = [&](std::size_t state, std::size_t row) {
             if (!counted[row]) return;
             for (std::size_t k = 0; k < width; ++k) {
                 cells[k] = arguments.at(row, k);
                 nulls[k] = cells[k].null;
                 inputs[k] = {&cells[k].value, &nulls[k], 0, arguments.types()[k]};
             }
-            functions.add(context.call, {inputs, nullptr, 1, state.bytes, room, nullptr});
+            functions.add(context.call, {inputs, nullptr, 1, states.at(state), 0, nullptr});
         };
-        auto const restart = [&] { state.restart(); };
-        auto const finish = [&] { return functions.finish(context.call, state.bytes); };
-        part.aggregate(context.call, {restart, add, finish}, out);
+        auto const restart = [&](std::size_t state) { states.restart(state); };
+        auto const merge = [&](std::size_t into, std::size_t from) {
+            functions.merge(states.at(into), states.at(from));
+        };
+        auto const finish = [&](std::size_t state) { return functions.finish(context.call, states.at(state)); };
+        part.aggregate(context.call, {restart, add, merge, finish, call.may_merge}, out);
     }
 };
 
