@@ -1,0 +1,1 @@
+"""Measures indexes and text search beside PostgreSQL."""
