@@ -8,6 +8,7 @@
 #include <phantomdb/plan/access_path.hpp>
 #include <phantomdb/plan/expression_facts.hpp>
 #include <phantomdb/plan/facts.hpp>
+#include <phantomdb/plan/traced_predicates.hpp>
 
 namespace phantomdb::plan {
 
@@ -55,16 +56,8 @@ public:
             if (static_cast<std::size_t>(column) < table->distinct.size()) return table->distinct[column];
             return table->values == nullptr ? 0 : table->values->distinct(static_cast<std::int16_t>(column));
         }
-        node const home = definition(source);
-        double const rows = source_rows_[source];
-        if (home == none) return rows;
-        relation const& r = q.relations[home];
-        bool const computes = r.kind == relation_kind::project || r.kind == relation_kind::aggregate;
-        if (!computes || column >= r.expressions.count) return rows;
-        // Only columns are followed: expressions over expressions can double the work at each level.
-        expression const& input = q.expressions[without_relabels(q, q.lists[r.expressions.first + column])];
-        double const values = input.kind == expression_kind::column ? distinct(input.source, input.column) : 0;
-        return values > 0 && (rows == 0 || values < rows) ? values : rows;
+        int steps_left = 100;  // CTEs that read each other can double the work at each level.
+        return derived_distinct(source, column, steps_left);
     }
 
     /// Distinct combinations of the values of expressions. Columns of one table are asked about together, as they often depend on each other.
@@ -75,7 +68,7 @@ public:
         for (node key : keys) {
             expression const& e = q.expressions[without_relabels(q, key)];
             table_facts const* const table = e.kind == expression_kind::column ? table_of(e.source) : nullptr;
-            if (table == nullptr) {
+            if (e.kind != expression_kind::column || (table == nullptr && source_rows_[e.source] == 0)) {
                 all *= distinct(key) > 0 ? distinct(key) : unknown_values;
                 continue;
             }
@@ -89,9 +82,9 @@ public:
                 if (!q.is_row_key(c)) columns.push_back(static_cast<std::int16_t>(c.column));
                 product *= distinct(other) > 0 ? distinct(other) : unknown_values;
             }
-            bool const asks = columns.size() > 1 && table->values != nullptr;
+            bool const asks = columns.size() > 1 && table != nullptr && table->values != nullptr;
             double const known = asks ? table->values->distinct_together(columns) : 0;
-            all *= lesser(known > 0 ? known : product, rows_of(*table));
+            all *= lesser(known > 0 ? known : product, table != nullptr ? rows_of(*table) : source_rows_[e.source]);
         }
         return lesser(all, 1e30);
     }
@@ -155,7 +148,65 @@ public:
         return (known > 0 ? known : 1) * guessed_share(source, guessed);
     }
 
+    /// Returns the selectivity of conjuncts on `reader`, a relation that reads a CTE whose body has been planned.
+    constexpr double share_of_common_table(node reader, array_view<node> conjuncts) const {
+        constexpr std::size_t most_expressions = 10'000;  // The tracer copies them.
+        predicate_tracer::predicates predicates;
+        double guess = 1;
+        for (node const c : conjuncts) {
+            predicates.push_back({c, share(c)});
+            guess *= predicates.back().guess;
+        }
+        if (std::is_constant_evaluated() || q.expressions.size() > most_expressions) return guess;
+        return predicate_tracer(q, tables_, source_rows_).selectivity(reader, predicates);
+    }
+
+    /// Returns whether a relation is a table whose statistics can estimate all the conjuncts.
+    constexpr bool has_statistics_for(node number, array_view<node> conjuncts) const {
+        relation const& r = q.relations[number];
+        if (r.kind != relation_kind::table) return false;
+        for (node const c : conjuncts) {
+            if (!uses(q, c).within(source_set(r.source)) || !is_movable(q, c)) return false;
+        }
+        value_facts const* const values = tables_[r.table].values;
+        return conjuncts.empty() || (values != nullptr && values->share(q, r.source, conjuncts) > 0);
+    }
+
 private:
+    /// Follows a column to the tables that it comes from. It has no more values than any source on the way has rows.
+    constexpr double derived_distinct(node source, node column, int& steps_left) const {
+        node const home = definition(source);
+        double const rows = source_rows_[source];
+        if (home == none || --steps_left < 0) return rows;
+        relation const& r = q.relations[home];
+        if (r.kind == relation_kind::table) return distinct(source, column);
+        double values = 0;
+        if (r.kind == relation_kind::set_operation && r.set == query::set_kind::union_) {
+            values = united_distinct(r, column, steps_left);
+        } else if (r.kind == relation_kind::set_operation || r.kind == relation_kind::common) {
+            values = derived_distinct(result_source(q, r.left), column, steps_left);
+        } else if ((r.kind == relation_kind::project || r.kind == relation_kind::aggregate) &&
+                   column < r.expressions.count) {
+            node input = q.lists[r.expressions.first + column];
+            while (q.expressions[input].kind == expression_kind::cast)
+                input = q.lists[q.expressions[input].arguments.first];
+            expression const& e = q.expressions[input];
+            if (e.kind == expression_kind::column) values = derived_distinct(e.source, e.column, steps_left);
+            if (e.kind == expression_kind::literal || e.kind == expression_kind::parameter) values = 1;
+        }
+        return values > 0 && (rows == 0 || values < rows) ? values : rows;
+    }
+
+    /// Keys and constant labels mostly differ between the branches. A value that repeats in one is likely in both.
+    constexpr double united_distinct(relation const& r, node column, int& steps_left) const {
+        node const left = result_source(q, r.left), right = result_source(q, r.right);
+        double const in_left = derived_distinct(left, column, steps_left);
+        double const in_right = derived_distinct(right, column, steps_left);
+        double const fewer = lesser(in_left, in_right), rows = source_rows_[in_left < in_right ? left : right];
+        if (fewer <= 0) return 0;
+        return larger(in_left, in_right) + (fewer <= 1 ? 1 : fewer * fewer / larger(rows, fewer));
+    }
+
     /// Returns a number: under -fsanitize=undefined, g++ cannot compare a constant's address with null.
     constexpr node definition(node source) const {
         node const home = q.sources[source].relation;

@@ -112,6 +112,19 @@ public:
         return is_within(edge.leaves, left | right) && !is_within(edge.leaves, left) &&
                (!is_within(edge.leaves, right) || kind_of(right) != join_kind::inner);
     }
+    /// Returns the leaves that can be added to `set` one at a time, each by an inner join on an equality.
+    constexpr leaf_set reachable_by_keys(leaf_set set) const {
+        for (leaf_set before = 0; set != before;) {
+            before = set;
+            for (join_edge const& edge : edges) {
+                if ((edge.leaves & set) == 0 || edge.keys[0] == none || std::popcount(edge.leaves) != 2) continue;
+                if (kind_of(edge.sides[0]) == join_kind::inner && kind_of(edge.sides[1]) == join_kind::inner &&
+                    edge.owner == 0)
+                    set |= edge.leaves;
+            }
+        }
+        return set;
+    }
 
 private:
     struct pooled_conjunct {

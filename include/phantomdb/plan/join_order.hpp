@@ -97,6 +97,7 @@ private:
     struct meeting {
         bool has_key = false;
         bool only_keys = true;
+        double key_share = 1;                    ///< The most selective key keeps this fraction of the pairs.
         double other_share = 1, other_cost = 0;  ///< of the edges that are no keys
         double key_cost = 0;                     ///< of subqueries in keys, for all rows of their side
     };
@@ -192,14 +193,13 @@ private:
         if (left == none || right == none || graph_.kind_of(a) != join_kind::inner) return false;
         bool const is_attached = graph_.kind_of(b) != join_kind::inner;
         if (is_attached && !is_within(graph_.leaves[first_of(b)].required, a)) return false;
-        node both = find(a | b);
-        if (both == none) both = add({a | b, sizes_.rows(a | b)});
         meeting edges;
         for (std::size_t i = 0; i < graph_.edges.size(); ++i) {
             join_edge const& edge = graph_.edges[i];
             if (!graph_.is_due(edge, a, b)) continue;
             if (edge.is_key(a, b) && (!is_attached || edge.owner != 0)) {
                 edges.has_key = true;
+                edges.key_share = lesser(edges.key_share, sizes_.share(i));
                 if (edge.subquery_side != 0)
                     edges.key_cost += edge_costs_[i] * entries_[is_within(edge.subquery_side, a) ? left : right].rows;
             } else {
@@ -208,18 +208,38 @@ private:
                 edges.other_cost += edge_costs_[i];
             }
         }
+        if (!edges.has_key && !is_attached && is_risky_product(a, b)) return false;
+        node both = find(a | b);
+        if (both == none) both = add({a | b, sizes_.rows(a | b)});
         try_methods(entries_[left], entries_[right], edges, entries_[both]);
         if (!is_attached) try_methods(entries_[right], entries_[left], edges, entries_[both]);
         return true;
+    }
+
+    /// Returns whether joining two sets that share no key would pair all their rows on the strength of a guess, although
+    /// another order joins them by keys. Such sets meet here because a predicate like `a.x < b.x + c.x` names both.
+    constexpr bool is_risky_product(leaf_set a, leaf_set b) const {
+        return !has_lookup(a, b) && !has_lookup(b, a) && (graph_.reachable_by_keys(a) & b) != 0 &&
+               sizes_.is_guessed(a | b);
+    }
+
+    constexpr bool has_lookup(leaf_set from, leaf_set into) const {
+        return holds_for_any(lookups_of(into), [&](lookup_price const& way) { return is_within(way.bound_by, from); });
+    }
+
+    /// Returns how many pairs of an inner join have equal keys, and so reach its other predicates.
+    static constexpr double pairs_tested(double all_pairs, double result_rows, meeting const& edges) {
+        if (!edges.has_key) return all_pairs;
+        // A result of one row may have been rounded up from far less, which the division would magnify.
+        double const most = result_rows > 1 ? all_pairs : larger(all_pairs * edges.key_share, 1);
+        return lesser(result_rows / larger(edges.other_share, 1e-9), most);
     }
 
     constexpr void try_methods(entry const& left, entry const& right, meeting const& edges, entry& both) const {
         join_kind const kind = graph_.kind_of(right.set);
         bool const tests = kind == join_kind::semi || kind == join_kind::anti;
         double const pairs = kind != join_kind::inner ? left.rows * sizes_.partners(first_of(right.set))
-                             : !edges.has_key
-                                 ? left.rows * right.rows
-                                 : lesser(both.rows / larger(edges.other_share, 1e-9), left.rows * right.rows);
+                                                      : pairs_tested(left.rows * right.rows, both.rows, edges);
         double const pairing = tests && edges.only_keys ? 0 : pairs * (costs::joined_row + edges.other_cost);
 
         double const risk = right.cheapest.risk + (sizes_.corrections().empty() ? 0 : both.rows * risk_per_row);

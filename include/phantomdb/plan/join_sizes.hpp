@@ -60,6 +60,15 @@ public:
         return lesser(larger(rows, 1), 1e30);
     }
 
+    /// Returns whether the rows of some leaf in `set` do not come directly from the statistics of a table.
+    constexpr bool is_guessed(leaf_set set) const {
+        for (; set != 0; set &= set - 1) {
+            join_leaf const& leaf = graph_.leaves[first_of(set)];
+            if (!estimate_.has_statistics_for(leaf.relation, leaf.filters)) return true;
+        }
+        return false;
+    }
+
     /// Share of pairs that an edge lets through.
     constexpr double share(std::size_t edge) const { return edges_[edge].share; }
     /// Rows of an attached leaf that have the keys of one left row.

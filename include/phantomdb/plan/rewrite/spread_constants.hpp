@@ -135,6 +135,10 @@ private:
     }
 
     constexpr void add_equality(node a, node b, nodes& into) {
+        if (expr(a).type.id == type_id::varchar) {  // This type uses the operators of text.
+            a = operation(expression_kind::cast, {a}, {type_id::text});
+            b = operation(expression_kind::cast, {b}, {type_id::text});
+        }
         auto const equals = query::find_operator("=", expr(a).type.id, expr(b).type.id);
         if (equals) into.push_back(compared(equals.id, a, b));
     }
