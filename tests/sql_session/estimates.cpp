@@ -53,6 +53,67 @@ TEST_CASE("estimates are near the truth") {
     CHECK(on.expected_where("a = 0 and b = 1") < 10);
 }
 
+TEST_CASE("statistics pass through CTEs, unions, groups and casts") {
+    orders on;
+    for (std::string const query :
+         {"(table t) select * from c where status = 'open'", "(table t) select * from c where a = 0 and b = 0",
+          "(select * from t where lot < 200) select * from c where lot between 50 and 149",
+          "(select status::varchar(9) s from t) select * from c where s = 'done'",
+          "(select a from t union all select lot from t where id < 9000) select * from c where a > 13",
+          "(select 'x' tag from t union all select 'y' from t) select * from c where tag = 'x'",
+          "(select day, count(*) from t group by 1) select * from c where day < '2020-02-01'",
+          "(select status, count(*) from t group by 1) select * from c where status = 'done'",
+          "(select t.status from t join t u on u.id = t.lot) select * from c where status = 'open'",
+          "(select a::text from t union all select b::text from t) select a from c group by a",
+          "(select a::varchar from t where id <= 320) select 1 from c x join c y using (a)"}) {
+        INFO(query);
+        std::string const statement = "with c as materialized " + query;
+        double const truth = std::stod(on.rows("select count(*) from (" + statement + ") s"));
+        CHECK(on.expected(statement) < 1.5 * truth);
+        CHECK(on.expected(statement) > truth / 1.5);
+    }
+    std::string chain = "with c0 as (select a from t)";
+    for (int i = 0; i < 30; ++i) {
+        std::string const previous = "table c" + std::to_string(i);
+        chain += ", c" + std::to_string(i + 1) + " as (" + previous + " union all " + previous + ")";
+    }
+    CHECK(on.expected(chain + " select * from c30 where a = 1") >= 1);
+}
+
+TEST_CASE("plans do not rely on estimates of one row") {
+    orders on;
+    auto const has = [&](std::string const& query, std::string const& text) {
+        std::string const plan = on.rows("explain " + query);
+        UNSCOPED_INFO(plan);
+        REQUIRE(plan.find("rows=") != std::string::npos);
+        return plan.find(text) != std::string::npos;
+    };
+    // Each reader is estimated at one row, and has 2,000.
+    CHECK_FALSE(
+        has("with c as (select lot, count(*) k, sum(a) s from t group by 1) select 1 from c w, c x, c y, c z "
+            "where w.lot = x.lot + 1 and w.lot = y.lot + 2 and w.lot = z.lot + 3 and w.s + x.s > y.s + z.s "
+            "and x.k = 20 and y.k = 20 and z.k = 20",
+            "Nested Loop"));
+    // As in TPC-H Q19, the OR is estimated to leave far less than one row. That does not make lookups more expensive.
+    CHECK(
+        has("select 1 from t p, t l where p.id = l.n and ((p.lot = 1 and p.a = 5 and l.a + 1 = 3) "
+            "or (p.lot = 7 and p.a = 6 and l.a + 1 = 5))",
+            "t_n_idx"));
+}
+
+TEST_CASE("a shared CTE computes only the rows that some reader needs") {
+    orders on;
+    std::string const query =
+        "(select n, sum(a) s from t group by n) select * from c x, c y where x.n = 2 and x.s > 0 and y.n = 4";
+    CHECK(on.rows("explain with c as " + query).find("t_n_idx") != std::string::npos);
+    CHECK(on.rows("explain with c as materialized " + query).find("Seq Scan") != std::string::npos);
+    // The predicates do not count twice.
+    double const rows =
+        on.expected("with c as (table t) select * from c where a = 1 union all select * from c where a = 2");
+    CHECK(rows > 4000);
+    CHECK(rows < 6000);
+}
+
 TEST_CASE("rare and frequent values get plans of their own") {
     orders on;
     on.run("prepare first (text) as select id from t where status = $1 order by id limit 3");

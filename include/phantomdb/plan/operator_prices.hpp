@@ -80,6 +80,8 @@ protected:
                 cost += rows * costs::condition + subquery_cost(c, rows);
                 rows = larger(rows * estimate.share(c), 1);
             }
+            if (at(p.left).kind == operator_kind::common)
+                rows = input * estimate.share_of_common_table(at(p.left).relation, out.view().list(p.filter));
             return priced(out.add(p), rows, startup, cost);
         }
         relation const& r = rel(p.relation);

@@ -11,6 +11,7 @@
 #include <phantomdb/plan/recheck.hpp>
 #include <phantomdb/plan/rewrite/compact.hpp>
 #include <phantomdb/plan/rewrite/copied_common_tables.hpp>
+#include <phantomdb/plan/rewrite/filtered_common_tables.hpp>
 #include <phantomdb/plan/rewrite/folded_projects.hpp>
 #include <phantomdb/plan/rewrite/implied_conditions.hpp>
 #include <phantomdb/plan/rewrite/index_ends.hpp>
@@ -55,6 +56,8 @@ public:
         apply<outer_join_simplifier>("simplify_outer_joins");
         apply<constant_spreader>("spread_constants");
         apply<condition_pusher>("push_conditions");
+        if (std::ranges::count(q_.relations, relation_kind::common, &relation::kind) > 1)
+            apply<common_table_filter>("push_conditions");
         apply<outer_join_simplifier>("simplify_outer_joins");  // conditions have reached joins below groups
         apply<index_end_reader>("read_index_ends");
         unite_indexes();

@@ -151,7 +151,7 @@ enum class relation_kind : std::uint8_t {
     limit,          ///< `left`; `limit`, `offset` (int8 expressions or none)
     distinct,       ///< `left` is a project or set operation; `expressions`: DISTINCT ON keys, empty: all columns
     set_operation,  ///< `left`, `right`: projects (or alike) with the same column types; `set`, `all`
-    common,  ///< a CTE used more than once: `left`, computed once per statement; `source` per use, columns as `left`'s
+    common,  ///< a CTE: `left`, computed once per statement; `source` per use, columns as `left`'s; `all`: MATERIALIZED
     recursive,  ///< `left` UNION [ALL if `all`] `right`, where `right` contains a `working` with the same `detail`
     working,    ///< the rows of the previous round of the `recursive` with the same `detail`; has its own `source`
     lock_rows,  ///< `left`; `lock` on the rows of source `target`: a table, or a union whose last column is the row key

@@ -11,7 +11,7 @@
 
 namespace phantomdb::plan {
 
-class condition_pusher : query_editor {
+class condition_pusher : protected query_editor {
 public:
     using query_editor::query_editor;
 
@@ -20,7 +20,7 @@ public:
         rewrite_each_query([&](node top, bool) { return push(top, {}); });
     }
 
-private:
+protected:
     /// A condition is copied for both sides of each set operation, and once more in each branch. A table with children has many.
     constexpr std::size_t room_for_branches() const {
         constexpr std::size_t most = std::size_t{1} << 21;

@@ -44,6 +44,8 @@ private:
         return true;
     }
 
+public:
+    /// Appends conjuncts that together are equivalent to the OR `condition`.
     constexpr void split(node condition, nodes& into) {
         nodes written;
         flatten(expression_kind::logical_or, condition, written);
@@ -79,6 +81,7 @@ private:
         }
     }
 
+private:
     constexpr bool is_largest(node source, source_set const& among) const {
         double own = 0, others = 0;
         for (relation const& r : q.relations) {

@@ -221,6 +221,7 @@ scope_item binding::common_use(std::shared_ptr<common_table> const& table, std::
     made.kind = inside ? relation_kind::working : relation_kind::common;
     made.detail = inside ? table->recursion : none;
     made.left = inside ? none : table->rows.relation;
+    made.all = !inside && table->materialized;
     node relation = q_.add(made);
     auto columns = table->rows.columns;
     if (inside) {
