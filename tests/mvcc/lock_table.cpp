@@ -201,3 +201,42 @@ TEST_CASE("going back gives up later locks, and makes strengthened ones weak aga
     locks.release_all(b);
     CHECK(locks.locked_keys() == 0);
 }
+
+TEST_CASE("intervals conflict exactly when they overlap, also after savepoints") {
+    lock_table locks;
+    lock_owner first(1), second(2), third(3);
+    lock_owner* const owners[] = {&first, &second, &third};
+    std::vector<std::pair<char, char>> held[3];
+    std::mt19937 random(1);
+    for (int step = 0; step < 20'000; ++step) {
+        std::size_t const who = random() % 3;
+        if (random() % 8 == 0) {
+            held[who].resize(random() % (held[who].size() + 1));
+            locks.release_since(*owners[who], held[who].size());
+        }
+        auto const from = static_cast<char>(random() % 40), to = static_cast<char>(from + 1 + random() % 8);
+        bool is_free = true;
+        for (std::size_t other = 0; other < 3; ++other) {
+            for (auto const& span : held[other]) is_free &= other == who || span.second <= from || to <= span.first;
+        }
+        std::string const key = lock_interval{{&from, 1}, {&to, 1}}.key("room");
+        REQUIRE(locks.acquire(*owners[who], key, lock_mode::update, lock_wait::skip) == is_free);
+        if (owners[who]->locks() > held[who].size()) held[who].emplace_back(from, to);
+    }
+    for (lock_owner* const owner : owners) locks.release_all(*owner);
+    CHECK(locks.locked_keys() == 0);
+}
+
+TEST_CASE("a transaction can hold 100,000 intervals that all overlap") {
+    lock_table locks;
+    lock_owner many(1), other(2);
+    auto const take = [&](lock_owner& owner, int from, int to) {
+        std::string const key = lock_interval{std::to_string(from), std::to_string(to)}.key({});
+        return locks.acquire(owner, key, lock_mode::update, lock_wait::skip);
+    };
+    for (int i = 100'000; i < 200'000; ++i) REQUIRE((take(many, i, i + 200'000) && !take(other, i, i + 1)));
+    locks.release_since(many, 1);
+    CHECK(take(other, 300'000, 400'000));
+    locks.release_all(many);
+    locks.release_all(other);
+}

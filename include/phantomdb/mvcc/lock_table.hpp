@@ -9,12 +9,15 @@
 ///    A program's thread that has two transactions can wait for itself without any edge: who has waited for `own_thread_patience` looks
 ///    for its thread, too.
 /// 4. A release grants from the front of the queue until the first request that still conflicts.
+/// 5. An interval lock (mvcc/interval_set.hpp) is always exclusive, and conflicts with the overlapping intervals of
+///    other transactions. A request waits in the queue of one of those at a time, and then searches again.
 #pragma once
 
 #include <phantomdb/base/assert.hpp>
 #include <phantomdb/base/error.hpp>
 #include <phantomdb/base/wait_times.hpp>
 #include <phantomdb/mvcc/interrupt.hpp>
+#include <phantomdb/mvcc/interval_set.hpp>
 #include <phantomdb/mvcc/options.hpp>
 
 #include <boost/container/small_vector.hpp>
@@ -26,6 +29,7 @@
 #include <condition_variable>
 #include <cstdint>
 #include <functional>
+#include <map>
 #include <memory>
 #include <mutex>
 #include <string>
@@ -117,43 +121,9 @@ public:
     bool acquire(lock_owner& owner, std::string_view key, lock_mode mode, lock_wait wait,
                  std::chrono::milliseconds timeout = {}, interrupt const* cancel = nullptr) {
         std::unique_lock hold(mutex_);
-        entry& e = entry_of(key);
-        auto const mine = holder_of(e, owner);
-        bool const upgrade = mine != e.holders.end();
-        if (upgrade && mine->mode >= mode) return true;
-        bool const free = !blocked_by_holder(e, owner, mode) && (upgrade || !blocked_by_queue(e, e.queue.size(), mode));
-        if (!free && wait == lock_wait::skip) return drop_if_unused(e), false;
-        if (!free && wait == lock_wait::nowait) {
-            throw error(errc::lock_not_available, "could not obtain lock on " + name(key))
-                .with_detail(blame(e, owner, mode));
-        }
-        reserve_for_one_more(e, owner, !free);
-        if (free) {
-            owner.thread_ = thread_number();
-            grant(e, owner, mode);
-            return true;
-        }
-        e.queue.insert(upgrade ? e.queue.begin() : e.queue.end(), &owner);
-        owner.waits_for_ = &e;
-        waiters_.push_back(&owner);
-        owner.wanted_ = mode;
-        owner.waits_since_ = std::chrono::system_clock::now();
-        owner.thread_ = thread_number();
-        try {
-            std::string cycle;
-            ++search_;
-            if (reaches(owner, owner, false, cycle)) {
-                throw error(errc::deadlock_detected, "deadlock detected")
-                    .with_detail(cycle)
-                    .with_hint("Run the transaction again; transactions that lock rows in one order never deadlock.");
-            }
-            timed_wait const waiting(&wait_times::lock_ns);
-            await(hold, owner, timeout, cancel);
-        } catch (...) {
-            if (owner.waits_for_ != nullptr) leave_queue(owner);
-            throw;
-        }
-        return true;
+        if (is_interval_key(key)) [[unlikely]]
+            return acquire_interval(hold, owner, key, wait, timeout, cancel);
+        return acquire_entry(hold, owner, entry_of(key), mode, wait, timeout, cancel);
     }
 
     /// Returns once `is_granted()`, or after `timeout` where that is not 0.
@@ -177,6 +147,7 @@ public:
     void impose(lock_owner& owner, std::string_view key, lock_mode mode) {
         std::lock_guard const hold(mutex_);
         entry& e = entry_of(key);
+        if (is_interval_key(key)) return grant_interval(owner, e);
         reserve_for_one_more(e, owner, false);
         grant(e, owner, mode);
     }
@@ -208,6 +179,8 @@ public:
     void release_all(lock_owner& owner) {
         if (owner.held_.empty()) return;
         std::lock_guard const hold(mutex_);
+        if (!intervals_.empty()) [[unlikely]]
+            intervals_.erase(&owner);
         for (auto const& step : owner.held_) {
             if (!step.was_held) give_up(owner, *step.lock);
         }
@@ -225,6 +198,7 @@ public:
             auto const step = owner.held_.back();
             owner.held_.pop_back();
             if (!step.was_held) {
+                if (is_interval_key(step.lock->key)) forget_last_interval(owner);
                 give_up(owner, *step.lock);
                 continue;
             }
@@ -318,6 +292,13 @@ private:
         bool operator()(hashed_key const& a, slot const& b) const { return a.hash == b.hash && a.key == b.lock->key; }
     };
 
+    /// The order of IDs keeps simulations deterministic.
+    struct owner_order {
+        bool operator()(lock_owner const* a, lock_owner const* b) const {
+            return a->id() != b->id() ? a->id() < b->id() : std::less<>()(a, b);
+        }
+    };
+
     entry& entry_of(std::string_view key) {
         hashed_key const wanted(key);
         if (auto const at = entries_.find(wanted); at != entries_.end()) return *at->lock;
@@ -325,6 +306,99 @@ private:
         made->key = key;
         made->hash = wanted.hash;
         return *entries_.insert(slot{wanted.hash, std::move(made)}).first->lock;
+    }
+
+    [[gnu::always_inline]] bool acquire_entry(std::unique_lock<std::mutex>& hold, lock_owner& owner, entry& e,
+                                              lock_mode mode, lock_wait wait, std::chrono::milliseconds timeout,
+                                              interrupt const* cancel) {
+        auto const mine = holder_of(e, owner);
+        bool const upgrade = mine != e.holders.end();
+        if (upgrade && mine->mode >= mode) return true;
+        bool const free = !blocked_by_holder(e, owner, mode) && (upgrade || !blocked_by_queue(e, e.queue.size(), mode));
+        if (!free && wait == lock_wait::skip) return drop_if_unused(e), false;
+        if (!free && wait == lock_wait::nowait) {
+            throw error(errc::lock_not_available, "could not obtain lock on " + name(e.key))
+                .with_detail(blame(e, owner, mode));
+        }
+        reserve_for_one_more(e, owner, !free);
+        if (free) {
+            owner.thread_ = thread_number();
+            grant(e, owner, mode);
+            return true;
+        }
+        e.queue.insert(upgrade ? e.queue.begin() : e.queue.end(), &owner);
+        owner.waits_for_ = &e;
+        waiters_.push_back(&owner);
+        owner.wanted_ = mode;
+        owner.waits_since_ = std::chrono::system_clock::now();
+        owner.thread_ = thread_number();
+        try {
+            std::string cycle;
+            ++search_;
+            if (reaches(owner, owner, false, cycle)) {
+                throw error(errc::deadlock_detected, "deadlock detected")
+                    .with_detail(cycle)
+                    .with_hint("Run the transaction again; transactions that lock rows in one order never deadlock.");
+            }
+            timed_wait const waiting(&wait_times::lock_ns);
+            await(hold, owner, timeout, cancel);
+        } catch (...) {
+            if (owner.waits_for_ != nullptr) leave_queue(owner);
+            throw;
+        }
+        return true;
+    }
+
+    [[gnu::noinline]] bool acquire_interval(std::unique_lock<std::mutex>& hold, lock_owner& owner, std::string_view key,
+                                            lock_wait wait, std::chrono::milliseconds timeout,
+                                            interrupt const* cancel) {
+        while (entry* const blocker = overlapping_entry(owner, lock_interval::of(key))) {
+            // The weakest mode wakes all waiters together, because they need not overlap each other.
+            std::size_t const mark = owner.held_.size();
+            auto const give_back = [&] {
+                if (owner.held_.size() == mark) return;
+                owner.held_.pop_back();
+                give_up(owner, *blocker);
+            };
+            try {
+                if (!acquire_entry(hold, owner, *blocker, lock_mode::key_share, wait, timeout, cancel)) return false;
+            } catch (...) {
+                give_back();
+                throw;
+            }
+            if (owner.held_.size() == mark) throw leadership_lost();  // A restored lock was imposed beside its own.
+            give_back();
+        }
+        owner.thread_ = thread_number();
+        grant_interval(owner, entry_of(key));
+        return true;
+    }
+
+    entry* overlapping_entry(lock_owner const& owner, lock_interval wanted) {
+        for (auto const& [holder, intervals] : intervals_) {
+            if (holder == &owner) continue;
+            if (auto const key = intervals.find_overlap(wanted); !key.empty()) return &entry_of(key);
+        }
+        return nullptr;
+    }
+
+    void grant_interval(lock_owner& owner, entry& e) {
+        if (holder_of(e, owner) != e.holders.end()) return;
+        reserve_for_one_more(e, owner, false);
+        try {
+            intervals_[&owner].push(e.key);
+        } catch (...) {
+            std::erase_if(intervals_, [](auto const& holder) { return holder.second.empty(); });
+            drop_if_unused(e);
+            throw;
+        }
+        grant(e, owner, lock_mode::update);
+    }
+
+    [[gnu::noinline]] void forget_last_interval(lock_owner const& owner) {
+        auto const position = intervals_.find(&owner);
+        position->second.pop();
+        if (position->second.empty()) intervals_.erase(position);
     }
 
     /// Memory for `owner` and all who wait to become holders, so that granting, which is done while locks are given back, takes
@@ -507,6 +581,7 @@ private:
     wait_function wait_;
     mutable std::mutex mutex_;
     boost::unordered_flat_set<slot, slot_hash, same_key> entries_;
+    std::map<lock_owner const*, interval_set, owner_order> intervals_;
     std::vector<lock_owner*> waiters_;
     std::uint64_t deadlocks_ = 0, breaks_ = 0;
     std::uint64_t search_ = 0;  // number of the deadlock search under way

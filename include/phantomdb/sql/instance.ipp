@@ -252,6 +252,7 @@ std::string described_definition(schema::catalog const& catalog, std::string_vie
 }  // namespace
 
 std::string instance::shared_state::describe_key(std::string_view key) const {
+    key = mvcc::first_locked_key(key);
     if (key.size() < schema::id_bytes) return "a name";
     schema::object_id id = 0;
     for (char byte : key.substr(0, schema::id_bytes)) id = id << 8 | static_cast<unsigned char>(byte);

@@ -17,6 +17,7 @@ lock_target::lock_target(std::string_view key) {
         for (unsigned char const byte : bytes) sum = sum << 8 | byte;
         return sum;
     };
+    key = mvcc::first_locked_key(key);
     auto const space = static_cast<schema::object_id>(number(key.substr(0, schema::id_bytes)));
     std::string_view const rest = key.substr(std::min<std::size_t>(key.size(), schema::id_bytes));
     if (space >= schema::first_user_id) {
