@@ -143,6 +143,9 @@
 #include <phantomdb/storage/database_store.ipp>
 #include <phantomdb/storage/write_tree.ipp>
 #include <phantomdb/table/constraints/deferrable_keys.ipp>
+#include <phantomdb/table/constraints/exclusion.ipp>
+#include <phantomdb/table/constraints/exclusion_locks.ipp>
+#include <phantomdb/table/constraints/exclusion_search.ipp>
 #include <phantomdb/table/constraints/references.ipp>
 #include <phantomdb/table/constraints/row_errors.ipp>
 #include <phantomdb/table/constraints/table_rules.ipp>

@@ -169,6 +169,7 @@
 #include <phantomdb/sql/define/domain.ipp>
 #include <phantomdb/sql/define/drop.ipp>
 #include <phantomdb/sql/define/enumeration.ipp>
+#include <phantomdb/sql/define/exclusion.ipp>
 #include <phantomdb/sql/define/expression_code.ipp>
 #include <phantomdb/sql/define/expression_spelling.ipp>
 #include <phantomdb/sql/define/expression_uses.ipp>

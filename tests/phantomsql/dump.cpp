@@ -73,7 +73,9 @@ TEST_CASE("phantomsql: a dump of PostgreSQL names each kind of object that it le
         create collation k from "C"; comment on collation k is 'bytes'; select lo_create(7))");
     INFO(made.errors);
     REQUIRE(made.status == 0);
-    std::string const errors = shell(from, {"--dump"}).errors;
+    auto const dump = shell(from, {"--dump"});
+    CHECK(dump.output.find("ADD CONSTRAINT t_r_excl EXCLUDE USING gist (r WITH &&);") != std::string::npos);
+    std::string const& errors = dump.errors;
     INFO(errors);
     CHECK(errors.find("if there are any") == errors.npos);
     for (std::string const kind : {"foreign tables",
@@ -82,7 +84,6 @@ TEST_CASE("phantomsql: a dump of PostgreSQL names each kind of object that it le
                                    "rules",
                                    "policies",
                                    "row-level security of tables",
-                                   "exclusion constraints",
                                    "defaults of views",
                                    "UNLOGGED, OF, tablespace or replica identity of relations",
                                    "storage and statistics settings of columns",

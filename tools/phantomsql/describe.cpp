@@ -248,7 +248,8 @@ std::string columns_of(std::string const& oid) {
 std::string indexes_of(std::string const& oid) {
     return "SELECT c.relname, i.indisprimary, i.indisunique, pg_catalog.pg_get_indexdef(i.indexrelid), "
            "(SELECT count(*) FROM pg_catalog.pg_constraint k WHERE k.conindid = i.indexrelid AND k.contype IN "
-           "('p','u')) > 0 "
+           "('p','u')) > 0, (SELECT pg_catalog.pg_get_constraintdef(k.oid, true) FROM pg_catalog.pg_constraint k "
+           "WHERE k.conindid = i.indexrelid AND k.contype = 'x') "
            "FROM pg_catalog.pg_index i JOIN pg_catalog.pg_class c ON c.oid = i.indexrelid WHERE i.indrelid = " +
            oid + " ORDER BY i.indisprimary DESC, c.relname";
 }

@@ -23,7 +23,7 @@ std::string notes_on_table(target& from, std::string const& oid, bool wide) {
         if (i[1] == "t") lines += "PRIMARY KEY, ";
         else if (i[4] == "t") lines += "UNIQUE CONSTRAINT, ";
         else if (i[2] == "t") lines += "UNIQUE, ";
-        lines += what + "\n";
+        lines += i[5].value_or(what) + "\n";
     }
     section("Indexes", lines);
     lines.clear();

@@ -159,8 +159,9 @@ public:
         section("Indexes",
                 std::string("SELECT pg_get_indexdef(i.indexrelid) || ';' FROM pg_index i JOIN pg_class c ON c.oid = "
                             "i.indexrelid JOIN pg_namespace n ON n.oid = c.relnamespace LEFT JOIN pg_constraint k ON "
-                            "k.conindid = i.indexrelid AND k.contype IN ('p', 'u') WHERE") +
+                            "k.conindid = i.indexrelid AND k.contype IN ('p', 'u', 'x') WHERE") +
                     users_schema + "AND k.oid IS NULL ORDER BY c.oid");
+        constraints("Exclusion constraints", "= 'x'");
         constraints("Checks that older rows may break", "= 'c' AND NOT k.convalidated");
         // A child must have all checks of its parent by now, and materialized views read the rows of children.
         if (has_rows(" FROM pg_class WHERE oid = 2611")) section("Inheritance", users_inheritance());
@@ -214,7 +215,7 @@ public:
                             "'DOMAIN ' || format_type(contypid, NULL) ELSE conrelid::regclass::text END, description) "
                             "FROM pg_constraint k JOIN pg_description ON objoid = k.oid AND classoid = "
                             "'pg_constraint'::regclass JOIN pg_namespace n ON n.oid = connamespace WHERE contype IN "
-                            "('p', 'u', 'f', 'c') AND") +
+                            "('p', 'u', 'x', 'f', 'c') AND") +
                     users_schema + "ORDER BY 1");
     }
 

@@ -91,7 +91,6 @@ std::vector<omission> postgres_omissions() {
         {"rules", R"(SELECT format('%I on %I', rulename, tablename) FROM pg_rules WHERE schemaname <> 'pg_catalog')"},
         {"policies", "SELECT format('%I on %I', policyname, tablename) FROM pg_policies"},
         {"row-level security of tables", relations_where("relrowsecurity OR relforcerowsecurity")},
-        {"exclusion constraints", "SELECT quote_ident(conname) FROM pg_constraint WHERE contype = 'x'"},
         {"defaults of views", relations_where("relkind = 'v' AND x.oid IN (SELECT adrelid FROM pg_attrdef)")},
         {"UNLOGGED, OF, tablespace or replica identity of relations",
          relations_where("relpersistence = 'u' AND relkind <> 'i' OR reloftype <> 0 OR reltablespace <> 0 OR relkind = "

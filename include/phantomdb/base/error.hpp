@@ -59,6 +59,7 @@ inline constexpr sqlstate not_null_violation{"23502"};
 inline constexpr sqlstate foreign_key_violation{"23503"};
 inline constexpr sqlstate unique_violation{"23505"};
 inline constexpr sqlstate check_violation{"23514"};
+inline constexpr sqlstate exclusion_violation{"23P01"};
 inline constexpr sqlstate invalid_cursor_state{"24000"};
 inline constexpr sqlstate active_sql_transaction{"25001"};
 inline constexpr sqlstate read_only_sql_transaction{"25006"};

@@ -27,24 +27,17 @@ public:
         : catalog_(catalog), table_(table), index_(index), is_visible_(std::move(is_visible)) {}
 
     std::string definition() const {
-        std::string keys, options;
+        std::string keys;
         for (std::size_t i = 0; i < index_.keys.size(); ++i) keys += (i ? ", " : "") + column(i) + key_options(i);
-        for (std::string const& option : index_.options) {
-            std::size_t const at = option.find('=') + 1;
-            std::string const said = option.substr(at);
-            options += (options.empty() ? "" : ", ") + option.substr(0, at) +
-                       (quote_name(said) == said ? said : quote_text(said));
-        }
         std::string const method(index_.primary ? codec::engine_name(table_.method) : index_.method_name());
         return std::string("CREATE ") + (index_.unique ? "UNIQUE " : "") + "INDEX " + quote_name(index_.name) + " ON " +
                quote_name(table_.schema_name) + "." + quote_name(table_.name) + " USING " + method + " (" + keys + ")" +
-               included() + nulls() + (options.empty() ? "" : " WITH (" + options + ")") +
+               included() + nulls() + storage_options() +
                (index_.predicate.empty() ? "" : " WHERE " + expression(index_.predicate));
     }
 
     std::string constraint() const {
-        return (index_.is_primary_constraint() ? "PRIMARY KEY" : "UNIQUE") + nulls() + " (" +
-               column_list(table_, columns_of(index_)) + ")" + included() + (index_.deferrable ? " DEFERRABLE" : "") +
+        return (index_.is_exclusion() ? exclusion() : unique_key()) + (index_.deferrable ? " DEFERRABLE" : "") +
                (index_.initially_deferred ? " INITIALLY DEFERRED" : "");
     }
 
@@ -70,6 +63,7 @@ private:
         token_reader reader(text);
         token const first = reader.next();
         if (first.is_word("not") || first.is_word("row") || first.text.find_first_of("(+-~@|") == 0) return false;
+        if (token_reader rest = reader; rest.next().is('.') && !rest.next().text.empty()) reader = rest;
         std::size_t count = 1;
         int depth = 0;
         for (token t = reader.next(); !t.text.empty(); t = reader.next(), ++count) {
@@ -79,6 +73,27 @@ private:
         return count >= least_tokens;
     }
 
+    std::string unique_key() const {
+        return (index_.is_primary_constraint() ? "PRIMARY KEY" : "UNIQUE") + nulls() + " (" +
+               column_list(table_, columns_of(index_)) + ")" + included();
+    }
+    std::string exclusion() const {
+        std::string keys;
+        for (std::size_t i = 0; i < index_.keys.size(); ++i)
+            keys += (i ? ", " : "") + column(i) + key_options(i) + " WITH " + index_.exclusion_operators[i];
+        return "EXCLUDE USING " + std::string(index_.method_name()) + " (" + keys + ")" + included() +
+               storage_options() + (index_.predicate.empty() ? "" : " WHERE (" + expression(index_.predicate) + ")");
+    }
+    std::string storage_options() const {
+        std::string options;
+        for (std::string const& option : index_.options) {
+            std::size_t const at = option.find('=') + 1;
+            std::string const said = option.substr(at);
+            options += (options.empty() ? "" : ", ") + option.substr(0, at) +
+                       (quote_name(said) == said ? said : quote_text(said));
+        }
+        return options.empty() ? "" : " WITH (" + options + ")";
+    }
     std::string key_options(std::size_t place) const {
         schema::index_key const& key = index_.keys[place];
         std::string text;

@@ -129,7 +129,7 @@ inline constexpr system_view information_views[] = {
         is_deferrable)" PHANTOMDB_YES_IF("may_wait") "initially_deferred" PHANTOMDB_YES_IF("waits") R"(enforced varchar = 'YES';
         nulls_distinct varchar = case when kind <> 'u' then null when nulls_equal then 'NO' else 'YES' end)",
         "(select n.nspname, k.conname, c.relname, k.contype, k.condeferrable, k.condeferred, i.indnullsnotdistinct from" PHANTOMDB_RELATION
-        "join pg_constraint k on k.conrelid = c.oid left join pg_index i on i.indexrelid = k.conindid where k.contype <> 't' and" PHANTOMDB_WRITABLE
+        "join pg_constraint k on k.conrelid = c.oid left join pg_index i on i.indexrelid = k.conindid where k.contype not in ('t', 'x') and" PHANTOMDB_WRITABLE
         "union all select n.nspname, " PHANTOMDB_NOT_NULL_NAME ", c.relname, 'c', false, false, false from" PHANTOMDB_COLUMN
         "where a.attnotnull and c.relkind = 'r' and" PHANTOMDB_WRITABLE ") k (home, word, relation, kind, may_wait, waits, nulls_equal)"},
     {13110, "check_constraints", "constraint_* = home | word; check_clause varchar = clause",
@@ -144,7 +144,7 @@ inline constexpr system_view information_views[] = {
         where k.contype in ('p', 'u', 'f') and)" PHANTOMDB_USABLE_COLUMN "order by c.oid, k.conname, ordinal_position"},
     {13106, "constraint_column_usage", PHANTOMDB_TABLE_NAME "column_name = a.attname;" PHANTOMDB_CONSTRAINT_NAME,
         PHANTOMDB_COLUMN "," PHANTOMDB_CONSTRAINT R"(where c.oid = case k.contype when 'f' then k.confrelid else k.conrelid end
-        and a.attnum = any (coalesce(k.confkey, k.conkey)) and)" PHANTOMDB_OWNED},
+        and k.contype <> 'x' and a.attnum = any (coalesce(k.confkey, k.conkey)) and)" PHANTOMDB_OWNED},
     {13126, "constraint_table_usage", PHANTOMDB_TABLE_NAME PHANTOMDB_CONSTRAINT_NAME, PHANTOMDB_RELATION "," PHANTOMDB_CONSTRAINT
         "where k.contype in ('p', 'u', 'f') and c.oid = case k.contype when 'f' then k.confrelid else k.conrelid end and" PHANTOMDB_OWNED},
     {13107, "referential_constraints", PHANTOMDB_CONSTRAINT_NAME R"(unique_constraint_* = un.nspname | u.conname;

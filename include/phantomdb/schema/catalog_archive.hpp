@@ -121,7 +121,7 @@ void serialize(Archive& a, schema::index_descriptor& i, unsigned version) {
         a & i.predicate & i.predicate_code & i.included & i.options & i.absent_method & i.nulls_not_distinct &
             i.deferrable & i.initially_deferred & i.stands_for_primary & i.comment_of_index;
     }
-    if (version >= 3) a & i.search_method & i.text_configuration & i.stemmer_version;
+    if (version >= 3) a & i.search_method & i.text_configuration & i.stemmer_version & i.exclusion_operators;
 }
 template <class Archive>
 void serialize(Archive& a, schema::domain_origin& o, unsigned) {

@@ -137,7 +137,7 @@ struct index_descriptor {
     std::vector<index_key> keys;
     bool unique = false;
     bool primary = false;
-    bool constraint = false;  ///< made by PRIMARY KEY or UNIQUE, shown as a constraint of the same name
+    bool constraint = false;  ///< made by PRIMARY KEY, UNIQUE or EXCLUDE, shown as a constraint of the same name
     engine method = engine::btree;
     std::string comment;
     bool documents_by_bytes = false;  ///< jsonb in its keys is in the older form (`codec::key_order`)
@@ -154,9 +154,10 @@ struct index_descriptor {
     std::string search_method{};
     std::string text_configuration{};  ///< A BM25 index finds its terms with it: functions/text_search/analyzer.hpp.
     std::string stemmer_version{};     ///< It is empty unless the entries depend on a stemmer.
+    std::vector<std::string> exclusion_operators{};  ///< An exclusion constraint has an operator name for each key.
 
     /// Older versions refuse version 3, so they cannot write rows without maintaining the index.
-    unsigned archive_version() const { return is_search() || !stemmer_version.empty() ? 3 : 2; }
+    unsigned archive_version() const { return is_search() || is_exclusion() || !stemmer_version.empty() ? 3 : 2; }
 
     std::optional<std::string_view> option(std::string_view wanted) const {
         for (std::string_view const entry : options) {
@@ -164,6 +165,7 @@ struct index_descriptor {
         }
         return std::nullopt;
     }
+    bool is_exclusion() const { return !exclusion_operators.empty(); }
     bool is_search() const { return !search_method.empty(); }
     /// Returns the name after USING, except for a primary key.
     std::string_view method_name() const {

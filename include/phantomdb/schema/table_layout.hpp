@@ -108,7 +108,7 @@ struct table_layout {
         bool partial = false;        ///< rows may lack entries
         bool computed = false;       ///< some parts are no columns of the table
         bool nulls_collide = false;  ///< NULLS NOT DISTINCT
-        bool deferrable = false;     ///< unique by a later check; `unique` is false
+        bool checked_apart = false;  ///< It is a deferrable key or an exclusion constraint, and `unique` is false.
         index_kind kind = index_kind::ordered;
         std::vector<key_path> paths{};  ///< by part; empty unless it is a path index
 
@@ -199,26 +199,27 @@ inline bool needs_row_key(table_layout::index const& index, row_reference row) {
     return !index.unique || (!index.nulls_collide && has_null(index, row));
 }
 
-/// What the entries of a row and of its duplicates begin with, if the index is deferrable and the row can have duplicates.
-inline std::optional<std::string> deferrable_key(table_layout::index const& index, row_reference row) {
-    if (!index.deferrable || (!index.nulls_collide && has_null(index, row))) return std::nullopt;
-    std::string key;
-    append_id(key, index.id);
-    append_columns(key, index.parts, row);
-    return key;
-}
-
-/// Whether the index has an entry for this row. Equality finds no nulls, and a hash index knows nothing else.
-inline bool has_entry(table_layout::index const& index, row_reference row) {
-    return !index.hashed || !has_null(index, row);
-}
-
 /// Puts the hash of what follows its place into the key of a hash index: the encoded columns from byte `at` on.
 inline void insert_hash(std::string& key, std::size_t at) {
     std::uint64_t const hash = codec::hash64(std::string_view(key).substr(at));
     char bytes[8];
     for (int i = 0; i < 8; ++i) bytes[i] = static_cast<char>(hash >> (56 - 8 * i));
     key.insert(at, bytes, sizeof bytes);
+}
+
+/// What the entries of a row and of its duplicates begin with, if the index is `checked_apart` and the row can have duplicates.
+inline std::optional<std::string> deferrable_key(table_layout::index const& index, row_reference row) {
+    if (!index.checked_apart || (!index.nulls_collide && has_null(index, row))) return std::nullopt;
+    std::string key;
+    append_id(key, index.id);
+    append_columns(key, index.parts, row);
+    if (index.hashed) insert_hash(key, id_bytes);
+    return key;
+}
+
+/// Whether the index has an entry for this row. Equality finds no nulls, and a hash index knows nothing else.
+inline bool has_entry(table_layout::index const& index, row_reference row) {
+    return !index.hashed || !has_null(index, row);
 }
 
 /// Makes the key of an index entry in `key` (cleared first). Only for rows the index has an entry for.

@@ -17,7 +17,7 @@ table_layout::table_layout(std::shared_ptr<table_descriptor const> described) : 
                                                 : index_kind::paths;
         indexes.push_back({one.id, key_parts(*table, one), one.unique && !one.deferrable, one.primary,
                            one.method == engine::hash, one.is_partial(), one.is_computed(), one.nulls_not_distinct,
-                           one.deferrable, kind, std::move(paths)});
+                           one.deferrable || one.is_exclusion(), kind, std::move(paths)});
     }
     if (auto const* primary = table->primary_key()) row_key = key_parts(*table, *primary);
 }

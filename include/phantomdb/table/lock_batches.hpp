@@ -97,6 +97,7 @@ void rehearse_changes(table_writer const& real, schema::table_layout const& layo
     // The first pass takes unread rows for absent, and so does not lock them as parents. The second pass has read them.
     for (int pass = 1;; ++pass) {
         constraint_checks checks;
+        checks.is_rehearsal = true;
         checks.roll_back_to(with.checks.said());  // which keys are deferred, and so lock nothing yet
         table_writer writer(
             {with.transaction, with.catalog, with.layouts, with.numbers, checks, with.settings, with.exclusive, {}});
@@ -163,7 +164,7 @@ private:
             auto const& index = layout_.indexes[i];
             schema::index_descriptor const& described = layout_.table->indexes[i];
             if (object == (index.primary ? layout_.table->id : described.id))
-                return index.deferrable || index.has_method() ? nullptr : &described;
+                return index.checked_apart || index.has_method() ? nullptr : &described;
         }
         return nullptr;
     }

@@ -125,10 +125,8 @@ public:
         for (std::size_t i = 0; i < layout.indexes.size(); ++i) {
             auto const& one = layout.indexes[i];
             if (index && *index != i) continue;
-            if (one.deferrable) {
-                throw error(
-                    errc::object_not_in_prerequisite_state,
-                    "ON CONFLICT does not support deferrable unique constraints/exclusion constraints as arbiters");
+            if (one.checked_apart) {
+                if (auto rival = conflict_by_exclusion(layout, i, row)) return conflict{*std::move(rival), i};
             }
             schema::row_reference keys = row;
             if (!one.unique || !admit(layout, i, keys)) continue;
@@ -242,7 +240,8 @@ public:
         row_key_ = row_key;
         auto const& one = layout.indexes[index];
         if (layout.table->indexes[index].stands_for_primary) refuse_nulls(layout, row);
-        if (one.has_method()) return change_by_method(layout, index, {}, {row_key_, row}, false);
+        if (one.checked_apart) validate_exclusion(layout, index, {row_key, row});
+        if (one.has_method()) return write_by_method(layout, index, {}, {row_key_, row}, false);
         if (!admit(layout, index, row)) return 0;
         schema::make_entry_key(entry_key_, one, row, row_key_);
         auto const shared = schema::deferrable_key(one, row);
@@ -256,6 +255,9 @@ public:
         with_.transaction.put(entry_key_, row_key.substr(schema::id_bytes));
         return entry_key_.size() + row_key.size();
     }
+
+    /// Throws `exclusion_violation` if the index is a new exclusion constraint, and has an entry that conflicts with the row.
+    void validate_exclusion(schema::table_layout const& layout, std::size_t i, keyed_row const& row);
 
     /// The end of the statement: actions, and the checks that do not wait for the commit. 23503.
     void finish() {
@@ -404,7 +406,7 @@ private:
         if (layout.table->indexes[i].documents_by_bytes) refuse_equal_document(layout, i, row, {});
         if (!admit(layout, i, row)) return;
         schema::make_entry_key(entry_key_, index, row, row_key_);
-        if (index.deferrable) check_deferrable(layout, i, row);
+        if (index.checked_apart) check_deferrable(layout, i, row);
         if (!schema::needs_row_key(index, row)) {
             if (locks) with_.transaction.lock(entry_key_);
             if (is_there(entry_key_)) refuse_duplicate(layout, i, row, entry_key_);
@@ -450,6 +452,9 @@ private:
     /// A row with an empty key is absent. Returns the bytes added.
     std::size_t change_by_method(schema::table_layout const& layout, std::size_t i, keyed_row const& before,
                                  keyed_row const& after, bool locks);
+    /// Does the same without checking an exclusion constraint.
+    std::size_t write_by_method(schema::table_layout const& layout, std::size_t i, keyed_row const& before,
+                                keyed_row const& after, bool locks);
     std::optional<std::string> conflict_by_method(schema::table_layout const& layout, std::size_t i,
                                                   schema::row_reference row);
 
@@ -461,6 +466,17 @@ private:
     /// Null for a check of a foreign key, and once the index is dropped.
     schema::index_descriptor const* index_of(pending_check const& check) const;
     void run_unique(pending_check const& check, schema::table_layout const& layout);
+
+    // --- exclusion constraints, in exclusion.ipp
+    /// The row of `row_key_` is admitted, and has no entry yet. Entries of `old_key` are its own.
+    void check_exclusion(schema::table_layout const& layout, std::size_t i, schema::row_reference row,
+                         std::string_view old_key);
+    void check_exclusion_change(schema::table_layout const& layout, std::size_t i, keyed_row const& before,
+                                keyed_row const& after);
+    /// Throws `object_not_in_prerequisite_state` for any deferrable index.
+    std::optional<std::string> conflict_by_exclusion(schema::table_layout const& layout, std::size_t i,
+                                                     schema::row_reference row);
+    void run_exclusion(pending_check const& check, schema::table_layout const& layout);
 
     // --- foreign keys, in references.ipp
     /// Locks the target. With `lock_wait::skip`, false also where that would have to wait.

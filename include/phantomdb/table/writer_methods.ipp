@@ -7,6 +7,12 @@ namespace phantomdb::exec {
 
 std::size_t table_writer::change_by_method(schema::table_layout const& layout, std::size_t i, keyed_row const& before,
                                            keyed_row const& after, bool locks) {
+    if (layout.indexes[i].checked_apart) check_exclusion_change(layout, i, before, after);
+    return write_by_method(layout, i, before, after, locks);
+}
+
+std::size_t table_writer::write_by_method(schema::table_layout const& layout, std::size_t i, keyed_row const& before,
+                                          keyed_row const& after, bool locks) {
     auto const refuse = [&](schema::row_reference keys, std::string_view entry) {
         refuse_duplicate(layout, i, keys, entry);
     };

@@ -197,6 +197,8 @@ void binding::on_conflict(ast clause_node, node change, shared_table const& tabl
                  clause_node);
     }
     node index = infer ? conflict_index(infer, change, table, name) : none;
+    if (!nothing && table->indexes[static_cast<std::size_t>(index)].is_exclusion())
+        throw error(errc::wrong_object_type, "ON CONFLICT DO UPDATE not supported with exclusion constraints");
     node const use = source_uses_[static_cast<std::size_t>(rel(change).source)];
     if (index != none) {  // to look for rows in its way is to read them
         made_.uses[static_cast<std::size_t>(use)].rights |= schema::rights::select;

@@ -7,6 +7,7 @@
 #include <phantomdb/sql/define/ddl.hpp>
 #include <phantomdb/sql/define/domain.hpp>
 #include <phantomdb/sql/define/drop.hpp>
+#include <phantomdb/sql/define/exclusion.hpp>
 #include <phantomdb/sql/define/index_definition.hpp>
 #include <phantomdb/sql/define/rows.hpp>
 #include <phantomdb/sql/define/statistics.hpp>
@@ -290,8 +291,16 @@ void table_builder::add_constraint(ast constraint, std::string_view column) {
             {constraint, std::string(column), constraint.flag("deferrable"), constraint.flag("initdeferred")});
         return;
     }
-    throw error(errc::feature_not_supported, "exclusion constraints are not supported")
-        .at(character_position(text_, constraint.location()));
+    exclusions_.push_back(constraint);
+}
+
+void table_builder::add_exclusion(ast constraint) {
+    schema::index_descriptor index = read_exclusion(session_, table, constraint, text_);
+    index.name = constraint_name(constraint, joined(index_column_names(table, index)), "excl", true);
+    index.id = session_.new_id();
+    new_indexes.push_back(index);
+    table.indexes.push_back(std::move(index));
+    session_.edit().put(table);
 }
 
 void table_builder::add_key(ast constraint, std::string_view column, bool primary) {
@@ -472,9 +481,10 @@ void table_builder::add_like(ast clause) {
             index.id = session_.new_id();
             index.documents_by_bytes = false;
             index.name = constraint_name(ast(), is_primary ? std::string() : joined(names),
-                                         is_primary         ? "pkey"
-                                         : index.constraint ? "key"
-                                                            : "idx",
+                                         is_primary             ? "pkey"
+                                         : index.is_exclusion() ? "excl"
+                                         : index.constraint     ? "key"
+                                                                : "idx",
                                          true);
             new_indexes.push_back(index);
             table.indexes.insert(index.primary ? table.indexes.begin() : table.indexes.end(), index);
@@ -677,6 +687,7 @@ void table_builder::finish() {
     if (session_.settings.raw("phantomdb.row_order") == "insertion") keep_insertion_order(table, new_indexes);
     for (waiting_key const& key : waiting_) add_foreign_key(key);
     session_.edit().put(table);
+    for (ast constraint : exclusions_) add_exclusion(constraint);
     settle_expressions();
     require_agreeing_definitions();
     for (auto const& index : new_indexes) bind_indexes(session_, table.id, index.id);

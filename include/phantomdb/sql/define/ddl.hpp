@@ -114,6 +114,7 @@ private:
     };
     void add_key(ast constraint, std::string_view column, bool primary);
     void add_key_using_index(ast constraint, bool primary);
+    void add_exclusion(ast constraint);
     void add_check(ast constraint, std::string_view column);
     void add_foreign_key(waiting_key const& waiting);
     void apply_attributes(ast_list constraints);
@@ -146,6 +147,7 @@ public:
 private:
     bool is_new_;
     std::vector<waiting_key> waiting_;
+    std::vector<ast> exclusions_;  ///< Their expressions can be bound only when the table has all its columns.
     std::vector<std::size_t> new_generated_;      ///< ordinals of columns GENERATED … STORED
     std::vector<std::string> disputed_defaults_;  ///< names of columns for which parents have different defaults
     std::vector<schema::check_descriptor> merged_checks_;  ///< inherited ones that the table has said again

@@ -67,7 +67,12 @@ std::string dropping::description(dropped_object const& object) const {
         return shown(table->schema, table->name);
     };
     switch (object.kind) {
-        case object_kind::index: return "index " + shown(now.table(object.id)->schema, object.name);
+        case object_kind::index:
+            for (auto const& index : now.table(object.id)->indexes) {
+                if (index.name == object.name && index.is_exclusion())
+                    return "constraint " + object.name + " on table " + table_name(object.id);
+            }
+            return "index " + shown(now.table(object.id)->schema, object.name);
         case object_kind::collation: return "collation " + shown(object.id, object.name);
         case object_kind::routine: return routine_description(session_, object.id);
         case object_kind::operator_:
@@ -400,17 +405,21 @@ void require_right_to_drop(session_context& session, schema::relation_reference 
     if (!is_in_own_schema) require_relation_owner(session, found);
 }
 
+[[noreturn]] void refuse_constraint_index(schema::table_descriptor const& table,
+                                          schema::index_descriptor const& index) {
+    std::string constraint = "constraint " + index.name + " on table " + table.name;
+    throw error(errc::dependent_objects_still_exist,
+                "cannot drop index " + index.name + " because " + constraint + " requires it")
+        .with_hint("You can drop " + constraint + " instead.");
+}
+
 void drop_index(session_context& session, schema::relation_reference found) {
     session.lock_for_definition(found.table);
     schema::table_descriptor table = *session.edit().now().table(found.table);
     auto index =
         std::find_if(table.indexes.begin(), table.indexes.end(), [&](auto const& one) { return one.id == found.id; });
-    if (index->constraint) {
-        std::string constraint = "constraint " + index->name + " on table " + table.name;
-        throw error(errc::dependent_objects_still_exist,
-                    "cannot drop index " + index->name + " because " + constraint + " requires it")
-            .with_hint("You can drop " + constraint + " instead.");
-    }
+    // An exclusion constraint goes with the functions that it calls.
+    if (index->constraint && !index->is_exclusion()) refuse_constraint_index(table, *index);
     require_no_reference(session, table, *index, "index " + index->name);
     erase_all(session, index->id);
     table.indexes.erase(index);
@@ -542,6 +551,10 @@ std::string drop(session_context& session, ast node, std::string_view) {
                 break;
             case schema::relation_type::sequence: plan.target({object_kind::sequence, found->id, {}}); break;
             case schema::relation_type::index:
+                for (auto const& index : session.edit().now().table(found->table)->indexes) {
+                    if (index.id == found->id && index.is_exclusion())
+                        refuse_constraint_index(*session.edit().now().table(found->table), index);
+                }
                 if (cascade) plan.target({object_kind::index, found->table, name.name});
                 else drop_index(session, *found);
                 break;

@@ -10,6 +10,7 @@
 #include <phantomdb/sql/bind/immutability.hpp>
 #include <phantomdb/sql/collation/declared.hpp>
 #include <phantomdb/sql/define/ddl.hpp>
+#include <phantomdb/sql/define/exclusion.hpp>
 #include <phantomdb/sql/define/expression_code.hpp>
 #include <phantomdb/sql/define/index_definition.hpp>
 #include <phantomdb/sql/define/search_definition.hpp>
@@ -67,6 +68,7 @@ public:
             if (!index_.is_definition_only() && !index_.is_search()) choose_form(key);
         }
         bind_search_index(session_, table_, index_);
+        check_exclusion_operators(table_, index_);
     }
 
 private:
@@ -116,7 +118,7 @@ private:
     /// Index entries hold the bytes of arrays and records, which differ for some values that a collation takes as equal.
     void refuse_unique_by_bytes(schema::index_key const& key) const {
         sql_type const type = schema::type_of_key(table_, key);
-        if (!index_.unique || is_string(type.id)) return;
+        if ((!index_.unique && !index_.is_exclusion()) || is_string(type.id)) return;
         auto const is_nondeterministic = [](declared_field const& field) {
             return !field.collation.deterministic && field.type.id != array_of(type_id::citext);
         };

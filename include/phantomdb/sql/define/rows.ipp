@@ -6,6 +6,7 @@
 #include <phantomdb/sql/routine/triggers.hpp>
 #include <phantomdb/sql/session/core.hpp>
 #include <phantomdb/sql/session/maintenance_work.hpp>
+#include <phantomdb/table/constraints/exclusion.hpp>
 #include <phantomdb/table/lock_batches.hpp>
 
 #include <algorithm>
@@ -83,6 +84,14 @@ void fill_index(session_context& session, schema::table_descriptor const& table,
     });
     if (builder) builder->finish(put);
     build.finish();
+    if (!builder || !table.indexes[index].is_exclusion()) return;
+    exec::table_writer writer(session.writing());
+    each_stored_batch(session, table.id, [&](std::span<storage::slice const> rows) {
+        for (storage::slice const& row : rows) {
+            layout->decode(row.value, values, nulls);
+            writer.validate_exclusion(*layout, index, {row.key, {values.data(), nulls.data()}});
+        }
+    });
 }
 
 void verify_check(session_context& session, schema::table_descriptor const& table,
@@ -171,7 +180,9 @@ void run_pending_checks(session_context& session, schema::table_descriptor const
     try {
         exec::table_writer(session.writing()).run_early(holds_row_of_table);
     } catch (error const& violation) {
-        if (violation.code != errc::foreign_key_violation && violation.code != errc::unique_violation) throw;
+        if (violation.code != errc::foreign_key_violation && violation.code != errc::unique_violation &&
+            violation.code != errc::exclusion_violation)
+            throw;
         throw error(errc::object_in_use,
                     "cannot ALTER TABLE \"" + table.name + "\" because it has pending trigger events")
             .with_hint("Satisfy the deferred constraint \"" + violation.constraint_name + "\" first.");
@@ -278,6 +289,7 @@ void rewrite(session_context& session, schema::table_descriptor const& before, s
     auto described = std::make_shared<schema::table_descriptor>(*session.catalog().table(after.id));
     described->foreign_keys.clear();
     described->triggers.clear();
+    for (auto& index : described->indexes) index.deferrable &= !index.is_exclusion();
     exec::restart_feed(*session.transaction(), *described);  // its rows have the old layout
     described->feed = {};
     auto const layout = std::make_shared<schema::table_layout const>(std::move(described));
@@ -296,6 +308,7 @@ void rewrite(session_context& session, schema::table_descriptor const& before, s
         try {
             writer.insert(*layout, {values.data(), nulls.data()});
         } catch (error& wrong) {
+            if (wrong.code == errc::exclusion_violation) exec::reword_for_new_constraint(wrong);
             if (wrong.code != errc::unique_violation) throw;
             wrong.message = "could not create unique index \"" + wrong.constraint_name + "\"";
             if (auto at = wrong.detail.find(" already exists."); at != std::string::npos) {

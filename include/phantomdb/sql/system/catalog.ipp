@@ -266,9 +266,11 @@ void fill_constraint(system_rows& rows) {
         for (auto const& index : table.indexes) {
             if (!index.constraint) continue;
             rows.add(derived_id(table.id, index.name), index.name, table.schema,
-                     index.is_primary_constraint() ? "p" : "u", index.deferrable, index.initially_deferred, true,
-                     table.id, 0, index.id, 0, 0, " ", " ", " ", true, 0, true,
-                     attribute_numbers(array_of(type_id::int2), columns_of(index)), nullptr, nullptr);
+                     index.is_primary_constraint() ? "p"
+                     : index.is_exclusion()        ? "x"
+                                                   : "u",
+                     index.deferrable, index.initially_deferred, true, table.id, 0, index.id, 0, 0, " ", " ", " ", true,
+                     0, true, attribute_numbers(array_of(type_id::int2), columns_of(index)), nullptr, nullptr);
         }
         for (auto const& check : table.checks) {
             if (check.origin) continue;

@@ -111,8 +111,8 @@ inline void fill_index(system_rows& rows) {
             for (std::int16_t column : index.included) columns.push_back(column + 1);
             if (!index.predicate.empty()) predicate = writer.expression(index.predicate);
             rows.add(index.id, table.id, columns.size(), index.keys.size(), index.unique, index.nulls_not_distinct,
-                     index.is_primary_constraint(), false, !index.deferrable, false, true, false, true, true, false,
-                     make_array(type_id::int2vector, columns), make_array(type_id::oidvector, collations),
+                     index.is_primary_constraint(), index.is_exclusion(), !index.deferrable, false, true, false, true,
+                     true, false, make_array(type_id::int2vector, columns), make_array(type_id::oidvector, collations),
                      make_array(type_id::oidvector, classes), make_array(type_id::int2vector, options), expressions,
                      predicate);
         }

@@ -18,6 +18,7 @@ struct pending_check {
         child_row,   ///< a referencing row was written: `bytes` is its row key
         parent_row,  ///< a referenced row was changed or removed: `bytes` is the stored row as it was
         unique_key,  ///< a deferrable index may have duplicates: `bytes` is what their entries begin with
+        exclusion,   ///< A row may violate an exclusion constraint: `bytes` is the index's ID and the row key.
     };
     kind what = kind::child_row;
     schema::object_id table = 0;  ///< the referencing table, which has the foreign key
@@ -102,6 +103,7 @@ public:
     }
 
     std::list<pending_check> waiting;  ///< Ordered by `deferred_at`.
+    bool is_rehearsal = false;         ///< The writer only collects lock requests (table/lock_batches.hpp).
 
 private:
     std::list<std::pair<std::uint32_t, pending_check>> taken_;  ///< With the clock at which each was taken.

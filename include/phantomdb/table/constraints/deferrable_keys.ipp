@@ -19,6 +19,7 @@ std::optional<std::string> table_writer::entry_with(std::string const& key, std:
 }
 
 void table_writer::check_deferrable(schema::table_layout const& layout, std::size_t i, schema::row_reference row) {
+    if (layout.table->indexes[i].is_exclusion()) return check_exclusion(layout, i, row, {});
     auto key = schema::deferrable_key(layout.indexes[i], row);
     if (!key) return;
     bool const is_locked =
@@ -29,7 +30,9 @@ void table_writer::check_deferrable(schema::table_layout const& layout, std::siz
 }
 
 schema::index_descriptor const* table_writer::index_of(pending_check const& check) const {
-    auto const table = check.what == pending_check::kind::unique_key ? with_.catalog.table(check.table) : nullptr;
+    bool const is_of_index =
+        check.what == pending_check::kind::unique_key || check.what == pending_check::kind::exclusion;
+    auto const table = is_of_index ? with_.catalog.table(check.table) : nullptr;
     if (!table) return nullptr;
     for (auto const& index : table->indexes) {
         std::string prefix;

@@ -82,6 +82,7 @@ void table_writer::run(pending_check const& check) {
     auto child = layout_of(check.table);
     if (!child) return;
     if (check.what == pending_check::kind::unique_key) return run_unique(check, *child);
+    if (check.what == pending_check::kind::exclusion) return run_exclusion(check, *child);
     for (auto const& key : child->table->foreign_keys) {
         if (key.name != check.foreign_key) continue;
         if (check.what == pending_check::kind::child_row) run_child(check, *child, key);
