@@ -176,6 +176,7 @@
 #include <phantomdb/sql/define/expressions.ipp>
 #include <phantomdb/sql/define/extensions.ipp>
 #include <phantomdb/sql/define/index_definition.ipp>
+#include <phantomdb/sql/define/index_functions.ipp>
 #include <phantomdb/sql/define/inheritance.ipp>
 #include <phantomdb/sql/define/inherited_definition.ipp>
 #include <phantomdb/sql/define/materialized_view.ipp>
@@ -267,6 +268,7 @@
 #include <phantomdb/sql/routine/frame_steps.ipp>
 #include <phantomdb/sql/routine/frame_values.ipp>
 #include <phantomdb/sql/routine/function_services.ipp>
+#include <phantomdb/sql/routine/index_calls.ipp>
 #include <phantomdb/sql/routine/invoke.ipp>
 #include <phantomdb/sql/routine/plpgsql_blocks.ipp>
 #include <phantomdb/sql/routine/plpgsql_statements.ipp>

@@ -1,5 +1,6 @@
-// Typed writes fire the triggers that SQL has declared.
+// Typed writes fire the triggers, and run the index functions, that SQL has declared.
 
+#include <phantomdb/database/transaction_companion.hpp>
 #include <phantomdb/phantomdb.hpp>
 #include <phantomdb/sql.hpp>
 
@@ -60,4 +61,34 @@ TEST_CASE("typed writes fire triggers, which change rows, leave them out and ref
     sql.query("insert into stays values (4)");
     CHECK(db.erase<guests>(4));
     CHECK(told() == "gone ");
+}
+
+TEST_CASE("typed writes obey exclusion constraints, and call the functions of indexes") {
+    auto const data = pdb::instance::in_memory();
+    pdb::database<pdb::schema_of<guests>> db(data);
+    pdb::connection sql(data);
+    auto const insert = [&](guest const& row, bool has_sql) {
+        auto const factory = pdb::transaction_companion::make;
+        if (!has_sql) pdb::transaction_companion::make = nullptr;
+        std::string state = "done";
+        try {
+            db.transact([&](auto& tx) { tx.insert(row); });
+        } catch (pdb::error const& failure) {
+            state = failure.code.view();
+        }
+        pdb::transaction_companion::make = factory;
+        return state;
+    };
+    sql.query("create function seats(id int) returns int4range immutable return int4range(id, id + 2)");
+    sql.query("alter table guests add exclude using gist (seats(id) with &&)");
+    CHECK(insert({1, "ann"}, false) == "done");
+    CHECK(insert({2, "bob"}, false) == "23P01");
+    sql.query(
+        "create function initial(s text) returns text language plpgsql immutable as "
+        "'begin return (select left(s, 1)); end'");
+    sql.query("create unique index on guests (initial(name))");
+    CHECK(insert({3, "bob"}, false) == "0A000");
+    CHECK(insert({3, "bob"}, true) == "done");
+    CHECK(insert({5, "amy"}, true) == "23505");
+    CHECK(sql.query("select * from phantomdb_check()").empty());
 }

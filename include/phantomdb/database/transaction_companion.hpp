@@ -3,6 +3,7 @@
 
 #include <phantomdb/base/arena.hpp>
 #include <phantomdb/base/function_ref.hpp>
+#include <phantomdb/functions/index_routines.hpp>
 #include <phantomdb/instance/data_directory.hpp>
 #include <phantomdb/schema/table_layout.hpp>
 #include <phantomdb/table/trigger_events.hpp>
@@ -43,6 +44,7 @@ public:
     /// Computes generated columns, whose text goes to `memory`, and then checks CHECK conditions (23514).
     virtual void apply_rules(schema::table_layout const& layout, std::vector<datum>& values,
                              std::vector<std::uint8_t>& nulls, arena& memory) = 0;
+    virtual nullable_datum call_for_index(exec::index_call const& call) = 0;
     /// Returns the triggers of one write to a table; the companion has to outlive them. `while_attached` calls its
     /// argument between `attach` and `detach`.
     virtual std::unique_ptr<exec::program_triggers> triggers(

@@ -19,7 +19,7 @@
 namespace phantomdb {
 
 /// Adds the program's schema and its rules to a `transaction_context`. One thread uses it at a time.
-struct untyped_work::engine {
+struct untyped_work::engine final : exec::index_routines {
     engine(std::shared_ptr<data_directory> directory, std::shared_ptr<schema_binding> program,
            std::shared_ptr<bound_schema const> schema, exec::stored_catalog::shared newest,
            exec::sql_transaction&& begun)
@@ -129,6 +129,8 @@ private:
     std::shared_ptr<exec::table_rules const> rules_of(schema::table_descriptor const& table) const;
     template <class Use>
     auto with_call(arena& memory, bool is_settled, Use use);
+    bool runs_routines_of(schema::table_descriptor const&) const override;
+    nullable_datum call_for_index(exec::index_call const& call) override;
     void ask_companion(schema::table_descriptor const& table, function_ref<void()> work);
     void while_attached(function_ref<void()> work);
 };

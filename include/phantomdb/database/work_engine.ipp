@@ -165,7 +165,7 @@ bool has_row_rules(schema::table_descriptor const& table) {
 
 exec::writer_surroundings untyped_work::engine::writing(exec::trigger_events* triggers) {
     auto& parts = from->parts();
-    if (!layouts) layouts.emplace();
+    if (!layouts) layouts.emplace().indexed.routines = this;
     exec::writer_surroundings around{
         transaction,
         *context.catalog,
@@ -239,6 +239,16 @@ void untyped_work::engine::apply_rules(schema::table_layout const& layout, std::
 }
 
 // ---- the companion ----
+
+bool untyped_work::engine::runs_routines_of(schema::table_descriptor const&) const {
+    return transaction_companion::make != nullptr;
+}
+
+nullable_datum untyped_work::engine::call_for_index(exec::index_call const& call) {
+    nullable_datum result;
+    ask_companion(call.table, [&] { result = companion->call_for_index(call); });
+    return result;
+}
 
 void untyped_work::engine::ask_companion(schema::table_descriptor const& table, function_ref<void()> work) {
     if (!companion) {

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <phantomdb/base/error.hpp>
+#include <phantomdb/functions/index_routines.hpp>
 #include <phantomdb/query/function.hpp>
 #include <phantomdb/value/datum.hpp>
 
@@ -15,7 +16,7 @@ namespace phantomdb::exec {
 struct call_context;
 
 /// Implemented by the session of the SQL side. Called by the thread that runs the statement.
-class system_services {
+class system_services : public index_routines {
 public:
     virtual ~system_services() = default;
 

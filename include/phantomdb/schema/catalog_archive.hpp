@@ -112,6 +112,10 @@ void serialize(Archive& a, schema::index_key& k, unsigned version) {
     if (version >= 1) a & k.expression & k.code & k.operator_class & k.collation & k.says_collation & k.sort_version;
 }
 template <class Archive>
+void serialize(Archive& a, schema::routine_body& b, unsigned) {
+    a & b.call_site & b.is_strict & b.code;
+}
+template <class Archive>
 void serialize(Archive& a, schema::index_descriptor& i, unsigned version) {
     a & i.id & i.name & i.keys & i.unique & i.primary & i.constraint & i.method & i.comment;
     if (version >= 1) a & i.documents_by_bytes;
@@ -122,6 +126,7 @@ void serialize(Archive& a, schema::index_descriptor& i, unsigned version) {
             i.deferrable & i.initially_deferred & i.stands_for_primary & i.comment_of_index;
     }
     if (version >= 3) a & i.search_method & i.text_configuration & i.stemmer_version & i.exclusion_operators;
+    if (version >= 3) a & i.routine_settings & i.routine_bodies;
 }
 template <class Archive>
 void serialize(Archive& a, schema::domain_origin& o, unsigned) {

@@ -126,6 +126,13 @@ struct index_key {
     bool is_computed() const { return column < 0 || has_sort_key(); }
 };
 
+/// The body of a SQL function that an index calls. The columns of the code are the function's arguments.
+struct routine_body {
+    std::string call_site;  ///< See sql/bind/call_site.hpp.
+    bool is_strict = false;
+    expression_code code;
+};
+
 /// A secondary index, or the primary key (`primary`; then the index is the table itself and has no entries of its own).
 ///
 /// Entry of a secondary index: key = id (4 bytes, big-endian) + encoded columns (codec/key.hpp) + the row key unless the
@@ -155,9 +162,14 @@ struct index_descriptor {
     std::string text_configuration{};  ///< A BM25 index finds its terms with it: functions/text_search/analyzer.hpp.
     std::string stemmer_version{};     ///< It is empty unless the entries depend on a stemmer.
     std::vector<std::string> exclusion_operators{};  ///< An exclusion constraint has an operator name for each key.
+    /// User functions run under these settings (`name=value`). It is empty if the index calls none.
+    std::vector<std::string> routine_settings{};
+    std::vector<routine_body> routine_bodies{};  ///< It has all functions that the index reaches, or none.
 
     /// Older versions refuse version 3, so they cannot write rows without maintaining the index.
-    unsigned archive_version() const { return is_search() || is_exclusion() || !stemmer_version.empty() ? 3 : 2; }
+    unsigned archive_version() const {
+        return is_search() || is_exclusion() || calls_routines() || !stemmer_version.empty() ? 3 : 2;
+    }
 
     std::optional<std::string_view> option(std::string_view wanted) const {
         for (std::string_view const entry : options) {
@@ -165,6 +177,8 @@ struct index_descriptor {
         }
         return std::nullopt;
     }
+    bool calls_routines() const { return !routine_settings.empty(); }
+    bool needs_session() const { return calls_routines() && routine_bodies.empty(); }
     bool is_exclusion() const { return !exclusion_operators.empty(); }
     bool is_search() const { return !search_method.empty(); }
     /// Returns the name after USING, except for a primary key.

@@ -58,6 +58,10 @@ public:
         for (auto const& check : layout.table->checks) note_calls(check.code);
         session_->apply_rules(layout, values, nulls, memory);
     }
+    nullable_datum call_for_index(exec::index_call const& call) override {
+        rules_left_state_ = true;
+        return session_->call_for_index(call);
+    }
     std::unique_ptr<exec::program_triggers> triggers(
         schema::object_id table, std::function<void(function_ref<void()>)> while_attached) override {
         rules_left_state_ = true;  // a routine can do anything

@@ -3,6 +3,7 @@
 /// A backup is an image (storage/image.hpp) of one snapshot. A restored directory begins its log where the image ends.
 #pragma once
 
+#include <phantomdb/functions/index_routines.hpp>
 #include <phantomdb/instance/backup.hpp>
 #include <phantomdb/mvcc/local_shard.hpp>
 #include <phantomdb/sql/recovery_target.hpp>
@@ -34,6 +35,7 @@ struct check_report {
     step_progress progress{};
     /// What is no damage, but may surprise: a sequence that will give numbers its column has already.
     std::function<void(std::string const& object, std::string const& remark)> on_remark{};
+    exec::index_routines* routines = nullptr;  ///< Without it, indexes that need a session get a remark.
 };
 
 /// Reads every file of an open database, then compares tables with indexes, references, constraints and engine records

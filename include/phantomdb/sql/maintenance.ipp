@@ -257,6 +257,7 @@ void check_content(mvcc::local_shard const& shard, exec::stored_catalog const& c
     report.on_finding = [&](std::string const& object, std::string const& problem) { to.tell(object, problem); };
     if (to.report.progress) report.on_progress = to.report.progress;
     report.on_remark = to.report.on_remark;
+    report.routines = to.report.routines;
     // A transaction that only reads changes nothing of the database.
     auto transaction = const_cast<mvcc::local_shard&>(shard).begin({.read_only = true});
     rule_check by_sql(transaction, view, *as_of_view);

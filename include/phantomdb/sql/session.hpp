@@ -39,6 +39,7 @@ class transaction_context;
 
 namespace phantomdb::exec {
 class program_triggers;
+struct index_call;
 }  // namespace phantomdb::exec
 
 namespace phantomdb::schema {
@@ -217,6 +218,8 @@ public:
     value default_of(schema::table_descriptor const& table, std::size_t column);
     void apply_rules(schema::table_layout const& layout, std::vector<datum>& values, std::vector<std::uint8_t>& nulls,
                      arena& memory);
+    /// Calls a user function for an index of a table that the program writes.
+    nullable_datum call_for_index(exec::index_call const& call);
     /// Returns the triggers of one write of the program. `while_attached` calls its argument with the session attached.
     std::unique_ptr<exec::program_triggers> triggers(std::uint32_t table,
                                                      std::function<void(function_ref<void()>)> while_attached);

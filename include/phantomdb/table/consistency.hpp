@@ -50,6 +50,7 @@ struct consistency_report {
     /// Looks at the rows of a table, all readable, for what takes SQL to evaluate, and calls `found` for each problem; may be empty.
     std::function<void(schema::table_descriptor const& table, std::function<void(std::string problem)> const& found)>
         rules{};
+    index_routines* routines = nullptr;
 };
 
 /// `View`: a read view of everything (`sql_view`); `catalog`: what it holds as of that view. Both outlive the check. O(rows and
@@ -215,6 +216,12 @@ private:
         std::vector<one_index> indexes;
         for (std::size_t i = 0; i < of.indexes.size(); ++i) {
             if (of.indexes[i].primary) continue;
+            if (!can_compute(table, table.indexes[i], report_.routines)) {
+                if (report_.on_remark)
+                    report_.on_remark(object, "index \"" + table.indexes[i].name +
+                                                  "\" is checked only by phantomdb_check() in its own database");
+                continue;
+            }
             if (!has_current_keys(table.indexes[i])) {
                 if (linked_collations != nullptr)
                     found("index \"" + table.indexes[i].name + "\" was built with another version of " +
@@ -354,7 +361,7 @@ private:
         auto const step = [&] {
             if (++steps % batch == 0 && report_.on_progress) report_.on_progress(one.object, steps, steps);
         };
-        return method_of(*one.index).verify({of, *one.index}, {view_, describe_row, report, step});
+        return method_of(*one.index).verify({of, *one.index, report_.routines}, {view_, describe_row, report, step});
     }
 
     /// Entries are as many as rows call for, or each is followed.
@@ -495,7 +502,7 @@ private:
     std::uint64_t findings_ = 0;
     std::vector<datum> values_, shown_values_;
     std::vector<std::uint8_t> nulls_, shown_nulls_;
-    index_rows indexed_;
+    index_rows indexed_{report_.routines};
 };
 
 }  // namespace phantomdb::exec

@@ -20,6 +20,7 @@ public:
         if (tables_[table].produce) return kind::elsewhere;
         schema::table_layout const& layout = *tables_[table].layout;
         bool const is_secondary = index != query::none && !layout.indexes[index].primary;
+        if (is_secondary && layout.table->indexes[index].needs_session()) return kind::elsewhere;
         if (root_of(table) == 0)
             return !is_secondary || map_.root_of(layout.indexes[index].id) == 0 ? kind::everywhere : kind::elsewhere;
         return is_secondary ? kind::elsewhere : kind::cut;  // an index has other homes than its rows

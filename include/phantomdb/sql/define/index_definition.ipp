@@ -13,6 +13,7 @@
 #include <phantomdb/sql/define/exclusion.hpp>
 #include <phantomdb/sql/define/expression_code.hpp>
 #include <phantomdb/sql/define/index_definition.hpp>
+#include <phantomdb/sql/define/index_functions.hpp>
 #include <phantomdb/sql/define/search_definition.hpp>
 #include <phantomdb/sql/parse/source_text.hpp>
 #include <phantomdb/table/row_program.hpp>
@@ -41,12 +42,13 @@ bool converts_names(schema::expression_code const& stored) {
     });
 }
 
-/// Such a function cannot be run by every writer of a table.
+/// Such a built-in function cannot be run by every writer of a table.
 bool calls_the_session(query::expression const& e) {
 #define X(enumerator, ...) function_id::enumerator,
     static constexpr function_id of_sessions[] = {PHANTOMDB_SYSTEM_FUNCTIONS(X)};
 #undef X
-    return e.kind == query::expression_kind::call && std::ranges::count(of_sessions, e.function) > 0;
+    return e.kind == query::expression_kind::call && !calls_routine(e.function) &&
+           std::ranges::count(of_sessions, e.function) > 0;
 }
 
 /// Gives an index its codes and collations. The table is in the session's edit.
@@ -69,6 +71,10 @@ public:
         }
         bind_search_index(session_, table_, index_);
         check_exclusion_operators(table_, index_);
+        bind_index_functions(session_, table_, index_,
+                             [](query::query_view const& q, schema::expression_code const& code) {
+                                 return !converts_names(code) && std::ranges::none_of(q.expressions, calls_the_session);
+                             });
     }
 
 private:
@@ -95,8 +101,7 @@ private:
         if (!is_immutable(q, result) || converts_names(stored))
             throw error(errc::invalid_object_definition, "functions in index " + what + " must be marked IMMUTABLE");
         if (std::ranges::any_of(q.expressions, calls_the_session)) {
-            if (index_.unique)
-                throw error(errc::feature_not_supported, "a unique index can call built-in functions only");
+            if (index_.unique) throw error(errc::feature_not_supported, "a unique index cannot call system functions");
             index_.absent_method = std::string(index_.method_name());
             index_.search_method.clear();
         }
@@ -154,11 +159,12 @@ private:
     schema::index_descriptor& index_;
 };
 
-/// Makes a GIN or GiST index of an older version a real one. Those versions also accepted definitions that cannot be built.
+/// Builds an index that an older version only recorded. Those versions also accepted definitions that cannot be built.
 void adopt_unbuilt_index(session_context& session, schema::table_descriptor const& table,
                          schema::index_descriptor& index) {
     schema::index_descriptor built = index;
-    built.search_method = std::exchange(built.absent_method, {});
+    if (is_search_method(built.absent_method)) built.search_method = built.absent_method;
+    built.absent_method.clear();
     try {
         index_binder(session, table, built).run();
         index = std::move(built);
@@ -357,7 +363,8 @@ void bind_indexes(session_context& session, schema::object_id table, schema::obj
     for (schema::index_descriptor& index : next.indexes) {
         if (only != 0 && index.id != only) continue;
         settle_primary_key(next, index);
-        if (is_search_method(index.absent_method)) adopt_unbuilt_index(session, next, index);
+        if (is_search_method(index.absent_method) || index.absent_method == codec::engine_name(index.method))
+            adopt_unbuilt_index(session, next, index);
         else index_binder(session, next, index).run();
     }
     session.edit().put(std::move(next));

@@ -7,6 +7,8 @@
 #include <phantomdb/catalog/name_space.hpp>
 #include <phantomdb/catalog/token_reader.hpp>
 #include <phantomdb/schema/implied_types.hpp>
+#include <phantomdb/sql/bind/call_site.hpp>
+#include <phantomdb/sql/define/index_functions.hpp>
 #include <phantomdb/sql/define/nested_values.hpp>
 
 #include <charconv>
@@ -112,6 +114,21 @@ private:
             if (part.constant && part.type.id == type_id::oid) change_as(type_id::regclass, *part.constant);
             else change(part.constant);
         }
+        for (std::uint32_t const position : call_sites_in(code)) {
+            value& site = *code.parts[position].constant;
+            std::string const text = changed_call_site(site.get().value.t);
+            site.assign(site.type(), datum{std::string_view(text)});
+        }
+    }
+    std::string changed_call_site(std::string_view text) const {
+        auto site = pl::call_site::read(text);
+        apply(site.routine, site.element, site.compatible, site.columns, site.element_domain, site.compatible_domain);
+        return text.find(" c") == text.npos ? site.text()
+                                            : pl::call_site::with_collation(site.text(), of(site.collation));
+    }
+    void change(schema::routine_body& body) const {
+        body.call_site = changed_call_site(body.call_site);
+        change(body.code);
     }
 
     void change(schema::collation_descriptor& collation) const { apply(collation.id); }
@@ -124,7 +141,7 @@ private:
     }
     void change(schema::index_key& key) const { apply(key.expression, key.code, key.collation); }
     void change(schema::index_descriptor& index) const {
-        apply(index.id, index.keys, index.predicate, index.predicate_code);
+        apply(index.id, index.keys, index.predicate, index.predicate_code, index.routine_bodies);
     }
     void change(schema::check_descriptor& check) const { apply(check.expression, check.code, check.origin.domain); }
     void change(schema::foreign_key_descriptor& key) const { apply(key.referenced_table); }

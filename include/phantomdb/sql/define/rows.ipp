@@ -72,7 +72,8 @@ void fill_index(session_context& session, schema::table_descriptor const& table,
     report.at(0, total);
     index_build build(session, table.indexes[index], total, is_new);
     auto const& target = layout->indexes[index];
-    auto const builder = target.has_method() ? exec::method_of(target).make_builder({*layout, target}) : nullptr;
+    auto const builder =
+        target.has_method() ? exec::method_of(target).make_builder({*layout, target, &session.core()}) : nullptr;
     auto const put = [&](std::string_view key, std::string_view bytes) { build.put(key, bytes); };
     each_stored_batch(session, table.id, [&](std::span<storage::slice const> rows) {
         for (storage::slice const& row : rows) {

@@ -7,6 +7,7 @@
 #include <phantomdb/instance/settings.hpp>
 #include <phantomdb/schema/implied_types.hpp>
 #include <phantomdb/schema/object_head.hpp>
+#include <phantomdb/sql/define/index_functions.hpp>
 #include <phantomdb/sql/define/routine.hpp>
 #include <phantomdb/sql/define/stored_meaning.hpp>
 #include <phantomdb/sql/parse/ast_walk.hpp>
@@ -364,6 +365,7 @@ void preserve_stored_meanings(session_context& session, shared_catalog const& be
     if (!changes.overloaded.empty() && has_overload_named(*before, changes.overloaded))
         preserve_overloads(session, before, changes.overloaded);
     while (preserve_bodies(session, before, changes, statement)) changes = name_changes(session, *before);
+    rebuild_indexes_of_changed_functions(session, *before, statement);
 }
 
 }  // namespace phantomdb::sql::ddl

@@ -265,7 +265,7 @@ void rebuild_indexes(session_context& session, schema::table_descriptor const& g
     bool renewed = false;
     for (auto& index : table.indexes) {
         bool const is_outdated = schema::has_documents_by_bytes(given, index) || !exec::has_current_keys(index) ||
-                                 index.is_definition_only() || index.is_search();
+                                 index.is_definition_only() || index.is_search() || index.calls_routines();
         if (index.primary || !is_meant(index) || !is_outdated) continue;
         index.documents_by_bytes = false;
         renewed = true;

@@ -23,6 +23,7 @@ session_core::session_core(instance::shared_state& where, session_options wanted
     : session_context(*this, where, std::move(wanted)),
       random(random_seed(), random_seed(), random_seed(), random_seed()) {
     settings.active().formats.names = &objects;
+    layouts.indexed.routines = this;
     auto const* described = catalog().find_role(options.user);
     if (!described) throw error(errc::invalid_authorization, "role \"" + options.user + "\" does not exist");
     auto const* found = catalog().find_database(options.database);

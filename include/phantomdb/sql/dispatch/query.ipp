@@ -184,7 +184,7 @@ bool reads_rows(compiled_query const& query) {
 std::shared_ptr<compiled_query const> compile_for_group(session_core& session, prepared_statement const& prepared,
                                                         assurance& how) {
     how = assurance::given;
-    if (!session.shared.replica) return compile(session, prepared);
+    if (!session.shared.replica || session.routines.is_in_index) return compile(session, prepared);
     if (!session.serves && session.settings.active().reads_locally) return compile(session, prepared);
     // One row of a COPY, which has asked the group when it began.
     if (session.transaction()->is_remote() && session.transaction()->has_collector()) return compile(session, prepared);

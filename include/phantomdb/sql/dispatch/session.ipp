@@ -125,6 +125,10 @@ auto compute_attached(session_core& core, Work work) {
 
 }  // namespace
 
+nullable_datum session::call_for_index(exec::index_call const& call) {
+    return compute_attached(*state_, [&] { return state_->call_for_index(call); });
+}
+
 value session::default_of(schema::table_descriptor const& table, std::size_t column) {
     return compute_attached(*state_, [&] { return state_->default_of(table, column); });
 }

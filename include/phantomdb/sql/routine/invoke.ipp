@@ -82,7 +82,8 @@ invocation::invocation(session_core& session, std::shared_ptr<program> code)
     code_->idle_frames.pop_back();
     frame_->reset();
     frame_->caller = std::exchange(state_.innermost, frame_.get());
-    state_.fixed_view = state_.caller_view = code_->routine->changes == 'v' ? nullptr : caller_view_;
+    state_.fixed_view = state_.caller_view =
+        code_->routine->changes == 'v' && !state_.is_in_index ? nullptr : caller_view_;
 }
 
 invocation::~invocation() {

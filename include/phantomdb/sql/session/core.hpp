@@ -165,6 +165,8 @@ public:
 
     nullable_datum ask(function_id which, exec::call_context& context,
                        std::span<nullable_datum const> arguments) override;
+    bool runs_routines_of(schema::table_descriptor const& table) const override;
+    nullable_datum call_for_index(exec::index_call const& call) override;
     void check_database(exec::call_context& context,
                         std::function<bool(std::span<nullable_datum const>)> const& emit) override;
     bool query_rows(std::string_view text, std::span<type_id const> columns, row_visitor const& visit) override;

@@ -33,6 +33,7 @@ struct session_state {
     exec::sql_view const* fixed_view = nullptr;   ///< what statements see inside of a routine that is not volatile
     std::uint64_t nested_statements = 0, nested_definitions = 0, unnamed_cursors = 0, trigger_clock = 0;
     int trigger_depth = 0;
+    bool is_in_index = false;  ///< An index calls a function in the middle of a write, so the snapshot must not move.
 
     /// Compiled bodies by role and call site, for one version of the catalog.
     std::map<schema::object_id, std::map<std::string, std::shared_ptr<program>, std::less<>>> programs;

@@ -346,6 +346,8 @@ void session_core::check_database(exec::call_context&,
     report.on_remark = [&](std::string const& object, std::string const& remark) {
         note(severity::notice, sqlstate{"00000"}, object + ": " + remark);
     };
+    // The check reads the newest commit, whose functions may differ from those that this transaction sees.
+    if (catalog().version() == shared.catalog.current()->version()) report.routines = this;
     sql::check_database(*shared.shard, shared.catalog, report);
 }
 

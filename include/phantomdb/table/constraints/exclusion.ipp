@@ -16,7 +16,7 @@ constexpr std::string_view hidden_exclusion_detail = "Key conflicts with existin
 class exclusion_check {
 public:
     exclusion_check(writer_surroundings const& with, schema::table_layout const& layout, std::size_t i, bool locks)
-        : target{layout, layout.indexes[i]}, with_(with), locks_(locks) {}
+        : target{layout, layout.indexes[i], with.layouts.indexed.routines}, with_(with), locks_(locks) {}
 
     std::optional<exclusion_key> key_of(keyed_row const& row) const {
         return row.key.empty() ? std::nullopt : exclusion_key::of(target, with_.layouts.indexed, row.cells);
@@ -68,8 +68,7 @@ private:
     std::string text_of(exclusion_key const& key) const {
         std::string names, values;
         for (std::size_t k = 0; k < key.values.size(); ++k) {
-            names.append(k > 0 ? ", " : "")
-                .append(schema::name_of_key(*target.layout.table, target.descriptor().keys[k]));
+            names.append(k > 0 ? ", " : "").append(shown_key_name(*target.layout.table, target.descriptor().keys[k]));
             values.append(k > 0 ? ", " : "")
                 .append(shown_value(key.values[k].type(), key.values[k].get(), with_.settings, false));
         }

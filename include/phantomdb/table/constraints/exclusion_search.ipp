@@ -158,7 +158,7 @@ std::optional<exclusion_key> exclusion_key::of_stored(index_reference target, in
 std::optional<excluding_row> find_excluding_row(index_reference target, sql_view const& view,
                                                 format_settings const& settings, exclusion_key const& key,
                                                 std::string_view own_row) {
-    index_rows rows;  // The writer may still use the row that it has admitted.
+    index_rows rows(target.routines);  // The writer may still use the row that it has admitted.
     if (!target.index.has_method()) return find_equal_row(target, rows, view, key, own_row);
     static session_facts const nobody;
     arena memory;

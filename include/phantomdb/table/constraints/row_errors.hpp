@@ -55,6 +55,9 @@ std::string key_text(schema::table_descriptor const& table, std::vector<std::int
 bool may_show_key(schema::table_descriptor const& table, schema::index_descriptor const& index,
                   format_settings const& settings);
 
+/// Returns the column or expression of a key, without the schema `public` that stored text has before its functions.
+std::string shown_key_name(schema::table_descriptor const& table, schema::index_key const& key);
+
 /// For a row that `index_rows` has admitted.
 inline std::string index_key_text(schema::table_descriptor const& table, schema::index_descriptor const& index,
                                   schema::row_reference row, format_settings const& settings) {
@@ -63,7 +66,7 @@ inline std::string index_key_text(schema::table_descriptor const& table, schema:
         schema::index_key const& key = index.keys[i];
         std::size_t const place =
             key.column < 0 ? schema::computed_place(table, i) : static_cast<std::size_t>(key.column);
-        names += (i ? ", " : "") + schema::name_of_key(table, key);
+        names += (i ? ", " : "") + shown_key_name(table, key);
         shown += (i ? ", " : "") + shown_value(schema::type_of_key(table, key), row.at(place), settings, false);
     }
     return "Key (" + names + ")=(" + shown + ")";

@@ -73,6 +73,24 @@ std::string key_text(schema::table_descriptor const& table, std::vector<std::int
     return "Key (" + names + ")=(" + values + ")";
 }
 
+std::string shown_key_name(schema::table_descriptor const& table, schema::index_key const& key) {
+    if (key.column >= 0) return schema::name_of_key(table, key);
+    constexpr std::string_view qualifier = "public.", separators = " (,:";
+    std::string text;
+    char quote = 0;
+    for (std::string_view rest = key.expression; !rest.empty();) {
+        if (quote == 0 && rest.starts_with(qualifier) && (text.empty() || separators.find(text.back()) != rest.npos)) {
+            rest.remove_prefix(qualifier.size());
+            continue;
+        }
+        if (rest[0] == quote) quote = 0;
+        else if (quote == 0 && (rest[0] == '\'' || rest[0] == '"')) quote = rest[0];
+        text += rest[0];
+        rest.remove_prefix(1);
+    }
+    return text;
+}
+
 bool may_show_key(schema::table_descriptor const& table, schema::index_descriptor const& index,
                   format_settings const& settings) {
     column_restriction const restriction = restriction_of(error_subject::index_key, table, settings);

@@ -23,6 +23,7 @@ struct key_span;  // table/table_access.hpp
 struct index_reference {
     schema::table_layout const& layout;
     schema::table_layout::index const& index;  ///< It is an element of `layout.indexes`.
+    index_routines* routines = nullptr;        ///< Builds and checks compute rows with it.
 
     schema::index_descriptor const& descriptor() const {
         return layout.table->indexes[static_cast<std::size_t>(&index - layout.indexes.data())];

@@ -3,6 +3,7 @@
 
 #include <phantomdb/base/arena.hpp>
 #include <phantomdb/base/function_ref.hpp>
+#include <phantomdb/functions/index_routines.hpp>
 #include <phantomdb/schema/table_layout.hpp>
 
 #include <map>
@@ -15,6 +16,12 @@ namespace phantomdb::exec {
 /// Keeps the programs of the indexes that it has met. Not thread-safe.
 class index_rows {
 public:
+    index_rows() = default;
+    explicit index_rows(index_routines* session) : routines(session) {}
+
+    /// It is borrowed. Without it, an index that `needs_session` throws `feature_not_supported`.
+    index_routines* routines = nullptr;
+
     /// Whether the index has an entry for `row`. If so `row` becomes the row that the index's parts refer to, valid until the next call.
     /// Throws what expressions throw; 55000 for sort keys of another version of ICU, 0A000 without ICU.
     bool admit(schema::table_layout const& layout, schema::table_layout::index const& index,
@@ -45,6 +52,7 @@ public:
 
 private:
     struct programs;
+    class routine_caller;
     bool extend(schema::table_layout const& layout, schema::table_layout::index const& index,
                 schema::row_reference& row);
 
@@ -55,7 +63,13 @@ private:
     std::map<schema::object_id, std::pair<std::shared_ptr<schema::table_descriptor const>, std::shared_ptr<void>>>
         states_;
     std::string key_;
+    bool is_in_routine_ = false;
 };
+
+inline bool can_compute(schema::table_descriptor const& table, schema::index_descriptor const& index,
+                        index_routines const* routines) {
+    return !index.needs_session() || (routines != nullptr && routines->runs_routines_of(table));
+}
 
 /// Whether this program makes the same sort keys and stems as those in the index; true if it has none.
 bool has_current_keys(schema::index_descriptor const& index);

@@ -80,7 +80,7 @@ private:
     }
 
     index_reference target_;
-    index_rows admitted_;
+    index_rows admitted_{target_.routines};
     row_terms terms_;
     bool is_scored_;
     arena memory_;

@@ -57,7 +57,7 @@ private:
 
     void hash_rows(hash_sink add) {
         schema::table_layout const& layout = target_.layout;
-        index_rows admitted;
+        index_rows admitted(target_.routines);
         row_terms terms(target_);
         std::vector<datum> values;
         std::vector<std::uint8_t> nulls;

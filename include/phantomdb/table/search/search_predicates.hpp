@@ -2,6 +2,7 @@
 #pragma once
 
 #include <phantomdb/functions/scalar_calls.hpp>
+#include <phantomdb/functions/system_services.hpp>
 #include <phantomdb/plan/search_steps.hpp>
 #include <phantomdb/table/postings/segment_reader.hpp>
 #include <phantomdb/table/search/search_index.hpp>
@@ -122,7 +123,7 @@ private:
     std::vector<step> steps_;
     std::vector<nullable_datum> operands_;
     std::string_view row_;
-    index_rows admitted_;
+    index_rows admitted_{target.routines != nullptr ? target.routines : context_.services};
     schema::row_reference cells_;
     std::vector<datum> values_;
     std::vector<std::uint8_t> nulls_;
