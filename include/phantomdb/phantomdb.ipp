@@ -137,6 +137,7 @@
 #include <phantomdb/query/value_list.ipp>
 #include <phantomdb/schema/catalog.ipp>
 #include <phantomdb/schema/catalog_archive.ipp>
+#include <phantomdb/schema/entry_value.ipp>
 #include <phantomdb/schema/implied_types.ipp>
 #include <phantomdb/schema/key_path.ipp>
 #include <phantomdb/schema/table_layout.ipp>
@@ -152,10 +153,12 @@
 #include <phantomdb/table/feed/change_feed.ipp>
 #include <phantomdb/table/feed/feed_reader.ipp>
 #include <phantomdb/table/feed/tallies.ipp>
+#include <phantomdb/table/index/entry_decoder.ipp>
 #include <phantomdb/table/index/index_rows.ipp>
 #include <phantomdb/table/index/older_document_keys.ipp>
 #include <phantomdb/table/index/path_method.ipp>
 #include <phantomdb/table/index/path_scan.ipp>
+#include <phantomdb/table/index/pattern_prefix.ipp>
 #include <phantomdb/table/postings/block_format.ipp>
 #include <phantomdb/table/postings/packer.ipp>
 #include <phantomdb/table/postings/row_cursor.ipp>

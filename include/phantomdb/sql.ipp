@@ -224,6 +224,7 @@
 #include <phantomdb/sql/documents/selection.ipp>
 #include <phantomdb/sql/documents/steps.ipp>
 #include <phantomdb/sql/estimation/join_sampler.ipp>
+#include <phantomdb/sql/estimation/prefix_estimates.ipp>
 #include <phantomdb/sql/estimation/sample_evaluator.ipp>
 #include <phantomdb/sql/estimation/table_estimator.ipp>
 #include <phantomdb/sql/estimation/table_statistics.ipp>
@@ -298,6 +299,7 @@
 #include <phantomdb/sql/shards/commands.ipp>
 #include <phantomdb/sql/shards/table_places.ipp>
 #include <phantomdb/sql/spread/holder.ipp>
+#include <phantomdb/sql/statistics/assumed_prefix.ipp>
 #include <phantomdb/sql/statistics/column_condition.ipp>
 #include <phantomdb/sql/statistics/column_group.ipp>
 #include <phantomdb/sql/statistics/column_statistics.ipp>

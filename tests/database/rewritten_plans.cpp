@@ -27,6 +27,28 @@ TEST_CASE("lists, ORs, extremes and subqueries lead into an index") {
     CHECK(text_of(db.run<of_some>("who"_arg = "Ada")) == "10 11 14");
 }
 
+struct ticket {
+    int id;
+    std::string title;
+    std::optional<int> owner;
+};
+using tickets = pdb::table<"tickets", ticket, pdb::primary_key<&ticket::id>, pdb::index<"by_title", &ticket::title>,
+                           pdb::unique_index<"by_owner", &ticket::owner>>;
+
+TEST_CASE("IS NULL and prefixes replace a full scan, unless its order is needed", "[embedded]") {
+    auto db = pdb::test::empty_database<pdb::schema_of<tickets>>();
+    for (ticket const& row : {ticket{1, "abd", {}}, ticket{2, "b", 7}, ticket{3, "abc", {}}}) db.insert(row);
+    static constexpr auto ticket_id = pdb::col<&ticket::id>;
+    static constexpr auto unowned = from<tickets> | where(pdb::is_null(pdb::col<&ticket::owner>)) | select(ticket_id);
+    static constexpr auto matches = from<tickets> | where(pdb::like(pdb::col<&ticket::title>, "ab%"));
+    static constexpr auto unordered = matches | select(ticket_id);
+    static constexpr auto ordered = matches | order_by(ticket_id) | select(ticket_id);
+    static_assert(pdb::must_use_index<unowned, "by_owner"> && pdb::must_use_index<unordered, "by_title">);
+    CHECK(text_of(db.run<unowned>()) == "1 3");
+    CHECK(text_of(db.run<unordered>()) == "3 1");
+    CHECK(text_of(db.run<ordered>()) == "1 3");
+}
+
 TEST_CASE("an uncorrelated subquery runs once", "[embedded]") {
     auto const db = filled();
     static constexpr auto large =

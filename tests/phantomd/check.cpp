@@ -210,6 +210,26 @@ TEST_CASE("a flipped bit in the log is found, and its segment and place named") 
     CHECK(told + 300 > at);
 }
 
+TEST_CASE("a wrong value of an included column is found") {
+    temporary_folder folder;
+    std::string const data = folder / "data";
+    {
+        phantomd_server server(data);
+        REQUIRE(sql_client(server.connection())
+                    .query("create table t as select 1 a, 'right' b; create index covering on t (a) include (b)")
+                    .ok());
+    }
+    change_keys(data, [](auto& transaction, auto& ids, auto const& view) {
+        std::string key, value;
+        first_of(view, ids.at("covering"), key, value);
+        transaction.put(key, value.replace(value.find("right"), 5, "wrong"));
+    });
+    auto const checked = run_check(data);
+    CHECK(checked.status == 1);
+    CHECK_THAT(checked.output, contains("the entry for (a)=(1) of row number"));
+    CHECK_THAT(checked.output, contains("stores values that the row does not have"));
+}
+
 TEST_CASE("an index entry removed behind the back is found") {
     temporary_folder folder;
     std::string const data = folder / "data";

@@ -47,8 +47,9 @@ TEST_CASE("an index is read for each value of a list") {
              {"a = 5 or a = 6", "t_pkey", "((t.a = 5) OR (t.a = 6))"},
              {"b = 5 and c in ('x5', 'x105')", "t_b_c_idx", "(b = 5) AND (t.c IN ('x5'::text, 'x105'::text))"}}) {
         INFO(condition);
+        std::string const scan = index == "t_pkey" ? "Index Scan" : "Index Only Scan";
         CHECK(plan(condition) ==
-              "Project|  Output: t.c|  ->  Index Scan using " + index + " on t|        Index Cond: " + shown);
+              "Project|  Output: t.c|  ->  " + scan + " using " + index + " on t|        Index Cond: " + shown);
     }
     CHECK(plan("a not in (5, 10)").find("Seq Scan") != std::string::npos);
     CHECK(plan("a = 5 or b = 6").find("Seq Scan") == std::string::npos);
@@ -154,6 +155,7 @@ TEST_CASE("who asks for a few rows reads a few") {
           "select * from c join o on o.id in (c.id, c.region) where c.id < 4",
           "select * from c left join o on o.cid = any (array[c.id, c.region + 100]) where c.id < 4",
           "select * from c join o on o.id between c.id and c.id + 2 where c.id < 4",
+          "select * from (select o.id, placed from o join c on c.id = cid) v order by placed limit 3",
           "select max(placed) from o where placed > 5"}) {
         INFO(on.rows("explain " + query));
         CHECK(on.rows_read(query) < 100);
@@ -163,8 +165,7 @@ TEST_CASE("who asks for a few rows reads a few") {
 TEST_CASE("each rewrite spares rows, and can be switched off") {
     shop on;
     for (auto const& [rewrite, query] : std::vector<std::pair<std::string, std::string>>{
-             {"fold_projects",
-              "select * from (select o.id, placed from o join c on c.id = cid) v order by placed limit 3"},
+             {"fold_projects", "select * from c join (select id, placed from o) v on v.id = c.region where c.id < 4"},
              {"split_conditions", "select * from o where (cid, n) in ((1, 2), (3, 4))"},
              {"split_conditions", "select * from o where id = 7 or cid = 3"},
              {"split_conditions", "update o set n = n where id in (7, 8) or (cid = 3 and n > 0)"},

@@ -9,6 +9,7 @@
 
 #include <phantomdb/database/table_walks.hpp>
 #include <phantomdb/database/typed_planner.hpp>
+#include <phantomdb/plan/narrowed_scans.hpp>
 #include <phantomdb/query/given.hpp>
 #include <phantomdb/query/typed_query.hpp>
 
@@ -29,8 +30,10 @@ constexpr planned_query plan_query(auto const& lowered) {
         for (plan::table_facts& table : facts.tables) table = {};
         facts.is_stated = true;
     }
-    return plan_complex_query(lowered.view(), facts, lowered.tables, HasKeys && lowered.is_basic,
-                              lowered.skipped_rewrites);
+    planned_query result = plan_complex_query(lowered.view(), facts, lowered.tables, HasKeys && lowered.is_basic,
+                                              lowered.skipped_rewrites);
+    result.plan = plan::narrow_full_scans(result.ir.view(), facts.tables, std::move(result.plan));
+    return result;
 }
 
 template <auto const& Query, bool HasKeys>
@@ -41,7 +44,8 @@ struct simple_planning {
         if constexpr (!HasKeys)
             return plan::make_plan(lowered.view(), growing_array<plan::table_facts>(lowered.tables.size()));
         typed_facts facts(lowered.tables);
-        return plan_simple_query(lowered.view(), facts, lowered.tables);
+        return plan::narrow_full_scans(lowered.view(), facts.tables,
+                                       plan_simple_query(lowered.view(), facts, lowered.tables));
     }
 };
 

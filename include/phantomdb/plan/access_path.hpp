@@ -32,7 +32,7 @@ constexpr double selectivity(query_view const& q, node conjunct) {
 struct column_comparison {
     node conjunct = none;
     node column = none;
-    node bound = none;
+    node bound = none;  ///< It is none for IS NULL, which counts as an equality.
     comparison op = comparison::no;
 };
 
@@ -47,6 +47,10 @@ struct access_choice {
     growing_array<node> residual;
     bool reverse = false;
     bool skips_nulls = false;
+    bool is_index_only = false;
+    pattern_kind pattern = pattern_kind::absent;
+    std::uint32_t null_keys = 0;
+    growing_array<node> read_columns{};
     double rows = default_rows;     ///< after the residual
     double visited = default_rows;  ///< rows touched
 };
@@ -120,7 +124,12 @@ constexpr std::optional<bool> order_of_index(query_view const& q, index_facts co
 }
 
 /// The order of an index's entries: those with equal values lie in the order of the primary key.
-constexpr index_facts with_row_key(table_facts const& table, index_facts index) {
+/// Where a key `is_null`, a unique index can have equal values too.
+constexpr index_facts with_row_key(table_facts const& table, index_facts index, bool is_null = false) {
+    if (is_null && index.unique) {
+        index.unique = false;
+        index.ends_with_row_key = true;
+    }
     index_facts const& primary = table.indexes[0];
     if (!index.ends_with_row_key || !primary.primary) return index;
     index.columns.append(primary.columns);
@@ -148,17 +157,19 @@ constexpr index_match match_index(query_view const& q, table_facts const& table,
     for (node column : index.columns) {
         column_comparison const* hit = nullptr;
         for (auto const& u : usable) {
-            if (u.op == comparison::equal && u.column == column) hit = &u;
+            if (u.op != comparison::equal || u.column != column) continue;
+            if (u.bound != none || (!index.primary && !index.hashed && match.fixed.size() < 32)) hit = &u;
         }
         if (hit != nullptr) {
-            match.choice.equal.push_back(hit->bound);
+            if (hit->bound == none) match.choice.null_keys |= 1U << match.fixed.size();
+            else match.choice.equal.push_back(hit->bound);
             match.bounding.push_back(hit->conjunct);
             match.decided.push_back(hit->conjunct);
             match.fixed.push_back(column);
             continue;
         }
         for (auto const& u : usable) {
-            if (u.column != column) continue;
+            if (u.column != column || u.bound == none) continue;
             bool const from_below = u.op == comparison::greater || u.op == comparison::greater_equal;
             key_bound& bound = from_below ? match.choice.lower : match.choice.upper;
             if (bound.expression != none) continue;
@@ -168,7 +179,7 @@ constexpr index_match match_index(query_view const& q, table_facts const& table,
         }
         break;
     }
-    match.whole = match.fixed.size() == index.columns.size() && index.unique;
+    match.whole = match.fixed.size() == index.columns.size() && index.unique && match.choice.null_keys == 0;
     if (index.primary) match.choice.kind = match.whole ? access::primary_equal : access::primary_range;
     else match.choice.kind = match.whole ? access::index_equal : access::index_range;
     return match;
@@ -214,7 +225,7 @@ constexpr index_match match_paths(query_view const& q, table_facts const& table,
     for (column_comparison const& one : plain) {
         bool is_path = false;
         for (path_facts const& known : table.paths) is_path = is_path || known.key == one.column;
-        if (!is_path) usable.push_back(one);
+        if (!is_path && one.bound != none) usable.push_back(one);
     }
     for (node c : conjuncts) {
         if (auto one = as_path_comparison(q, table, c, source, unbound))

@@ -5,6 +5,8 @@
 #include <phantomdb/plan/costs.hpp>
 #include <phantomdb/plan/estimates.hpp>
 #include <phantomdb/plan/index_conditions.hpp>
+#include <phantomdb/plan/index_coverage.hpp>
+#include <phantomdb/plan/key_tests.hpp>
 #include <phantomdb/plan/search_access.hpp>
 
 #include <optional>
@@ -35,7 +37,7 @@ class access_paths {
             match.bounding.resize(place);
             match.bounding.push_back(c);
             match.decided = match.bounding;
-            if (is_last && index.unique) {
+            if (is_last && index.unique && match.choice.null_keys == 0) {
                 match.choice.kind = index.primary ? access::primary_equal : access::index_equal;
                 consider(match, list->count(), list->count());
             } else {
@@ -44,20 +46,40 @@ class access_paths {
         }
     }
 
+    /// Calls `consider` for each conjunct whose pattern bounds the column after the equal prefix.
+    template <class Consider>
+    constexpr void for_each_pattern(index_match const& prefix, Consider const& consider) const {
+        for (pattern_test const& test : patterns_) {
+            if (!continues_prefix(table_.indexes[prefix.choice.index], prefix, test)) continue;
+            double const range =
+                table_.values->prefix_share(q, static_cast<std::int16_t>(test.column), test.pattern, test.kind);
+            if (range >= 1) continue;
+            index_match const match = with_pattern(prefix, test);
+            double const fixed = estimate_.share(source_, match.decided);
+            double const narrow = lesser(estimate_.share(source_, match.bounding), fixed * narrow_range);
+            consider(match, 1, estimates::rows_of(table_) * (range > 0 ? fixed * range : narrow));
+        }
+    }
+
+    static constexpr double narrow_range = 0.02;
+
 public:
     /// `unbound`: the sources whose columns are not known when the scan starts. The bounds of a join's lookup are plain comparisons and lists.
     constexpr access_paths(query_view const& query, estimates const& estimate, table_facts const& table, node source,
-                           growing_array<node> const& conjuncts, source_set const& unbound, bool is_lookup)
+                           growing_array<node> const& conjuncts, source_set const& unbound, bool is_lookup,
+                           index_coverage* coverage = nullptr)
         : q(query),
           estimate_(estimate),
           table_(table),
           source_(source),
           conjuncts_(conjuncts),
           unbound_(unbound),
+          coverage_(coverage),
           takes_any_bound_(table.takes_any_bound && !is_lookup) {
         for (node c : conjuncts) {
             if (auto compared = as_comparison(q, c, source, unbound, takes_any_bound_, table.expressions))
                 usable_.push_back(*compared);
+            else if (table.has_run_time_scans) add_key_test(c);
         }
         for (node c : conjuncts) {
             if (takes_any_bound_ && q.expressions[c].kind == expression_kind::logical_or) add_bounds_of_or(c);
@@ -95,9 +117,12 @@ public:
             index_facts const& index = table_.indexes[match.choice.index];
             if (table_.takes_any_bound && order.empty()) for_each_list(match, consider);
             if (index.hashed && match.fixed.size() < index.columns.size()) continue;
-            auto const reverse = order_of_index(q, with_row_key(table_, index), source_, order, match.fixed);
-            if (!reverse || (match.bounding.empty() && order.empty() && !(index.partial && takes_any_bound_))) continue;
+            auto const reverse = order_of_index(q, with_row_key(table_, index, match.choice.null_keys != 0), source_,
+                                                order, match.fixed);
+            if (!reverse) continue;
             match.choice.reverse = *reverse;
+            for_each_pattern(match, consider);
+            if (match.bounding.empty() && order.empty() && !(index.partial && takes_any_bound_)) continue;
             match.choice.skips_nulls = table_.takes_any_bound && refuses_nulls(index, match);
             if (match.bounding.empty() && index.primary) match.choice.kind = access::full;
             consider(match, 1, total * estimate_.share(source_, match.bounding));
@@ -111,7 +136,8 @@ public:
             has_best = true;
         }
         if (!has_best) return std::nullopt;
-        if (!best.choice.residual.empty()) {
+        if (!best.choice.residual.empty() ||
+            (best.choice.is_index_only && table_.indexes[best.choice.index].partial && !is_search(best.choice.kind))) {
             best.choice.rows = larger(lesser(total * estimate_.share(source_, conjuncts_), best.choice.visited), 1);
         }
         return best;
@@ -141,6 +167,21 @@ private:
         match.choice.kind = access::ordered_path_range;
         match.choice.reverse = *reverse;
         return match;
+    }
+
+    constexpr void add_key_test(node conjunct) {
+        if (auto const test = as_null_test(q, table_, conjunct, source_)) usable_.push_back(*test);
+        if (table_.values == nullptr) return;
+        if (auto const test = as_pattern_test(q, table_, conjunct, source_, unbound_)) patterns_.push_back(*test);
+    }
+
+    /// The cost of getting from an entry to its columns. The first rows of an index-only scan count almost as fetched
+    /// ones, so that a small table is still read in the order of its rows.
+    static constexpr double cost_per_entry(access_choice const& choice) {
+        constexpr double first_rows = 32, discount = 0.99;
+        if (!choice.is_index_only || is_search(choice.kind)) return costs::fetched_row;
+        double const decoding = choice.read_columns.empty() ? 0 : costs::decoded_entry;
+        return larger(decoding, costs::fetched_row * lesser(first_rows / choice.visited, discount));
     }
 
     constexpr void add_bounds_of_or(node conjunct) {
@@ -174,7 +215,9 @@ private:
         double each = costs::scanned_row + costs::condition * static_cast<double>(path.choice.residual.size());
         if (match.choice.index != none) {
             index_facts const& index = table_.indexes[match.choice.index];
-            if (!index.primary) each += costs::fetched_row;
+            if (table_.has_run_time_scans && coverage_ != nullptr)
+                coverage_->apply(table_, source_, conjuncts_, path.choice);
+            if (!index.primary) each += cost_per_entry(path.choice);
             if (index.hashed) seeks *= 0.9;
         }
         path.cost = seeks * costs::seek + visited * each;
@@ -187,7 +230,9 @@ private:
     node source_;
     growing_array<node> const& conjuncts_;
     source_set const& unbound_;
+    index_coverage* coverage_;
     bool takes_any_bound_;
+    growing_array<pattern_test> patterns_;
     growing_array<column_comparison> usable_;
 };
 

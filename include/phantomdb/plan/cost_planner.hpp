@@ -24,18 +24,19 @@ struct planner_options {
 
 namespace detail {
 
-class cost_planner final : public pricing_planner {
+class cost_planner : public pricing_planner {
 public:
     constexpr cost_planner(query_view query, array_view<table_facts> facts, planner_options options)
-        : pricing_planner(query, facts, options.wanted_share), options_(options) {
+        : pricing_planner(query, facts, options.wanted_share), options_(options), coverage_(query) {
         trusts_outer_order = true;
         locks_lazily = options.locks_lazily;
     }
 
-private:
+protected:
     /// Wanted rows are rarely spread as evenly over a scan as a driven plan hopes.
     static constexpr double uneven_spread = 2;
 
+private:
     struct leaf_plans {
         node cheapest = none, driven = none;
     };
@@ -71,13 +72,19 @@ private:
             bool const driven = prefers_driven(all.rows, all.cheapest, all.driven);
             if (may_measure) {
                 growing_array<node> scans;
-                for (leaf_plans const& one : plans) scans.push_back(one.cheapest);
+                for (leaf_plans const& one : plans) scans.push_back(with_all_columns(one.cheapest));
                 double const cost = driven ? all.driven.cost_of(share) : all.cheapest.cost;
                 sizes.correct(options_.probe->measure(q, graph, out.view(), scans, cost));
                 if (!sizes.corrections().empty()) continue;
             }
             return build({graph, sizes, search, plans}, graph.all(), driven);
         }
+    }
+
+    /// A `join_probe` tests all predicates of a leaf itself, so it needs the columns of those that the index decides.
+    constexpr node with_all_columns(node leaf_plan) {
+        plan_node copy = at(leaf_plan);
+        return std::exchange(copy.is_index_only, false) ? out.add(copy) : leaf_plan;
     }
 
     constexpr double cost_per_row(node conjunct) { return subquery_cost(conjunct, 1) - subquery_cost(conjunct, 0); }
@@ -103,7 +110,8 @@ private:
         if (r.kind != relation_kind::table) {
             plans.cheapest = plan_whole(side.relation, side.filters);
         } else {
-            access_paths const paths(q, estimate, tables[r.table], r.source, side.filters, graph.sources, false);
+            access_paths const paths(q, estimate, tables[r.table], r.source, side.filters, graph.sources, false,
+                                     &coverage_);
             plans.cheapest = priced_scan(side.relation, *paths.cheapest());
             bool is_own_order = !wanted_order.empty();
             for (auto const& key : wanted_order)
@@ -128,7 +136,7 @@ private:
             startup += subquery_cost(c, 0);
             cost += subquery_cost(c, rows);
         }
-        growing_array<node> bounds{path.choice.lower.expression, path.choice.upper.expression};
+        growing_array<node> bounds{path.choice.lower.expression, path.choice.upper.expression, path.choice.any_of};
         bounds.append(path.choice.equal);
         for (node bound : bounds) {
             double const once = bound == none ? 0 : subquery_cost(bound, 1);
@@ -140,14 +148,14 @@ private:
 
     /// The cheapest way into the table `target` under its filters and `conditions`, with the columns of `bound_by` at hand.
     constexpr priced_access lookup(join_graph const& graph, join_leaf const& target, array_view<node> conditions,
-                                   leaf_set bound_by) const {
+                                   leaf_set bound_by) {
         growing_array<node> conjuncts = target.filters;
         conjuncts.append(conditions);
         source_set unbound = graph.sources;
         for (leaf_set rest = bound_by; rest != 0; rest &= rest - 1)
             unbound.remove(graph.leaves[first_of(rest)].sources);
         relation const& r = rel(target.relation);
-        return *access_paths(q, estimate, tables[r.table], r.source, conjuncts, unbound, true).cheapest();
+        return *access_paths(q, estimate, tables[r.table], r.source, conjuncts, unbound, true, &coverage_).cheapest();
     }
 
     /// Lookups of a leaf by each of its neighbours, and by two or all of them for keys of several columns.
@@ -327,6 +335,7 @@ private:
     }
 
     planner_options options_;
+    index_coverage coverage_;
 };
 
 }  // namespace detail

@@ -7,6 +7,7 @@ inline constexpr double scanned_row = 30;    ///< in key order
 inline constexpr double condition = 5;       ///< one comparison or other expression, for one row
 inline constexpr double seek = 600;          ///< from the root of a tree to a key
 inline constexpr double fetched_row = 300;   ///< from an index entry to its row, in batches
+inline constexpr double decoded_entry = 40;  ///< from an index entry to the columns that it holds
 inline constexpr double hashed_row = 80;     ///< kept for a hash join
 inline constexpr double probed_row = 15;     ///< looked for in a hash table
 inline constexpr double joined_row = 30;     ///< a pair that a join puts together

@@ -258,7 +258,7 @@ private:
     void subplans_of(plan_node const& p, query::relation const& r, explained_node& to) {
         for (node e : plan_.list(p.filter)) subplans_in(e, to);
         for (node e : plan_.list(p.equal)) subplans_in(e, to);
-        for (node e : {p.lower.expression, p.upper.expression}) {
+        for (node e : {p.lower.expression, p.upper.expression, p.any_of}) {
             if (e != none) subplans_in(e, to);
         }
         for (slice keys : {p.left_keys, p.right_keys}) {
@@ -297,19 +297,29 @@ private:
             if (std::string why = why_no_path_index(p); !why.empty()) made.details.emplace_back("No Index", why);
             return;
         }
-        made.label = p.reverse ? "Index Scan Backward" : "Index Scan";
+        made.label = p.is_index_only && !is_search(p.access) ? "Index Only Scan" : "Index Scan";
+        if (p.reverse) made.label += " Backward";
         if (names_) made.index = names_(r.table, p.index);
         if (is_search(p.access)) return search(p, made);
         std::string condition;
         auto add = [&](std::string part) { condition += (condition.empty() ? "" : " AND ") + part; };
         auto columns = columns_(r.table, p.index);
         std::size_t at = 0;
+        auto const add_null_keys = [&] {
+            for (; p.is_null_key(at); ++at) add("(" + column_name(r.source, columns, at) + " IS NULL)");
+        };
         for (node e : plan_.list(p.equal)) {
+            add_null_keys();
             bool const is_list = p.access == access::path_list && at + 1 == plan_.list(p.equal).size();
             add("(" + column_name(r.source, columns, at++) + (is_list ? " IN " : " = ") + text_.write(e) + ")");
         }
+        add_null_keys();
         if (p.any_of != none) add(text_.write(p.any_of));
-        if (p.lower.expression != none) {
+        if (p.pattern != pattern_kind::absent) {
+            add("(" + column_name(r.source, columns, at) +
+                (p.pattern == pattern_kind::prefix ? " ^@ " : " ^@ prefix of ") + text_.write(p.lower.expression) +
+                ")");
+        } else if (p.lower.expression != none) {
             add("(" + column_name(r.source, columns, at) + (p.lower.inclusive ? " >= " : " > ") +
                 text_.write(p.lower.expression) + ")");
         }
@@ -366,12 +376,15 @@ private:
             case operator_kind::apply_join: made.label = join_label(p, "Nested Loop"); break;
             case operator_kind::aggregate:
                 made.label = r.expressions.count == 0 ? "Aggregate" : "HashAggregate";
+                if (p.left_keys.count != 0) made.label = "GroupAggregate";
                 if (r.expressions.count != 0) made.lists.emplace_back("Group Key", text_.each(q_.list(r.expressions)));
                 break;
             case operator_kind::window: made.label = "WindowAgg"; break;
             case operator_kind::sort:
-                made.label = "Sort";
+                made.label = p.left_keys.count == 0 ? "Sort" : "Incremental Sort";
                 made.lists.emplace_back("Sort Key", text_.keys(q_.keys(r.sort)));
+                if (p.left_keys.count != 0)
+                    made.lists.emplace_back("Presorted Key", text_.each(plan_.list(p.left_keys)));
                 if (p.bound != none) made.details.emplace_back("Keeps", "the first rows only (top-N)");
                 break;
             case operator_kind::limit: made.label = "Limit"; break;

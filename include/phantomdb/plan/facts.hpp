@@ -3,6 +3,7 @@
 
 #include <phantomdb/base/growing_array.hpp>
 #include <phantomdb/query/ir.hpp>
+#include <phantomdb/value/pattern_kind.hpp>
 
 #include <cstdint>
 #include <string_view>
@@ -18,6 +19,8 @@ public:
     /// Whether a partial index has all rows of `source` for which the conjuncts hold.
     virtual bool covers(query::query_view const& q, query::node source, std::size_t index,
                         array_view<query::node> conjuncts) const = 0;
+    /// Whether the conjunct holds for all rows of a partial index. It takes the source, the index and the conjunct.
+    virtual bool guarantees(query::query_view const&, query::node, std::size_t, query::node) const { return false; }
 
 protected:
     constexpr index_expressions() = default;
@@ -47,6 +50,8 @@ struct index_facts {
     index_expressions const* expressions = nullptr;  ///< if a key is computed
     /// Only a search index has these. It has no `columns`, and counts as `partial`.
     growing_array<search_key_facts> search_keys{};
+    bool can_cover = false;  ///< It serves index-only scans that read no columns but `covered`.
+    growing_array<query::node> covered{};
 };
 
 /// What is known of the values in a table. Asked only where a plan depends on it, as finding it out takes time.
@@ -58,6 +63,10 @@ public:
     virtual double distinct_together(array_view<std::int16_t>) const { return 0; }
     /// Share of the rows in which a column is null.
     virtual double null_share(std::int16_t) const { return 0; }
+    /// Returns the selectivity of the range that a pattern gives a key column: 0 if it is narrow, 1 if it may be all keys.
+    virtual double prefix_share(query::query_view const&, std::int16_t, query::node, pattern_kind kind) const {
+        return kind == pattern_kind::prefix ? 0 : 1;
+    }
     /// Share of the rows for which all conjuncts hold; 0: not known. The conjuncts use columns of the given source alone, which reads this
     /// table, and hold neither subqueries nor volatile functions.
     virtual double share(query::query_view const&, query::node, array_view<query::node>) const { return 0; }
@@ -83,6 +92,7 @@ struct table_facts {
     value_facts const* values = nullptr;  ///< knows those; null: nobody does
     /// Whoever runs the plan can read an index for each of several values, and up to what a subquery gives.
     bool takes_any_bound = false;
+    bool has_run_time_scans = false;                 ///< The planner considers IS NULL, patterns and index-only scans.
     index_expressions const* expressions = nullptr;  ///< if an index is partial or has a computed key
     growing_array<path_facts> paths{};
     double distance = 0;  ///< nanoseconds that a scan waits for other nodes

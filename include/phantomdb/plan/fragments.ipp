@@ -84,7 +84,7 @@ private:
         if (p.left == none || !is_cut(parts_[p.left])) return {};
         part const& input = *parts_[p.left];
         bool const is_aggregate =
-            p.kind == operator_kind::aggregate &&
+            p.kind == operator_kind::aggregate && p.left_keys.count == 0 &&
             std::ranges::all_of(q_.list(q_.relations[p.relation].aggregates), [&](node call) {
                 expression const& e = q_.expressions[call];
                 return !e.flag && e.order.count == 0 && merging_of(e.aggregate) != merging::impossible;

@@ -50,7 +50,8 @@ constexpr std::optional<alternatives> as_alternatives(query_view const& q, node 
         node const value = q.lists[e.arguments.first + i];
         type_id const type = q.expressions[value].type.id;
         if (!seekable(column.type.id, made.in_array ? element_of(type) : type)) return std::nullopt;
-        if (is_volatile(q, value) || has_subquery(q, value) || uses(q, value).touches(unbound)) return std::nullopt;
+        if (is_volatile(q, value) || uses(q, value).touches(unbound)) return std::nullopt;
+        if (has_subquery(q, value) && !(made.in_array && uses(q, value).empty())) return std::nullopt;
         made.values.push_back(value);
     }
     return made;

@@ -6,8 +6,9 @@
 #pragma once
 
 #include <phantomdb/base/error.hpp>
-#include <phantomdb/plan/cost_planner.hpp>
 #include <phantomdb/plan/optimizer.hpp>
+#include <phantomdb/plan/presorted_planner.hpp>
+#include <phantomdb/plan/queue_tables.hpp>
 #include <phantomdb/plan/recheck.hpp>
 #include <phantomdb/plan/rewrite/compact.hpp>
 #include <phantomdb/plan/rewrite/copied_common_tables.hpp>
@@ -185,7 +186,12 @@ private:
     }
 
     plan planned(query::query_builder const& query, join_probe* probe = nullptr) const {
-        return make_cheapest_plan(query.view(), tables_, {join_pairs, options_.wanted_share, true, probe});
+        planner_options const options{.budget = join_pairs,
+                                      .wanted_share = options_.wanted_share,
+                                      .may_mirror = true,
+                                      .probe = probe,
+                                      .locks_lazily = true};
+        return detail::presorted_planner(query.view(), tables_, options).make();
     }
 
     variant unnested(unnesting_choice choice) const {
@@ -240,6 +246,8 @@ private:
 
 plan optimize(query::query_builder& query, array_view<table_facts> tables, optimizer_options const& options) {
     add_rechecks(query);
+    std::vector<table_facts> const adjusted = with_long_queues(query.view(), tables);
+    if (!adjusted.empty()) tables = adjusted;
     return query_optimizer(query, tables, options).run();
 }
 

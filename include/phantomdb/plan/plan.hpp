@@ -7,8 +7,10 @@
 #include <phantomdb/base/array_view.hpp>
 #include <phantomdb/base/growing_array.hpp>
 #include <phantomdb/query/ir.hpp>
+#include <phantomdb/value/pattern_kind.hpp>
 
 #include <array>
+#include <bit>
 #include <cstdint>
 
 namespace phantomdb::plan {
@@ -79,22 +81,31 @@ struct plan_node {
     bool skips_nulls = false;  ///< table_scan: leaves out keys that have null in the column after `equal`
     bool mirrored = false;     ///< hash_join: the outer, semi or anti join keeps rows of `right`, the hashed side
     query::join_kind join = query::join_kind::inner;
-    node relation = none;            ///< the relation of the query this node stands for
-    node left = none, right = none;  ///< plan nodes
-    node index = none;               ///< table_scan: ordinal in `table_facts::indexes`
-    slice filter{};                  ///< into `lists`: conjuncts
-    slice equal{};                   ///< into `lists`: one expression per key column of the prefix
-    slice search{};                  ///< into `lists`: plan/search_steps.hpp
+    bool is_index_only = false;                   ///< table_scan: It fetches no rows, and returns only `read_columns`.
+    pattern_kind pattern = pattern_kind::absent;  ///< table_scan: `lower` is a pattern, whose prefix gives both bounds.
+    node relation = none;                         ///< the relation of the query this node stands for
+    node left = none, right = none;               ///< plan nodes
+    node index = none;                            ///< table_scan: ordinal in `table_facts::indexes`
+    slice filter{};                               ///< into `lists`: conjuncts
+    slice equal{};                                ///< into `lists`: one expression per key column of the prefix
+    slice search{};                               ///< into `lists`: plan/search_steps.hpp
     key_bound lower{}, upper{};
     /// table_scan: a conjunct that says which values the key column after the prefix may have (`as_alternatives`); the index is read for
     /// each of them. There are no other bounds then.
     node any_of = none;
-    slice left_keys{}, right_keys{};         ///< into `lists`
+    /// table_scan: A bit marks each key column of the prefix that IS NULL. `equal` has no expression for these.
+    std::uint32_t null_keys = 0;
+    slice read_columns{};  ///< into `lists`: rising ordinals
+    /// Into `lists`. The input of a sort or an aggregate comes in the order of its `left_keys`.
+    slice left_keys{}, right_keys{};
     node bound = none, bound_offset = none;  ///< sort: LIMIT and OFFSET expressions above it
     std::int64_t rows = 0;                   ///< estimate
     std::int64_t cost = 0;                   ///< estimate: nanoseconds; row visits in a plan made by rule
     std::int64_t startup = 0;                ///< the part of `cost` before the first row
     friend constexpr bool operator==(plan_node const&, plan_node const&) = default;
+
+    constexpr node fixed_keys() const { return equal.count + std::popcount(null_keys); }
+    constexpr bool is_null_key(std::size_t position) const { return position < 32 && (null_keys >> position & 1) != 0; }
 };
 
 /// The plan of a subquery expression or of a shared `common` relation.

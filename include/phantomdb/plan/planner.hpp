@@ -216,13 +216,16 @@ protected:
         return add(made);
     }
 
+    /// Plans the input of the relation `limiting`.
+    constexpr virtual node plan_limited(node input) { return plan_relation(input, {}); }
+
     constexpr node plan_limit(node number) {
         relation const& r = rel(number);
         bool saved = hurried;
         node const saved_limit = limiting;
         hurried = r.limit != none;
         limiting = number;
-        node child = plan_relation(r.left, {});
+        node child = plan_limited(r.left);
         limiting = saved_limit;
         hurried = saved;
         if (r.limit != none && !r.with_ties) {
@@ -269,10 +272,11 @@ protected:
                 if (index == none && !indexes.empty() && indexes[0].primary) index = 0;
                 if (index == none) return false;
                 growing_array<node> fixed;
-                for (node i = 0; i < p.equal.count; ++i) {
+                for (node i = 0; i < p.fixed_keys(); ++i) {
                     fixed.push_back(indexes[static_cast<std::size_t>(index)].columns[static_cast<std::size_t>(i)]);
                 }
-                index_facts const entries = with_row_key(tables[rel(p.relation).table], indexes[index]);
+                index_facts const entries =
+                    with_row_key(tables[rel(p.relation).table], indexes[index], p.null_keys != 0);
                 auto reverse = enters_arrays(p.access) ? order_of_paths(q, entries, source, keys, fixed)
                                                        : order_of_index(q, entries, source, keys, fixed);
                 return reverse && *reverse == p.reverse;
@@ -294,6 +298,10 @@ protected:
         made.upper = choice.upper;
         made.any_of = choice.any_of;
         made.skips_nulls = choice.skips_nulls;
+        made.null_keys = choice.null_keys;
+        made.pattern = choice.pattern;
+        made.is_index_only = choice.is_index_only;
+        if (choice.is_index_only) made.read_columns = out.add_list(choice.read_columns);
         made.filter = out.add_list(choice.residual);
         made.rows = static_cast<std::int64_t>(choice.rows);
         bool primary =

@@ -126,7 +126,7 @@ void serialize(Archive& a, schema::index_descriptor& i, unsigned version) {
             i.deferrable & i.initially_deferred & i.stands_for_primary & i.comment_of_index;
     }
     if (version >= 3) a & i.search_method & i.text_configuration & i.stemmer_version & i.exclusion_operators;
-    if (version >= 3) a & i.routine_settings & i.routine_bodies;
+    if (version >= 3) a & i.routine_settings & i.routine_bodies & i.stored_columns;
 }
 template <class Archive>
 void serialize(Archive& a, schema::domain_origin& o, unsigned) {

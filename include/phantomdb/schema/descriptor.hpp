@@ -151,7 +151,7 @@ struct index_descriptor {
     std::string comment_of_index{};   ///< where `comment` is that of its constraint
     std::string predicate{};          ///< SQL text; only rows for which it holds have entries
     expression_code predicate_code{};
-    std::vector<std::int16_t> included{};  ///< INCLUDE; only shown
+    std::vector<std::int16_t> included{};  ///< INCLUDE
     std::vector<std::string> options{};    ///< "name=value"
     std::string absent_method{};           ///< "brin", or "gin" from an older version: the index has no entries
     bool nulls_not_distinct = false;
@@ -165,10 +165,11 @@ struct index_descriptor {
     /// User functions run under these settings (`name=value`). It is empty if the index calls none.
     std::vector<std::string> routine_settings{};
     std::vector<routine_body> routine_bodies{};  ///< It has all functions that the index reaches, or none.
+    std::vector<std::int16_t> stored_columns{};  ///< The entries hold their values: schema/entry_value.hpp.
 
     /// Older versions refuse version 3, so they cannot write rows without maintaining the index.
     unsigned archive_version() const {
-        return is_search() || is_exclusion() || calls_routines() || !stemmer_version.empty() ? 3 : 2;
+        return is_search() || is_exclusion() || calls_routines() || !stemmer_version.empty() || !stored_columns.empty() ? 3 : 2;
     }
 
     std::optional<std::string_view> option(std::string_view wanted) const {

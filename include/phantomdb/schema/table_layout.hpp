@@ -8,6 +8,7 @@
 /// "Rest of the row key" is the row key without the table's id. A unique index leaves it out of the entry's key unless a
 /// column is null, so that equal keys collide. Hash indexes are never unique; they have no entry where a column is null, and
 /// equality on all of their columns is one span whose keys share their first 12 bytes.
+/// The value of an index entry can also hold columns: schema/entry_value.hpp.
 /// A deferrable index has the entries of one that is not unique. Computed keys are read from a longer row: table/index/index_rows.hpp.
 /// In a path index the first entry of a row, with its least values, is an ordinary one; the other elements of arrays have further entries.
 #pragma once
@@ -111,7 +112,10 @@ struct table_layout {
         bool checked_apart = false;  ///< It is a deferrable key or an exclusion constraint, and `unique` is false.
         index_kind kind = index_kind::ordered;
         std::vector<key_path> paths{};  ///< by part; empty unless it is a path index
+        std::vector<std::int16_t> stored_columns{};
+        codec::row_layout stored_rows{};
 
+        bool stores_columns() const { return !stored_columns.empty(); }
         bool has_method() const { return kind != index_kind::ordered; }
         bool is_plain() const { return !partial && !computed; }
     };

@@ -18,6 +18,12 @@ table_layout::table_layout(std::shared_ptr<table_descriptor const> described) : 
         indexes.push_back({one.id, key_parts(*table, one), one.unique && !one.deferrable, one.primary,
                            one.method == engine::hash, one.is_partial(), one.is_computed(), one.nulls_not_distinct,
                            one.deferrable || one.is_exclusion(), kind, std::move(paths)});
+        if (one.stored_columns.empty()) continue;
+        types.clear();
+        for (std::int16_t const column : one.stored_columns)
+            types.push_back(rows.type(static_cast<std::size_t>(column)));
+        indexes.back().stored_columns = one.stored_columns;
+        indexes.back().stored_rows = codec::make_row_layout(types);
     }
     if (auto const* primary = table->primary_key()) row_key = key_parts(*table, *primary);
 }

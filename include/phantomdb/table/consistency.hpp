@@ -14,6 +14,7 @@
 #include <phantomdb/mvcc/held_records.hpp>
 #include <phantomdb/schema/catalog.hpp>
 #include <phantomdb/schema/engine_records.hpp>
+#include <phantomdb/schema/entry_value.hpp>
 #include <phantomdb/storage/hybrid/routes.hpp>
 #include <phantomdb/storage/ordered_store.hpp>
 #include <phantomdb/table/constraints/reference_key.hpp>
@@ -290,7 +291,9 @@ private:
         }
         for (auto& one : indexes) {
             indexed_.each_entry(of, *one.index, cells, row.key, [&](std::string_view entry, schema::row_reference) {
-                one.entries.add(std::string(entry), row.key.substr(schema::id_bytes), at);
+                if (one.index->stores_columns())
+                    one.entries.add(entry, schema::encode_entry_value(*one.index, cells, row.key), at);
+                else one.entries.add(entry, row.key.substr(schema::id_bytes), at);
                 ++one.expected;
             });
         }
@@ -335,7 +338,12 @@ private:
                 !one.index->paths.empty() && one.entries.keys[i][schema::id_bytes] == schema::further_entry_mark;
             std::string const key = is_further ? "an element of an array" : columns_text(of, *one.index, row);
             std::string problem = describe(of, row) + " has no entry for " + key;
-            if (there) problem = "the entry for " + key + " of " + describe(of, row) + " points to another row";
+            if (there) {
+                bool const is_own =
+                    one.index->stores_columns() && there->value.starts_with(row.key.substr(schema::id_bytes));
+                problem = "the entry for " + key + " of " + describe(of, row) +
+                          (is_own ? " stores values that the row does not have" : " points to another row");
+            }
             found_in(one.object, std::move(problem));
         });
         one.entries.clear();
@@ -383,7 +391,9 @@ private:
         while (std::size_t const n = scan.next_chunk(std::span(slices))) {
             targets.clear();
             for (std::size_t i = 0; i < n; ++i)
-                targets.add(storage::object_prefix(of.table->id) + std::string(slices[i].value), {}, i);
+                targets.add(
+                    storage::object_prefix(of.table->id) + std::string(schema::row_key_in(*one.index, slices[i].value)),
+                    {}, i);
             look_up(targets, [&](std::size_t i, std::optional<storage::stored_value> const& there) {
                 if (!there) {
                     found("the entry " + hex(slices[i].key) + " points to a row that does not exist");

@@ -3,6 +3,7 @@
 
 #include <phantomdb/base/array_view.hpp>
 #include <phantomdb/value/datum.hpp>
+#include <phantomdb/value/pattern_kind.hpp>
 
 #include <optional>
 
@@ -22,6 +23,8 @@ struct scan_bounds {
     array_view<nullable_datum> equal;
     std::optional<nullable_datum> lower, upper;
     bool lower_inclusive = false, upper_inclusive = false;
+    pattern_kind pattern = pattern_kind::absent;  ///< `lower` is a pattern, whose prefix gives both bounds.
+    std::uint32_t null_keys = 0;  ///< A bit marks each null in `equal` that finds nulls. Any other finds nothing.
     search_request const* search = nullptr;  ///< Without it, a search index returns no rows.
 };
 

@@ -7,7 +7,9 @@
 #include <phantomdb/schema/table_layout.hpp>
 #include <phantomdb/storage/ordered_store.hpp>
 #include <phantomdb/table/flow_signal.hpp>
+#include <phantomdb/table/index/entry_decoder.hpp>
 #include <phantomdb/table/index/index_method.hpp>
+#include <phantomdb/table/index/pattern_prefix.hpp>
 #include <phantomdb/table/scan_bounds.hpp>
 
 #include <algorithm>
@@ -45,6 +47,16 @@ inline int outside(type_id column, std::int64_t value) {
     return value < low ? -1 : value > high ? 1 : 0;
 }
 
+/// Narrows the span of an equal prefix to the keys whose next column begins as all matches of a pattern do.
+[[gnu::noinline]] inline void narrow_to_pattern(key_span& span, schema::key_part const& part, pattern_kind kind,
+                                                std::string_view pattern) {
+    constexpr std::size_t terminator_bytes = 2;
+    std::string const prefix = fixed_prefix(kind, pattern);
+    codec::append_key(span.from, part.type, datum{std::string_view(prefix)}, part.order);
+    span.from.resize(span.from.size() - terminator_bytes);
+    span.to = codec::prefix_end(span.from);
+}
+
 }  // namespace detail
 
 /// The span of keys of `index` (of the table itself if it is primary) that satisfies `bounds`.
@@ -58,14 +70,15 @@ inline key_span make_key_span(schema::table_layout const& layout, schema::table_
     for (; at < bounds.equal.size(); ++at) {
         nullable_datum const& cell = bounds.equal[at];
         schema::key_part const& part = index.parts[at];
-        if (cell.null || (is_integer(part.type) && detail::outside(part.type, cell.value.i) != 0)) {
+        if (cell.null ? at >= 32 || (bounds.null_keys >> at & 1) == 0
+                      : is_integer(part.type) && detail::outside(part.type, cell.value.i) != 0) {
             made.empty = true;
             return made;
         }
         codec::append_key(made.from, part.type, cell, part.order);
     }
     if (index.hashed) schema::insert_hash(made.from, schema::id_bytes);
-    if (at == index.parts.size() && index.unique && !bounds.lower && !bounds.upper) {
+    if (at == index.parts.size() && index.unique && bounds.null_keys == 0) {
         made.exact = true;
         return made;
     }
@@ -75,6 +88,10 @@ inline key_span make_key_span(schema::table_layout const& layout, schema::table_
     if (!bounds.lower && !bounds.upper) return made;
 
     schema::key_part const& part = index.parts[at];
+    if (bounds.pattern != pattern_kind::absent && !bounds.lower->null) {
+        detail::narrow_to_pattern(made, part, bounds.pattern, bounds.lower->value.t);
+        return made;
+    }
     std::string const prefix = made.from;
     auto apply = [&](std::optional<nullable_datum> const& bound, bool inclusive, bool is_lower) {
         if (!bound) return;
@@ -105,7 +122,9 @@ inline key_span make_key_span(schema::table_layout const& layout, schema::table_
 inline void leave_out_nulls(key_span& span, schema::table_layout const& layout,
                             schema::table_layout::index const& index, scan_bounds const& bounds) {
     if (span.empty || index.parts[bounds.equal.size()].order.never_null) return;
-    std::string const prefix = make_key_span(layout, index, {bounds.equal, {}, {}}).from;
+    std::string const prefix =
+        make_key_span(layout, index, {.equal = bounds.equal, .lower = {}, .upper = {}, .null_keys = bounds.null_keys})
+            .from;
     span.from = std::max(span.from, prefix + '\x01');  // the markers of codec/key.hpp
     span.to = std::min(span.to, prefix + '\x02');
     span.empty = span.from >= span.to;
@@ -174,6 +193,13 @@ public:
         return whole ? layout_->table->id : index_->id;
     }
 
+    /// Makes the scan index-only. Its rows then have no keys, and only these columns: see `entry_decoder`.
+    void read_from_entries(array_view<std::int32_t> columns) {
+        decoder_ = std::make_unique<entry_decoder>(*layout_, *index_, columns);
+    }
+    bool fetches_rows() const { return is_through_index() && decoder_ == nullptr; }
+    std::string_view row_key_in(std::string_view entry_value) const { return schema::row_key_in(*index_, entry_value); }
+
     bool is_through_index() const { return index_ != nullptr && !index_->primary; }
     /// Whether `read` begins at the front of what `span_of` gives.
     bool reads_one_span_forward() const {
@@ -221,9 +247,20 @@ private:
         }
     }
 
+    template <class View>
+    flow_signal decode_entries(View const& view, key_span const& span, stored_row_sink sink) {
+        auto const decode = [&](std::span<storage::slice const> entries) { return sink(decoder_->decode(entries)); };
+        if (!span.exact) return walk(view, span, decode);
+        auto const bytes = view.get(span.from);
+        if (!bytes) return flow_signal::more;
+        storage::slice const entry{span.from, *bytes};
+        return decode({&entry, 1});
+    }
+
     /// The rows that a span of index entries leads to.
     template <class View, class Sink>
     flow_signal follow(View const& view, key_span const& span, Sink& sink) {
+        if (decoder_ != nullptr) return decode_entries(view, span, sink);
         if (index_buffers_ == nullptr) index_buffers_ = std::make_unique<index_buffers>();
         auto& entries = index_buffers_->entries;
         if (span.exact) {
@@ -277,7 +314,7 @@ private:
             std::string& key = index_buffers_->keys[i];
             key.clear();
             schema::append_id(key, layout_->table->id);
-            key.append(index_buffers_->entries[i].value);
+            key.append(row_key_in(index_buffers_->entries[i].value));
             keys[i] = key;
         }
         view.get_many(std::span(keys).first(count), std::span(rows).first(count));
@@ -298,6 +335,7 @@ private:
     schema::table_layout::index const* index_;
     std::vector<storage::slice> slices_;
     std::unique_ptr<index_buffers> index_buffers_;  // made when first needed
+    std::unique_ptr<entry_decoder> decoder_;
 };
 
 }  // namespace phantomdb::exec

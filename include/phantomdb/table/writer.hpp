@@ -3,7 +3,7 @@
 /// A change of a row
 ///   1. refuses nulls where there must be none;
 ///   2. locks what must not move: the row itself, and the keys that must stay unique;
-///   3. writes the row and the entries of every index whose key changed, and the change to the table's feed if it has one;
+///   3. writes the row and the entries of every index in which they changed, and the change to the table's feed if it has one;
 ///   4. looks at foreign keys: a reference whose target is there, and stays, passes at once, the rest waits for the end of the statement
 ///      (or of the transaction, where deferred), since later changes may still put things right;
 ///   5. at the end of the statement carries out ON DELETE and ON UPDATE actions and checks what waits.
@@ -12,6 +12,7 @@
 #pragma once
 
 #include <phantomdb/schema/catalog.hpp>
+#include <phantomdb/schema/entry_value.hpp>
 #include <phantomdb/schema/table_layout.hpp>
 #include <phantomdb/table/constraints/constraint_checks.hpp>
 #include <phantomdb/table/constraints/reference_key.hpp>
@@ -142,7 +143,7 @@ public:
                 if (auto rest = with_.transaction.latest(entry_key_)) {
                     std::string key;
                     schema::append_id(key, layout.table->id);
-                    return conflict{key + *rest, i};
+                    return conflict{key.append(schema::row_key_in(one, *rest)), i};
                 }
             }
         }
@@ -183,10 +184,12 @@ public:
                 change_by_method(layout, i, {old_key, before}, {row_key_, after}, locks);
                 continue;
             }
-            if (layout.indexes[i].primary || (!changed_[i] && !moves)) continue;
+            if (layout.indexes[i].primary ||
+                (!changed_[i] && !moves && !changes_value(layout.indexes[i], before, after)))
+                continue;
             if (changed_[i]) remove_entry(layout, i, before, old_key, locks);
             if (changed_[i]) add_entry(layout, i, after, locks);
-            else move_entry(layout, i, after);
+            else rewrite_entry(layout, i, after);
         }
         row_bytes_.clear();
         layout.rows.encode(row_bytes_, after.values, after.nulls);
@@ -252,8 +255,7 @@ public:
                 .on_table(layout.table->schema_name, layout.table->name)
                 .on_constraint(broken.name);
         }
-        with_.transaction.put(entry_key_, row_key.substr(schema::id_bytes));
-        return entry_key_.size() + row_key.size();
+        return entry_key_.size() + schema::id_bytes + put_entry(one, row);
     }
 
     /// Throws `exclusion_violation` if the index is a new exclusion constraint, and has an entry that conflicts with the row.
@@ -411,13 +413,33 @@ private:
             if (locks) with_.transaction.lock(entry_key_);
             if (is_there(entry_key_)) refuse_duplicate(layout, i, row, entry_key_);
         }
-        with_.transaction.put(entry_key_, std::string_view(row_key_).substr(schema::id_bytes));
+        put_entry(index, row);
     }
 
-    void move_entry(schema::table_layout const& layout, std::size_t i, schema::row_reference row) {
+    /// Writes the entry `entry_key_` of the row `row_key_`, and returns the size of its value.
+    [[gnu::always_inline]] std::size_t put_entry(schema::table_layout::index const& index, schema::row_reference row) {
+        if (index.stores_columns()) [[unlikely]]
+            return put_entry_with_columns(index, row);
+        with_.transaction.put(entry_key_, std::string_view(row_key_).substr(schema::id_bytes));
+        return row_key_.size() - schema::id_bytes;
+    }
+    [[gnu::noinline]] std::size_t put_entry_with_columns(schema::table_layout::index const& index,
+                                                         schema::row_reference row) {
+        std::string const bytes = schema::encode_entry_value(index, row, row_key_);
+        with_.transaction.put(entry_key_, bytes);
+        return bytes.size();
+    }
+
+    bool changes_value(schema::table_layout::index const& index, schema::row_reference before,
+                       schema::row_reference after) const {
+        return index.stores_columns() && schema::encode_entry_value(index, before, row_key_) !=
+                                             schema::encode_entry_value(index, after, row_key_);
+    }
+
+    void rewrite_entry(schema::table_layout const& layout, std::size_t i, schema::row_reference row) {
         if (!admit(layout, i, row)) return;
         schema::make_entry_key(entry_key_, layout.indexes[i], row, row_key_);
-        with_.transaction.put(entry_key_, std::string_view(row_key_).substr(schema::id_bytes));
+        put_entry(layout.indexes[i], row);
     }
 
     void remove_entry(schema::table_layout const& layout, std::size_t i, schema::row_reference row,

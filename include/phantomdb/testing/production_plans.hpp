@@ -69,8 +69,10 @@ constexpr wording why_unsuited(array_view<measured_table> tables, std::string_vi
         for (plan::plan_node const& other : cheapest.nodes) {
             if (other.kind != plan::operator_kind::table_scan || other.relation != node.relation) continue;
             wording const is = way_of_reading(**table, node), should = way_of_reading(**table, other);
+            bool const is_unpriced =
+                node.any_of != plan::none || node.null_keys != 0 || node.pattern != pattern_kind::absent;
             if (is.view() == should.view() ||
-                (node.access != plan::access::full && other.access == plan::access::full && node.any_of != plan::none))
+                (node.access != plan::access::full && other.access == plan::access::full && is_unpriced))
                 continue;
             return wording("phantomdb: the plan reads table `", (*table)->name, "` ", is,
                            "; in production it is cheaper ", should);

@@ -225,7 +225,7 @@ compiled plan_compiler::looked_up(node number, compiled left) {
     plan::plan_node const &p = plan_.nodes[number], &inner = plan_.nodes[p.right];
     query::relation const& table = q_.relations[inner.relation];
     require_compilable(!tables_[table.table].produce, "a system table is looked up by key");
-    output_layout both = left.layout, right = table_columns(table.source);
+    output_layout both = left.layout, right = scanned_columns(inner);
     std::vector<std::size_t> left_columns = keep_read_columns(both), ordinals;
     keep_read_columns(right);
     both = both + right;

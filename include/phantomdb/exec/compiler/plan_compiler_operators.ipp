@@ -9,8 +9,10 @@
 #include <phantomdb/exec/operators/project.hpp>
 #include <phantomdb/exec/operators/sort.hpp>
 #include <phantomdb/exec/operators/table_scan.hpp>
+#include <phantomdb/exec/vector/checked_regex.hpp>
 #include <phantomdb/exec/vector/listed_scan.hpp>
 #include <phantomdb/exec/vector/operators/common.hpp>
+#include <phantomdb/exec/vector/operators/presorted.hpp>
 #include <phantomdb/exec/vector/operators/set_operation.hpp>
 #include <phantomdb/exec/vector/operators/sources.hpp>
 #include <phantomdb/exec/vector/plan_compiler.hpp>
@@ -57,6 +59,14 @@ output_layout plan_compiler::table_columns(node source) const {
     return layout;
 }
 
+output_layout plan_compiler::scanned_columns(plan::plan_node const& p) const {
+    node const source = q_.relations[p.relation].source;
+    if (!p.is_index_only) return table_columns(source);
+    output_layout layout;
+    for (node const c : plan_.list(p.read_columns)) layout.add(source, c, q_.columns_of(source)[c].type);
+    return layout;
+}
+
 stored_chunks plan_compiler::chunks_of(output_layout const& layout, node) const {
     std::vector<std::size_t> ordinals;
     for (auto const& c : layout.columns) ordinals.push_back(static_cast<std::size_t>(c.second));
@@ -65,14 +75,24 @@ stored_chunks plan_compiler::chunks_of(output_layout const& layout, node) const 
 
 table_reader plan_compiler::reader_of(plan::plan_node const& p) const {
     auto const& r = q_.relations[static_cast<std::size_t>(p.relation)];
-    return table_reader(*tables_[static_cast<std::size_t>(r.table)].layout, p.access, p.index, p.reverse,
+    table_reader reader(*tables_[static_cast<std::size_t>(r.table)].layout, p.access, p.index, p.reverse,
                         p.skips_nulls);
+    if (p.is_index_only && !plan::is_search(p.access)) reader.read_from_entries(plan_.list(p.read_columns));
+    return reader;
 }
 
 dynamic_bounds plan_compiler::bounds_of(plan::plan_node const& p, output_layout const& in) {
     dynamic_bounds made;
-    made.equal = row_of(plan_.list(p.equal), in);
+    std::vector<any_expression> equal = expressions(plan_.list(p.equal), in);
+    for (node i = 0; i < p.fixed_keys(); ++i) {
+        if (p.is_null_key(i)) equal.insert(equal.begin() + i, std::make_unique<constant_expression>(value()));
+    }
+    made.equal = expression_row(std::move(equal));
+    made.null_keys = p.null_keys;
+    made.pattern = p.pattern;
+    made.search.needs_rows = !p.is_index_only;
     if (p.lower.expression != none) made.lower = expression(p.lower.expression, in);
+    if (p.pattern == pattern_kind::regex) made.lower = std::make_unique<checked_regex>(std::move(made.lower));
     if (p.upper.expression != none) made.upper = expression(p.upper.expression, in);
     made.search.steps = plan_.list(p.search);
     made.lower_inclusive = p.lower.inclusive;
@@ -108,7 +128,7 @@ compiled plan_compiler::filtered_by(compiled child, std::span<node const> conjun
 compiled plan_compiler::scan(node number) {
     plan::plan_node const& p = plan_.nodes[static_cast<std::size_t>(number)];
     auto const& r = q_.relations[static_cast<std::size_t>(p.relation)];
-    output_layout layout = table_columns(r.source);
+    output_layout layout = scanned_columns(p);
     auto const& binding = tables_[static_cast<std::size_t>(r.table)];
     compiled made{{}, layout};
     if (binding.produce) {
@@ -147,6 +167,13 @@ compiled plan_compiler::input_of(node number) {
     return fragment != nullptr ? gathered(*fragment) : compile(plan_.nodes[static_cast<std::size_t>(number)].left);
 }
 
+/// These keys are only tested for equality, so their directions do not matter.
+chunk_flow::order_reader plan_compiler::presorted_keys(plan::plan_node const& p, output_layout const& in) {
+    std::vector<query::sort_key> sort_keys;
+    for (node const key : plan_.list(p.left_keys)) sort_keys.push_back({key});
+    return order(sort_keys, in);
+}
+
 compiled plan_compiler::aggregated(node number) {
     if (plan::fragment const* const fragment = fragment_at(number)) return merged(number, gathered(*fragment));
     plan::plan_node const& p = plan_.nodes[static_cast<std::size_t>(number)];
@@ -159,6 +186,12 @@ compiled plan_compiler::aggregated(node number) {
     for (node a : q_.list(r.aggregates)) states.calls.push_back(aggregate_call(a, child.layout));
     output_layout layout = columns_of_source(r.source);
     auto key_reader = keys(key_numbers, child.layout);
+    if (p.left_keys.count != 0) {
+        return {detail::erased<presorted<grouped_batch>>(
+                    number, std::move(child.run), presorted_keys(p, child.layout),
+                    grouped_batch::recipe{std::move(key_reader), std::move(states)}, chunk_builder(layout.types)),
+                layout};
+    }
     using operation = hash_aggregate<any_operator, chunk_flow::key_reader, chunk_aggregates, chunk_flow::emitters>;
     return {detail::erased<operation>(number, std::move(child.run), std::move(key_reader), std::move(states),
                                       chunk_flow::emitters{layout.types}),
@@ -200,9 +233,17 @@ compiled plan_compiler::simple(node number) {
             if (needs_pacing(r)) pace(child);
             // The LIMIT above computes its counts as well, so the sort can use only those that give the same value twice.
             auto const varies = [&](node e) { return e != none && plan::calls_volatile_function(q_, e); };
-            if (varies(p.bound) || varies(p.bound_offset)) return sorted(std::move(child), q_.keys(r.sort), {}, number);
-            return sorted(std::move(child), q_.keys(r.sort),
-                          {{optional(p.bound), false}, {optional(p.bound_offset), true}}, number);
+            chunk_flow::row_bound bound;
+            if (!varies(p.bound) && !varies(p.bound_offset))
+                bound = {{optional(p.bound), false}, {optional(p.bound_offset), true}};
+            // The first rows of several shards need not come in order.
+            if (p.left_keys.count == 0 || fragment_at(number) != nullptr)
+                return sorted(std::move(child), q_.keys(r.sort), std::move(bound), number);
+            sorted_batch::recipe recipe{order(q_.keys(r.sort), child.layout), child.layout.types};
+            return {detail::erased<presorted<sorted_batch>>(number, std::move(child.run),
+                                                            presorted_keys(p, child.layout), std::move(recipe),
+                                                            chunk_builder(child.layout.types), std::move(bound)),
+                    child.layout};
         }
         case operator_kind::limit: {
             compiled child = compile(p.left, {.limited = true, .repeated = above_.repeated, .reruns = above_.reruns});

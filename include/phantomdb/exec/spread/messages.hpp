@@ -25,7 +25,7 @@
 namespace phantomdb::exec {
 
 /// To be raised with any change to these messages, to the states of aggregates, or to what a member of the IR or of a plan means.
-inline constexpr int fragment_format = 2;
+inline constexpr int fragment_format = 3;
 
 /// Differs between builds that could understand a plan differently: by their version, their lists of functions, or their collations.
 inline std::uint64_t build_fingerprint() {

@@ -28,10 +28,10 @@ template <class Scope, node N>
 struct typed_bounds {
     static constexpr auto const& p = plan_at<Scope, N>;
     /// With `any_of`, the caller puts the current value of the list into the last place.
-    std::array<nullable_datum, static_cast<std::size_t>(p.equal.count) + (p.any_of == none ? 0 : 1)> equal{};
+    std::array<nullable_datum, static_cast<std::size_t>(p.fixed_keys()) + (p.any_of == none ? 0 : 1)> equal{};
 
     static constexpr bool none_at_all =
-        p.equal.count == 0 && p.any_of == none && p.lower.expression == none && p.upper.expression == none;
+        p.fixed_keys() == 0 && p.any_of == none && p.lower.expression == none && p.upper.expression == none;
 
     template <class Context, class Row>
     scan_bounds at(Context& context, Row const& row) {
@@ -41,9 +41,14 @@ struct typed_bounds {
             ((equal[i++] = to_nullable_datum(evaluate<Scope, E>(context, row))), ...);
         });
         made.equal = equal;
+        if constexpr (p.null_keys != 0) {
+            static_assert(p.equal.count == 0, "plan/narrowed_scans.hpp does not combine IS NULL with equalities");
+            made.null_keys = p.null_keys;
+        }
         if constexpr (p.lower.expression != none) {
             made.lower = to_nullable_datum(evaluate<Scope, p.lower.expression>(context, row));
             made.lower_inclusive = p.lower.inclusive;
+            made.pattern = p.pattern;
         }
         if constexpr (p.upper.expression != none) {
             made.upper = to_nullable_datum(evaluate<Scope, p.upper.expression>(context, row));

@@ -49,6 +49,8 @@ struct dynamic_bounds {
     expression_row equal;
     any_expression lower, upper;
     bool lower_inclusive = false, upper_inclusive = false;
+    pattern_kind pattern = pattern_kind::absent;
+    std::uint32_t null_keys = 0;
     kernel_input lower_input{}, upper_input{};
     /// The value of the column after `equal`, where a scan is for several (`listed_scan`).
     std::optional<nullable_datum> one_of;
@@ -76,6 +78,8 @@ struct dynamic_bounds {
         if (upper) made.upper = cell_at(upper_input, row);
         made.lower_inclusive = lower_inclusive;
         made.upper_inclusive = upper_inclusive;
+        made.pattern = pattern;
+        made.null_keys = null_keys;
         return made;
     }
     bool may_read(dynamic_context& context) {
@@ -184,6 +188,8 @@ private:
                     node number);
     output_layout columns_of_source(node source) const;
     output_layout table_columns(node source) const;
+    output_layout scanned_columns(plan::plan_node const& p) const;
+    chunk_flow::order_reader presorted_keys(plan::plan_node const& p, output_layout const& in);
     dynamic_bounds bounds_of(plan::plan_node const& p, output_layout const& in);
     table_reader reader_of(plan::plan_node const& p) const;
     stored_chunks chunks_of(output_layout const& layout, node source) const;

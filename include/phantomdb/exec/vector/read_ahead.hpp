@@ -67,7 +67,7 @@ private:
             span.exact ? void(keys.push_back(span.from)) : void(ranges.emplace_back(span.from, span.to));
         holders.fetch_ahead(keys);
         holders.fetch_ahead(ranges);
-        if (reader.is_through_index()) holders.fetch_ahead(rows_behind(view, reader, spans));
+        if (reader.fetches_rows()) holders.fetch_ahead(rows_behind(view, reader, spans));
     }
 
     /// The keys of the rows that the first index entries of each span lead to.
@@ -77,7 +77,7 @@ private:
         std::vector<std::string> keys;
         auto const add = [&](std::string_view rest) {
             schema::append_id(keys.emplace_back(), reader.layout().table->id);
-            keys.back() += rest;
+            keys.back() += reader.row_key_in(rest);
         };
         std::array<storage::slice, most_entries> entries;
         for (key_span const& span : spans) {

@@ -4,6 +4,7 @@
 #pragma once
 
 #include <phantomdb/plan/access_path.hpp>
+#include <phantomdb/plan/key_tests.hpp>
 #include <phantomdb/plan/rewrite/query_editor.hpp>
 
 #include <optional>
@@ -44,19 +45,22 @@ private:
         relation const& table = rel(below_filters(input, conditions));
         if ((name != "min" && name != "max") || expr(call).filter != none || table.kind != relation_kind::table)
             return {};
+        table_facts const& facts = tables[table.table];
         growing_array<column_comparison> usable;
         for (node c : conditions) {
             if (auto const test = as_comparison(view(), c, table.source, source_set(table.source)))
                 usable.push_back(*test);
+            if (!facts.has_run_time_scans) continue;
+            if (auto const test = as_null_test(view(), facts, c, table.source)) usable.push_back(*test);
         }
-        table_facts const& facts = tables[table.table];
         for (std::size_t i = 0; i < facts.indexes.size(); ++i) {
             index_match const match = match_index(view(), facts, i, table.source, usable);
             if (match.bounding.size() != conditions.size() || facts.indexes[i].hashed || facts.indexes[i].partial)
                 continue;
             for (bool const nulls_first : {false, true}) {
                 query::sort_key const key{arguments(call)[0], name == "max", nulls_first};
-                if (order_of_index(view(), with_row_key(facts, facts.indexes[i]), table.source, {key}, match.fixed))
+                if (order_of_index(view(), with_row_key(facts, facts.indexes[i], match.choice.null_keys != 0),
+                                   table.source, {key}, match.fixed))
                     return key;
             }
         }

@@ -14,6 +14,20 @@ public:
     using query_editor::query_editor;
 
 protected:
+    bool joins_locking_subqueries = false;
+
+    /// Whether a subquery is an uncorrelated `… LIMIT … FOR UPDATE`. A join runs it once too, and can look its rows up.
+    constexpr bool locks_first_rows(node number) const {
+        if (!uses_of_relation(view(), number).empty()) return false;
+        bool is_limited = false;
+        for (;; number = rel(number).left) {
+            relation_kind const kind = rel(number).kind;
+            if (kind == relation_kind::limit) is_limited = true;
+            else if (kind != relation_kind::project && kind != relation_kind::common)
+                return is_limited && kind == relation_kind::lock_rows;
+        }
+    }
+
     constexpr bool is_one_table(node number) const {
         nodes conditions;
         return rel(below_filters(number, conditions)).kind == relation_kind::table;
@@ -93,7 +107,9 @@ protected:
         expression const e = expr(conjunct);
         bool const is_in = e.kind == expression_kind::quantified && !e.flag && !is_negated &&
                            is_movable(view(), arguments(conjunct)[0]);
-        if ((!is_in && e.kind != expression_kind::exists) || has_effects(view(), e.relation)) return none;
+        if (!is_in && e.kind != expression_kind::exists) return none;
+        if (has_effects(view(), e.relation) && !(is_in && joins_locking_subqueries && locks_first_rows(e.relation)))
+            return none;
         // By itself it is computed once a statement, as a join once a run.
         if (is_repeated && uses_of_relation(view(), e.relation).empty()) return none;
         source_set const outer = visible(view(), input);

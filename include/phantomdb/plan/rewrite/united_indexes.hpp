@@ -8,6 +8,7 @@
 #pragma once
 
 #include <phantomdb/plan/index_conditions.hpp>
+#include <phantomdb/plan/key_tests.hpp>
 #include <phantomdb/plan/rewrite/query_editor.hpp>
 #include <phantomdb/plan/search_access.hpp>
 #include <phantomdb/query/function_resolution.hpp>
@@ -105,6 +106,8 @@ private:
             if (!is_movable(view(), part) || !uses(view(), part).within(own)) return none;
             if (auto const test = as_comparison(view(), part, table.source, own, false, facts.expressions))
                 return test->column;
+            if (auto const test = as_null_test(view(), facts, part, table.source)) return test->column;
+            if (auto const test = as_pattern_test(view(), facts, part, table.source, own)) return test->column;
             auto const values = as_alternatives(view(), part, table.source, own, facts.expressions);
             return values ? values->column : none;
         };

@@ -30,7 +30,9 @@ struct unnesting_choice {
 class subquery_unnester : semi_join_maker {
 public:
     subquery_unnester(query::query_builder& query, unnesting_choice const& choice)
-        : semi_join_maker(query, {}), choice_(choice) {}
+        : semi_join_maker(query, {}), choice_(choice) {
+        joins_locking_subqueries = true;
+    }
 
     /// Returns the subqueries about which the choice was asked.
     std::set<node> run() {

@@ -480,6 +480,7 @@ void table_builder::add_like(ast clause) {
             }
             index.id = session_.new_id();
             index.documents_by_bytes = false;
+            index.stored_columns.clear();
             index.name = constraint_name(ast(), is_primary ? std::string() : joined(names),
                                          is_primary             ? "pkey"
                                          : index.is_exclusion() ? "excl"

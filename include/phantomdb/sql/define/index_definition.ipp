@@ -5,6 +5,7 @@
 #include <phantomdb/functions/collation_library.hpp>
 #include <phantomdb/functions/documents/path.hpp>
 #include <phantomdb/schema/access_methods.hpp>
+#include <phantomdb/schema/entry_value.hpp>
 #include <phantomdb/schema/key_path.hpp>
 #include <phantomdb/sql/bind/collations.hpp>
 #include <phantomdb/sql/bind/immutability.hpp>
@@ -75,6 +76,7 @@ public:
                              [](query::query_view const& q, schema::expression_code const& code) {
                                  return !converts_names(code) && std::ranges::none_of(q.expressions, calls_the_session);
                              });
+        index_.stored_columns = schema::columns_to_store(table_, index_);
     }
 
 private:

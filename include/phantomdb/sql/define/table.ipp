@@ -1,5 +1,6 @@
 #include <phantomdb/mvcc/store_services.hpp>
 #include <phantomdb/schema/access_methods.hpp>
+#include <phantomdb/schema/entry_value.hpp>
 #include <phantomdb/schema/inheritance.hpp>
 #include <phantomdb/sql/bind/lineage.hpp>
 #include <phantomdb/sql/bind/types.hpp>
@@ -265,7 +266,8 @@ void rebuild_indexes(session_context& session, schema::table_descriptor const& g
     bool renewed = false;
     for (auto& index : table.indexes) {
         bool const is_outdated = schema::has_documents_by_bytes(given, index) || !exec::has_current_keys(index) ||
-                                 index.is_definition_only() || index.is_search() || index.calls_routines();
+                                 index.is_definition_only() || index.is_search() || index.calls_routines() ||
+                                 index.stored_columns != schema::columns_to_store(given, index);
         if (index.primary || !is_meant(index) || !is_outdated) continue;
         index.documents_by_bytes = false;
         renewed = true;

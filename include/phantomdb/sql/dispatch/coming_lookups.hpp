@@ -37,7 +37,7 @@ public:
                 if (!known) break;
                 parts.push_back(*std::move(known));
             }
-            if (parts.size() == index.parts.size()) add_key(*table.layout, index, parts);
+            if (parts.size() == index.parts.size()) add_key(*table.layout, index, parts, scan.is_index_only);
         }
     }
 
@@ -46,11 +46,11 @@ public:
         if (keys_.size() < 2) return;
         holders.fetch_ahead(keys_);
         std::vector<std::string> rows;
-        for (auto const& [place, table] : entries_) {
+        for (auto const& [place, table, stores_columns] : entries_) {
             if (!holders.is_at_hand(keys_[place])) continue;
             if (auto const rest = holders.get(keys_[place])) {
                 schema::append_id(rows.emplace_back(), table);
-                rows.back() += rest->value;
+                rows.back() += stores_columns ? schema::split_entry_value(rest->value).row_key : rest->value;
             }
         }
         holders.fetch_ahead(rows);
@@ -87,18 +87,25 @@ private:
     }
 
     void add_key(schema::table_layout const& layout, schema::table_layout::index const& index,
-                 std::vector<value> const& parts) {
+                 std::vector<value> const& parts, bool is_index_only) {
         std::vector<nullable_datum> cells;
         for (value const& part : parts) cells.push_back(part.get());
         exec::key_span span = exec::make_key_span(layout, index, {{cells.data(), cells.size()}, {}, {}});
         if (span.empty || !span.exact || span.from.size() > longest_key) return;
-        if (!index.primary) entries_.emplace_back(keys_.size(), layout.table->id);
+        if (!index.primary && !is_index_only)
+            entries_.push_back({keys_.size(), layout.table->id, index.stores_columns()});
         keys_.push_back(std::move(span.from));
     }
 
+    /// One of `keys_` that is an index entry whose row is needed too.
+    struct index_entry {
+        std::size_t place;
+        schema::object_id table;
+        bool stores_columns;
+    };
+
     std::vector<std::string> keys_;
-    std::vector<std::pair<std::size_t, schema::object_id>>
-        entries_;  // those of `keys_` that are of indexes, with their tables
+    std::vector<index_entry> entries_;
 };
 
 }  // namespace phantomdb::sql

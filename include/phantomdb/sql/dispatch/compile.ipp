@@ -2,6 +2,7 @@
 #include <phantomdb/cluster/shards/placed_rows.hpp>
 #include <phantomdb/plan/optimizer.hpp>
 #include <phantomdb/plan/side_effects.hpp>
+#include <phantomdb/schema/entry_value.hpp>
 #include <phantomdb/schema/materialized.hpp>
 #include <phantomdb/sql/bind/amount_uses.hpp>
 #include <phantomdb/sql/bind/lineage.hpp>
@@ -23,6 +24,7 @@ namespace phantomdb::sql {
 plan::table_facts planner_facts(schema::table_layout const& layout, exec::sql_view const& view) {
     plan::table_facts made;
     made.takes_any_bound = true;
+    made.has_run_time_scans = layout.table->id >= schema::first_user_id;
     for (std::size_t i = 0; i < layout.indexes.size(); ++i) {
         auto const& index = layout.indexes[i];
         plan::index_facts one;
@@ -39,6 +41,10 @@ plan::table_facts planner_facts(schema::table_layout const& layout, exec::sql_vi
             one.columns.push_back(part.column);
             one.descending.push_back(part.order.descending);
             one.nulls_first.push_back(part.order.nulls_first);
+        }
+        one.can_cover = !index.primary && !index.hashed && !index.has_method();
+        if (one.can_cover) {
+            for (std::int16_t const column : schema::covered_columns(layout, index)) one.covered.push_back(column);
         }
         made.indexes.push_back(std::move(one));
     }
@@ -75,7 +81,8 @@ bool runs_backwards(query::query_view const& q, query::node number) {
 bool is_stale(compiled_query const& query, exec::sql_view const& view) {
     for (std::size_t i = 0; i < query.tables.size(); ++i) {
         if (query.bound.tables[i]->id < schema::first_user_id) continue;
-        double now = planner_facts(*query.tables[i].layout, view).rows, then = query.facts[i].rows;
+        double const now = std::max(static_cast<double>(counted_rows(view, query.bound.tables[i]->id)), 1.0),
+                     then = query.facts[i].rows;
         if (now > then * stale_factor + 100 || then > now * stale_factor + 100) return true;
     }
     return false;
@@ -205,6 +212,8 @@ double deviation_of(compiled_query const& query, parameter_values parameters) {
     double largest = 1;
     for (assumed_share const& share : query.assumptions.shares)
         largest = std::max(largest, share.deviation(parameters));
+    for (assumed_prefix const& prefix : query.assumptions.prefixes)
+        largest = std::max(largest, prefix.deviation(parameters));
     return largest;
 }
 

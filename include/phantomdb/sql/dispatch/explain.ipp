@@ -86,9 +86,12 @@ private:
         } else if (label == "HashAggregate" || label == "Aggregate") {
             type = "Aggregate";
             made["Strategy"] = label == "Aggregate" ? "Plain" : "Hashed";
-        } else if (label.starts_with("Index Scan")) {
-            type = "Index Scan";
-            made["Scan Direction"] = label == "Index Scan" ? "Forward" : "Backward";
+        } else if (label == "GroupAggregate") {
+            type = "Aggregate";
+            made["Strategy"] = "Sorted";
+        } else if (label.starts_with("Index ")) {
+            type = label.substr(0, label.find(" Backward"));
+            made["Scan Direction"] = label == type ? "Forward" : "Backward";
         } else if (label == "Insert" || label == "Update" || label == "Delete") {
             type = "ModifyTable";
             made["Operation"] = label;

@@ -38,6 +38,8 @@ public:
     double distinct(std::int16_t column) const override;
     double distinct_together(array_view<std::int16_t> columns) const override;
     double null_share(std::int16_t column) const override;
+    double prefix_share(query::query_view const& q, std::int16_t column, query::node pattern,
+                        pattern_kind kind) const override;
     double share(query::query_view const& q, query::node source, array_view<query::node> conjuncts) const override;
 
 private:

@@ -65,6 +65,13 @@ public:
         for (query::node conjunct : conjuncts) conditions.push_back(code_over_source(q, conjunct, source));
         return implies(conditions, index.predicate_code);
     }
+    bool guarantees(query::query_view const& q, query::node source, std::size_t ordinal,
+                    query::node conjunct) const override {
+        schema::index_descriptor const& index = table_->indexes[ordinal];
+        if (index.predicate.empty()) return false;
+        schema::expression_code const wanted = code_over_source(q, conjunct, source);
+        return !wanted.empty() && implies(std::vector{index.predicate_code}, wanted);
+    }
 
 private:
     query::node find(schema::expression_code const& wanted) const {

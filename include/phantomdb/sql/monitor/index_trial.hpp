@@ -2,6 +2,7 @@
 #pragma once
 
 #include <phantomdb/plan/index_conditions.hpp>
+#include <phantomdb/plan/key_tests.hpp>
 #include <phantomdb/plan/optimizer.hpp>
 #include <phantomdb/sql/estimation/table_estimator.hpp>
 #include <phantomdb/sql/index/planning.hpp>
@@ -31,6 +32,8 @@ inline std::vector<index_columns> candidate_indexes(query::query_view const& q, 
         if (auto const test = plan::as_comparison(q, e, source, own, true))
             add(test->column, test->op == plan::comparison::equal && plan::uses(q, test->bound).empty());
         else if (auto const list = plan::as_alternatives(q, e, source, own)) add(list->column, false);
+        else if (auto const null_test = plan::as_null_test(q, {}, e, source)) add(null_test->column, true);
+        else if (auto const pattern = plan::as_pattern_test(q, {}, e, source, own)) add(pattern->column, false);
     }
     for (query::sort_key const& key : q.sort_keys) {
         query::expression const* e = &q.expressions[key.expression];

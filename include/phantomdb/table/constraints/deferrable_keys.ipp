@@ -48,17 +48,18 @@ void table_writer::run_unique(pending_check const& check, schema::table_layout c
     with_.transaction.lock(check.bytes);
     auto const second = entry_with(check.bytes, 1);
     if (!second) return;
+    auto const ordinal = static_cast<std::size_t>(index - layout.table->indexes.data());
+    std::string const rest(schema::row_key_in(layout.indexes[ordinal], *second));
     std::string row_key;
     schema::append_id(row_key, check.table);
-    auto const bytes = with_.transaction.latest(row_key + *second);
+    auto const bytes = with_.transaction.latest(row_key + rest);
     if (!bytes) throw error(errc::index_corrupted, "index \"" + index->name + "\" has an entry without a row");
     std::vector<datum> values;
     std::vector<std::uint8_t> nulls;
     layout.decode(*bytes, values, nulls);
     schema::row_reference row{values.data(), nulls.data()};
-    auto const ordinal = static_cast<std::size_t>(index - layout.table->indexes.data());
     admit(layout, ordinal, row);
-    refuse_duplicate(layout, ordinal, row, check.bytes + *second);
+    refuse_duplicate(layout, ordinal, row, check.bytes + rest);
 }
 
 }  // namespace phantomdb::exec

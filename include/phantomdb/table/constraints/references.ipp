@@ -26,10 +26,14 @@ bool table_writer::has_target(schema::table_layout const& layout, schema::foreig
         if (!rest) return false;
         std::string row_key;
         schema::append_id(row_key, parent->table->id);
-        row_key += *rest;
+        auto const index =
+            std::ranges::find(parent->indexes, storage::object_of(target.bytes), &schema::table_layout::index::id);
+        row_key += schema::row_key_in(*index, *rest);
         if (!with_.transaction.lock(row_key, mvcc::lock_mode::key_share, wait)) return false;
         auto again = with_.transaction.latest(target.bytes);
-        if (!again || *again != *rest) return again ? has_target(layout, key, row, wait) : false;
+        if (!again) return false;
+        if (schema::row_key_in(*index, *again) != schema::row_key_in(*index, *rest))
+            return has_target(layout, key, row, wait);
     }
     constexpr std::size_t most_remembered = 100'000;
     if (seen_targets_.size() < most_remembered) seen_targets_.insert(std::move(target.bytes));
@@ -167,7 +171,7 @@ std::vector<std::pair<std::string, std::string>> table_writer::referring(schema:
             if (through_index) {
                 row_key.clear();
                 schema::append_id(row_key, child.table->id);
-                row_key += entries[e].value;
+                row_key += schema::row_key_in(*best, entries[e].value);
                 auto row = view.get(row_key);
                 if (!row) continue;
                 bytes = *row;
