@@ -37,7 +37,7 @@ def answers(address: str, statements: list[str]) -> list[list[str]]:
 
 
 def quoted(value: object) -> str:
-    return f"'{json.dumps(value)}'"
+    return "'" + json.dumps(value).replace("'", "''") + "'"
 
 
 def statements_answer_as_written(address: str, rewrite: bool) -> None:
@@ -105,6 +105,39 @@ def indexes_find_what_scans_do(address: str, chance: random.Random, rounds: int)
         assert planned == scanned and all(map(str.isdigit, planned)) and not changed, (steps[at], planned, scanned, changed)
 
 
+def any_filter(chance: random.Random, depth: int) -> dict[str, object]:
+    if depth > 0 and chance.random() < 0.4:
+        return {chance.choice(["$or", "$or", "$and", "$nor"]): [any_filter(chance, depth - 1) for _ in range(2)]}
+    if depth > 0 and chance.random() < 0.1:
+        return {"a": {"$elemMatch": any_filter(chance, depth - 1)}}
+    paths = chance.sample([*PATHS, "a.0.b", "a.a.b", "0", "_id"], chance.choice([1, 1, 1, 2]))
+    return {path: chance.choice([any_condition(chance), any_value(chance, 1)]) for path in paths}
+
+
+def gin_indexes_find_what_scans_do(address: str, chance: random.Random, rounds: int) -> None:
+    """The second run gets names that its keys hash or truncate, and the third run has a member that is named by a number."""
+    shared = json.loads((HERE / "filters.json").read_text())
+    documents = [any_document(chance, 3) for _ in range(150)] + [any_value(chance, 2) for _ in range(20)] + shared["documents"]
+    for operator_class, a, b in ("jsonb_ops", "a", "b"), ("jsonb_path_ops", "a" * 24, "b" * 30), ("jsonb_ops", "a", "0"):
+        filters = [any_filter(chance, 2) for _ in range(rounds // 3)] + [case["filter"] for case in chance.sample(shared["cases"], 30)]
+        stored, *wanted = (re.sub(r"\bb\b", b, re.sub(r"\ba\b", a, quoted(value))) for value in [documents, *filters])
+        steps = [
+            f"create temporary table nested (_id bigserial primary key, doc jsonb); create index by_value on nested using gin (doc {operator_class});"
+            f"insert into nested (doc) select phantom.without_id(d) from jsonb_array_elements({stored}) d;"
+            "create temporary table unindexed (_id bigint primary key, doc jsonb); insert into unindexed table nested;"
+            "prepare planned as select _id from phantom.find('nested', $1) order by _id + 0;"
+        ]
+        for one in wanted:
+            steps += [f"execute planned({one});", f"select _id from phantom.find('unindexed', {one}) order by 1;", f"explain execute planned({one});"]
+        setup, *results = answers(address, steps)
+        assert not setup, setup
+        served = 0
+        for one, planned, scanned, plan in zip(wanted, results[::3], results[1::3], results[2::3], strict=True):
+            assert planned == scanned and all(map(str.isdigit, planned)), (operator_class, one, planned, scanned)
+            served += bool(planned) and "by_value" in str(plan)
+        assert served > len(wanted) // 8, served
+
+
 def competing_clients_lose_nothing(address: str) -> None:
     clients, turns = 4, 15
     setup = [
@@ -163,6 +196,7 @@ def main() -> int:
         address = f"postgresql://postgres@127.0.0.1:{server.port}/postgres"
         statements_answer_as_written(address, options.rewrite)
         indexes_find_what_scans_do(address, random.Random(options.seed), options.rounds)
+        gin_indexes_find_what_scans_do(address, random.Random(options.seed), options.rounds)
         competing_clients_lose_nothing(address)
         an_upsert_waits_for_a_concurrent_insert(address)
         server.restart()

@@ -90,7 +90,7 @@ select * from phantom.find('people', '{"age": {"$gtt": 1}}');
 --> HINT:  A path takes $eq, $ne, $gt, $gte, $lt, $lte, $in, $nin, $exists, $regex, $size, $all, $elemMatch and $not.
 select * from phantom.find('people', '{"$where": "1"}');
 --> ERROR:  22023: unknown operator $where
---> HINT:  The members of a filter are paths, $and, $or and $nor.
+--> HINT:  The members of a filter are paths, $and, $or, $nor and $text.
 select * from phantom.find('people', '{"a..b": 1}');
 --> ERROR:  22023: invalid path "a..b"
 --> HINT:  A path has up to 100 names between dots; none is empty or begins with $.
@@ -277,3 +277,109 @@ select phantom.valid('{"$ref": "other.json"}', '1');
 --> HINT:  Copy the schema into $defs, and refer to "#/$defs/name".
 select phantom.valid('{"$ref": "#"}', '1');
 --> ERROR:  54001: stack depth limit exceeded
+
+-- A GIN index on doc, and text search
+create table notes (_id bigint primary key, doc jsonb);
+select count(*) from phantom.insert('notes', '[{"_id": 1, "title": "Slow harbours", "tags": ["sea"], "user_id": 7}, {"_id": 2, "title": "The harbour is slow", "comments": [{"text": "Fast ships"}, {"text": "O''Brien"}]}, {"_id": 3, "title": "Ships", "tags": ["harbour"], "de": "Häuser"}, {"_id": 4}]');
+--> 4
+explain (costs off) select _id from phantom.find('notes', '{"$or": [{"tags": "sea"}, {"user_id": 8}]}');
+--> Seq Scan on c
+--> No Index: they serve equality, $in, ranges, $all and $elemMatch, outside of $or, $nor and $not
+create index by_value on notes using gin (doc);
+explain (costs off) select _id from phantom.find('notes', '{"$or": [{"tags": "sea"}, {"user_id": 8}]}');
+--> Index Scan using by_value on c
+--> Index Cond: phantom.has_values(c.doc, '{"$or": [{"tags": "sea"}, {"user_id": 8}]}'::jsonb)
+explain (costs off) select _id from phantom.find('notes', '{"tags": {"$all": ["sea", null]}}');
+--> Index Scan using by_value on c
+--> Index Cond: phantom.has_values(c.doc, '{"tags": {"$all": ["sea", null]}}'::jsonb)
+explain (costs off) select _id from phantom.find('notes', '{"tags": {"$in": ["sea", null]}}');
+--> Seq Scan on c
+--> No Index: none that has these rows begins with the path 'tags'
+explain (costs off) select _id from phantom.find('notes', '{"_id": 1, "tags": "sea"}');
+--> Index Scan using notes_pkey on c
+--> Index Cond: (_id = phantom.as_id('1'::jsonb, NULL))
+select _id from notes where phantom.has_values(doc, '{"$or": 1}');
+--> ERROR:  22023: $or needs an array of one or more filters
+set client_min_messages = warning;
+prepare search as select array_agg(_id order by _id) from phantom.find('notes', $1);
+execute search('{"$text": {"$search": "harbour"}}');
+--> ERROR:  42704: collection "notes" has no text index
+--> HINT:  CREATE INDEX ON public.notes USING gin (to_tsvector('english', doc)) creates one.
+create index by_word on notes using gin (to_tsvector('english', phantom.values_at(notes.doc, '{title, comments.text}')));
+create function index_of(query text) returns text language plpgsql as $$ declare plan text; begin execute 'explain (format json) ' || query into plan; return substring(plan from 'by_\w+'); end $$;
+select index_of($$select _id from phantom.find('notes', '{"$text": {"$search": "harbour"}}')$$), index_of($$execute search('{"$text": {"$search": "harbour"}}')$$);
+--> by_word|by_word
+select index_of($$execute search('{"tags": "sea"}')$$);
+--> by_value
+execute search('{"$text": {"$search": "harbour"}}');
+--> {1,2}
+execute search('{"$text": {"$search": "harbour,ship", "$language": "en"}}');
+--> {1,2,3}
+execute search('{"$text": {"$search": "ship \"slow harbour\""}}');
+--> {1}
+execute search('{"$text": {"$search": "harbour ship -\"fast ship\""}}');
+--> {1,3}
+execute search('{"$text": {"$search": "the -fast"}}');
+--> 
+execute search('{"$text": {"$search": "-fast"}}');
+--> 
+execute search('{"$text": {"$search": "o''brien \\ & ( :* - \"\" \""}}');
+--> {2}
+execute search('{"$text": {"$search": "harbour"}, "tags": {"$ne": "sea"}}');
+--> {2}
+execute search('{"$and": [{"$text": {"$search": "harbour"}}, {"$text": {"$search": "ship"}}]}');
+--> {2}
+execute search('{"$or": [{"$text": {"$search": "ship"}, "tags": "harbour"}, {"_id": 4}]}');
+--> {3,4}
+execute search('{"$nor": [{"$text": {"$search": "ship"}}, {"_id": "x"}]}');
+--> {1,4}
+execute search('{"title": "$text"}');
+--> 
+select doc from phantom.aggregate('notes', '[{"$match": {"$text": {"$search": "ship"}}}, {"$count": "n"}]');
+--> {"n": 2}
+select _id from phantom.update('notes', '{"$text": {"$search": "ship"}}', '{"$set": {"title": "Boats"}}', '{"sort": {"_id": -1}, "limit": 1}');
+--> 3
+select doc from phantom.update('notes', '{"_id": 5, "$text": {"$search": "raft"}}', '{"$set": {"title": "Rafts"}}', '{"upsert": true, "give": "after"}');
+--> {"_id": 5, "title": "Rafts"}
+select _id from phantom.delete('notes', '{"$text": {"$search": "raft"}}');
+--> 5
+execute search('{"$text": {"$search": "Haus", "$language": "german"}}');
+--> ERROR:  42704: collection "notes" has no text index for language "german"
+--> HINT:  CREATE INDEX ON public.notes USING gin (to_tsvector('german', doc)) creates one.
+alter table notes add german tsvector generated always as (to_tsvector('pg_catalog.german'::regconfig, doc ->> 'de')) stored;
+create index by_german on notes using gist (german);
+execute search('{"$text": {"$search": "Haus", "$language": "german"}}');
+--> {3}
+execute search('{"$text": {"$search": "Haus"}}');
+--> ERROR:  22023: $text is ambiguous in collection "notes"
+--> DETAIL:  It could search index "by_word" or "by_german".
+--> HINT:  Keep one text index for each language, and choose one with $language.
+drop index by_word, by_german;
+create text search configuration own (copy = english);
+create index by_own on notes using gin (doc, to_tsvector('own', doc));
+execute search('{"$text": {"$search": "boat seas"}}');
+--> {1,3}
+execute search('{"$text": "boat"}');
+--> ERROR:  22023: $text needs an object with $search
+execute search('{"$text": {"$search": 1}}');
+--> ERROR:  22023: $search needs a string
+execute search('{"$text": {"$search": "boat", "$caseSensitive": true}}');
+--> ERROR:  22023: unknown option $caseSensitive of $text
+--> HINT:  The options are $search and $language.
+execute search('{"title": {"$text": {"$search": "boat"}}}');
+--> ERROR:  22023: $text cannot be applied to a path
+--> HINT:  Make it a member of the filter. The text index decides which paths are searched.
+execute search('{"comments": {"$elemMatch": {"$or": [{"$text": {"$search": "boat"}}]}}}');
+--> ERROR:  0A000: $text is not supported in this filter
+--> HINT:  Pass it to phantom.find or a related function in a constant or a parameter, and not below a path.
+select _id from notes where phantom.matches(doc, '{"$text": {"$search": "boat"}}');
+--> ERROR:  0A000: $text is not supported in this filter
+--> HINT:  Pass it to phantom.find or a related function in a constant or a parameter, and not below a path.
+select doc from phantom.aggregate('notes', '[{"$limit": 1}, {"$match": {"$text": {"$search": "ship"}}}]');
+--> ERROR:  0A000: $text is not supported after other steps than $match and $sort
+--> HINT:  Move its $match to the start of the steps.
+select phantom.values_at('{"a": [{"b": 1}, {"b": [2]}], "c": null}', '{a.b, a.0.b, c, d}');
+--> [1, [2], null]
+select phantom.values_at('{}', '{a..b}');
+--> ERROR:  22023: invalid path "a..b"
+--> HINT:  A path has up to 100 names between dots; none is empty or begins with $.

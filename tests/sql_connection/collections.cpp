@@ -94,6 +94,8 @@ TEST_CASE("typed collections share rows and indexes with SQL") {
         CHECK(pdb::json_collection<customers>(undone).erase("{}") == 3);
     }
     CHECK(all.aggregate<head_count>(R"([{"$count": "n"}])").at(0).n == 3);
+    sql.run("create index on customers using gin (to_tsvector('english', doc))");
+    CHECK(all.find(R"({"$text": {"$search": "tapes"}})").at(0).doc->name == "Bo");
     CHECK(pdb::check(db).empty());
 }
 

@@ -6,7 +6,10 @@
 namespace phantomdb::documents {
 
 /// Throws 22023 for unknown operators and wrong operands, 2201B for a wrong regular expression.
+/// Throws `feature_not_supported` for `$text`, which needs a collection's index.
 void check_filter(document_view filter);
+/// Checks a filter that may have `$text`, and returns whether it does. `matches` does not take such a filter.
+bool check_collection_filter(document_view filter);
 /// The filter must have been checked.
 bool matches(document_view document, document_view filter);
 

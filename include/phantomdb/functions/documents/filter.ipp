@@ -98,21 +98,35 @@ public:
     }
 
     void filter(document_view given) const {
+        if (!collection_filter(given)) return;
+        throw error(errc::feature_not_supported, "$text is not supported in this filter")
+            .with_hint(
+                "Pass it to phantom.find or a related function in a constant or a parameter, and not below a path.");
+    }
+
+    /// Returns whether the filter has `$text`.
+    bool collection_filter(document_view given) const {
+        bool has_text = false;
         if (!given.is_object()) refuse("a filter must be an object, not " + excerpt(given));
         for (std::size_t i = 0; i < given.size(); ++i) {
             std::string_view const key = given.key(i);
             document_view const operand = given.member(i);
             if (is_connective(key)) {
                 require(operand.is_array() && operand.size() > 0, key, "an array of one or more filters");
-                for (std::size_t k = 0; k < operand.size(); ++k) deeper().filter(operand.element(k));
+                for (std::size_t k = 0; k < operand.size(); ++k)
+                    has_text |= deeper().collection_filter(operand.element(k));
+            } else if (key == "$text") {
+                text(operand);
+                has_text = true;
             } else if (key.starts_with('$')) {
                 refuse("unknown operator " + std::string(key),
-                       "The members of a filter are paths, $and, $or and $nor.");
+                       "The members of a filter are paths, $and, $or, $nor and $text.");
             } else {
                 check_path(key);
                 condition(operand);
             }
         }
+        return has_text;
     }
 
     void element_condition(document_view given) const {
@@ -124,6 +138,16 @@ private:
 
     static void require(bool is_right, std::string_view word, char const* what) {
         if (!is_right) refuse(std::string(word) + " needs " + what);
+    }
+
+    static void text(document_view operand) {
+        require(operand.is_object() && operand.find("$search"), "$text", "an object with $search");
+        for (std::size_t i = 0; i < operand.size(); ++i) {
+            std::string_view const word = operand.key(i);
+            if (word != "$search" && word != "$language")
+                refuse("unknown option " + std::string(word) + " of $text", "The options are $search and $language.");
+            require(operand.member(i).is_string(), word, "a string");
+        }
     }
 
     void condition(document_view given) const {
@@ -155,6 +179,9 @@ private:
             require(!letters || (letters->is_string() && letters->as_string().find_first_not_of("imsx") == word.npos),
                     "$options", "a string of the letters i, m, s and x");
             has_pattern("", operand.as_string(), letters ? letters->as_string() : "");
+        } else if (word == "$text") {
+            refuse("$text cannot be applied to a path",
+                   "Make it a member of the filter. The text index decides which paths are searched.");
         } else if (word != "$ne" && !is_comparison(word)) {
             refuse("unknown operator " + std::string(word),
                    "A path takes $eq, $ne, $gt, $gte, $lt, $lte, $in, $nin, $exists, $regex, $size, $all, $elemMatch "
@@ -181,6 +208,7 @@ void add_filter_equalities(std::string& document, document_view filter) {
 }  // namespace
 
 void check_filter(document_view filter) { filter_checker().filter(filter); }
+bool check_collection_filter(document_view filter) { return filter_checker().collection_filter(filter); }
 void check_element_condition(document_view condition) { filter_checker().element_condition(condition); }
 
 bool has_operators(document_view condition) {

@@ -5,14 +5,18 @@
 #include <phantomdb/functions/documents/change.hpp>
 #include <phantomdb/functions/documents/filter.hpp>
 #include <phantomdb/functions/documents/id.hpp>
+#include <phantomdb/functions/documents/implied_equalities.hpp>
 #include <phantomdb/functions/documents/json_schema.hpp>
 #include <phantomdb/functions/documents/projection.hpp>
+#include <phantomdb/functions/documents/search_text.hpp>
 #include <phantomdb/functions/documents/upsert_mismatch.hpp>
 #include <phantomdb/functions/packed/registry.hpp>
 #include <phantomdb/value/array.hpp>
 #include <phantomdb/value/document_builder.hpp>
 #include <phantomdb/value/temporal.hpp>
 #include <phantomdb/value/uuid.hpp>
+
+#include <unordered_set>
 
 namespace phantomdb::documents {
 
@@ -25,7 +29,7 @@ document_view json_at(call in, std::size_t i) { return document_view(in.bytes(i)
 std::string_view path_at(call in, std::size_t i) { return check_path(in.bytes(i)), in.bytes(i); }
 
 /// An argument that is mostly the same for all rows is checked once.
-template <void (*Check)(document_view)>
+template <auto Check>
 document_view checked_at(call in, std::size_t i) {
     auto& last = per_thread<std::string, struct last_checked>();
     if (last != in.bytes(i)) {
@@ -93,6 +97,23 @@ void emit_unwound(exec::call_context& context, exec::call_arguments const& argum
     }
 }
 
+/// Returns an array of the values at the paths. A value that is reached in several ways appears once.
+std::string values_at(document_view document, array_value const& paths) {
+    document_builder values;
+    std::unordered_set<char const*> visited;
+    values.begin_array();
+    for (std::size_t i = 0; i < paths.size(); ++i) {
+        if (paths[i].null) raise(errc::null_value_not_allowed, "a path cannot be NULL");
+        check_path(paths[i].value.t);
+        any_at(document, paths[i].value.t, [&](maybe_value end) {
+            if (end && visited.insert(end->bytes().data()).second) values.value(*end);
+            return false;
+        });
+    }
+    values.end_array();
+    return values.take();
+}
+
 void add_documented_functions(registry& all) {
     constexpr type_id jsonb = type_id::jsonb, text = type_id::text, boolean = type_id::boolean;
     all.add<function_signature::volatile_>("uuidv7", {}, type_id::uuid, [](call in) {
@@ -102,6 +123,8 @@ void add_documented_functions(registry& all) {
         maybe_value const least = least_value(json_at(in, 0), path_at(in, 1));
         return least ? datum{least->bytes()} : nullable_datum{};
     });
+    all.add("phantom.values_at", {jsonb, array_of(text)}, jsonb,
+            [](call in) { return values_at(json_at(in, 0), array_value(in.bytes(1))); });
     all.add("phantom.matches", {jsonb, jsonb}, boolean,
             [](call in) { return matches(json_at(in, 0), checked_at<check_filter>(in, 1)); });
     all.add("phantom.changed", {jsonb, jsonb}, jsonb,
@@ -127,7 +150,11 @@ void add_statement_parts(registry& all) {
     });
     // Stable, so that it is not computed ahead: an upsert that finds its document must not fail for the one that it does not insert.
     all.add<registry::stable>("phantom.equalities", {jsonb}, jsonb,
-                              [](call in) { return equalities_of(checked_at<check_filter>(in, 0)); });
+                              [](call in) { return equalities_of(checked_at<check_collection_filter>(in, 0)); });
+    all.add("phantom.has_values", {jsonb, jsonb}, type_id::boolean,
+            [](call in) { return has_values(json_at(in, 0), checked_at<check_filter>(in, 1)); });
+    all.add("phantom.text_query", {text, type_id::boolean}, text,
+            [](call in) { return search_text(in.bytes(0)).query(in.integer(1) != 0); });
     all.add("phantom.projected", {jsonb, jsonb}, jsonb,
             [](call in) { return projected(json_at(in, 0), checked_at<check_projection>(in, 1)); });
     all.add("phantom.computed", {jsonb, jsonb}, jsonb,

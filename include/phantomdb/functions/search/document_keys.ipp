@@ -3,6 +3,7 @@
 
 #include <phantomdb/functions/search/class_functions.hpp>
 #include <phantomdb/functions/search/document_position.hpp>
+#include <phantomdb/functions/search/filter_query.hpp>
 #include <phantomdb/functions/search/query_parts.hpp>
 #include <phantomdb/value/array.hpp>
 #include <phantomdb/value/document_builder.hpp>
@@ -86,6 +87,7 @@ key_query query_in_format(key_predicate const& predicate, document_format format
     document_position const root(format);
     std::string_view const name = predicate.name, operand = predicate.operand.t;
     if (name == "@>") return documents_containing(document_view(operand), root);
+    if (name == "phantom.has_values") return filter_query(document_view(operand), format);
     if (name == "?") return documents_with_name(predicate.column_type, operand, root);
     if (predicate.operand_type == type_id::jsonpath)
         return json_path_query(packed::json_path_parser(operand).parse(), name == "@@", format);

@@ -36,7 +36,8 @@ struct key_family {
 };
 
 constexpr key_family array_family{key_storage::postings, "@> <@ && =", array_keys, array_query};
-constexpr key_family jsonb_family{key_storage::postings, "@> ? ?| ?& @? @@", document_keys, document_query};
+constexpr key_family jsonb_family{key_storage::postings, "@> ? ?| ?& @? @@ phantom.has_values", document_keys,
+                                  document_query};
 constexpr key_family jsonb_path_family{key_storage::postings, jsonb_family.operators, compact_document_keys,
                                        compact_document_query};
 constexpr key_family hstore_family{key_storage::postings, "@> ? ?| ?&", document_keys, document_query};

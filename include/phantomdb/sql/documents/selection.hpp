@@ -21,13 +21,17 @@ struct given_json {
         return value.is_object() ? given_json{value.member(i), value.key(i), this, i}
                                  : given_json{value.element(i), {}, this, i};
     }
+    /// Returns whether `sql` writes the value itself.
+    bool is_inlined() const { return whole ? whole->is_inlined() : name.empty(); }
     std::string sql() const;
 };
 
 /// Its rows are called `c`. The members that take JSON check it (22023).
 struct document_selection {
-    explicit document_selection(document_request const& request) : from(request.table_name), id_type(request.id_type) {}
+    explicit document_selection(document_request const& request)
+        : collection(&request), from(request.table_name), id_type(request.id_type) {}
 
+    document_request const* collection;
     std::string from, where, order, limit, offset;
     type_id id_type;
     bool is_stored = true;  ///< the rows are the table's, with `_id` in a column

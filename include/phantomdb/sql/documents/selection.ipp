@@ -1,17 +1,23 @@
 /// @file Defines how filters, sorts and counts become clauses.
 ///
 /// Each comparison that a filter implies becomes a conjunct that an index may serve. If these do not say all, `phantom.matches` follows them.
+/// A collection with a GIN index on `doc` also gets `phantom.has_values`, which that index serves.
 #pragma once
 
 #include <phantomdb/catalog/quoting.hpp>
 #include <phantomdb/functions/documents/filter.hpp>
 #include <phantomdb/functions/documents/id.hpp>
+#include <phantomdb/functions/documents/implied_equalities.hpp>
+#include <phantomdb/functions/documents/search_text.hpp>
 #include <phantomdb/sql/documents/selection.hpp>
+#include <phantomdb/sql/documents/text_index.hpp>
 #include <phantomdb/value/json.hpp>
 
 namespace phantomdb::sql {
 
 namespace {
+
+constexpr std::string_view where_keyword = " WHERE ";
 
 class implied_comparisons {
 public:
@@ -79,6 +85,80 @@ private:
     bool say_all_ = true;
 };
 
+/// Translates a checked filter with `$text`. The connectives above a `$text` become SQL, and the rest stays a filter.
+class text_filter {
+public:
+    void add(document_selection& into, given_json const& filter) {
+        if (++count_ > documents::most_steps)
+            throw error(errc::statement_too_complex, "$text cannot be combined with more than 100 filters");
+        std::string rest(filter.value.bytes()), removals;
+        for (std::size_t i = 0; i < filter.value.size(); ++i) {
+            given_json const part = filter[i];
+            if (part.name == "$text") add_search(into, part);
+            else if (part.name.starts_with('$') && any_has_text(part.value)) add_connective(into, part);
+            else continue;
+            rest = documents::with_member(document_view(rest), part.name, std::nullopt);
+            removals.append(" - ").append(quote_text(part.name));
+        }
+        std::string const rest_sql = filter.is_inlined() ? "" : "((" + filter.sql() + ")" + removals + ")";
+        into.add_filter({document_view(rest), rest_sql});
+    }
+
+private:
+    static bool any_has_text(document_view filters) {
+        for (std::size_t i = 0; i < filters.size(); ++i) {
+            if (documents::check_collection_filter(filters.element(i))) return true;
+        }
+        return false;
+    }
+
+    void add_connective(document_selection& into, given_json const& filters) {
+        if (filters.name == "$and") {
+            for (std::size_t i = 0; i < filters.value.size(); ++i) add(into, filters[i]);
+            return;
+        }
+        std::string sides;
+        for (std::size_t i = 0; i < filters.value.size(); ++i) {
+            document_selection side(*into.collection);
+            side.is_stored = into.is_stored;
+            add(side, filters[i]);
+            sides.append(i == 0 ? "(" : " OR ")
+                .append(side.where.empty() ? "true" : side.where.substr(where_keyword.size()));
+        }
+        into.add_condition(sides + (filters.name == "$or" ? ")" : ") IS NOT TRUE AND c.doc IS NOT NULL"));
+    }
+
+    static void add_search(document_selection& into, given_json const& text) {
+        if (!into.is_stored) {
+            throw error(errc::feature_not_supported, "$text is not supported after other steps than $match and $sort")
+                .with_hint("Move its $match to the start of the steps.");
+        }
+        documents::maybe_value const language = text.value.find("$language");
+        collection_text_index const index =
+            text_index_of(*into.collection, language ? std::optional(language->as_string()) : std::nullopt);
+        documents::search_text const terms(text.value.find("$search")->as_string());
+        auto const add_query = [&](bool with_exclusions) {
+            std::string const input = text.is_inlined() ? quote_text(terms.query(with_exclusions))
+                                                        : "phantom.text_query(" + text.sql() + " ->> '$search', " +
+                                                              (with_exclusions ? "true)" : "false)");
+            into.add_condition(index.key + " @@ pg_catalog.to_tsquery(" + std::string(index.configuration) + ", " +
+                               input + ")");
+        };
+        // If all required words are stop words, the second query alone would match nearly every document.
+        add_query(false);
+        if (terms.has_exclusions()) add_query(true);
+    }
+
+    std::size_t count_ = 0;
+};
+
+bool has_document_index(schema::table_descriptor const& table) {
+    return std::ranges::any_of(table.indexes, [&](schema::index_descriptor const& index) {
+        return index.is_search() &&
+               std::ranges::count(index.keys, table.find_column("doc"), &schema::index_key::column) > 0;
+    });
+}
+
 std::int64_t count_of_documents(document_view count, char const* what) {
     std::int64_t const number = documents::whole_number(count).value_or(-1);
     if (number < 0)
@@ -89,23 +169,23 @@ std::int64_t count_of_documents(document_view count, char const* what) {
 }  // namespace
 
 std::string given_json::sql() const {
-    given_json const* argument = this;
-    while (argument->whole) argument = argument->whole;
-    if (argument->name.empty()) return quote_text(to_text(value)) + "::pg_catalog.jsonb";
+    if (is_inlined()) return quote_text(to_text(value)) + "::pg_catalog.jsonb";
     if (!whole) return std::string(name);
     return whole->sql() + " -> " + (whole->value.is_object() ? quote_text(name) : std::to_string(place));
 }
 
 void document_selection::add_filter(given_json const& filter) {
-    documents::check_filter(filter.value);
+    if (documents::check_collection_filter(filter.value)) return text_filter().add(*this, filter);
     implied_comparisons comparisons(*this);
     comparisons.of_filter(filter, "");
+    if (is_stored && !fixes_id && has_document_index(*collection->table) && documents::requires_values(filter.value))
+        add_condition("phantom.has_values(c.doc, " + filter.sql() + ")");
     if (!comparisons.say_all())
         add_condition("phantom.matches(" + std::string(document_for(filter.value)) + ", " + filter.sql() + ")");
 }
 
 void document_selection::add_condition(std::string_view condition) {
-    where.append(where.empty() ? " WHERE " : " AND ").append(condition);
+    where.append(where.empty() ? where_keyword : " AND ").append(condition);
 }
 
 void document_selection::set_sort(document_view keys) {
