@@ -3,7 +3,7 @@
 /// 1. A run that has read 10,000 rows of a table leaves a copy of its query in `scan_evidence`. That is all that statements pay.
 /// 2. `advise` plans each of these queries over today's tables, and again with each index that its conditions and its order suggest.
 /// 3. The index that saves most is advised if it saves 30 % of the cost; then the others are tried beside it.
-/// 4. Advice for an index that begins another advised one is merged into that.
+/// 4. Advice for a B-tree that begins another advised one is merged into that.
 #pragma once
 
 #include <phantomdb/sql/monitor/statement_statistics.hpp>
@@ -27,6 +27,7 @@ struct scanning_query {
     };
     std::vector<scan> scans;
     std::int64_t at = 0;
+    bool has_literal_parameters = false;  ///< The statement cache made the parameters from constants of the text.
 };
 
 /// Of the last 200 statements. Thread-safe.
@@ -47,11 +48,12 @@ private:
 
 struct index_advice {
     std::shared_ptr<schema::table_descriptor const> table;
-    std::vector<std::int16_t> columns;
-    std::string dropped_index;  ///< empty: an index is to be created
+    schema::index_descriptor index;  ///< An index to create has only its keys and its method.
     std::string reason;
     std::set<statement_key> statements{};
     double cost_before = 0, cost_after = 0;
+
+    bool creates() const { return index.name.empty(); }
 };
 
 /// For the session's database, from the statements that it may see. Needs a transaction; can be cancelled.

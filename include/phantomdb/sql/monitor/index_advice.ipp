@@ -4,6 +4,7 @@
 #include <phantomdb/schema/temporary_schema.hpp>
 #include <phantomdb/sql/monitor/index_trial.hpp>
 #include <phantomdb/sql/monitor/records.hpp>
+#include <phantomdb/sql/monitor/search_candidates.hpp>
 
 #include <fmt/format.h>
 
@@ -36,8 +37,9 @@ void scan_evidence::offer(statement_key const& key, compiled_query const& query,
         values.push_back(parameters[i].null ? value(type) : value(type, parameters[i].value));
     }
     if (text_bytes > most_text_bytes) return;
-    queries_.insert_or_assign(key, std::make_shared<scanning_query const>(scanning_query{
-                                       rewritten, query.bound.tables, std::move(values), std::move(scans), now}));
+    queries_.insert_or_assign(
+        key, std::make_shared<scanning_query const>(scanning_query{rewritten, query.bound.tables, std::move(values),
+                                                                   std::move(scans), now, !query.literals.empty()}));
     if (queries_.size() > most_queries)
         queries_.erase(std::ranges::min_element(queries_, {}, [](auto const& entry) { return entry.second->at; }));
 } catch (std::exception const&) {  // out of memory
@@ -69,7 +71,7 @@ public:
             if (!is_advised_on(*table)) continue;
             for (auto const& index : table->indexes) {
                 if (std::string reason = why_needless(*table, index); !reason.empty())
-                    advice_.push_back({table, columns_of(index), index.name, std::move(reason)});
+                    advice_.push_back({table, index, std::move(reason)});
             }
         }
         return std::move(advice_);
@@ -80,65 +82,88 @@ private:
         auto const home = session_.catalog().schema(table.schema);
         return home && home->database == session_.database && !schema::is_temporary_schema(home->id, home->name);
     }
-    static index_columns columns_of(schema::index_descriptor const& index) {
-        index_columns columns;
-        for (auto const& key : index.keys) columns.push_back(key.column);
-        return columns;
-    }
-    static bool begins_with(index_columns const& whole, index_columns const& start) {
-        return std::ranges::mismatch(start, whole).in1 == start.end();
+    /// Returns whether one proposed index makes another unnecessary.
+    static bool subsumes(schema::index_descriptor const& whole, schema::index_descriptor const& start) {
+        auto const is_same = [](schema::index_key const& a, schema::index_key const& b) {
+            return is_same_search_key(a, b) && a.operator_class == b.operator_class;
+        };
+        if (whole.search_method != start.search_method) return false;
+        if (!whole.is_search()) return std::ranges::mismatch(start.keys, whole.keys, is_same).in1 == start.keys.end();
+        return std::ranges::all_of(start.keys, [&](auto const& key) {
+            return std::ranges::any_of(whole.keys, [&](auto const& other) { return is_same(key, other); });
+        });
     }
 
     void try_indexes(statement_key const& key, scanning_query const& subject) {
         index_trial trial(session_, subject);
+        // This comes before the first plan, because it restores the constants by which existing indexes match.
+        std::vector<index_advice> candidates;
+        for (auto const& scan : subject.scans) add_candidates(trial, subject, scan, candidates);
         double cost = trial.cost(used_);
         for (std::size_t round = 0; round < subject.scans.size(); ++round) {
-            auto best = best_index(trial, subject, cost);
+            auto best = best_index(trial, candidates, cost);
             if (!best) return;
-            trial.assume(best->table->id, best->columns);
+            trial.assume(best->table->id, best->index);
             cost = best->cost_after;
-            merge(key, *std::move(best));
+            best->statements.insert(key);
+            merge(*std::move(best));
         }
     }
 
-    std::optional<index_advice> best_index(index_trial& trial, scanning_query const& subject, double cost) const {
-        constexpr double worthwhile = 0.7;  // of the cost without the index, or with a narrower one
+    void add_candidates(index_trial& trial, scanning_query const& subject, scanning_query::scan const& scan,
+                        std::vector<index_advice>& candidates) const {
         query::query_view const q = subject.rewritten.view();
+        query::relation const& scanned = q.relations[scan.relation];
+        auto const table = session_.catalog().table(subject.tables[static_cast<std::size_t>(scanned.table)]->id);
+        if (!is_advised_on(*table)) return;
+        std::string const reason = scan.kept < scan.read
+                                       ? fmt::format("A scan read {} rows and kept {}.", scan.read, scan.kept)
+                                       : fmt::format("A scan read {} rows to join or sort them.", scan.read);
+        for (index_columns const& columns : candidate_indexes(q, scanned.source)) {
+            // An index on a collated column holds sort keys, which the trial does not model.
+            if (std::ranges::any_of(columns, [&](std::size_t c) { return !table->columns[c].collation.is_default(); }))
+                continue;
+            schema::index_descriptor index;
+            for (std::int16_t const column : columns) index.keys.emplace_back().column = column;
+            candidates.push_back({table, std::move(index), reason});
+        }
+        for (schema::index_descriptor& index : search_candidates(session_, trial, *table, scanned.source).list())
+            candidates.push_back({table, std::move(index), reason});
+    }
+
+    std::optional<index_advice> best_index(index_trial& trial, std::span<index_advice const> candidates,
+                                           double cost) const {
+        constexpr double worthwhile = 0.7;  // of the cost without the index, or with one that is cheaper to maintain
+        auto const write_cost = [](index_advice const& advice) {
+            return std::pair(advice.index.is_search(), advice.index.keys.size());
+        };
         std::optional<index_advice> best;
-        for (auto const& scan : subject.scans) {
-            query::relation const& scanned = q.relations[scan.relation];
-            auto const table = session_.catalog().table(subject.tables[static_cast<std::size_t>(scanned.table)]->id);
-            if (!is_advised_on(*table)) continue;
-            for (index_columns const& columns : candidate_indexes(q, scanned.source)) {
-                session_.cancel.check();
-                // An index on a collated column holds sort keys, which the trial does not model.
-                if (std::ranges::any_of(columns,
-                                        [&](std::size_t c) { return !table->columns[c].collation.is_default(); }))
-                    continue;
-                double const after = trial.cost_with(table->id, columns);
-                double const to_beat =
-                    !best ? cost * worthwhile
-                          : best->cost_after * (columns.size() > best->columns.size() ? worthwhile : 1);
-                if (after >= to_beat) continue;
-                std::string reason = scan.kept < scan.read
-                                         ? fmt::format("A scan read {} rows and kept {}.", scan.read, scan.kept)
-                                         : fmt::format("A scan read {} rows to join or sort them.", scan.read);
-                best = index_advice{table, columns, {}, std::move(reason), {}, cost, after};
-            }
+        for (index_advice const& candidate : candidates) {
+            session_.cancel.check();
+            double const after = trial.cost_with(candidate.table->id, candidate.index);
+            double const to_beat =
+                !best ? cost * worthwhile
+                      : best->cost_after * (write_cost(candidate) > write_cost(*best) ? worthwhile : 1);
+            if (after >= to_beat) continue;
+            best = candidate;
+            best->cost_before = cost;
+            best->cost_after = after;
         }
         return best;
     }
 
-    void merge(statement_key const& key, index_advice more) {
-        more.statements.insert(key);
-        for (index_advice& known : advice_) {
-            if (known.table != more.table) continue;
-            if (begins_with(more.columns, known.columns)) known.columns = more.columns;
-            if (!begins_with(known.columns, more.columns)) continue;
-            known.statements.insert(key);
-            known.cost_before += more.cost_before;
-            known.cost_after += more.cost_after;
-            return;
+    /// A wide index absorbs every proposal that it subsumes.
+    void merge(index_advice more) {
+        for (auto known = advice_.begin(); known != advice_.end();) {
+            if (known->table == more.table && subsumes(known->index, more.index)) more.index = known->index;
+            if (known->table != more.table || !subsumes(more.index, known->index)) {
+                ++known;
+                continue;
+            }
+            more.statements.merge(known->statements);
+            more.cost_before += known->cost_before;
+            more.cost_after += known->cost_after;
+            known = advice_.erase(known);
         }
         advice_.push_back(std::move(more));
     }
@@ -157,7 +182,7 @@ private:
     /// Empty if the index should stay.
     std::string why_needless(schema::table_descriptor const& table, schema::index_descriptor const& index) const {
         constexpr std::uint64_t least_changes = 100'000, least_scans = 1000;
-        if (index.unique || !index.is_plain()) return {};
+        if (index.unique || index.constraint || !index.is_plain()) return {};
         usage_statistics const& usage = session_.shared.usage;
         std::uint64_t scans = usage.relation(table.id).scans;
         bool is_replacement = false;

@@ -11,12 +11,13 @@
 
 #include <algorithm>
 #include <deque>
+#include <tuple>
 
 namespace phantomdb::sql::monitor {
 
 using index_columns = std::vector<std::int16_t>;
 
-/// Indexes that might serve the scan of `source`, narrow ones first: on each column that is compared, joined or sorted by, and on
+/// B-trees that might serve the scan of `source`, narrow ones first: on each column that is compared, joined or sorted by, and on
 /// those that are equal to constants together, alone and before each of the others.
 inline std::vector<index_columns> candidate_indexes(query::query_view const& q, query::node source) {
     constexpr std::size_t most_equal = 3, most_others = 8;
@@ -70,23 +71,52 @@ public:
     }
 
     index_trial(session_core& session, scanning_query const& subject)
-        : subject_(subject), cells_(cells_of(subject)), planning_{session, cells_, assumptions_} {
+        : subject_(subject),
+          query_(subject.rewritten),
+          cells_(cells_of(subject)),
+          planning_{session, cells_, assumptions_} {
         // Estimates try conditions on rows. Another role's routines must not run with this session's rights, and types may be gone.
         auto const& expressions = subject.rewritten.expressions;
-        bool const may_estimate = std::none_of(expressions.begin(), expressions.end(), may_run_routine);
+        may_estimate_ = std::none_of(expressions.begin(), expressions.end(), may_run_routine);
         for (auto const& table : subject.tables) {
             auto const& layout = *layouts_.emplace_back(session.layouts.of(session.catalog().table(table->id)));
             facts_.push_back(planner_facts(layout, session.transaction()->view()));
+            tables_.push_back(layout.table);
             computed_.push_back(add_index_expressions(layout, facts_.back()));
-            if (may_estimate && table->id >= schema::first_user_id)
+            if (may_estimate_ && table->id >= schema::first_user_id)
                 facts_.back().values = &estimators_.emplace_back(planning_, layout);
         }
     }
     index_trial(index_trial const&) = delete;
 
+    query::query_view view() const { return query_.view(); }
+
+    /// Puts the statement's constants back into an expression. The statement cache does so too once an index has them.
+    void restore_literals(query::node expression) {
+        query::expression& e = query_.expressions[expression];
+        for (query::node const operand : view().list(e.arguments)) restore_literals(operand);
+        if (e.kind != query::expression_kind::parameter || !subject_.has_literal_parameters) return;
+        nullable_datum const cell = cells_[static_cast<std::size_t>(e.detail)];
+        physical const form = physical_of(e.type.id);
+        if (cell.null || form == physical::numeric) return;  // A long number would need its digits copied.
+        query::literal restored = query::literal_of(e.type, cell.value);
+        if (form == physical::text) restored.characters = query_.add_text(cell.value.t);
+        e.kind = query::expression_kind::literal;
+        e.detail = query_.add(restored);
+    }
+
+    /// Returns the value of an expression that reads no table, if it is safe to compute.
+    std::optional<value> constant(query::node expression) {
+        query::query_view const q = view();
+        if (!may_estimate_ || !plan::uses(q, expression).empty() || plan::has_subquery(q, expression) ||
+            plan::is_volatile(q, expression))
+            return std::nullopt;
+        return planning_.evaluator.constant(q, expression);
+    }
+
     /// Adds the existing indexes that the plan reads to `used`.
     double cost(std::set<schema::object_id>& used) const {
-        query::query_builder copy = subject_.rewritten;
+        query::query_builder copy = query_;
         plan::plan const chosen = plan::optimize(copy, facts_, {"all"});
         for (plan::plan_node const& node : chosen.nodes) {
             if (node.kind != plan::operator_kind::table_scan || node.index == query::none) continue;
@@ -97,26 +127,32 @@ public:
         return static_cast<double>(chosen.nodes[chosen.root].cost);
     }
 
-    double cost_with(schema::object_id table, index_columns const& columns) {
-        auto real = facts_;
-        assume(table, columns);
+    double cost_with(schema::object_id table, schema::index_descriptor const& index) {
+        auto real = std::tuple(facts_, tables_, computed_);
+        assume(table, index);
         std::set<schema::object_id> ignored;
         double const result = cost(ignored);
-        facts_ = std::move(real);
+        std::tie(facts_, tables_, computed_) = std::move(real);
         return result;
     }
 
     /// From now on the table has this index.
-    void assume(schema::object_id table, index_columns const& columns) {
-        plan::index_facts index;
-        index.ends_with_row_key = true;
-        for (std::int16_t const column : columns) {
-            index.columns.push_back(column);
-            index.descending.push_back(false);
-            index.nulls_first.push_back(false);
+    void assume(schema::object_id table, schema::index_descriptor const& index) {
+        plan::index_facts btree;  // `add_index_expressions` replaces the facts of a search index.
+        btree.ends_with_row_key = true;
+        for (schema::index_key const& key : index.keys) {
+            btree.columns.push_back(key.column);
+            btree.descending.push_back(false);
+            btree.nulls_first.push_back(false);
         }
         for (std::size_t i = 0; i < facts_.size(); ++i) {
-            if (subject_.tables[i]->id == table) facts_[i].indexes.push_back(index);
+            if (tables_[i]->id != table) continue;
+            auto const extended = std::make_shared<schema::table_descriptor>(*tables_[i]);
+            extended->indexes.push_back(index);
+            tables_[i] = extended;
+            facts_[i].indexes.push_back(btree);
+            facts_[i].paths = {};
+            computed_[i] = add_index_expressions(schema::table_layout(tables_[i]), facts_[i]);
         }
     }
 
@@ -136,11 +172,14 @@ private:
     }
 
     scanning_query const& subject_;
+    query::query_builder query_;
+    bool may_estimate_ = false;
     std::vector<nullable_datum> cells_;
     plan_assumptions assumptions_;
     estimation planning_;
     std::vector<std::shared_ptr<schema::table_layout const>> layouts_;
     std::vector<std::shared_ptr<plan::index_expressions const>> computed_;
+    std::vector<std::shared_ptr<schema::table_descriptor const>> tables_;  ///< They include the assumed indexes.
     std::deque<table_estimator> estimators_;
     std::vector<plan::table_facts> facts_;
 };

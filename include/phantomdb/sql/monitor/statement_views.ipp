@@ -23,11 +23,18 @@ double mean_ms_of(duration_histogram const& durations) {
 
 std::string advised_statement(index_advice const& advice) {
     std::string const home = quote_name(advice.table->schema_name) + ".";
-    if (!advice.dropped_index.empty()) return "DROP INDEX " + home + quote_name(advice.dropped_index);
-    std::string columns;
-    for (std::size_t const column : advice.columns)
-        columns.append(columns.empty() ? "" : ", ").append(quote_name(advice.table->columns[column].name));
-    return "CREATE INDEX ON " + home + quote_name(advice.table->name) + " (" + columns + ")";
+    schema::index_descriptor const& index = advice.index;
+    if (!advice.creates()) return "DROP INDEX " + home + quote_name(index.name);
+    std::string keys;
+    for (schema::index_key const& key : index.keys) {
+        if (!keys.empty()) keys += ", ";
+        if (key.column >= 0) keys += quote_name(schema::name_of_key(*advice.table, key));
+        else if (key.code.parts.back().what == schema::expression_code::step::cast) keys += "(" + key.expression + ")";
+        else keys += key.expression;
+        if (!key.operator_class.empty()) keys += " " + key.operator_class;
+    }
+    return "CREATE INDEX ON " + home + quote_name(advice.table->name) +
+           (index.is_search() ? " USING " + index.search_method : "") + " (" + keys + ")";
 }
 
 }  // namespace
@@ -94,15 +101,16 @@ void fill_index_advice(system_rows& rows) {
     for (index_advice const& advice : advise(rows.session.core())) {
         if (!sees_everything(rows.session) && !rows.concerns_session(*advice.table)) continue;
         array_builder columns(type_id::text), ids(type_id::int8);
-        for (std::size_t const column : advice.columns)
-            columns.add(datum{std::string_view(advice.table->columns[column].name)});
+        for (schema::index_key const& key : advice.index.keys)
+            columns.add(datum{std::string_view(
+                key.column < 0 ? key.expression : advice.table->columns[static_cast<std::size_t>(key.column)].name)});
         std::set<std::int64_t> statements;
         duration_histogram runs;
         for (statement_key const& key : advice.statements) {
             if (statements.insert(key.id).second) ids.add(datum{key.id});
             runs.add_growth({}, statistics.of(key).durations);
         }
-        bool const creates = advice.dropped_index.empty();
+        bool const creates = advice.creates();
         auto const cost = [&](double units) { return creates ? datum{units} : nullable_datum{}; };
         rows.add(creates ? "create" : "drop", advice.table->schema_name, advice.table->name, columns.take(),
                  advised_statement(advice), advice.reason, statements.size(), ids.take(), runs.count,
