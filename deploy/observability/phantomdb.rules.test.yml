@@ -334,3 +334,27 @@ tests:
             exp_annotations:
               summary: db1 has a saga whose compensation keeps failing
               description: phantom.sagas shows the error. Fix its cause, or call phantom.skip_undo.
+
+  - interval: 1m
+    input_series:
+      - series: phantomdb_index_backlog_entries{job="phantomdb", instance="db1"}
+        values: 0+200000x9
+      - series: phantomdb_indexes_needing_reindex{job="phantomdb", instance="db1"}
+        values: 1+0x4 0+0x4
+    alert_rule_test:
+      - {alertname: PhantomDBIndexBacklog, eval_time: 4m, exp_alerts: []}
+      - alertname: PhantomDBIndexBacklog
+        eval_time: 5m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: phantomdb, instance: db1}
+            exp_annotations:
+              summary: db1 has a search index whose backlog slows its writers
+              description: phantom.search_indexes names it. Check phantomdb.index_packing, or VACUUM its table.
+      - alertname: PhantomDBIndexNeedsReindex
+        eval_time: 4m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: phantomdb, instance: db1}
+            exp_annotations:
+              summary: db1 has indexes that queries cannot use
+              description: Run REINDEX on the indexes that phantom.search_indexes marks in each database.
+      - {alertname: PhantomDBIndexNeedsReindex, eval_time: 5m, exp_alerts: []}

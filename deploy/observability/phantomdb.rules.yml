@@ -153,3 +153,17 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} has a saga whose compensation keeps failing"
           description: phantom.sagas shows the error. Fix its cause, or call phantom.skip_undo.
+
+      - alert: PhantomDBIndexBacklog
+        expr: phantomdb_index_backlog_entries >= 1000000
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} has a search index whose backlog slows its writers"
+          description: phantom.search_indexes names it. Check phantomdb.index_packing, or VACUUM its table.
+
+      - alert: PhantomDBIndexNeedsReindex
+        expr: phantomdb_indexes_needing_reindex > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} has indexes that queries cannot use"
+          description: Run REINDEX on the indexes that phantom.search_indexes marks in each database.

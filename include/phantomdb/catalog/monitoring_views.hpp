@@ -25,4 +25,5 @@
     X(14028, "history", "at timestamptz, statements_per_second float8, errors_per_second float8, commits_per_second float8, rollbacks_per_second float8, rows_read_per_second float8, rows_written_per_second float8, log_bytes_per_second float8, p50_ms float8, p95_ms float8, p99_ms float8, cache_hit_ratio float8, sessions float8, active float8, idle_in_transaction float8, waiting_lock float8, waiting_io float8, waiting_cluster float8, deadlocks float8, disk_free_bytes float8, memory_bytes float8, lag_entries float8", fill_history) \
     X(14029, "alerts", "name text, severity text, since timestamptz, summary text, advice text", fill_alerts) \
     X(14030, "metrics", "family text, type text, help text, name text, labels jsonb, value float8", fill_metrics) \
-    X(14031, "archive", "folder text, file text, position int8, copies int8, copied timestamptz, failures int8, failed timestamptz", fill_archive)
+    X(14031, "archive", "folder text, file text, position int8, copies int8, copied timestamptz, failures int8, failed timestamptz", fill_archive) \
+    X(14032, "search_indexes", "schemaname name, tablename name, indexname name, method name, bytes int8, backlog int8, needs_reindex bool, reason text", fill_search_indexes)

@@ -1,10 +1,12 @@
 /// @file Defines the members of `monitoring`.
 #pragma once
 
+#include <phantomdb/catalog/quoting.hpp>
 #include <phantomdb/server/connection.hpp>
 #include <phantomdb/server/monitoring.hpp>
 #include <phantomdb/server/span_export.hpp>
 #include <phantomdb/sql/instance_state.hpp>
+#include <phantomdb/sql/monitor/index_health.hpp>
 #include <phantomdb/sql/monitor/records.hpp>
 
 #include <openssl/ssl.h>
@@ -22,6 +24,23 @@ std::int64_t end_of_certificate(tls_identity const* identity) {
     if (certificate == nullptr || ASN1_TIME_diff(&days, &seconds, nullptr, X509_get0_notAfter(certificate)) != 1)
         return 0;
     return sql::monitor::moment_now() + days * sql::monitor::day_us + seconds * sql::monitor::second_us;
+}
+
+void warn_of_unusable_indexes(schema::catalog const& catalog, event_log& log) {
+    for (auto const& [id, table] : catalog.tables()) {
+        for (schema::index_descriptor const& index : table->indexes) {
+            std::string_view const reason = sql::monitor::reindex_reason(index);
+            auto const parent = reason.empty() ? nullptr : catalog.schema(table->schema);
+            auto const database = parent ? catalog.database(parent->database) : nullptr;
+            if (!database) continue;
+            std::string const name = sql::quote_name(table->schema_name) + "." + sql::quote_name(index.name);
+            log.write(log_level::warning, "index needs REINDEX",
+                      {{"database", database->name},
+                       {"index", name},
+                       {"message", reason},
+                       {"next", "REINDEX INDEX " + name}});
+        }
+    }
 }
 
 }  // namespace
@@ -130,6 +149,7 @@ private:
 
 monitoring::monitoring(server_context& context, tls_identity const* identity)
     : state_(std::make_unique<state>(context, identity)) {
+    warn_of_unusable_indexes(*context.store.shared().catalog.current(), context.log);
     state_->start();
 }
 

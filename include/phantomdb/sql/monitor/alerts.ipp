@@ -2,6 +2,7 @@
 #pragma once
 
 #include <phantomdb/sql/monitor/records.hpp>
+#include <phantomdb/table/postings/packer.hpp>
 
 #include <fmt/format.h>
 
@@ -45,6 +46,10 @@ public:
             {"PhantomDBSagaHangs", "warning", "phantom.sagas shows what it is waiting for.", hanging_saga()},
             {"PhantomDBSagaUndoFails", "warning",
              "phantom.sagas shows the error. Fix its cause, or call phantom.skip_undo.", failing_undo()},
+            {"PhantomDBIndexBacklog", "warning",
+             "phantom.search_indexes names it. Check phantomdb.index_packing, or VACUUM its table.", index_backlog()},
+            {"PhantomDBIndexNeedsReindex", "warning",
+             "Run REINDEX on the indexes that phantom.search_indexes marks in each database.", unusable_indexes()},
         };
     }
 
@@ -156,6 +161,19 @@ private:
         auto const& [failures, saga] = now_.open_sagas.undoing.failures;
         if (!runs_sagas() || failures < 5) return {};
         return fmt::format("A compensation of saga \"{}\" has failed {} times in a row.", saga, failures);
+    }
+
+    std::string index_backlog() const {
+        if (now_.indexes.largest_backlog < postings::backlog_limit) return {};
+        return fmt::format("A search index has {} unpacked entries, so its writers are slowed.",
+                           now_.indexes.largest_backlog);
+    }
+
+    std::string unusable_indexes() const {
+        std::uint64_t const count = now_.indexes.needing_reindex;
+        return count == 0
+                   ? ""
+                   : fmt::format("Queries cannot use {} {} until REINDEX.", count, count == 1 ? "index" : "indexes");
     }
 
     readings const& now_;

@@ -247,6 +247,10 @@ void add_storage_metrics(metric_families& out, readings const& now) {
         out.gauge("phantomdb_background_failures", "Consecutive failures of a background task.",
                   now.troubles.tasks[task].failures,
                   {{"task", std::string(mvcc::name_of(mvcc::background_task{task}))}});
+    out.gauge("phantomdb_index_backlog_entries", "The most unpacked entries of any search index; 0 on a follower.",
+              now.indexes.largest_backlog);
+    out.gauge("phantomdb_indexes_needing_reindex", "Indexes that queries cannot use until REINDEX.",
+              now.indexes.needing_reindex);
     out.gauge("phantomdb_last_backup_timestamp_seconds", "When the last backup ended; 0: there is none.",
               unix_seconds_at(now.last_backup));
 }

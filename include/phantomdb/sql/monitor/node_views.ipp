@@ -3,8 +3,10 @@
 
 #include <phantomdb/catalog/monitoring_views.hpp>
 #include <phantomdb/instance/archive/archive.hpp>
+#include <phantomdb/sql/monitor/index_health.hpp>
 #include <phantomdb/sql/monitor/json_lines.hpp>
 #include <phantomdb/sql/monitor/view_rows.hpp>
+#include <phantomdb/table/relation_size.hpp>
 
 namespace phantomdb::sql::monitor {
 
@@ -45,6 +47,26 @@ void fill_archive(system_rows& rows) {
         return or_null(since_1970 == 0 ? 0 : since_1970 + unix_epoch_microseconds);
     };
     rows.add(folder, file, done.lsn, done.copies, moment(done.copied_at_us), done.failures, moment(done.failed_at_us));
+}
+
+void fill_search_indexes(system_rows& rows) {
+    exec::sql_view const view = rows.session.shared.shard->view();
+    rows.each_table([&](schema::table_descriptor const& table) {
+        for (schema::index_descriptor const& index : table.indexes) {
+            std::string_view const reason = reindex_reason(index);
+            if (!index.is_search() && reason.empty()) continue;
+            if (!sees_everything(rows.session) && !rows.concerns_session(table)) return;
+            rows.session.cancel.check();
+            auto const cell = [&](auto const& measure) {
+                auto const number = measure_index(view, index.id, measure);
+                return number ? datum{static_cast<std::int64_t>(*number)} : nullable_datum{};
+            };
+            rows.add(table.schema_name, table.name, index.name, index.method_name(),
+                     cell(exec::stored_bytes<exec::sql_view>),
+                     index.is_search() ? cell(postings::backlog_of) : nullable_datum{}, !reason.empty(),
+                     or_null(reason));
+        }
+    });
 }
 
 void fill_log(system_rows& rows) {

@@ -60,7 +60,13 @@ struct saga_census {
     maximum stall_us;  ///< for how long one has been due without a change
 };
 
-/// Waits for no transaction and no other node.
+/// The state of the indexes of all databases.
+struct index_census {
+    std::uint64_t needing_reindex = 0;
+    std::uint64_t largest_backlog = 0;  ///< It is 0 on a follower, because only the leader packs indexes.
+};
+
+/// Waits for no transaction. It calls other nodes only for the backlog of search indexes in their reachable shards.
 struct readings {
     explicit readings(instance::shared_state& shared);
 
@@ -74,6 +80,7 @@ struct readings {
     std::vector<cluster::goal_verdict> unmet_goals;  ///< of those that were stated
     std::uint64_t shard_calls = 0;
     saga_census open_sagas;
+    index_census indexes;
     std::optional<std::filesystem::space_info> disk;
     std::int64_t memory_bytes = 0, last_backup = 0;
     bool refuses_writes = false, is_audit_failing = false;

@@ -5,6 +5,7 @@
 #include <phantomdb/env/memory_gauge.hpp>
 #include <phantomdb/instance/sagas/records.hpp>
 #include <phantomdb/sql/instance_state.hpp>
+#include <phantomdb/sql/monitor/index_health.hpp>
 #include <phantomdb/sql/monitor/json_lines.hpp>
 #include <phantomdb/sql/monitor/records.hpp>
 #include <phantomdb/sql/replicated_instance.hpp>
@@ -58,6 +59,25 @@ saga_census count_sagas(data_directory::engine& parts) {
     return census;
 }
 
+/// Reads the store only for search indexes.
+index_census count_indexes(data_directory::engine& parts, schema::catalog const& catalog, bool reads_backlog) {
+    index_census census;
+    for (auto const& [id, table] : catalog.tables()) {
+        for (schema::index_descriptor const& index : table->indexes) {
+            census.needing_reindex += !reindex_reason(index).empty();
+            if (!reads_backlog || !index.is_search()) continue;
+            try {
+                auto const backlog = measure_index(parts.view(), index.id, postings::backlog_of);
+                census.largest_backlog = std::max(census.largest_backlog, backlog.value_or(0));
+            } catch (error const& failure) {
+                if (failure.code == errc::query_canceled) throw;
+                reads_backlog = false;  // The other readings matter most when the store cannot be read.
+            }
+        }
+    }
+    return census;
+}
+
 }  // namespace
 
 std::vector<backup_entry> listed_backups(std::string const& directory) {
@@ -87,6 +107,7 @@ readings::readings(instance::shared_state& shared)
         troubles = counts;
     });
     open_sagas = count_sagas(shared.engine);
+    indexes = count_indexes(shared.engine, *catalog, !group || group->takes_writes);
     std::error_code unknown;
     if (auto const space = std::filesystem::space(shared.shard->directory(), unknown); !unknown) disk = space;
     memory_bytes = std::max(env::memory_gauge::total(), static_cast<std::int64_t>(shard.memory_bytes));
