@@ -12,10 +12,7 @@
 
 #include <phantomdb/base/array_view.hpp>
 #include <phantomdb/base/fixed_string.hpp>
-#include <phantomdb/schema/fact_shape.hpp>
-#include <phantomdb/schema/record.hpp>
-#include <phantomdb/schema/sentence.hpp>
-#include <phantomdb/schema/table_options.hpp>
+#include <phantomdb/schema/table_checks.hpp>
 
 #include <array>
 #include <cstddef>
@@ -25,94 +22,6 @@
 #include <type_traits>
 
 namespace phantomdb {
-
-namespace query {
-struct term;  // query/term.hpp
-}
-
-/// A key or index of a table, by ordinals of members. `name` is empty where PostgreSQL's convention names it.
-struct key_shape {
-    std::string_view name;
-    array_view<std::int16_t> columns;
-    bool unique = false;
-    bool primary = false;
-    std::optional<schema::engine> method{};  ///< nothing: the program does not mind
-    std::string_view path{};                 ///< of a path index, into its one column
-    array_view<query::term> predicate{};     ///< of a partial index
-
-    constexpr bool is_partial() const { return !predicate.empty(); }
-    constexpr bool is_hashed() const { return method == schema::engine::hash; }
-};
-
-struct foreign_key_shape {
-    array_view<std::int16_t> columns;
-    record_shape const* referenced = nullptr;
-    array_view<std::int16_t> referenced_columns;
-    schema::referential_action on_delete = schema::referential_action::no_action;
-};
-
-/// The SQL text of a member's default.
-struct default_shape {
-    std::int16_t column = -1;
-    std::string_view expression;
-};
-
-/// A member that the database numbers.
-struct generated_shape {
-    std::int16_t column = -1;
-};
-
-/// A CHECK constraint.
-struct check_shape {
-    std::string_view name;
-    array_view<query::term> predicate;
-};
-
-/// A member whose column has another name.
-struct renamed_shape {
-    std::int16_t column = -1;
-    std::string_view name;
-};
-
-struct shard_key_shape {
-    array_view<std::int16_t> columns;
-};
-
-/// A value of SQL's table option `place`.
-struct placement_shape {
-    std::string_view name;
-};
-
-/// Everything there is to know of a table. One object a table type; its address is the table's identity.
-struct table_shape {
-    std::string_view name;
-    record_shape const* record = nullptr;
-    array_view<key_shape> keys;  ///< the primary key first, if there is one
-    array_view<foreign_key_shape> foreign_keys;
-    array_view<default_shape> defaults;
-    array_view<generated_shape> generated;  ///< at most one
-    array_view<renamed_shape> renamed;
-    std::optional<schema::engine> method{};  ///< nothing: the program does not mind
-    std::size_t engines_said = 0;
-    array_view<fact_shape> stated{};  ///< for the planner, in the order of the options
-    array_view<check_shape> checks{};
-    array_view<std::int16_t> shard_key{};  ///< The members of `shard_by`; empty if the program states none.
-    std::string_view placement{};          ///< The value of SQL's option `place`; empty if the program states none.
-
-    constexpr bool has_primary_key() const { return !keys.empty() && keys.front().primary; }
-    /// What the column of a member (by ordinal) is called.
-    constexpr std::string_view column_name(std::size_t member) const {
-        for (auto const& one : renamed) {
-            if (one.column == static_cast<std::int16_t>(member)) return one.name;
-        }
-        return record->members[member].name;
-    }
-};
-
-/// Whether both are one table of a schema, where names are unique.
-constexpr bool is_same(table_shape const& a, table_shape const& b) {
-    return std::is_constant_evaluated() ? a.name == b.name && is_same(*a.record, *b.record) : &a == &b;
-}
 
 namespace detail {
 
@@ -248,11 +157,11 @@ struct shard_by {
 
 /// Option of a table: every node of a cluster with shards stores the whole table.
 struct placed_everywhere {
-    static constexpr placement_shape shape{"everywhere"};
+    static constexpr placement_shape shape{placement_shape::everywhere};
 };
 /// Option of a table: a row is stored in the region that the first member of `shard_by` names.
 struct placed_by_region {
-    static constexpr placement_shape shape{"by region"};
+    static constexpr placement_shape shape{placement_shape::by_region};
 };
 
 /// Options of a table: what keeps its rows (codec/engine.hpp has what each is good at). A table that names none is made with
@@ -352,9 +261,6 @@ constexpr bool owns_members_of() {
     }
 }
 
-constexpr wording problem_of_table(table_shape const& table, bool owns_all_members);
-constexpr wording problem_of_sharding(table_shape const& table, std::size_t shard_keys, std::size_t placements);
-
 constexpr std::optional<schema::engine> engine_among(array_view<schema::engine> said) {
     return said.empty() ? std::nullopt : std::optional(said.front());
 }
@@ -422,165 +328,6 @@ inline constexpr auto problem_of_name = make_sentence([] {
     if constexpr (is_table<T>) return wording();
     else return wording("phantomdb: `", name_of_type<T>(), "` is not a table; name the table that holds it");
 });
-
-constexpr wording wrong_key(table_shape const& table, array_view<std::int16_t> columns) {
-    for (std::int16_t column : columns) {
-        if (column < 0) {
-            return wording("phantomdb: a key of table `", table.name, "` names a member that is not adapted");
-        }
-    }
-    return {};
-}
-
-constexpr wording wrong_engine(table_shape const& table, key_shape const& key) {
-    if (!key.method) return {};
-    if (key.primary) {
-        return wording("phantomdb: the primary key of table `", table.name,
-                       "` is the table itself; set its engine as an option of the table");
-    }
-    if (!key.is_hashed()) return {};
-    if (key.unique) {
-        return wording("phantomdb: a unique key of table `", table.name,
-                       "` cannot be kept by engine `hash`, which keeps nothing unique");
-    }
-    if (key.columns.size() > 1) {
-        return wording("phantomdb: hash index `", key.name, "` of table `", table.name, "` has more than one column");
-    }
-    return {};
-}
-
-/// What is wrong with a table on its own.
-constexpr wording problem_of_table(table_shape const& table, bool owns_all_members) {
-    std::string_view name = table.name;
-    if (name.empty() || name.size() > 63) return wording("phantomdb: a table's name has 1 to 63 characters");
-    if (!owns_all_members) {
-        return wording("phantomdb: a key of table `", name, "` names a member of another struct than `",
-                       table.record->name, "`");
-    }
-    if (table.engines_said > 1) return wording("phantomdb: table `", name, "` names more than one engine");
-    if (table.method == schema::engine::hash) {
-        return wording("phantomdb: table `", name, "` cannot be kept by engine `hash`, which is for indexes");
-    }
-    auto const& members = table.record->members;
-    for (std::size_t i = 0; i < members.size(); ++i) {
-        if (!members[i].storable) {
-            return wording("phantomdb: member `", members[i].name, "` of table `", name,
-                           "` has a type that no SQL type stands for");
-        }
-    }
-    if (table.generated.size() > 1) return wording("phantomdb: table `", name, "` has two generated members");
-    for (auto const& one : table.generated) {
-        if (one.column < 0) return wording("phantomdb: the generated member of table `", name, "` is not adapted");
-        auto const& member = members[static_cast<std::size_t>(one.column)];
-        if ((!is_integer(member.type.id) && member.type.id != type_id::uuid) || !member.not_null) {
-            return wording("phantomdb: generated member `", member.name, "` of table `", name,
-                           "` must be a whole number that is not optional");
-        }
-    }
-    for (std::size_t i = 0; i < members.size(); ++i) {
-        for (std::size_t k = 0; k < i && !table.renamed.empty(); ++k) {
-            if (table.column_name(i) != table.column_name(k)) continue;
-            return wording("phantomdb: two members of table `", name, "` have the column `", table.column_name(i), "`");
-        }
-    }
-    for (std::size_t i = 0; i < table.keys.size(); ++i) {
-        auto const& key = table.keys[i];
-        if (auto wrong = wrong_key(table, key.columns); !wrong.empty()) return wrong;
-        if (auto wrong = wrong_engine(table, key); !wrong.empty()) return wrong;
-        if (key.columns.empty()) return wording("phantomdb: a key of table `", name, "` has no columns");
-        if (key.primary && i > 0) return wording("phantomdb: table `", name, "` has two primary keys");
-        for (std::int16_t column : key.columns) {
-            if (key.primary && !members[column].not_null) {
-                return wording("phantomdb: the primary key of table `", name, "` contains `", members[column].name,
-                               "`, which is optional");
-            }
-        }
-        for (std::size_t k = 0; k < i; ++k) {
-            if (!key.name.empty() && table.keys[k].name == key.name) {
-                return wording("phantomdb: table `", name, "` has two indexes called `", key.name, "`");
-            }
-        }
-    }
-    for (auto const& key : table.foreign_keys) {
-        if (auto wrong = wrong_key(table, key.columns); !wrong.empty()) return wrong;
-        if (key.columns.empty() || key.columns.size() != key.referenced_columns.size())
-            return wording("phantomdb: the two sides of a foreign key of table `", name,
-                           "` differ in their number of members");
-        for (std::size_t i = 0; i < key.columns.size(); ++i) {
-            auto const& from = members[key.columns[i]];
-            if (key.on_delete == schema::referential_action::set_null && from.not_null) {
-                return wording("phantomdb: foreign key `", from.name, "` of table `", name,
-                               "` must be optional for on_delete_set_null");
-            }
-            if (key.referenced_columns[i] < 0) {
-                return wording("phantomdb: foreign key `", from.name, "` of table `", name,
-                               "` refers to a member that is not adapted");
-            }
-            auto const& to = key.referenced->members[key.referenced_columns[i]];
-            if (from.type.id != to.type.id) {
-                return wording("phantomdb: foreign key `", from.name, "` (", facts(from.type.id).name, ") of table `",
-                               name, "` refers to `", to.name, "` (", facts(to.type.id).name, ")");
-            }
-        }
-    }
-    return {};
-}
-
-/// Applies SQL's rules for the options `shard_by` and `place` to a table that is otherwise sound.
-constexpr wording problem_of_sharding(table_shape const& table, std::size_t shard_keys, std::size_t placements) {
-    std::string_view const name = table.name;
-    array_view<std::int16_t> const key = table.shard_key;
-    if (shard_keys > 1) return wording("phantomdb: table `", name, "` has more than one shard_by");
-    if (placements > 1) return wording("phantomdb: table `", name, "` has more than one placement");
-    if (shard_keys == 1) {
-        if (key.empty()) return wording("phantomdb: shard_by of table `", name, "` names no member");
-        if (table.placement == placed_everywhere::shape.name)
-            return wording("phantomdb: table `", name, "` is placed everywhere, so it cannot have shard_by");
-        if (!table.has_primary_key() || table.keys[0].columns.size() < key.size() ||
-            table.keys[0].columns.first(key.size()) != key) {
-            return wording("phantomdb: the primary key of table `", name, "` must begin with the members of shard_by");
-        }
-    }
-    if (table.placement != placed_by_region::shape.name) return {};
-    if (!key.empty()) {
-        member_shape const& region = table.record->members[key[0]];
-        if ((region.type.id == type_id::text || region.type.id == type_id::varchar) && region.enum_name.empty())
-            return {};
-    }
-    return wording("phantomdb: table `", name, "` is placed by region, so its shard_by must begin with a text member");
-}
-
-/// The place of the table that a foreign key refers to: the one over that struct with a unique key over those columns. Behind the
-/// last where there is none.
-constexpr std::size_t referenced_table(array_view<table_shape const*> tables, foreign_key_shape const& key) {
-    for (std::size_t i = 0; i < tables.size(); ++i) {
-        if (!is_same(*tables[i]->record, *key.referenced)) continue;
-        for (auto const& candidate : tables[i]->keys) {
-            if (candidate.unique && !candidate.is_partial() && candidate.columns == key.referenced_columns) return i;
-        }
-    }
-    return tables.size();
-}
-
-/// What is wrong with tables together.
-constexpr wording problem_of_tables(array_view<table_shape const*> tables) {
-    for (std::size_t i = 0; i < tables.size(); ++i) {
-        for (std::size_t k = 0; k < i; ++k) {
-            if (tables[k]->name == tables[i]->name) {
-                return wording("phantomdb: a schema has two tables called `", tables[i]->name, "`");
-            }
-        }
-        for (auto const& key : tables[i]->foreign_keys) {
-            if (referenced_table(tables, key) == tables.size()) {
-                return wording("phantomdb: foreign key `", tables[i]->record->members[key.columns[0]].name,
-                               "` of table `", tables[i]->name, "` refers to `",
-                               key.referenced->members[key.referenced_columns[0]].name, "` of struct `",
-                               key.referenced->name, "`, which is not a unique key of a table of this schema");
-            }
-        }
-    }
-    return {};
-}
 
 }  // namespace detail
 

@@ -1,0 +1,106 @@
+/// @file Defines `table_shape` and its parts, the constants that describe a typed table.
+#pragma once
+
+#include <phantomdb/base/array_view.hpp>
+#include <phantomdb/schema/fact_shape.hpp>
+#include <phantomdb/schema/record.hpp>
+#include <phantomdb/schema/table_options.hpp>
+
+#include <cstdint>
+#include <optional>
+#include <string_view>
+#include <type_traits>
+
+namespace phantomdb {
+
+namespace query {
+struct term;  // query/term.hpp
+}
+
+/// A key or index of a table, by ordinals of members. `name` is empty where PostgreSQL's convention names it.
+struct key_shape {
+    std::string_view name;
+    array_view<std::int16_t> columns;
+    bool unique = false;
+    bool primary = false;
+    std::optional<schema::engine> method{};  ///< nothing: the program does not mind
+    std::string_view path{};                 ///< of a path index, into its one column
+    array_view<query::term> predicate{};     ///< of a partial index
+
+    constexpr bool is_partial() const { return !predicate.empty(); }
+    constexpr bool is_hashed() const { return method == schema::engine::hash; }
+};
+
+struct foreign_key_shape {
+    array_view<std::int16_t> columns;
+    record_shape const* referenced = nullptr;
+    array_view<std::int16_t> referenced_columns;
+    schema::referential_action on_delete = schema::referential_action::no_action;
+};
+
+/// The SQL text of a member's default.
+struct default_shape {
+    std::int16_t column = -1;
+    std::string_view expression;
+};
+
+/// A member that the database numbers.
+struct generated_shape {
+    std::int16_t column = -1;
+};
+
+/// A CHECK constraint.
+struct check_shape {
+    std::string_view name;
+    array_view<query::term> predicate;
+};
+
+/// A member whose column has another name.
+struct renamed_shape {
+    std::int16_t column = -1;
+    std::string_view name;
+};
+
+struct shard_key_shape {
+    array_view<std::int16_t> columns;
+};
+
+/// A value of SQL's table option `place`.
+struct placement_shape {
+    static constexpr std::string_view everywhere = "everywhere", by_region = "by region";
+
+    std::string_view name;
+};
+
+/// Everything there is to know of a table. One object a table type; its address is the table's identity.
+struct table_shape {
+    std::string_view name;
+    record_shape const* record = nullptr;
+    array_view<key_shape> keys;  ///< the primary key first, if there is one
+    array_view<foreign_key_shape> foreign_keys;
+    array_view<default_shape> defaults;
+    array_view<generated_shape> generated;  ///< at most one
+    array_view<renamed_shape> renamed;
+    std::optional<schema::engine> method{};  ///< nothing: the program does not mind
+    std::size_t engines_said = 0;
+    array_view<fact_shape> stated{};  ///< for the planner, in the order of the options
+    array_view<check_shape> checks{};
+    array_view<std::int16_t> shard_key{};  ///< The members of `shard_by`; empty if the program states none.
+    std::string_view placement{};          ///< The value of SQL's option `place`; empty if the program states none.
+
+    constexpr bool has_primary_key() const { return !keys.empty() && keys.front().primary; }
+    /// What the column of a member (by ordinal) is called.
+    constexpr std::string_view column_name(std::size_t member) const {
+        for (auto const& one : renamed) {
+            if (one.column == static_cast<std::int16_t>(member)) return one.name;
+        }
+        return record->members[member].name;
+    }
+};
+
+/// Whether both are one table of a schema, where names are unique.
+constexpr bool is_same(table_shape const& a, table_shape const& b) {
+    return std::is_constant_evaluated() ? a.name == b.name && is_same(*a.record, *b.record) : &a == &b;
+}
+
+}  // namespace phantomdb
