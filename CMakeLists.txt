@@ -18,6 +18,7 @@ else()
     set(usually AUTO)
 endif()
 set(PHANTOMDB_CLIENT AUTO CACHE STRING "Build the client: ON, OFF, or AUTO for Linux with OpenSSL unless PHANTOMDB_SQL is OFF")
+set(PHANTOMDB_SEARCH AUTO CACHE STRING "Define phantomdb::search: ON, OFF, or AUTO for wherever libstemmer is found")
 foreach(part SQL TOOLS)
     if(NOT DEFINED PHANTOMDB_${part})
         set(PHANTOMDB_${part} ${usually} CACHE STRING "Build the ${part} part: ON, OFF, or AUTO for wherever its libraries are found")
@@ -79,6 +80,14 @@ if(CMAKE_SYSTEM_NAME STREQUAL "Linux" AND (PHANTOMDB_TESTING_LIBRARY OR PHANTOMD
     add_library(phantomdb::testing ALIAS phantomdb_testing)
     set_target_properties(phantomdb_testing PROPERTIES EXPORT_NAME testing POSITION_INDEPENDENT_CODE ON DISABLE_PRECOMPILE_HEADERS ON)
     target_link_libraries(phantomdb_testing PUBLIC phantomdb PRIVATE $<BUILD_INTERFACE:phantomdb_strict>)
+endif()
+
+# Typed text search (docs/guides/typed-search.md). The engine has its code, and only the stemmers are another library.
+if(PHANTOMDB_SEARCH)
+    add_library(phantomdb_search INTERFACE)
+    add_library(phantomdb::search ALIAS phantomdb_search)
+    set_target_properties(phantomdb_search PROPERTIES EXPORT_NAME search)
+    target_link_libraries(phantomdb_search INTERFACE phantomdb Stemmer::Stemmer)
 endif()
 
 # The client of servers and clusters (docs/guides/client.md). Its definition gives the queries of each file their remote form.

@@ -28,7 +28,7 @@ macro(phantomdb_find_module name module)
     endif()
 endmacro()
 
-# Defines the imported targets that `part` (core, client, sql or tools) links. Sets `result` to the names of what is missing, with commas.
+# Defines the imported targets that `part` (core, client, search, sql or tools) links. Sets `result` to the names of what is missing, with commas.
 function(phantomdb_find_dependencies part result)
     set(missing "")
     if(part MATCHES "^core$")
@@ -43,6 +43,8 @@ function(phantomdb_find_dependencies part result)
         phantomdb_find_module(zstd libzstd)
     elseif(part MATCHES "^client$")
         phantomdb_find_package(OpenSSL OpenSSL::SSL OpenSSL)
+    elseif(part MATCHES "^search$")
+        phantomdb_find_package(libstemmer Stemmer::Stemmer Stemmer)
     elseif(part MATCHES "^sql$")
         phantomdb_find_package(Boost.JSON Boost::json Boost 1.81 CONFIG COMPONENTS json)
         phantomdb_find_package(OpenSSL OpenSSL::SSL OpenSSL)

@@ -28,6 +28,7 @@
 #include <phantomdb/database/explain.ipp>
 #include <phantomdb/database/sql_rows.ipp>
 #include <phantomdb/database/stored_predicate.ipp>
+#include <phantomdb/database/stored_search.ipp>
 #include <phantomdb/database/text.ipp>
 #include <phantomdb/database/untyped_database.ipp>
 #include <phantomdb/database/untyped_feed.ipp>
@@ -37,6 +38,7 @@
 #include <phantomdb/exec/group_slots.ipp>
 #include <phantomdb/exec/row_chains.ipp>
 #include <phantomdb/exec/sorted_keys.ipp>
+#include <phantomdb/exec/typed/bm25_scorer.ipp>
 #include <phantomdb/exec/typed/integer_groups.ipp>
 #include <phantomdb/exec/typed/stored_reader.ipp>
 #include <phantomdb/exec/window_partition.ipp>
@@ -140,6 +142,7 @@
 #include <phantomdb/schema/entry_value.ipp>
 #include <phantomdb/schema/implied_types.ipp>
 #include <phantomdb/schema/key_path.ipp>
+#include <phantomdb/schema/search_columns.ipp>
 #include <phantomdb/schema/table_layout.ipp>
 #include <phantomdb/storage/database_store.ipp>
 #include <phantomdb/storage/write_tree.ipp>

@@ -2,7 +2,7 @@
 # docs.links     The files, pages and headings that the documentation names exist.
 if(TARGET phantomdb_sql)
     foreach(page README.md docs/guides/typed-queries.md docs/guides/typed-services.md docs/guides/sql-from-cpp.md
-                 docs/guides/checked-sql.md docs/guides/async.md)
+                 docs/guides/checked-sql.md docs/guides/async.md docs/guides/typed-search.md)
         cmake_path(GET page STEM name)
         string(TOLOWER "${name}" name)
         set(source "${CMAKE_CURRENT_BINARY_DIR}/${name}.cpp")

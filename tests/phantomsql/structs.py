@@ -51,7 +51,7 @@ class HeaderTest(ShellTest):
                  "int main(int argc, char** argv) {", "if (argc == 2) return use_tables(argv[1]), 0;", *calls, "}\n"]
         self.execute(os.environ.get("CXX", "c++"), *shlex.split(f"{FLAGS} {os.environ.get('CXXFLAGS', '')}"),
                      f"-I{PROJECT / 'include'}", f"-I{FILES}", self.write("program.cpp", "\n".join(lines)), "-o", "program",
-                     str(BUILD / "libphantomdb_engine.a"), "-llz4", "-lzstd", "-pthread", *LINKER)
+                     str(BUILD / "libphantomdb_engine.a"), "-llz4", "-lzstd", "-lstemmer", "-pthread", *LINKER)
 
     def check(self, *scripts: pathlib.Path, uses: str = "void use_tables(char const*) {}") -> tuple[list[int], str]:
         """Returns the number of rows in each declared table, and the warnings."""
@@ -80,7 +80,7 @@ class Structs(HeaderTest):
     def test_awkward_schema(self) -> None:
         counts, warnings = self.check(FILES / "awkward.sql", FILES / "engines.sql", uses='#include "awkward.cpp.in"')
         self.assertEqual(warnings, (FILES / "warnings.expected").read_text(encoding="utf-8"))
-        self.assertEqual((len(counts), sum(counts)), (13, 14))
+        self.assertEqual((len(counts), sum(counts)), (14, 15))
         self.execute("./program", "data")
 
     @unittest.skipUnless(CHINOOK.exists(), "the corpus has no Chinook")

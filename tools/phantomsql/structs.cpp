@@ -147,17 +147,24 @@ private:
     }
 
     void write_prologue(std::string const& database) {
-        bool has_collections = false, has_sql_text = false, has_adapted = false;
+        bool has_collections = false, has_sql_text = false, has_adapted = false, has_search = false,
+             needs_stemmer = false;
         for (auto const& [id, table] : tables_) {
             has_collections |= table.is_collection();
             has_adapted |= table.is_adapted;
-            for (auto const& [number, member] : table.members)
+            has_search |= table.has_search_index;
+            needs_stemmer |= table.needs_stemmer;
+            for (auto const& [number, member] : table.members) {
                 has_sql_text |= member.is_sql_text && !table.is_collection();
+                has_search |= is_packed(is_array(member.sql_type) ? element_of(member.sql_type) : member.sql_type);
+            }
         }
         out_ << "// Written by phantomsql --structs. To open the database:\n//\n//     phantomdb::open<" << root_
              << "::schema>(path, {.database = " << cpp_literal(database) << ", .migrate = false});\n#pragma once\n\n";
         if (has_collections) out_ << "#include <phantomdb/database/collection.hpp>\n";
+        if (has_search && !needs_stemmer) out_ << "#include <phantomdb/database/search.hpp>\n";
         out_ << "#include <phantomdb/phantomdb.hpp>\n";
+        if (needs_stemmer) out_ << "#include <phantomdb/search.hpp>  // Link phantomdb::search.\n";
         if (has_sql_text) out_ << "#include <phantomdb/value/text_io.hpp>\n";
         out_ << "\n#include <cstdint>\n#include <optional>\n#include <string>\n#include <vector>\n";
         enter_namespace(root_);

@@ -163,7 +163,8 @@ private:
     void read_indexes() {
         constexpr char const* sql = R"(
             SELECT indrelid, relname, amname, pg_get_indexdef(indexrelid), pg_get_expr(indpred, indrelid),
-                pg_get_indexdef(indexrelid, 1, true), indkey, indisunique, indisprimary, k.oid IS NOT NULL,
+                pg_get_indexdef(indexrelid, 1, true), pg_get_expr(indexprs, indrelid),
+                   indkey, indisunique, indisprimary, k.oid IS NOT NULL,
                 NOT indimmediate, indisvalid, indoption, indnkeyatts
             FROM pg_index JOIN pg_class c ON c.oid = indexrelid JOIN pg_am m ON m.oid = relam
                 LEFT JOIN pg_constraint k ON conindid = indexrelid AND contype IN ('p', 'u')
@@ -174,6 +175,7 @@ private:
                               .definition = row.text(),
                               .predicate = row.text(),
                               .first_key = row.text(),
+                              .expressions = row.text(),
                               .columns = row.numbers(),
                               .is_unique = row.flag(),
                               .is_primary = row.flag(),

@@ -33,15 +33,18 @@ std::optional<std::string> indexed_path(table_mapping const& table, index_entry 
 
 /// Returns an empty string for an index that the typed API can declare.
 std::string obstacle_of_index(table_mapping const& table, index_entry const& index) {
-    if (index.method != "btree" && index.method != "hash" && !is_named_engine(index.method))
-        return "it uses the method " + cpp_literal(index.method);
+    bool const is_search = !search_index_option(table, index).empty();
+    if (!is_search && index.method != "btree" && index.method != "hash" && !is_named_engine(index.method))
+        return "no option declares its keys with the method " + cpp_literal(index.method);
     if (!index.is_valid) return "it is not valid";
     if (index.is_deferrable) return "it is deferrable";
     if (!index.has_default_order) return "it uses DESC or NULLS FIRST";
     if (indexed_path(table, index)) return "";
-    if (std::ranges::count(index.columns, 0) > 0) return "it indexes an expression";
-    if (!has_members_for(table, index.columns)) return "one of its columns is left out";
-    auto const is_deterministic = [&](int column) { return table.source->columns.at(column).is_deterministic; };
+    if (!is_search && std::ranges::count(index.columns, 0) > 0) return "it indexes an expression";
+    if (!is_search && !has_members_for(table, index.columns)) return "one of its columns is left out";
+    auto const is_deterministic = [&](int column) {
+        return column == 0 || table.source->columns.at(column).is_deterministic;
+    };
     if (index.definition.find(" COLLATE ") != std::string::npos ||
         !std::ranges::all_of(index.columns, is_deterministic))
         return "it depends on a collation";
@@ -96,7 +99,10 @@ void map_index(table_mapping& table, index_entry const& index, name_scope& scope
     if (index.is_primary)
         table.warnings.emplace_back(
             "The primary key is declared as a unique key, because the rows are in insertion order.");
-    std::string option = index_option(table, index);
+    std::string option = search_index_option(table, index);
+    table.has_search_index |= !option.empty();
+    table.needs_stemmer |= option.starts_with("pdb::text_index") || option.starts_with("pdb::bm25_index");
+    if (option.empty()) option = index_option(table, index);
     if (!index.predicate.empty()) {
         std::string const constant = scope.add(index.name + " predicate");
         table.predicates +=

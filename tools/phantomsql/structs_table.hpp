@@ -22,6 +22,7 @@ struct table_mapping {
     std::map<int, member_mapping> members;  ///< The key is `attnum`. A table without members is left out.
     int generated_column = 0;
     bool is_adapted = false;  ///< The header lists the members and their column names for Boost.Hana.
+    bool has_search_index = false, needs_stemmer = false;
     document_structs documents;
     std::vector<column_numbers> unique_keys;  ///< Foreign keys can refer to these.
     std::string predicates;                   ///< These are the definitions of the constants of partial indexes.
@@ -42,6 +43,9 @@ void map_columns(table_mapping& table, std::map<oid, std::string> const& enums, 
 bool has_collection_layout(table_mapping const& table);
 /// Adds the options for the primary key, unique keys, indexes and engines. Predicates get their names from `scope`.
 void map_indexes(table_mapping& table, name_scope& scope);
+/// Returns the option that declares a GIN, GiST or BM25 index without its predicate, or an empty string if there is none.
+std::string search_index_option(table_mapping const& table, index_entry const& index);
+
 /// Adds the options for foreign keys. The indexes of all tables must be mapped first.
 void map_foreign_keys(table_mapping& table, std::map<oid, table_mapping> const& tables);
 /// Adds the options `generated`, `default_value` and `renamed`.

@@ -5,6 +5,7 @@
 
 #include <phantomdb/catalog/quoting.hpp>
 #include <phantomdb/client/remote_migration.hpp>
+#include <phantomdb/client/search_indexes.hpp>
 #include <phantomdb/client/text_statement.hpp>
 #include <phantomdb/database/bound_schema.hpp>
 #include <phantomdb/query/table_predicates.hpp>
@@ -56,7 +57,8 @@ private:
         if (table.kind == 0) create_table(shape);
         else compare_columns(shape), compare_storage(shape);
         for (key_shape const& key : shape.keys) {
-            if (!key.primary || table.kind != 0) compare_key(shape, key);
+            if (key.is_search()) compare_search_index(shape, key);
+            else if (!key.primary || table.kind != 0) compare_key(shape, key);
         }
         for (check_shape const& check : shape.checks) compare_check(shape, check);
     }
@@ -235,6 +237,7 @@ private:
                                  sql::quote_text(key.path);
         std::string name = key.name.empty() ? "" : identifier(key.name);
         for (stored_index const& index : stored.of(shape).indexes) {
+            if (!index.is_ordinary()) continue;
             bool const has_columns = key.path.empty()
                                          ? index.columns == columns && index.expression.empty()
                                          : index.expression == path + ")" || index.expression == path + "::text)";
@@ -265,6 +268,30 @@ private:
         add((key.unique ? "create unique index " : "create index ") + name + " on " + identifier(shape.name) +
             using_clause(key.method) + " (" + (key.path.empty() ? columns : path + ")") + ")" +
             (predicate.empty() ? "" : " where " + predicate));
+    }
+
+    void compare_search_index(table_shape const& shape, key_shape const& key) {
+        std::string const predicate = predicate_of(shape, key.predicate), name = identifier(key.name);
+        for (stored_index const& index : stored.of(shape).indexes) {
+            if (has_search_keys(index, shape, key) && is_same_predicate(shape, index.predicate, predicate)) return;
+        }
+        if (key.search == search_kind::bm25 && !is_phantomdb_)
+            throw error(errc::feature_not_supported, "BM25 index " + name + " needs a PhantomDB server");
+        require_migration(errc::undefined_object,
+                          "index " + name + " of table " + identifier(shape.name) + " does not exist");
+        if (key.columns.size() > 1) add_extension("btree_" + std::string(key.search_method()));
+        add(search_index_ddl(shape, key, key.search == search_kind::trigram ? add_extension("pg_trgm") : "") +
+            (predicate.empty() ? "" : " where (" + predicate + ")"));
+    }
+
+    /// Returns the prefix that qualifies the objects of the extension. PhantomDB has them built in.
+    std::string add_extension(std::string const& name) {
+        if (is_phantomdb_) return {};
+        sql_rows const homes = query_rows(
+            connection_, "select extnamespace::regnamespace::text from pg_extension where extname = $1", {name});
+        if (!homes.empty()) return homes[0][0].text() + ".";
+        add("create extension if not exists " + name + " schema " + identifier(options_.schema));
+        return identifier(options_.schema) + ".";
     }
 
     void compare_check(table_shape const& shape, check_shape const& check) {

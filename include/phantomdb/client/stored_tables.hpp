@@ -15,6 +15,9 @@ namespace phantomdb::client {
 struct stored_index {
     std::string name, method, columns, expression, predicate;
     bool unique = false, primary = false;
+    std::string definition, options;  ///< These are its CREATE INDEX and its storage parameters, separated by `;`.
+
+    bool is_ordinary() const { return method == "btree" || method == "hash" || method == "lsm" || method == "hybrid"; }
 };
 
 struct stored_table {

@@ -3,6 +3,7 @@
 
 #include <phantomdb/base/error.hpp>
 #include <phantomdb/database/stored_predicate.hpp>
+#include <phantomdb/database/stored_search.hpp>
 #include <phantomdb/query/text_uses.hpp>
 #include <phantomdb/schema/catalog.hpp>
 #include <phantomdb/schema/materialized.hpp>
@@ -65,8 +66,10 @@ constexpr bool is_compatible(type_id stored, type_id wanted) {
 /// -1: none.
 inline int find_index(schema::table_descriptor const& table, table_shape const& shape, key_shape const& key,
                       std::vector<std::int16_t> const& columns) {
+    if (key.is_search()) return find_search_index(table, shape, key, columns);
     for (std::size_t i = 0; i < table.indexes.size(); ++i) {
         auto const& index = table.indexes[i];
+        if (index.is_search() || index.is_definition_only()) continue;
         if (index.primary != key.primary || (key.unique && !index.unique)) continue;
         if (!key.path.empty() && index.keys.size() == 1 && !index.is_partial()) {
             schema::key_path const stored = schema::path_of(index.keys[0]);
@@ -253,6 +256,12 @@ inline std::shared_ptr<bound_schema const> bind_schema(schema::catalog const& ca
                                                         "\" has no index over the columns of a key of the program");
             }
             planned->indexes.push_back(table->indexes[static_cast<std::size_t>(found)]);
+            if (key.is_search() && !detail::is_built(planned->indexes.back())) {
+                throw error(
+                    errc::object_not_in_prerequisite_state,
+                    "index \"" + planned->indexes.back().name + "\" has no entries, or was built with another stemmer")
+                    .with_hint("Rebuild it with REINDEX, or open the database with {.migrate = true}.");
+            }
         }
         bound.stored = std::make_shared<schema::table_layout const>(table);
         auto layout = std::make_shared<schema::table_layout>(std::move(planned));

@@ -53,12 +53,15 @@ private:
         static constexpr std::string_view ways[] = {"nothing",        "full scan of",
                                                     "primary key of", "range of the primary key of",
                                                     "unique key of",  "range of a key of"};
-        out_ += plan::enters_arrays(node.access) ? "path index of" : ways[static_cast<std::size_t>(node.access)];
+        if (plan::is_search(node.access))
+            out_ += node.access == plan::access::nearest ? "best first from a search index of" : "search index of";
+        else out_ += plan::enters_arrays(node.access) ? "path index of" : ways[static_cast<std::size_t>(node.access)];
         out_ += ' ';
         out_ += table.name;
         std::string_view alias = query_.name(query_.sources[static_cast<std::size_t>(relation.source)].name);
         if (alias != table.name) out_ += " as ", out_ += alias;
-        if (node.access == plan::access::index_equal || node.access == plan::access::index_range) {
+        if (node.access == plan::access::index_equal || node.access == plan::access::index_range ||
+            plan::is_search(node.access)) {
             key_shape const& key = table.keys[static_cast<std::size_t>(node.index)];
             out_ += " (";
             for (std::size_t i = 0; i < key.columns.size(); ++i) {

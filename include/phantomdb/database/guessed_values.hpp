@@ -5,6 +5,7 @@
 /// 2. A column has an index because its predicates keep few rows. Predicates on other columns keep many.
 #pragma once
 
+#include <phantomdb/database/search_facts.hpp>
 #include <phantomdb/plan/estimates.hpp>
 #include <phantomdb/schema/table.hpp>
 
@@ -28,7 +29,7 @@ public:
 
     constexpr bool is_indexed(query::node column) const {
         return holds_for_any(table_->keys, [&](key_shape const& key) {
-            return holds_for_any(key.columns, [&](std::int16_t part) { return part == column; });
+            return !key.is_search() && holds_for_any(key.columns, [&](std::int16_t part) { return part == column; });
         });
     }
 
@@ -81,6 +82,8 @@ private:
         if (e.kind == expression_kind::is_null) return 0.1;
         if (e.kind != expression_kind::call) return 0.9;
         if (e.function == function_id::path_holds) return 0.001;
+        // A search may find almost nothing, and then a plan that filters rows in a wanted order would read them all.
+        if (is_searchable(*table_, q, source, e)) return plan::lesser(100 / rows, 0.001);
         std::string_view const name = signature_of(e.function).name;
         return name == "=" || name.starts_with("~") ? 0.1 : name == "<>" || name.starts_with("!") ? 0.9 : 0.5;
     }

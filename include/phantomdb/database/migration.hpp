@@ -17,6 +17,7 @@
 #include <phantomdb/schema/relation_name.hpp>
 #include <phantomdb/table/constraints/table_rules.hpp>
 #include <phantomdb/table/definition_locks.hpp>
+#include <phantomdb/table/index/index_method.hpp>
 #include <phantomdb/table/sequences.hpp>
 #include <phantomdb/table/stored_catalog.hpp>
 #include <phantomdb/table/table_locks.hpp>
@@ -312,6 +313,10 @@ private:
         bool changed = false;
         auto columns = find_columns(table, shape);
         for (auto const& key : shape.keys) {
+            if (key.is_search()) {
+                changed |= add_search_index(table, shape, key, columns, has_rows);
+                continue;
+            }
             if (auto known = change_engine(table, shape, key, columns)) {
                 changed |= *known;
                 continue;
@@ -338,15 +343,39 @@ private:
                 index.predicate_code = std::move(predicate.code);
             }
             if (!key.path.empty()) make_path_index(table, {ordinals[0], key.path}, index);
-            if (is_relation(table, index.name)) {
-                throw error(errc::duplicate_table, "relation \"" + index.name + "\" already exists")
-                    .with_hint("Give the index another name.");
-            }
-            if (has_rows) filled_.push_back({table.id, index.id});
-            table.indexes.push_back(std::move(index));
+            append_index(table, std::move(index), has_rows);
             changed = true;
         }
         return changed;
+    }
+
+    void append_index(schema::table_descriptor& table, schema::index_descriptor index, bool has_rows) {
+        if (is_relation(table, index.name)) {
+            throw error(errc::duplicate_table, "relation \"" + index.name + "\" already exists")
+                .with_hint("Give the index another name.");
+        }
+        if (has_rows) filled_.push_back({table.id, index.id});
+        table.indexes.push_back(std::move(index));
+    }
+
+    /// Creates the index if it is missing, and rebuilds it if it has no entries or those of another stemmer.
+    bool add_search_index(schema::table_descriptor& table, table_shape const& shape, key_shape const& key,
+                          std::vector<std::int16_t> const& columns, bool has_rows) {
+        int const position = find_search_index(table, shape, key, columns);
+        if (position >= 0 && is_built(table.indexes[static_cast<std::size_t>(position)])) return false;
+        schema::index_descriptor declared = describe_search_index(table, shape, key, columns);
+        declared.id = stored_.new_id(transaction_, 1);
+        if (position < 0) return append_index(table, std::move(declared), has_rows), true;
+
+        schema::index_descriptor& index = table.indexes[static_cast<std::size_t>(position)];
+        // With a new id, no block that the packer is writing can end up among the new entries.
+        emptied_.push_back(std::exchange(index.id, declared.id));
+        filled_.push_back({table.id, index.id});
+        index.absent_method.clear();
+        index.search_method = declared.search_method;
+        index.stemmer_version = declared.stemmer_version;
+        index.keys.back().code = declared.keys.back().code;
+        return true;
     }
 
     void make_path_index(schema::table_descriptor const& table, schema::key_path key,
@@ -459,12 +488,18 @@ private:
                 visit(*layout, key, schema::row_reference{values.data(), nulls.data()});
             });
         };
+        auto const put = [&](std::string_view key, std::string_view bytes) { transaction_.put(key, bytes); };
         for (auto const& wanted : filled_) {
-            each_row(wanted.first, [&](auto const& layout, std::string_view key, schema::row_reference row) {
-                for (std::size_t i = 0; i < layout.indexes.size(); ++i) {
-                    if (layout.indexes[i].id == wanted.second) writer.add_index_entry(layout, i, key, row);
-                }
+            auto const layout = layouts.of(next.table(wanted.first));
+            auto const target = std::ranges::find(layout->indexes, wanted.second, &schema::table_layout::index::id);
+            auto const position = static_cast<std::size_t>(target - layout->indexes.begin());
+            auto const builder =
+                target->has_method() ? exec::method_of(*target).make_builder({*layout, *target}) : nullptr;
+            each_row(wanted.first, [&](auto const&, std::string_view key, schema::row_reference row) {
+                if (builder) builder->add({key, row}, put);
+                else writer.add_index_entry(*layout, position, key, row);
             });
+            if (builder) builder->finish(put);
         }
         for (auto const& wanted : checked_) {
             each_row(wanted.first, [&](auto const& layout, std::string_view, schema::row_reference row) {

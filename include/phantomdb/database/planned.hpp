@@ -150,6 +150,17 @@ inline constexpr plan_summary plan_of = detail::summarize<Query>();
 
 namespace detail {
 
+constexpr std::string_view uses_of_index(search_kind kind) {
+    switch (kind) {
+        case search_kind::inverted: return "containment, overlap and keys";
+        case search_kind::trigram: return "like and ilike";
+        case search_kind::text: return "matches in its own configuration";
+        case search_kind::bm25: return "order_by(bm25(...)) with take and no other sort key";
+        case search_kind::point: return "order_by(distance(...)) with take and no other sort key";
+        default: return "containment and overlap";
+    }
+}
+
 /// Why the plan of a query does not use an index; empty where it does.
 template <auto const& Query, fixed_string Index>
 constexpr wording why_not_index() {
@@ -161,6 +172,10 @@ constexpr wording why_not_index() {
     for (table_shape const* table : lowered.tables) {
         for (auto const& key : table->keys) {
             if (key.name != Index.view()) continue;
+            if (key.is_search()) {
+                return wording("phantomdb: the plan does not use index `", Index.view(), "`, which serves ",
+                               uses_of_index(key.search));
+            }
             if (key.is_hashed()) {
                 return wording("phantomdb: the plan does not use hash index `", Index.view(),
                                "`, which finds rows by `=` alone, not by range or order");

@@ -31,6 +31,7 @@ auto member_value(T const& member) {
     using plain = plain_type<T>;
     static_assert(sql_type_of<plain>.id != type_id::jsonb, "phantomdb: documents are not read in memory");
     static_assert(!is_array(sql_type_of<plain>.id), "phantomdb: arrays are not read in memory");
+    static_assert(sql_type_of<plain>.id != type_id::point, "phantomdb: points are not read in memory");
     static_assert(
         !requires { column_type<plain>::is_serialized; }, "phantomdb: serialized members are not read in memory");
     using value = exec::physical_type<sql_type_of<plain>.id>;

@@ -26,4 +26,7 @@ struct stored_predicate {
     std::vector<query::text_uses> text_uses;  ///< as `query_text_uses::list` returns them, but never empty
 };
 
+/// Compares two expressions as `stored_predicate::is_same_as` does.
+bool is_same_code(schema::expression_code const& a, schema::expression_code const& b);
+
 }  // namespace phantomdb::detail

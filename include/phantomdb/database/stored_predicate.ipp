@@ -72,8 +72,10 @@ stored_predicate::stored_predicate(schema::table_descriptor const& table, table_
     }
 }
 
-bool stored_predicate::is_same_as(schema::expression_code const& other) const {
-    return normal_form(code) == normal_form(other);
+bool stored_predicate::is_same_as(schema::expression_code const& other) const { return is_same_code(code, other); }
+
+bool is_same_code(schema::expression_code const& a, schema::expression_code const& b) {
+    return normal_form(a) == normal_form(b);
 }
 
 }  // namespace phantomdb::detail

@@ -52,8 +52,10 @@ private:
 
     constexpr std::string_view walked_by(plan::plan_node const& scan, bool is_limited) const {
         table_shape const& table = *tables_[q_.relations[scan.relation].table];
-        bool const is_bounded = scan.fixed_keys() > 0 || scan.any_of != plan::none ||
-                                scan.lower.expression != plan::none || scan.upper.expression != plan::none;
+        // The first operand of a scan by distance only orders the rows.
+        bool const is_bounded = scan.fixed_keys() > (scan.access == plan::access::nearest ? 1 : 0) ||
+                                scan.any_of != plan::none || scan.lower.expression != plan::none ||
+                                scan.upper.expression != plan::none;
         if (is_bounded || (scan.index != plan::none && table.keys[scan.index].is_partial())) return {};
         auto const keeps_all = [&](plan::node c) {
             return q_.expressions[c].kind == query::expression_kind::is_not_null &&

@@ -13,6 +13,10 @@ namespace phantomdb::detail {
 constexpr plan::table_facts facts_of(table_shape const& table) {
     plan::table_facts made;
     for (auto const& key : table.keys) {
+        if (key.is_search()) {
+            made.indexes.push_back(search_facts_of(table, key));
+            continue;
+        }
         plan::index_facts index;
         for (std::int16_t column : key.columns) {
             index.columns.push_back(column);
@@ -58,19 +62,22 @@ constexpr void add_stated(plan::table_facts& known, table_shape const& table, fa
 }
 
 /// Decides whether the partial indexes of a table have all rows that a scan wants. They do if each conjunct of their
-/// predicate is one of the scan's, or is an IS NOT NULL of a column that the scan compares.
+/// predicate is one of the scan's, or is an IS NOT NULL of a column that the scan compares. It also recognizes the keys
+/// of text indexes.
 class partial_indexes final : public plan::index_expressions {
 public:
     constexpr partial_indexes() = default;
     constexpr explicit partial_indexes(table_shape const& table) : table_(&table) {}
     constexpr ~partial_indexes() {}  // NOLINT: g++ 12 cannot evaluate a defaulted one in an array
 
-    constexpr query::node column_of(query::query_view const&, query::node, query::node) const override {
-        return query::none;
+    constexpr query::node column_of(query::query_view const& q, query::node source,
+                                    query::node expression) const override {
+        return text_key_column(*table_, q, source, expression);
     }
     constexpr std::string_view text_of(query::node) const override { return {}; }
     constexpr bool covers(query::query_view const& q, query::node source, std::size_t index,
                           array_view<query::node> conjuncts) const override {
+        if (!table_->keys[index].is_partial()) return true;
         query::lowered_predicate const predicate(*table_, table_->keys[index].predicate);
         query::query_view const own = predicate.query.ir.view();
         return holds_for_all(predicate.conjuncts, [&](query::node wanted) {
@@ -135,10 +142,12 @@ public:
             }
             for (std::size_t k = 0; k < table.indexes.size(); ++k) {
                 plan::index_facts& index = table.indexes[k];
-                index.ends_with_row_key = !index.primary && !index.hashed && shapes_[i]->keys[k].path.empty();
+                index.ends_with_row_key =
+                    !index.primary && !index.hashed && shapes_[i]->keys[k].path.empty() && index.search_keys.empty();
                 if (!index.partial) continue;
                 index.entries = plan::larger(plan::estimates::rows_of(table) / 100, 1);
                 table.expressions = &partial_[i];
+                if (!index.search_keys.empty()) index.expressions = table.expressions;
             }
         }
     }

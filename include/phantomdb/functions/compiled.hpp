@@ -12,6 +12,7 @@
 #include <phantomdb/functions/extreme_aggregates.hpp>
 #include <phantomdb/functions/kernel.hpp>
 #include <phantomdb/functions/numeric_aggregates.hpp>
+#include <phantomdb/functions/scalar_calls.hpp>
 #include <phantomdb/value/castable.hpp>
 
 #include <memory>
@@ -38,6 +39,12 @@ constexpr bool is_compiled(function_id id) {
         default: return false;
     }
 }
+/// These functions are compiled too, and found through `scalar_call_of`.
+constexpr bool is_called_by_id(function_id id) {
+    return id >= first_packed_function || id == function_id::array_of_elements || id == function_id::array_contains ||
+           id == function_id::array_contained || id == function_id::array_overlaps;
+}
+
 constexpr bool is_compiled(aggregate_id id) {
     switch (id) {
 #define X(enumerator, ...) case aggregate_id::enumerator:
@@ -67,8 +74,14 @@ datum cast_compiled(datum value, sql_type from, sql_type to, arena& memory, form
 namespace detail {
 
 template <function_id Id>
+nullable_datum call_by_id(call_context& context, call_arguments const& arguments) {
+    return scalar_call_of(Id)(context, arguments);
+}
+
+template <function_id Id>
 constexpr auto function_of() {
     if constexpr (is_compiled(Id)) return &call_compiled<Id>;
+    else if constexpr (is_called_by_id(Id)) return &call_by_id<Id>;
     else return scalar<Id>::call;
 }
 

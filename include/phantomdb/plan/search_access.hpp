@@ -47,15 +47,6 @@ public:
 private:
     static constexpr int max_depth = 16;
 
-    static constexpr bool is_listed(std::string_view name, std::string_view names) {
-        for (std::size_t start = 0, end = 0; end <= names.size(); ++end) {
-            if (end < names.size() && names[end] != ' ') continue;
-            if (end > start && names.substr(start, end - start) == name) return true;
-            start = end + 1;
-        }
-        return false;
-    }
-
     constexpr bool restricts_distance(search_step const& step) const {
         return step.what == search_step::test && index_.search_keys[step.key].is_prefix &&
                !index_.search_keys[steps_[0].key].has_postings;
@@ -91,7 +82,7 @@ private:
         expression const& call = q.expressions[step.expression];
         std::string_view const name = search_operator(call.function, step.is_commuted != 0);
         for (search_key_facts const& candidate : index_.search_keys) {
-            bool const is_served = is_listed(name, candidate.operators) && !(candidate.is_prefix && depth > 0);
+            bool const is_served = is_listed_operator(name, candidate.operators) && !(candidate.is_prefix && depth > 0);
             if (is_served && is_key(key, candidate) && names_index(call, candidate) && is_known(operand)) {
                 sql_type const key_type = q.expressions[key].type, operand_type = q.expressions[operand].type;
                 step.function = static_cast<node>(call.function);
@@ -119,7 +110,7 @@ private:
         return literal_count(q, q.lists[call.arguments.first + 2]) == key.index_id;
     }
     constexpr bool is_known(node operand) const {
-        if (is_volatile(q, operand) || uses(q, operand).touches(unbound_)) return false;
+        if (q.is_list(operand) || is_volatile(q, operand) || uses(q, operand).touches(unbound_)) return false;
         return !has_subquery(q, operand) || (subqueries_ && uses(q, operand).within({}));
     }
 

@@ -45,6 +45,16 @@ constexpr void append_step(growing_array<node>& steps, search_step const& step) 
     for (node const member : std::bit_cast<std::array<node, search_step_nodes>>(step)) steps.push_back(member);
 }
 
+/// `names` are separated by spaces.
+constexpr bool is_listed_operator(std::string_view name, std::string_view names) {
+    for (std::size_t start = 0, end = 0; end <= names.size(); ++end) {
+        if (end < names.size() && names[end] != ' ') continue;
+        if (end > start && names.substr(start, end - start) == name) return true;
+        start = end + 1;
+    }
+    return false;
+}
+
 /// Returns the name by which operator classes know a function that has the key on its left. It is empty if there is none.
 constexpr std::string_view search_operator(function_id function, bool is_commuted) {
     if (function == function_id::bm25_score) function = function_id::bm25_operator;

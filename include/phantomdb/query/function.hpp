@@ -7,6 +7,7 @@
 #include <phantomdb/base/array_view.hpp>
 #include <phantomdb/query/function_aggregate_list.hpp>
 #include <phantomdb/query/function_list.hpp>
+#include <phantomdb/query/typed_packed_list.hpp>
 #include <phantomdb/value/type.hpp>
 
 #include <cstdint>
@@ -92,6 +93,7 @@ inline constexpr auto op = function_signature::op, stable = function_signature::
                       variadic = function_signature::variadic, returns_set = function_signature::returns_set;
 inline constexpr function_signature functions[] = {PHANTOMDB_FUNCTIONS(X)};
 inline constexpr function_signature aggregates[] = {PHANTOMDB_AGGREGATES(X)};
+inline constexpr function_signature typed_packed_functions[] = {PHANTOMDB_TYPED_PACKED_FUNCTIONS(X)};
 }  // namespace rows
 
 #undef X
@@ -113,9 +115,13 @@ array_view<aggregate_id> packed_aggregates_named(std::string_view name);
 function_signature const* packed_signature(function_id id);
 function_signature const* packed_signature(aggregate_id id);
 
+/// The packed functions that typed queries can call have the first ids, in this order.
+inline constexpr array_view<function_signature> typed_packed_table = query::detail::rows::typed_packed_functions;
+
 constexpr function_signature const& signature_of(function_id id) {
-    return id < first_packed_function ? query::detail::rows::functions[static_cast<std::size_t>(id)]
-                                      : *packed_signature(id);
+    if (id < first_packed_function) return query::detail::rows::functions[static_cast<std::size_t>(id)];
+    if (!std::is_constant_evaluated()) return *packed_signature(id);
+    return typed_packed_table[static_cast<std::size_t>(id) - static_cast<std::size_t>(first_packed_function)];
 }
 constexpr function_signature const& signature_of(aggregate_id id) {
     return id < first_packed_aggregate ? query::detail::rows::aggregates[static_cast<std::size_t>(id)]

@@ -277,6 +277,16 @@ constexpr resolution<Id> resolve(std::string_view name, array_view<type_id> give
     return {ambiguous, {}};
 }
 
+/// Returns the functions of query/typed_packed_list.hpp that have this name.
+constexpr growing_array<function_id> typed_packed_functions_named(std::string_view name) {
+    growing_array<function_id> ids;
+    for (std::size_t i = 0; i < typed_packed_table.size(); ++i) {
+        if (typed_packed_table[i].name == name)
+            ids.push_back(static_cast<function_id>(static_cast<std::size_t>(first_packed_function) + i));
+    }
+    return ids;
+}
+
 /// The operator `symbol` for exactly these two types, without casts.
 constexpr resolution<function_id> find_operator(std::string_view symbol, type_id left, type_id right) {
     resolution<function_id> exact;
@@ -287,6 +297,8 @@ constexpr resolution<function_id> find_operator(std::string_view symbol, type_id
         }
     };
     if (!is_packed(left)) detail::each_named<function_id>(symbol, consider);
+    else if (std::is_constant_evaluated())
+        for (function_id id : typed_packed_functions_named(symbol)) consider(id);
     else
         for (function_id id : packed_functions_named(symbol)) consider(id);
     return exact;

@@ -12,6 +12,7 @@
 #include <phantomdb/query/lower_changes.hpp>
 #include <phantomdb/query/lower_common_tables.hpp>
 #include <phantomdb/query/lower_expression.hpp>
+#include <phantomdb/query/lower_search.hpp>
 #include <phantomdb/query/lower_set_types.hpp>
 #include <phantomdb/query/lower_shaped.hpp>
 #include <phantomdb/query/lower_sources.hpp>
@@ -531,6 +532,7 @@ constexpr lowered_query lowering::run() && {
     }
     rows made = lower_query(static_cast<node>(terms_.size()) - 1, nullptr, true);
     if (!failed()) settle_types();
+    if (!failed()) refuse_point_keys();
     if (!failed() && out_.warning.empty()) out_.warning = cpp_type_checker(terms_).run();
     out_.has_warning = !out_.warning.empty();
     out_.ir.root = made.relation;

@@ -23,7 +23,9 @@ constexpr node lowering::call(std::string_view name, bool is_operator, growing_a
     if (failed()) return 0;
     growing_array<type_id> types;
     for (node argument : arguments) types.push_back(type_at(argument));
-    auto found = resolve<function_id>(name, types, is_operator);
+    growing_array<function_id> packed_overloads;
+    if (holds_for_any(types, is_packed)) packed_overloads = typed_packed_functions_named(name);
+    auto found = resolve<function_id>(name, types, is_operator, packed_overloads);
     if (!found) {
         if (is_operator && detail::is_comparison_symbol(name) && arguments.size() == 2) {
             return fail(describe(arguments[0]), " cannot be compared with ", describe(arguments[1]));
@@ -45,6 +47,7 @@ constexpr node lowering::call(std::string_view name, bool is_operator, growing_a
     }
     if (failed()) return 0;
     bool nullable = !signature.is_strict() || detail::may_answer_null(name) || any_nullable(arguments);
+    if (found.id >= first_packed_function && (name == "lower" || name == "upper")) nullable = true;
     node made = add(expression_kind::call, {signature.result, -1}, arguments, nullable);
     out_.ir.expressions[made].function = found.id;
     return made;
@@ -71,10 +74,12 @@ constexpr node lowering::lower_call(node root, query_scope& scope) {
     if (failed()) return 0;
     bool const compares = said.flag && detail::is_comparison_symbol(said.text);
     if (compares && !must_not_have_null(root, arguments)) return 0;
-    if (compares && arguments.size() == 2) {  // an argument beside an array is one
+    bool const compares_sets = said.flag && (said.text == "@>" || said.text == "<@" || said.text == "&&");
+    if ((compares || compares_sets) && arguments.size() == 2) {  // an argument beside an array is one
         for (std::size_t i : {0, 1}) {
             type_id const other = type_at(arguments[1 - i]);
-            if (is_array(other)) arguments[i] = coerce(arguments[i], {other, -1});
+            if (is_array(other) && (compares || type_at(arguments[i]) == type_id::unknown))
+                arguments[i] = coerce(arguments[i], {other, -1});
         }
     }
     node const result = call(said.text, said.flag, std::move(arguments));

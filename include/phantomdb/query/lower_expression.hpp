@@ -123,6 +123,9 @@ constexpr node lowering::lower(node root, query_scope& scope) {
         case term_kind::null: return null_of(said.type);
         case term_kind::parameter: return lower_parameter(said);
         case term_kind::call: return lower_call(root, scope);
+        case term_kind::array: return lower_array(root, scope);
+        case term_kind::text_match: return lower_text_match(root, scope);
+        case term_kind::bm25: return lower_bm25(root, scope);
         case term_kind::filtered:
         case term_kind::aggregate: return lower_aggregate(root, scope);
         case term_kind::window: return lower_window(root, scope);

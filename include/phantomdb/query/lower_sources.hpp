@@ -13,7 +13,7 @@ constexpr node lowering::table_ordinal(table_shape const& table) {
     for (std::size_t i = 0; i < out_.tables.size(); ++i) {
         if (is_same(*out_.tables[i], table)) return static_cast<node>(i);
     }
-    for (key_shape const& key : table.keys) out_.is_basic = out_.is_basic && !key.is_partial();
+    for (key_shape const& key : table.keys) out_.is_basic = out_.is_basic && !key.is_partial() && !key.is_search();
     out_.tables.push_back(&table);
     return static_cast<node>(out_.tables.size() - 1);
 }

@@ -194,6 +194,15 @@ private:
     constexpr rows lower_recursion(node ordinal, node union_term);
     constexpr bool must_have_columns(table_shape const& table, node source);
 
+    // lower_search.hpp
+    constexpr node lower_array(node at, query_scope& scope);
+    constexpr node lower_text_match(node at, query_scope& scope);
+    constexpr node lower_bm25(node at, query_scope& scope);
+    constexpr node lower_text(node at, query_scope& scope, std::string_view function);
+    constexpr node stored_table_of(node at, node value) const;
+    constexpr void refuse_point_keys();
+    constexpr node add_call(function_id function, array_view<node> arguments);
+
     // lower_window.hpp
     constexpr node lower_window(node at, query_scope& scope);
     constexpr node window_call(node at, query_scope& scope);

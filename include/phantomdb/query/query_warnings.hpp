@@ -98,6 +98,8 @@ private:
             case term_kind::least: return unite_children(at, "a comparison");
             case term_kind::assign: return unite(own_type(value), types_[at - 1], "assign"), first_child(at);
             case term_kind::select: return types_[at - 1];
+            case term_kind::text_match:
+            case term_kind::bm25:
             case term_kind::is_null:
             case term_kind::is_not_null:
             case term_kind::exists:

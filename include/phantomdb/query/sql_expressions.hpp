@@ -165,6 +165,11 @@ protected:
                 break;
             case term_kind::whole: write_whole(said); break;
             case term_kind::nested: write_nested(at); break;
+            case term_kind::array: out_ += "array[", write(parts[0], tables), out_ += ']'; break;
+            case term_kind::text_match:
+                guarded(binding::operators, [&] { write_text_match(said.text, parts, tables); });
+                break;
+            case term_kind::bm25: guarded(binding::operators, [&] { write_bm25(parts, tables); }); break;
             case term_kind::call:
                 if (said.text == "extract") {
                     out_ += "extract(" + std::string(terms_[parts[0]].text) + " from ";
@@ -413,19 +418,50 @@ protected:
         add_text(said.text);
     }
 
-    /// Returns the column's `enum_type`.
-    std::string_view write_column(term const& said, scope const& tables) {
-        auto const is_source = [&](term const* one) {
-            return is_same(*one->table->record, *said.record) && (said.text.empty() || one->text == said.text);
-        };
-        auto const here = std::ranges::count_if(tables, is_source);
-        // As in the lowering, the innermost query comes first, and in it a table without an alias.
+    /// Throws `undefined_object` for a run-time query, which was not checked by the compiler.
+    key_shape const& index_of(term const& column, search_kind kind) const {
+        term const* const source = column.kind == term_kind::column ? source_of(column) : nullptr;
+        int const key = source == nullptr ? -1 : source->table->only_index(kind, column.ordinal);
+        if (key >= 0) return source->table->keys[static_cast<std::size_t>(key)];
+        throw error(errc::undefined_object,
+                    kind == search_kind::bm25
+                        ? "phantomdb: bm25 needs a column with exactly one bm25_index"
+                        : "phantomdb: matches needs a column with exactly one text_index, or a configuration");
+    }
+
+    void write_text_match(std::string_view configuration, growing_array<node> const& parts, scope const& tables) {
+        if (configuration.empty()) configuration = index_of(terms_[parts[0]], search_kind::text).configuration;
+        out_ += "to_tsvector(", add_text(configuration), out_ += ", ", write(parts[0], tables);
+        out_ += ") @@ websearch_to_tsquery(", add_text(configuration), out_ += ", ", write(parts[1], tables),
+            out_ += ')';
+    }
+
+    void write_bm25(growing_array<node> const& parts, scope const& tables) {
+        write(parts[0], tables), out_ += " <@> to_bm25query(", write(parts[1], tables), out_ += ", ";
+        std::string before = std::exchange(out_, {});
+        add_name(index_of(terms_[parts[0]], search_kind::bm25).name);
+        add_text(std::exchange(out_, std::move(before))), out_ += ')';
+    }
+
+    static bool has_column(term const& source, term const& column) {
+        return is_same(*source.table->record, *column.record) && (column.text.empty() || source.text == column.text);
+    }
+
+    /// As in the lowering, the innermost query comes first, and in it a table without an alias.
+    term const* source_of(term const& column) const {
         term const* source = nullptr;
         for (std::size_t depth = scopes_.size(); source == nullptr && depth-- > 0;) {
-            for (term const* one : *scopes_[depth]) {
-                if (is_source(one) && (source == nullptr || one->text.empty())) source = one;
+            for (term const* table : *scopes_[depth]) {
+                if (has_column(*table, column) && (source == nullptr || table->text.empty())) source = table;
             }
         }
+        return source;
+    }
+
+    /// Returns the column's `enum_type`.
+    std::string_view write_column(term const& said, scope const& tables) {
+        auto const here = std::ranges::count_if(tables, [&](term const* table) { return has_column(*table, said); });
+        term const* const source = source_of(said);
         auto const member = static_cast<std::size_t>(said.ordinal);
         std::string_view const table = source == nullptr ? said.text : name_of_source(*source);
         std::string_view const name =

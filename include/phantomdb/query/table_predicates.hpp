@@ -43,6 +43,8 @@ struct lowered_predicate {
 /// `name` is that of the constraint or the index.
 constexpr wording problem_of_predicate(table_shape const& table, std::string_view name, array_view<term> predicate) {
     for (term const& part : predicate) {
+        if (part.kind == term_kind::text_match)
+            return wording("phantomdb: the condition of `", name, "` cannot call matches");
         if (part.kind == term_kind::parameter || part.kind == term_kind::from)
             return wording("phantomdb: the condition of `", name, "` cannot have arguments or subqueries");
     }
@@ -78,6 +80,7 @@ struct partial {
     template <class Record>
     static constexpr key_shape shape_in = restricted(Index::template shape_in<Record>);
     static constexpr wording problem_in(table_shape const& table) {
+        if (wording problem = detail::problem_of_option<Index>(table); !problem.empty()) return problem;
         return query::problem_of_predicate(table, shape.name, Condition.terms);
     }
 };

@@ -60,6 +60,9 @@ enum class term_kind : std::uint8_t {
     frame_bound,  ///< `ordinal` is a `frame_bound`; the child is its offset
     whole,        ///< all columns of `table`; `text`: alias
     nested,       ///< the child is a query whose rows (`flag`) or only row are selected
+    array,        ///< an array whose only element is the child
+    text_match,   ///< a text and a web search; `text`: the configuration, or empty for that of the column's index
+    bm25,         ///< a column with a BM25 index, and words
     // verbs: the first child is the query so far
     from,  ///< no child; `table`, `text`: alias. If `absent`, there is no FROM, or `text` is a diagnostic.
     join,  ///< `table`, `text`, `join`; then the conditions; `flag` for a cross join

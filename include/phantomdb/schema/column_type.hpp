@@ -417,6 +417,16 @@ struct column_type<std::vector<T>, std::enable_if_t<detail::is_array_element<T>(
     }
 };
 
+namespace detail {
+
+/// schema/search_columns.hpp specialises this for ranges and points.
+template <type_id Id>
+struct other_cpp_type {
+    using type = std::string;
+};
+
+}  // namespace detail
+
 /// The C++ type a result column has when nothing better is known than its SQL type.
 template <type_id Id>
 auto default_cpp_type() {
@@ -436,7 +446,7 @@ auto default_cpp_type() {
     else if constexpr (Id == type_id::interval) return phantomdb::interval{};
     else if constexpr (Id == type_id::uuid) return phantomdb::uuid{};
     else if constexpr (is_array(Id)) return std::vector<decltype(default_cpp_type<element_of(Id)>())>{};
-    else return std::string{};
+    else return typename detail::other_cpp_type<Id>::type{};
 }
 template <type_id Id>
 using cpp_type = decltype(default_cpp_type<Id>());

@@ -17,6 +17,7 @@ constexpr wording wrong_key(table_shape const& table, array_view<std::int16_t> c
 
 constexpr wording wrong_engine(table_shape const& table, key_shape const& key) {
     if (!key.method) return {};
+    if (key.is_search()) return wording("phantomdb: search index `", key.name, "` cannot have an engine of its own");
     if (key.primary) {
         return wording("phantomdb: the primary key of table `", table.name,
                        "` is the table itself; set its engine as an option of the table");
@@ -73,6 +74,10 @@ constexpr wording problem_of_table(table_shape const& table, bool owns_all_membe
         if (key.columns.empty()) return wording("phantomdb: a key of table `", name, "` has no columns");
         if (key.primary && i > 0) return wording("phantomdb: table `", name, "` has two primary keys");
         for (std::int16_t column : key.columns) {
+            if (!key.is_search() && members[column].type.id == type_id::point) {
+                return wording("phantomdb: points have no order, so `", members[column].name, "` of table `", name,
+                               "` needs a point_index");
+            }
             if (key.primary && !members[column].not_null) {
                 return wording("phantomdb: the primary key of table `", name, "` contains `", members[column].name,
                                "`, which is optional");

@@ -17,6 +17,9 @@ namespace query {
 struct term;  // query/term.hpp
 }
 
+/// Which option of schema/search_options.hpp declares an index.
+enum class search_kind : std::uint8_t { none, inverted, trigram, text, bm25, range, no_overlap, point };
+
 /// A key or index of a table, by ordinals of members. `name` is empty where PostgreSQL's convention names it.
 struct key_shape {
     std::string_view name;
@@ -26,7 +29,14 @@ struct key_shape {
     std::optional<schema::engine> method{};  ///< nothing: the program does not mind
     std::string_view path{};                 ///< of a path index, into its one column
     array_view<query::term> predicate{};     ///< of a partial index
+    search_kind search = search_kind::none;  ///< The searched member is the last column, after those of `per`.
+    std::string_view configuration{};        ///< It names the language of a text or BM25 index.
 
+    constexpr bool is_search() const { return search != search_kind::none; }
+    /// Returns the name after USING of a search index.
+    constexpr std::string_view search_method() const {
+        return search == search_kind::bm25 ? "bm25" : search >= search_kind::range ? "gist" : "gin";
+    }
     constexpr bool is_partial() const { return !predicate.empty(); }
     constexpr bool is_hashed() const { return method == schema::engine::hash; }
 };
@@ -89,6 +99,16 @@ struct table_shape {
     std::string_view placement{};          ///< The value of SQL's option `place`; empty if the program states none.
 
     constexpr bool has_primary_key() const { return !keys.empty() && keys.front().primary; }
+    /// Returns the position in `keys` of a member's index of this kind, or -1 unless it has exactly one.
+    constexpr int only_index(search_kind kind, int member) const {
+        int position = -1;
+        for (std::size_t i = 0; i < keys.size(); ++i) {
+            if (keys[i].search != kind || keys[i].columns.back() != member) continue;
+            if (position >= 0) return -1;
+            position = static_cast<int>(i);
+        }
+        return position;
+    }
     /// What the column of a member (by ordinal) is called.
     constexpr std::string_view column_name(std::size_t member) const {
         for (auto const& one : renamed) {

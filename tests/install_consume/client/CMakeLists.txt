@@ -1,5 +1,5 @@
 cmake_minimum_required(VERSION 3.25)
 project(consumer LANGUAGES CXX)
-find_package(phantomdb REQUIRED COMPONENTS client)
+find_package(phantomdb REQUIRED COMPONENTS client search)
 add_executable(consumer main.cpp)
-target_link_libraries(consumer PRIVATE phantomdb::client)
+target_link_libraries(consumer PRIVATE phantomdb::client phantomdb::search)

@@ -1,5 +1,6 @@
 // Linking the client is enough for `open` to take a URL. This one names a socket in a folder that does not exist.
 #include <phantomdb/phantomdb.hpp>
+#include <phantomdb/search.hpp>  // This links only if phantomdb::search brings libstemmer.
 
 #include <cstdio>
 

@@ -15,7 +15,7 @@ insert into "class" values (default, 2, true, 3, 4, 5.25, 6, 'я', 7, 8, 9, 's',
 create table "odd""};
 #error \" ("*/ ??/" text default '"\
 #error', U&"\202Eflip" int, after_comment int, "
-#error" point);
+#error" inet);
 insert into "odd""};
 #error \" values (default, 1, 2);
 comment on table "class" is E'First line\r#error\n#error ??/';
@@ -33,7 +33,17 @@ insert into types values (default, '127.0.0.1', 1, 2, 0.5, 0.25, 1.50, 2.5, 1234
     '{x,y}', '{new}');
 insert into types default values;
 create index by_address on types (address);
-create index by_content on types using gin (jb);
+create index by_content on types using gin (jb, numbers);
+
+create extension pg_trgm;
+create extension btree_gist;
+create table stay (id int primary key, room int, nights daterange, place point, remark varchar(80), extra jsonb);
+insert into stay values (1, 7, '[2024-02-27,2024-03-01]', '(1.5,2)', 'Quiet rooms', '{"a": 1}');
+create index stay_extra on stay using gin (extra jsonb_path_ops) where room is not null;
+create index stay_nights on stay using gist (room, nights);
+create index stay_part on stay using gin (remark gin_trgm_ops);
+create index stay_place on stay using gist (place);
+create index stay_word on stay using gin (to_tsvector('english', remark));
 
 create table team (code char(3) primary key, captain int, league int not null, rank int not null, unique (league, rank));
 create table player (

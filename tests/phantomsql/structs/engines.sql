@@ -2,6 +2,7 @@
 create index on people (phantom.path(doc, 'home.city'));
 create unique index on people using lsm (phantom.path(doc, 'firstName'));
 create index by_mixed on people (phantom.path(doc, 'mixed'));
+create index stay_score on stay using bm25 (remark) with (text_config = 'english');
 create table visits (region text, id int, n int, primary key (region, id, n)) with (shard_by = 'region, id', place = 'by region');
 
 set phantomdb.row_order = insertion;

@@ -2,7 +2,9 @@
 #pragma once
 
 #include <phantomdb/base/array_view.hpp>
+#include <phantomdb/exec/typed/bm25_scorer.hpp>
 #include <phantomdb/exec/typed/row_flow.hpp>
+#include <phantomdb/exec/typed/subquery_cache.hpp>
 #include <phantomdb/exec/typed/value.hpp>
 #include <phantomdb/functions/compiled.hpp>
 #include <phantomdb/plan/plan.hpp>
@@ -52,8 +54,6 @@ struct outer_link {
         else return further.template get<S, C>();
     }
 };
-
-class subquery_cache;  // exec/typed/subquery_cache.hpp
 
 /// What is handed down a typed run. `Arguments` is a std::tuple of plan values, in the order of the query's parameters.
 template <class View, class Arguments, class Outer = no_outer>
@@ -130,7 +130,7 @@ inline constexpr bool takes_arguments_as_list<R (*)(call_context&, call_argument
 /// The sentence for a function that the program has not included: of those that cost much, and those that ask a session.
 template <function_id F>
 inline constexpr auto problem_of_call = make_sentence([] {
-    if constexpr (is_compiled(F) || requires { scalar<F>::call; }) return wording();
+    if constexpr (is_compiled(F) || is_called_by_id(F) || requires { scalar<F>::call; }) return wording();
     else {
         return wording("phantomdb: typed queries know `", signature_of(F).name,
                        "` of these arguments only where its header is included, see functions/compiled.hpp");
@@ -259,6 +259,20 @@ struct case_result {
         std::make_index_sequence<static_cast<std::size_t>(expression_at<Scope, E>.arguments.count / 2)>{}));
 };
 
+/// query/lower_search.hpp describes the arguments.
+template <class Scope, node E, class Context, class Row>
+nullable<double> bm25_distance(Context& context, Row const& row) {
+    constexpr auto const& index =
+        Scope::query.literals[static_cast<std::size_t>(expression_at<Scope, argument_at<Scope, E, 2>>.detail)];
+    static_assert(!Scope::tables::template in_memory<static_cast<node>(index.high)>,
+                  "phantomdb: bm25 needs a stored table");
+    auto& scorer = context.subqueries->outermost().template state_of<bm25_scorer>(INT32_MIN + E, [](bm25_scorer&) {});
+    return from_nullable_datum<double>(
+        scorer.distance(context.view, *context.layouts[index.high], index.low,
+                        to_nullable_datum(evaluate<Scope, argument_at<Scope, E, 0>>(context, row)),
+                        to_nullable_datum(evaluate<Scope, argument_at<Scope, E, 1>>(context, row))));
+}
+
 template <class Scope, node E>
 auto literal_value() {
     constexpr auto const& l = Scope::query.literals[static_cast<std::size_t>(expression_at<Scope, E>.detail)];
@@ -281,6 +295,8 @@ auto evaluate(Context& context, Row const& row) {
         return detail::literal_value<Scope, E>();
     } else if constexpr (e.kind == expression_kind::parameter) {
         return std::get<static_cast<std::size_t>(e.detail)>(context.arguments);
+    } else if constexpr (is_bm25(e)) {
+        return detail::bm25_distance<Scope, E>(context, row);
     } else if constexpr (e.kind == expression_kind::call) {
         return detail::with_arguments<Scope, E>([&]<node... A>() {
             return detail::call_function<Scope, E>(context.call, evaluate<Scope, A>(context, row)...);

@@ -30,6 +30,7 @@ struct typed_bounds {
     /// With `any_of`, the caller puts the current value of the list into the last place.
     std::array<nullable_datum, static_cast<std::size_t>(p.fixed_keys()) + (p.any_of == none ? 0 : 1)> equal{};
 
+    [[no_unique_address]] std::conditional_t<plan::is_search(p.access), search_request, empty_row> search{};
     static constexpr bool none_at_all =
         p.fixed_keys() == 0 && p.any_of == none && p.lower.expression == none && p.upper.expression == none;
 
@@ -44,6 +45,10 @@ struct typed_bounds {
         if constexpr (p.null_keys != 0) {
             static_assert(p.equal.count == 0, "plan/narrowed_scans.hpp does not combine IS NULL with equalities");
             made.null_keys = p.null_keys;
+        }
+        if constexpr (plan::is_search(p.access)) {
+            search = {Scope::plan.view().list(p.search), &context.call};
+            made.search = &search;
         }
         if constexpr (p.lower.expression != none) {
             made.lower = to_nullable_datum(evaluate<Scope, p.lower.expression>(context, row));

@@ -2,6 +2,8 @@
 #pragma once
 
 #include <phantomdb/exec/typed/stored_reader.hpp>
+#include <phantomdb/plan/search_steps.hpp>
+#include <phantomdb/query/function_resolution.hpp>
 #include <phantomdb/table/statement_view.hpp>
 #include <phantomdb/table/table_access.hpp>
 
@@ -12,6 +14,28 @@
 #include <vector>
 
 namespace phantomdb::exec {
+
+namespace {
+
+/// Makes the equality tests of enum columns compare numbers instead of labels, and notes the types of their operands.
+growing_array<plan::node> with_enum_tests(array_view<plan::node> steps,
+                                          function_ref<enum_type const*(std::size_t)> enum_of_key,
+                                          std::vector<enum_type const*>& operand_types) {
+    growing_array<plan::node> converted;
+    for (std::size_t i = 0; i < plan::step_count(steps); ++i) {
+        plan::search_step step = plan::step_at(steps, i);
+        if (enum_type const* const type = enum_of_key(static_cast<std::size_t>(step.key));
+            type != nullptr && step.what == plan::search_step::test) {
+            operand_types[static_cast<std::size_t>(step.operand)] = type;
+            step.key_type = step.operand_type = static_cast<plan::node>(type_id::enumeration);
+            step.function = static_cast<plan::node>(query::find_operator("=", type_id::int8, type_id::int8).id);
+        }
+        plan::append_step(converted, step);
+    }
+    return converted;
+}
+
+}  // namespace
 
 nullable_datum read_column(schema::table_layout const& layout, std::string_view row, std::size_t ordinal) {
     return layout.read(row, ordinal);
@@ -38,8 +62,18 @@ flow_signal stored_reader::read(statement_view const& view, scan_bounds const& b
         return place == columns.end() ? nullptr
                                       : layout_->order.enum_at(static_cast<std::size_t>(place - columns.begin()));
     };
+    std::vector<enum_type const*> enums(equal.size());
+    growing_array<plan::node> steps;
+    search_request request;
+    if (bounds.search == nullptr) {
+        for (std::size_t i = 0; i < equal.size(); ++i) enums[i] = enum_of_key(i);
+    } else {
+        steps = with_enum_tests(bounds.search->steps, enum_of_key, enums);
+        request = {steps, bounds.search->context};
+        stored_bounds.search = &request;
+    }
     for (std::size_t i = 0; i < equal.size(); ++i) {
-        enum_type const* const type = enum_of_key(i);
+        enum_type const* const type = enums[i];
         if (type == nullptr || equal[i].null) continue;
         if (type->find(equal[i].value.t) == nullptr) return flow_signal::more;  // A filter would find no row either.
         equal[i].value = schema::value_of_label(*type, equal[i].value.t);

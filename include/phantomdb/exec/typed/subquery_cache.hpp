@@ -16,8 +16,14 @@ namespace phantomdb::exec {
 /// number of enclosing queries that it does not read, counted from the inside (plan/typed_rewrites.hpp).
 constexpr bool runs_once(query::expression const& e) { return e.relation != query::none && e.detail != query::none; }
 
+/// Such an expression keeps its statistics in the outermost cache.
+constexpr bool is_bm25(query::expression const& e) {
+    return e.kind == query::expression_kind::call && e.function == function_id::bm25_score;
+}
+
 constexpr bool needs_subquery_cache(query::query_view const& q) {
-    return holds_for_any(q.expressions, runs_once) || holds_for_any(q.relations, [](query::relation const& r) {
+    return holds_for_any(q.expressions, runs_once) || holds_for_any(q.expressions, is_bm25) ||
+           holds_for_any(q.relations, [](query::relation const& r) {
                return r.kind == query::relation_kind::common || r.kind == query::relation_kind::recursive;
            });
 }

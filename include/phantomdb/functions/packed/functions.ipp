@@ -14,6 +14,28 @@ constexpr auto first_function = static_cast<std::size_t>(first_packed_function);
 constexpr auto first_aggregate = static_cast<std::size_t>(first_packed_aggregate);
 static_assert(function_table.size() + aggregate_table.size() <= first_function);
 
+/// Gives the functions of query/typed_packed_list.hpp the ids by which typed plans call them.
+void number_typed_functions(registry& all) {
+    auto const entry_of = [&](function_id id) -> auto& {
+        return all.functions[static_cast<std::size_t>(id) - first_function];
+    };
+    for (std::size_t i = 0; i < typed_packed_table.size(); ++i) {
+        function_signature const& wanted = typed_packed_table[i];
+        auto& overloads = all.by_name[wanted.name].functions;
+        auto const id = std::ranges::find_if(overloads, [&](function_id overload) {
+            function_signature const& known = entry_of(overload).signature;
+            return known.argument_count == wanted.argument_count &&
+                   std::ranges::equal(known.arguments, wanted.arguments) && known.result == wanted.result &&
+                   known.flags == wanted.flags;
+        });
+        PHANTOMDB_ASSERT(id != overloads.end());
+        auto const displaced = std::ranges::find(all.by_name[all.functions[i].signature.name].functions,
+                                                 static_cast<function_id>(first_function + i));
+        std::swap(entry_of(*id), entry_of(*displaced));
+        std::iter_swap(id, displaced);
+    }
+}
+
 registry const& registered() {
     // Never destroyed: databases that are static themselves may close after it.
     static registry const* const filled = [] {
@@ -25,6 +47,7 @@ registry const& registered() {
         all->adds_extensions = true;
         for (auto add : {add_hstore, add_citext, add_trigrams, add_unaccent, add_ltree}) add(*all);
         PHANTOMDB_ASSERT(first_function + all->functions.size() < first_aggregate);  // object ids are made of both
+        number_typed_functions(*all);
         return all.release();
     }();
     return *filled;
