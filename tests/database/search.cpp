@@ -204,6 +204,21 @@ TEST_CASE("GiST indexes find ranges and the nearest points") {
     CHECK(ids(db.run<nearest>("to"_arg = pdb::point(3, 3))) == numbers{3, 1, 4, 2});
 }
 
+TEST_CASE("no_overlap checks old and new rows") {
+    using per_wing = pdb::schema_of<bookings_with<pdb::no_overlap<"once", &booking::during, pdb::per<&booking::side>>>>;
+    using anywhere = pdb::schema_of<bookings_with<pdb::no_overlap<"alone", &booking::during>>>;
+    auto unchecked = empty_database<pdb::schema_of<bookings>>();
+    unchecked.insert(std::vector<booking>{{1, wing::east, {1, 5}, {}}, {2, wing::west, {4, 9}, {}}});
+    CHECK(failure_of([&] { reopened<per_wing>(unchecked, false); }) == pdb::errc::undefined_object);
+    CHECK(failure_of([&] { reopened<anywhere>(unchecked); }) == pdb::errc::exclusion_violation);
+
+    auto db = reopened<per_wing>(reopened<per_wing>(unchecked), false);
+    db.insert(booking{3, wing::east, {5, 7}, {}});
+    db.update(booking{3, wing::east, {5, 8}, {}});
+    CHECK(failure_of([&] { db.insert(booking{4, wing::west, {8, 10}, {}}); }) == pdb::errc::exclusion_violation);
+    CHECK(failure_of([&] { db.update(booking{3, wing::east, {4, 8}, {}}); }) == pdb::errc::exclusion_violation);
+}
+
 constexpr auto of_first_tenant = col<&note::tenant> == 1;
 
 TEST_CASE("a partial search index serves only its rows, and is not a B-tree") {

@@ -164,6 +164,8 @@ private:
         constexpr char const* sql = R"(
             SELECT indrelid, relname, amname, pg_get_indexdef(indexrelid), pg_get_expr(indpred, indrelid),
                 pg_get_indexdef(indexrelid, 1, true), pg_get_expr(indexprs, indrelid),
+                   (SELECT pg_get_constraintdef(x.oid) FROM pg_constraint x
+                    WHERE x.conindid = indexrelid AND x.contype = 'x'),
                    indkey, indisunique, indisprimary, k.oid IS NOT NULL,
                 NOT indimmediate, indisvalid, indoption, indnkeyatts
             FROM pg_index JOIN pg_class c ON c.oid = indexrelid JOIN pg_am m ON m.oid = relam
@@ -176,6 +178,7 @@ private:
                               .predicate = row.text(),
                               .first_key = row.text(),
                               .expressions = row.text(),
+                              .exclusion = row.text(),
                               .columns = row.numbers(),
                               .is_unique = row.flag(),
                               .is_primary = row.flag(),

@@ -27,7 +27,7 @@ struct column_entry {
 
 struct index_entry {
     std::string name, method, definition, predicate;
-    std::string first_key, expressions;  ///< These are SQL text.
+    std::string first_key, expressions, exclusion;  ///< These are SQL text.
     column_numbers columns;
     bool is_unique = false, is_primary = false, is_constraint = false, is_deferrable = false, is_valid = true;
     bool has_default_order = true;

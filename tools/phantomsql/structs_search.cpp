@@ -48,7 +48,8 @@ searched_member member_of_search_index(table_mapping const& table, index_entry c
     if (!table.members.contains(column)) return {};
     phantomdb::type_id const type = table.members.at(column).sql_type;
     if (index.method == "bm25" && is_searchable_text(table, column)) return member_of_bm25_index(index);
-    if (index.method == "gist" && is_range(type)) return {"range_index", column};
+    if (index.method == "gist" && is_range(type))
+        return {phantomdb::detail::is_no_overlap(index.exclusion) ? "no_overlap" : "range_index", column};
     if (index.method == "gist" && type == phantomdb::type_id::point) return {"point_index", column};
     if (index.method != "gin") return {};
     if (is_array(type) || type == phantomdb::type_id::jsonb) return {"inverted_index", column};

@@ -18,6 +18,7 @@ inline bool has_search_keys(stored_index const& index, table_shape const& shape,
     }
     if (index.columns != column_list(shape, key.columns) || !index.expression.empty()) return false;
     if (key.search == search_kind::trigram) return index.definition.find("gin_trgm_ops)") != std::string::npos;
+    if (key.search == search_kind::no_overlap) return phantomdb::detail::is_no_overlap(index.exclusion);
     if (key.search != search_kind::bm25) return true;
     auto const has_configuration = [&](std::string const& prefix) {
         return (index.options + ";").find("text_config=" + prefix + std::string(key.configuration) + ";") !=
@@ -29,6 +30,13 @@ inline bool has_search_keys(stored_index const& index, table_shape const& shape,
 /// Returns the statement without its WHERE. `class_prefix` qualifies the operator class of trigrams.
 inline std::string search_index_ddl(table_shape const& shape, key_shape const& key, std::string const& class_prefix) {
     std::string searched = identifier(shape.column_name(static_cast<std::size_t>(key.columns.back())));
+    if (key.search == search_kind::no_overlap) {
+        std::string equalities;
+        for (std::size_t i = 0; i + 1 < key.columns.size(); ++i)
+            equalities += column_list(shape, key.columns.subspan(i, 1)) + " with =, ";
+        return "alter table " + identifier(shape.name) + " add constraint " + identifier(key.name) +
+               " exclude using gist (" + equalities + searched + " with &&)";
+    }
     std::string const configuration = sql::quote_text(key.configuration);
     if (key.search == search_kind::text) searched = "to_tsvector(" + configuration + ", " + searched + ")";
     if (key.search == search_kind::trigram) searched += " " + class_prefix + "gin_trgm_ops";

@@ -16,6 +16,7 @@ struct stored_index {
     std::string name, method, columns, expression, predicate;
     bool unique = false, primary = false;
     std::string definition, options;  ///< These are its CREATE INDEX and its storage parameters, separated by `;`.
+    std::string exclusion;            ///< It is the definition of its exclusion constraint, if it has one.
 
     bool is_ordinary() const { return method == "btree" || method == "hash" || method == "lsm" || method == "hybrid"; }
 };

@@ -365,6 +365,10 @@ private:
         if (position >= 0 && is_built(table.indexes[static_cast<std::size_t>(position)])) return false;
         schema::index_descriptor declared = describe_search_index(table, shape, key, columns);
         declared.id = stored_.new_id(transaction_, 1);
+        if (position < 0 && declared.constraint && is_constraint(table, declared.name)) {
+            throw error(errc::duplicate_object,
+                        "constraint \"" + declared.name + "\" for relation \"" + table.name + "\" already exists");
+        }
         if (position < 0) return append_index(table, std::move(declared), has_rows), true;
 
         schema::index_descriptor& index = table.indexes[static_cast<std::size_t>(position)];
@@ -500,6 +504,10 @@ private:
                 else writer.add_index_entry(*layout, position, key, row);
             });
             if (builder) builder->finish(put);
+            if (!builder || !layout->table->indexes[position].is_exclusion()) continue;
+            each_row(wanted.first, [&](auto const&, std::string_view key, schema::row_reference row) {
+                writer.validate_exclusion(*layout, position, {key, row});
+            });
         }
         for (auto const& wanted : checked_) {
             each_row(wanted.first, [&](auto const& layout, std::string_view, schema::row_reference row) {

@@ -23,4 +23,7 @@ int find_search_index(schema::table_descriptor const& table, table_shape const& 
 /// Whether SQL text is `to_tsvector` of this configuration and column, as a user or a server writes it.
 bool is_text_key(std::string_view expression, std::string_view configuration, std::string_view column);
 
+/// Whether the result of `pg_get_constraintdef` compares the last of its keys with `&&`, and the others with `=`.
+bool is_no_overlap(std::string_view definition);
+
 }  // namespace phantomdb::detail

@@ -69,6 +69,11 @@ schema::index_descriptor describe_search_index(schema::table_descriptor const& t
     if (key.search == search_kind::trigram) index.keys.back().operator_class = "gin_trgm_ops";
     if (key.search == search_kind::text)
         index.keys.back() = text_search_key(table, index.keys.back().column, key.configuration);
+    if (key.search == search_kind::no_overlap) {
+        index.constraint = true;
+        index.exclusion_operators.assign(index.keys.size(), "=");
+        index.exclusion_operators.back() = "&&";
+    }
     if (key.search == search_kind::bm25) {
         index.text_configuration = key.configuration;
         index.options.push_back("text_config=" + index.text_configuration);
@@ -111,6 +116,8 @@ int find_search_index(schema::table_descriptor const& table, table_shape const& 
         if (index.predicate.empty() != wanted.predicate.empty() ||
             !is_same_code(index.predicate_code, wanted.predicate_code))
             continue;
+        if (wanted.is_exclusion() && (index.exclusion_operators != wanted.exclusion_operators || index.deferrable))
+            continue;
         // The SQL of `bm25` names its index.
         if (key.search == search_kind::bm25 &&
             (index.name != key.name || index.text_configuration != key.configuration))
@@ -132,6 +139,14 @@ bool is_text_key(std::string_view expression, std::string_view configuration, st
         return false;
     bool const is_cast = take("(");
     return take(sql::quote_name(column)) && take(is_cast ? ")::text)" : ")") && expression.empty();
+}
+
+bool is_no_overlap(std::string_view definition) {
+    for (bool is_quoted = false; !definition.empty(); definition.remove_prefix(1)) {
+        if (definition[0] == '"') is_quoted = !is_quoted;
+        if (!is_quoted && definition.starts_with(" WITH ") && !definition.starts_with(" WITH =,")) break;
+    }
+    return definition.starts_with(" WITH &&)");
 }
 
 }  // namespace phantomdb::detail

@@ -41,6 +41,7 @@ create table stay (id int primary key, room int, nights daterange, place point, 
 insert into stay values (1, 7, '[2024-02-27,2024-03-01]', '(1.5,2)', 'Quiet rooms', '{"a": 1}');
 create index stay_extra on stay using gin (extra jsonb_path_ops) where room is not null;
 create index stay_nights on stay using gist (room, nights);
+alter table stay add constraint stay_once exclude using gist (id with =, nights with &&);
 create index stay_part on stay using gin (remark gin_trgm_ops);
 create index stay_place on stay using gist (place);
 create index stay_word on stay using gin (to_tsvector('english', remark));
