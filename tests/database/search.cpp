@@ -219,6 +219,23 @@ TEST_CASE("no_overlap checks old and new rows") {
     CHECK(failure_of([&] { db.update(booking{3, wing::east, {4, 8}, {}}); }) == pdb::errc::exclusion_violation);
 }
 
+TEST_CASE("included members are read from the index") {
+    using covered = notes_with<pdb::including<pdb::index<"by_tenant", &note::tenant>, &note::body>>;
+    using wider = notes_with<pdb::including<pdb::index<"by_tenant", &note::tenant>, &note::tags>>;
+    static constexpr auto whole = from<covered> | where(col<&note::tenant> == 1) | order_by(col<&note::id>);
+    static constexpr auto texts = whole | select(col<&note::id>, body);
+
+    auto db = reopened<pdb::schema_of<covered>>(filled_notes<covered>(), false);
+    db.update(note{4, 1, "Changed", {3}, {}});
+    auto const rows = db.run<texts>();
+    REQUIRE(ids(rows) == numbers{1, 3, 4});
+    CHECK((std::get<1>(rows[0]) == "Slow ships in the harbour" && !std::get<1>(rows[1]) &&
+           std::get<1>(rows[2]) == "Changed"));
+    CHECK(db.run<whole>()[0].tags == numbers{1, 2});
+    if (db.untyped().remote() == nullptr) CHECK_THAT(db.explain<texts>(), pdb::test::contains("index only"));
+    CHECK(failure_of([&] { reopened<pdb::schema_of<wider>>(db, false); }) == pdb::errc::undefined_object);
+}
+
 constexpr auto of_first_tenant = col<&note::tenant> == 1;
 
 TEST_CASE("a partial search index serves only its rows, and is not a B-tree") {

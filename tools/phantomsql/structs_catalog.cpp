@@ -186,7 +186,8 @@ private:
                               .is_deferrable = row.flag(),
                               .is_valid = row.flag()};
             index.has_default_order = std::ranges::all_of(row.numbers(), [](int option) { return option == 0; });
-            index.columns.resize(static_cast<std::size_t>(row.number()));  // This drops the columns of INCLUDE.
+            index.included.assign(index.columns.begin() + row.number(), index.columns.end());
+            index.columns.resize(index.columns.size() - index.included.size());
             table.indexes.push_back(std::move(index));
         });
     }

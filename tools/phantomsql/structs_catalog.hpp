@@ -31,6 +31,7 @@ struct index_entry {
     column_numbers columns;
     bool is_unique = false, is_primary = false, is_constraint = false, is_deferrable = false, is_valid = true;
     bool has_default_order = true;
+    column_numbers included{};
 };
 
 struct foreign_key_entry {

@@ -70,7 +70,9 @@ std::string index_option(table_mapping const& table, index_entry const& index) {
     char const* const kind = index.method == "hash" ? "pdb::hash_index<"
                              : index.is_unique      ? "pdb::unique_index<"
                                                     : "pdb::index<";
-    return kind + cpp_literal(index.name) + ", " + pointers + ">";
+    std::string option = kind + cpp_literal(index.name) + ", " + pointers + ">";
+    if (index.included.empty() || !has_members_for(table, index.included)) return option;
+    return "pdb::including<" + option + ", " + member_pointers(table, index.included) + ">";
 }
 
 /// The shard key is a prefix of the primary key, so only its length is needed.

@@ -237,7 +237,11 @@ private:
                                  sql::quote_text(key.path);
         std::string name = key.name.empty() ? "" : identifier(key.name);
         for (stored_index const& index : stored.of(shape).indexes) {
-            if (!index.is_ordinary()) continue;
+            auto const is_included = [&](std::int16_t member) {
+                return (", " + index.included + ",").find(", " + column_list(shape, {member}) + ",") !=
+                       std::string::npos;
+            };
+            if (!index.is_ordinary() || !std::ranges::all_of(key.included, is_included)) continue;
             bool const has_columns = key.path.empty()
                                          ? index.columns == columns && index.expression.empty()
                                          : index.expression == path + ")" || index.expression == path + "::text)";
@@ -267,6 +271,7 @@ private:
             return alter(shape, "add unique (" + columns + ")");
         add((key.unique ? "create unique index " : "create index ") + name + " on " + identifier(shape.name) +
             using_clause(key.method) + " (" + (key.path.empty() ? columns : path + ")") + ")" +
+            (key.included.empty() ? "" : " include (" + column_list(shape, key.included) + ")") +
             (predicate.empty() ? "" : " where " + predicate));
     }
 

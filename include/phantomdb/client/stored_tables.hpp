@@ -17,6 +17,7 @@ struct stored_index {
     bool unique = false, primary = false;
     std::string definition, options;  ///< These are its CREATE INDEX and its storage parameters, separated by `;`.
     std::string exclusion;            ///< It is the definition of its exclusion constraint, if it has one.
+    std::string included;
 
     bool is_ordinary() const { return method == "btree" || method == "hash" || method == "lsm" || method == "hybrid"; }
 };

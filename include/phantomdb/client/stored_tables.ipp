@@ -115,14 +115,15 @@ private:
         for (sql_row const row : about_tables(
                  "c.relname, m.amname, (string_to_array(i.indkey::text, ' ')::int[])[1:i.indnkeyatts], "
                  "pg_get_expr(i.indexprs, t.oid), pg_get_expr(i.indpred, t.oid), i.indisunique, i.indisprimary, "
-                 "pg_get_indexdef(c.oid), array_to_string(c.reloptions, ';'), pg_get_constraintdef(x.oid)",
+                 "pg_get_indexdef(c.oid), array_to_string(c.reloptions, ';'), pg_get_constraintdef(x.oid), "
+                 "(string_to_array(i.indkey::text, ' ')::int[])[i.indnkeyatts + 1:]",
                  "join pg_index i on i.indrelid = t.oid and i.indisvalid and i.indimmediate and "
                  "trim(i.indoption::text, '0 ') = '' "
                  "join pg_class c on c.oid = i.indexrelid join pg_am m on m.oid = c.relam "
                  "left join pg_constraint x on x.conindid = c.oid and x.contype = 'x'")) {
             table_of(row).indexes.push_back({row[1].text(), row[2].text(), columns_named(row[0], row[3]), row[4].text(),
                                              row[5].text(), row[6].as<bool>(), row[7].as<bool>(), row[8].text(),
-                                             row[9].text(), row[10].text()});
+                                             row[9].text(), row[10].text(), columns_named(row[0], row[11])});
         }
     }
 

@@ -72,6 +72,7 @@ private:
         }
         if (plan::enters_arrays(node.access))
             out_ += " (" + std::string(table.keys[static_cast<std::size_t>(node.index)].path) + ")";
+        if (node.is_index_only) out_ += ", index only";
         if (node.any_of != query::none) out_ += ", for each of several values";
         if (node.reverse) out_ += ", backwards";
     }

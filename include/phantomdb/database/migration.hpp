@@ -14,6 +14,7 @@
 #include <phantomdb/instance/cluster_node.hpp>
 #include <phantomdb/instance/data_directory.hpp>
 #include <phantomdb/instance/feed_rules.hpp>
+#include <phantomdb/schema/entry_value.hpp>
 #include <phantomdb/schema/relation_name.hpp>
 #include <phantomdb/table/constraints/table_rules.hpp>
 #include <phantomdb/table/definition_locks.hpp>
@@ -153,7 +154,8 @@ private:
         for (std::size_t i = 0; at < 0 && i < table.indexes.size(); ++i) {
             auto const& other = table.indexes[i];
             bool same = !key.name.empty() && other.name == key.name && other.is_plain() && !key.is_partial() &&
-                        other.unique == key.unique && other.keys.size() == key.columns.size();
+                        other.unique == key.unique && other.keys.size() == key.columns.size() &&
+                        has_included(other, key, columns);
             for (std::size_t k = 0; same && k < key.columns.size(); ++k) {
                 same = other.keys[k].column == columns[static_cast<std::size_t>(key.columns[k])] &&
                        !other.keys[k].descending && !other.keys[k].nulls_first;
@@ -168,6 +170,7 @@ private:
         require_leave(shape, "index \"" + index.name + "\"", index.method, wanted, "");
         index.method = wanted;
         if (was_hashed || key.is_hashed()) {  // the entries have other keys
+            index.stored_columns.clear();
             emptied_.push_back(index.id);
             filled_.push_back({table.id, index.id});
         } else {
@@ -343,6 +346,9 @@ private:
                 index.predicate_code = std::move(predicate.code);
             }
             if (!key.path.empty()) make_path_index(table, {ordinals[0], key.path}, index);
+            for (std::int16_t const member : key.included)
+                index.included.push_back(columns[static_cast<std::size_t>(member)]);
+            if (!key.included.empty()) index.stored_columns = schema::columns_to_store(table, index);
             append_index(table, std::move(index), has_rows);
             changed = true;
         }

@@ -7,6 +7,7 @@
 /// The planner is the one SQL has; database/typed_planner.hpp says how it is used at build time.
 #pragma once
 
+#include <phantomdb/database/index_only_scans.hpp>
 #include <phantomdb/database/table_walks.hpp>
 #include <phantomdb/database/typed_planner.hpp>
 #include <phantomdb/plan/narrowed_scans.hpp>
@@ -33,6 +34,7 @@ constexpr planned_query plan_query(auto const& lowered) {
     planned_query result = plan_complex_query(lowered.view(), facts, lowered.tables, HasKeys && lowered.is_basic,
                                               lowered.skipped_rewrites);
     result.plan = plan::narrow_full_scans(result.ir.view(), facts.tables, std::move(result.plan));
+    result.plan = with_index_only_scans(result.ir.view(), lowered.tables, std::move(result.plan));
     return result;
 }
 
@@ -44,8 +46,9 @@ struct simple_planning {
         if constexpr (!HasKeys)
             return plan::make_plan(lowered.view(), growing_array<plan::table_facts>(lowered.tables.size()));
         typed_facts facts(lowered.tables);
-        return plan::narrow_full_scans(lowered.view(), facts.tables,
-                                       plan_simple_query(lowered.view(), facts, lowered.tables));
+        query::query_view const q = lowered.view();
+        return with_index_only_scans(
+            q, lowered.tables, plan::narrow_full_scans(q, facts.tables, plan_simple_query(q, facts, lowered.tables)));
     }
 };
 

@@ -212,6 +212,24 @@ struct kept_by {
     static constexpr wording problem_in(table_shape const& table) { return detail::problem_of_option<Key>(table); }
 };
 
+/// Option of a table: an `index` or a `unique_index` whose entries also hold these members, as with SQL's INCLUDE.
+template <class Index, auto... Members>
+struct including {
+    static_assert(!Index::shape.name.empty() && !Index::shape.is_search(),
+                  "phantomdb: including takes an index or a unique_index");
+    template <class... Owners>
+    static type_list<Owners..., owner_of<Members>...> with_owners(type_list<Owners...>);
+    using owners = decltype(with_owners(typename Index::owners{}));
+    static constexpr key_shape extended(key_shape key, array_view<std::int16_t> members) {
+        return key.included = members, key;
+    }
+    static constexpr key_shape shape = extended(Index::shape, detail::ordinals<Members...>);
+    template <class Record>
+    static constexpr key_shape shape_in =
+        extended(Index::template shape_in<Record>, detail::ordinals_in<Record, Members...>);
+    static constexpr wording problem_in(table_shape const& table) { return detail::problem_of_option<Index>(table); }
+};
+
 /// Option of a table: an index that finds rows by the value of one column, in one step, and in no order.
 template <fixed_string Name, auto... Members>
 struct hash_index : kept_by<engine::hash, index<Name, Members...>> {};

@@ -27,7 +27,7 @@ constexpr wording wrong_engine(table_shape const& table, key_shape const& key) {
         return wording("phantomdb: a unique key of table `", table.name,
                        "` cannot be kept by engine `hash`, which keeps nothing unique");
     }
-    if (key.columns.size() > 1) {
+    if (key.columns.size() + key.included.size() > 1) {
         return wording("phantomdb: hash index `", key.name, "` of table `", table.name, "` has more than one column");
     }
     return {};
@@ -70,6 +70,7 @@ constexpr wording problem_of_table(table_shape const& table, bool owns_all_membe
     for (std::size_t i = 0; i < table.keys.size(); ++i) {
         auto const& key = table.keys[i];
         if (auto wrong = wrong_key(table, key.columns); !wrong.empty()) return wrong;
+        if (auto wrong = wrong_key(table, key.included); !wrong.empty()) return wrong;
         if (auto wrong = wrong_engine(table, key); !wrong.empty()) return wrong;
         if (key.columns.empty()) return wording("phantomdb: a key of table `", name, "` has no columns");
         if (key.primary && i > 0) return wording("phantomdb: table `", name, "` has two primary keys");

@@ -31,6 +31,7 @@ struct key_shape {
     array_view<query::term> predicate{};     ///< of a partial index
     search_kind search = search_kind::none;  ///< The searched member is the last column, after those of `per`.
     std::string_view configuration{};        ///< It names the language of a text or BM25 index.
+    array_view<std::int16_t> included{};     ///< These are the members of INCLUDE.
 
     constexpr bool is_search() const { return search != search_kind::none; }
     /// Returns the name after USING of a search index.

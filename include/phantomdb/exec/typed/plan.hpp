@@ -94,6 +94,14 @@ struct typed_bound {
     }
 };
 
+template <class Scope, node N>
+[[gnu::always_inline]] inline typename Scope::tables::reader make_reader(schema::table_layout const& layout) {
+    constexpr auto const& p = plan_at<Scope, N>;
+    if constexpr (p.is_index_only && can_narrow<Scope, N>)
+        return {layout, p.access, p.index, p.reverse, Scope::plan.view().list(p.read_columns)};
+    else return {layout, p.access, p.index, p.reverse};
+}
+
 /// A table scan without its filter.
 template <class Scope, node N, class Context>
 auto make_source(Context& context) {
@@ -106,8 +114,8 @@ auto make_source(Context& context) {
         using reader = typename Scope::tables::reader;
         using scan = table_scan<reader, scan_start<Scope, N>, stored_rows<Scope, r.source>>;
         schema::table_layout const& layout = *context.layouts[static_cast<std::size_t>(r.table)];
-        if constexpr (p.any_of == none) return scan{reader(layout, p.access, p.index, p.reverse), {}, {}};
-        else return scan_for_each_key<Scope, N, scan>{{reader(layout, p.access, p.index, p.reverse), {}, {}}};
+        if constexpr (p.any_of == none) return scan{make_reader<Scope, N>(layout), {}, {}};
+        else return scan_for_each_key<Scope, N, scan>{{make_reader<Scope, N>(layout), {}, {}}};
     }
 }
 
@@ -187,7 +195,7 @@ auto make_operator(Context& context) {
                                   typed_conditions<Scope, inner.filter, p.filter>>;
         return lookup_join<left, lookup, pairs>{
             make_operator<Scope, p.left>(context),
-            lookup{{*context.layouts[static_cast<std::size_t>(r.table)], inner.access, inner.index, inner.reverse}, {}},
+            lookup{make_reader<Scope, p.right>(*context.layouts[static_cast<std::size_t>(r.table)]), {}},
             {}};
     } else if constexpr (p.kind == operator_kind::hash_join || p.kind == operator_kind::loop_join) {
         return make_join<Scope, N>(context);

@@ -33,6 +33,9 @@ public:
     using row_sink = function_ref<flow_signal(storage::entry_run const&)>;
 
     stored_reader(schema::table_layout const& layout, plan::access access, int index, bool reverse);
+    /// Only these members of the rows are valid. They come from the entries, if the stored index holds them exactly.
+    stored_reader(schema::table_layout const& layout, plan::access access, int index, bool reverse,
+                  array_view<plan::node> members);
     stored_reader(stored_reader&&) noexcept;
     ~stored_reader();
 

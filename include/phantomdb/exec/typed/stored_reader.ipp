@@ -43,6 +43,22 @@ nullable_datum read_column(schema::table_layout const& layout, std::string_view 
 
 stored_reader::stored_reader(schema::table_layout const& layout, plan::access access, int index, bool reverse)
     : layout_(&layout), access_(access), reverse_(reverse), index_(index) {}
+
+stored_reader::stored_reader(schema::table_layout const& layout, plan::access access, int index, bool reverse,
+                             array_view<plan::node> members)
+    : stored_reader(layout, access, index, reverse) {
+    std::vector<std::int16_t> const covered =
+        schema::covered_columns(layout, layout.indexes[static_cast<std::size_t>(index)]);
+    std::vector<std::int32_t> columns(members.begin(), members.end());
+    for (std::int32_t& column : columns) {
+        if (!layout.order.columns.empty()) column = layout.order.columns[static_cast<std::size_t>(column)];
+        if (std::ranges::count(covered, column) == 0) return;
+    }
+    std::ranges::sort(columns);
+    reader_ = std::make_unique<table_reader>(layout, access, index, reverse);
+    reader_->read_from_entries(columns);
+}
+
 stored_reader::stored_reader(stored_reader&&) noexcept = default;
 stored_reader::~stored_reader() = default;
 
