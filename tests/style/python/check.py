@@ -1,4 +1,4 @@
-"""Runs ruff over the project's Python, and mypy over tests/packaging, tests/support and all that is not a test.
+"""Runs ruff over the project's Python, and mypy over the folders of TYPED_TESTS and all that is not a test.
 
 The SDKs have their own checks. Ends with 77 where the two cannot be installed.
 
@@ -32,7 +32,7 @@ OLDER = {
 }
 # These are older than the type check, and only ruff reads them.
 UNTYPED = {"deploy/conan/conanfile.py", "deploy/conan/test_package/conanfile.py"}
-TYPED_TESTS = ("tests/packaging/", "tests/support/")
+TYPED_TESTS = ("tests/applications/", "tests/packaging/", "tests/support/")
 FOLDERS = ("benchmarks", "cmake", "deploy", "docs", "examples", "tests", "tools")
 
 

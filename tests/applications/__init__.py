@@ -1,0 +1,1 @@
+"""Real applications that are installed as they come and run on a private database server. See run.py."""
