@@ -70,7 +70,6 @@
 #include <phantomdb/functions/packed/ranges.ipp>
 #include <phantomdb/functions/packed/row_version.ipp>
 #include <phantomdb/functions/packed/shapes.ipp>
-#include <phantomdb/functions/packed/text_search.ipp>
 #include <phantomdb/functions/packed/trigrams.ipp>
 #include <phantomdb/functions/records.ipp>
 #include <phantomdb/functions/regex/alphabet.ipp>
@@ -168,6 +167,7 @@
 #include <phantomdb/table/postings/segment_reader.ipp>
 #include <phantomdb/table/published_catalog.ipp>
 #include <phantomdb/table/row_program.ipp>
+#include <phantomdb/table/search/bm25.ipp>
 #include <phantomdb/table/search/inverted_scan.ipp>
 #include <phantomdb/table/search/nearest_scan.ipp>
 #include <phantomdb/table/search/search_index.ipp>

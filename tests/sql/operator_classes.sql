@@ -1,5 +1,5 @@
 create view classes as select amname, opcname, opcdefault from pg_opclass c join pg_am a on a.oid = opcmethod
-    where amname in ('gin', 'gist', 'spgist') and opcname not in ('poly_ops', 'tsquery_ops', 'tsvector_ops');
+    where amname in ('gin', 'gist', 'spgist') and opcname not in ('poly_ops', 'tsquery_ops');
 select * from classes order by 1, 2;
 create extension btree_gin;
 create extension btree_gist;

@@ -169,7 +169,9 @@ struct index_descriptor {
 
     /// Older versions refuse version 3, so they cannot write rows without maintaining the index.
     unsigned archive_version() const {
-        return is_search() || is_exclusion() || calls_routines() || !stemmer_version.empty() || !stored_columns.empty() ? 3 : 2;
+        return is_search() || is_exclusion() || calls_routines() || !stemmer_version.empty() || !stored_columns.empty()
+                   ? 3
+                   : 2;
     }
 
     std::optional<std::string_view> option(std::string_view wanted) const {

@@ -14,8 +14,8 @@
 #include <phantomdb/value/packed/network.hpp>
 #include <phantomdb/value/packed/point.hpp>
 #include <phantomdb/value/packed/range_forms.hpp>
-#include <phantomdb/value/packed/tsquery_forms.hpp>
 #include <phantomdb/value/packed/shape_forms.hpp>
+#include <phantomdb/value/packed/tsquery_forms.hpp>
 #include <phantomdb/value/packed/tsvector.hpp>
 #include <phantomdb/value/packed/zoned_time.hpp>
 

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <phantomdb/exec/vector/array_expression.hpp>
+#include <phantomdb/exec/vector/bm25_expression.hpp>
 #include <phantomdb/exec/vector/case_subject.hpp>
 #include <phantomdb/exec/vector/plan_compiler.hpp>
 #include <phantomdb/exec/vector/subquery_expression.hpp>
@@ -10,6 +11,19 @@
 namespace phantomdb::exec {
 
 namespace {
+
+/// Returns the BM25 index whose ID is the literal `id`.
+schema::index_descriptor const& scoring_index(std::span<table_binding const> tables, query::query_view const& q,
+                                              node id) {
+    std::int64_t const wanted = query::datum_of(q, q.literals[q.expressions[id].detail]).i;
+    for (table_binding const& table : tables) {
+        if (!table.layout) continue;
+        for (schema::index_descriptor const& index : table.layout->table->indexes) {
+            if (index.id == wanted) return index;
+        }
+    }
+    throw error(errc::feature_not_supported, "the operator <@> is not supported here");
+}
 
 /// Calls `visit` once for each relation at and below `root`, those of subqueries in expressions included.
 template <class Visit>
@@ -143,6 +157,10 @@ any_expression plan_compiler::expression(node number, output_layout const& in) {
             return std::make_unique<slot_expression>(slot_expression::where::parameters,
                                                      static_cast<std::size_t>(e.detail), e.type);
         case kind::call:
+            if (e.function == function_id::bm25_score) {
+                return std::make_unique<bm25_expression>(scoring_index(tables_, q_, arguments[2]),
+                                                         row_of(arguments.first(2), in));
+            }
             return std::make_unique<call_expression>(kernel_of(e.function), expressions(arguments, in), e.type,
                                                      deciding_arguments(e),
                                                      signature_of(e.function).changes() != volatility::volatile_);

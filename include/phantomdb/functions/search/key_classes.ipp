@@ -2,6 +2,7 @@
 #pragma once
 
 #include <phantomdb/functions/search/class_functions.hpp>
+#include <phantomdb/functions/search/lexeme_keys.hpp>
 #include <phantomdb/value/compare.hpp>
 
 namespace phantomdb::search {
@@ -43,6 +44,7 @@ constexpr key_family jsonb_path_family{key_storage::postings, jsonb_family.opera
 constexpr key_family hstore_family{key_storage::postings, "@> ? ?| ?&", document_keys, document_query};
 constexpr key_family trigram_family{key_storage::postings, "~~ ~~* ~ ~* = ^@ % %> %>> <-> <->> <->>>", trigram_keys,
                                     trigram_query};
+constexpr key_family lexeme_family{key_storage::postings, "@@ @@@", lexeme_keys, lexeme_query};
 constexpr key_family ltree_array_family{key_storage::postings, "@> <@ ~ ? @", ltree_array_keys, ltree_query};
 constexpr key_family ltree_family{key_storage::entries, "@> <@ ~ ? @ = < <= > >=", verbatim_keys, ltree_query};
 constexpr key_family range_family{key_storage::entries, "&& @> <@ = -|- << >> &< &>", range_keys, range_query};
@@ -71,6 +73,8 @@ constexpr key_class key_class_table[] = {
     hstore_family.as_default("gist", "gist_hstore_ops", is_type<type_id::hstore>, "hstore"),
     trigram_family.named("gin", "gin_trgm_ops", is_text_column, "pg_trgm"),
     trigram_family.named("gist", "gist_trgm_ops", is_text_column, "pg_trgm"),
+    lexeme_family.as_default("gin", "tsvector_ops", is_type<type_id::tsvector>),
+    lexeme_family.as_default("gist", "tsvector_ops", is_type<type_id::tsvector>),
     ltree_family.as_default("gist", "gist_ltree_ops", is_type<type_id::ltree>, "ltree"),
     ltree_array_family.as_default("gist", "gist__ltree_ops", is_type<array_of(type_id::ltree)>, "ltree"),
     range_family.as_default("gist", "range_ops", is_range),

@@ -71,7 +71,8 @@ private:
     void refresh_table(schema::table_descriptor const& table) {
         std::vector<std::size_t> indexes;
         for (std::size_t i = 0; i < table.indexes.size(); ++i) {
-            if (has_outdated(table.indexes[i].keys) || may_be_outdated(table.indexes[i].predicate_code))
+            if (has_outdated(table.indexes[i].keys) || may_be_outdated(table.indexes[i].predicate_code) ||
+                outdated_.contains(table.indexes[i].text_configuration))
                 indexes.push_back(i);
         }
         if (indexes.empty() && !has_outdated(table.columns) && !has_outdated(table.checks)) return;

@@ -11,6 +11,7 @@
 #include <phantomdb/sql/documents/shapes.hpp>
 #include <phantomdb/sql/estimation/join_sampler.hpp>
 #include <phantomdb/sql/estimation/table_estimator.hpp>
+#include <phantomdb/sql/index/bm25_binding.hpp>
 #include <phantomdb/sql/index/planning.hpp>
 #include <phantomdb/sql/session/compiled_query.hpp>
 #include <phantomdb/sql/session/core.hpp>
@@ -266,6 +267,7 @@ std::shared_ptr<compiled_query const> compile_anew(session_core& session, prepar
     made->settings_version = session.settings.binding_version();
     made->statistics_version = session.shared.statistics.version(session.shared.shard->changes());
     made->bound = sql::bind(prepared.node(), prepared.text(), context);
+    bm25_binder(made->bound).run();
     made->bound.catalog_version = session.catalog().version();
     if (session.routines.innermost != nullptr &&
         std::ranges::count(made->bound.columns, 0, &result_column::table_column) > 0) {
@@ -308,6 +310,7 @@ std::shared_ptr<compiled_query const> compile_for_values(session_core& session, 
     context.parameters = model.bound.parameters;
     context.values = context.parameter_values = parameters;
     query->bound = sql::bind(prepared.node(), prepared.text(), context);
+    bm25_binder(query->bound).run();
     add_plan(session, *query, parameters);
     return query;
 }

@@ -3,8 +3,9 @@
 /// The share of conjuncts is the first of these that applies:
 /// 1. They bound the leading columns of an index: the store counts the entries.
 /// 2. They are one list or one range of a column: its common values and its histogram.
-/// 3. They hold for some rows of the sample: the share of those.
-/// 4. The product of their single shares, but at most half a row of the sample.
+/// 3. A GIN or GiST index serves those that are not such lists or ranges: it counts its candidates.
+/// 4. They hold for some rows of the sample: the share of those.
+/// 5. The product of their single shares, but at most half a row of the sample.
 /// No share is less than one row of the table.
 #pragma once
 

@@ -1,4 +1,5 @@
 #include <phantomdb/plan/expression_facts.hpp>
+#include <phantomdb/sql/estimation/search_estimates.hpp>
 #include <phantomdb/sql/estimation/table_estimator.hpp>
 #include <phantomdb/sql/session/core.hpp>
 #include <phantomdb/value/compare.hpp>
@@ -243,6 +244,8 @@ double table_estimator::estimate(query::query_view const& q, query::node source,
             return bounded(std::max(*count / rows_, least));
     }
     if (smallest * rows_ <= 1 && !conditions.empty()) return bounded(0);
+    if (auto const count = count_in_search_index(planning_, layout_, *view_, q, source, others))
+        return bounded(product * *count / rows_);
     auto const trial = planning_.evaluator.hits(q, source, conjuncts, columns, layout_, sample_->kept);
     if (trial && trial->hits > 0) return bounded(trial->hits / trial->tried);
     if (conjuncts.size() == 1) return trial ? bounded(0.5 / trial->tried) : 0;

@@ -6,6 +6,7 @@
 #include <phantomdb/functions/call_context.hpp>
 #include <phantomdb/functions/collation_library.hpp>
 #include <phantomdb/functions/system_services.hpp>
+#include <phantomdb/functions/text_search/analyzer.hpp>
 #include <phantomdb/table/index/index_method.hpp>
 #include <phantomdb/table/row_program.hpp>
 #include <phantomdb/value/format_settings.hpp>
@@ -155,18 +156,32 @@ void index_rows::each_entry(schema::table_layout const& layout, schema::table_la
     visit(key_, row);
 }
 
+namespace {
+
+bool has_current_stems(schema::index_descriptor const& index) {
+    return index.stemmer_version.empty() || index.stemmer_version == text_search::stemmer_fingerprint();
+}
+
+}  // namespace
+
 bool has_current_keys(schema::index_descriptor const& index) {
-    return std::ranges::all_of(index.keys, [](schema::index_key const& key) {
-        return !key.has_sort_key() ||
-               (linked_collations != nullptr && collations().version(key.collation.locale) == key.sort_version);
-    });
+    return has_current_stems(index) && std::ranges::all_of(index.keys, [](schema::index_key const& key) {
+               return !key.has_sort_key() ||
+                      (linked_collations != nullptr && collations().version(key.collation.locale) == key.sort_version);
+           });
 }
 
 void require_current_keys(schema::index_descriptor const& index) {
     if (has_current_keys(index)) return;
-    collations();
-    throw error(errc::object_not_in_prerequisite_state,
-                "index \"" + index.name + "\" was built with another version of ICU")
+    if (has_current_stems(index)) {
+        collations();
+    } else if (text_search::stemmer_fingerprint().empty()) {
+        throw error(errc::feature_not_supported, "index \"" + index.name + "\" needs libstemmer")
+            .with_hint("Include <phantomdb/search.hpp> and link phantomdb::search.");
+    }
+    throw error(errc::object_not_in_prerequisite_state, "index \"" + index.name +
+                                                            "\" was built with another version of " +
+                                                            (has_current_stems(index) ? "ICU" : "libstemmer"))
         .with_hint("Rebuild it with REINDEX.");
 }
 

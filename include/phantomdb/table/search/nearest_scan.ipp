@@ -7,6 +7,7 @@
 /// BM25 has its own search for steps 1 and 2.
 #pragma once
 
+#include <phantomdb/table/search/bm25.hpp>
 #include <phantomdb/table/search/candidates.hpp>
 #include <phantomdb/table/search/nearest_scan.hpp>
 #include <phantomdb/table/search/row_fetcher.hpp>
@@ -38,7 +39,7 @@ public:
 
     bool run() {
         if (operand_.null) return output_.scan_table([](storage::slice const&) { return true; });
-        if (!read_by_distance() || !output_.flush()) return false;
+        if (!(predicates_.index.is_scored() ? read_by_score() : read_by_distance()) || !output_.flush()) return false;
         bool has_nulls = false;
         auto const is_left = [&](storage::slice const& row, bool wants_null) {
             if (seen_.contains(row.key.substr(schema::id_bytes)) || !predicates_.load(row.value)) return false;
@@ -64,6 +65,21 @@ private:
             return std::pair(a.distance, a.what) > std::pair(b.distance, b.what);
         }
     };
+
+    bool read_by_score() {
+        bm25_query const query(predicates_.source, predicates_.index.descriptor, operand_.value.t);
+        std::optional<scored_row> last;
+        for (std::size_t count = 10;; count *= 10) {
+            std::vector<scored_row> const best = query.best_rows(predicates_.source, count, last);
+            for (scored_row const& match : best) {
+                seen_.insert(memory_.copy(match.row));
+                if (!output_.add(postings::row_id::of(match.row))) return false;
+            }
+            if (!output_.flush()) return false;
+            if (best.size() < count) return true;
+            last = best.back();
+        }
+    }
 
     bool read_by_distance() {
         if (predicates_.column_of(distance_).keys->least_distance != nullptr)

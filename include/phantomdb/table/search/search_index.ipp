@@ -2,6 +2,7 @@
 #pragma once
 
 #include <phantomdb/base/cancellation.hpp>
+#include <phantomdb/functions/text_search/analyzer.hpp>
 #include <phantomdb/table/search/search_index.hpp>
 
 #include <algorithm>
@@ -63,6 +64,16 @@ void row_terms::add_columns(schema::row_reference cells) {
     }
 }
 
+void row_terms::add_document(std::string_view text) {
+    prefix_ = store_key(index_.descriptor.id, postings::section::deltas) + '\0';
+    text_search::each_lexeme(index_.descriptor.text_configuration, text, [&](std::string_view lexeme) {
+        if (!lexeme.empty()) add(lexeme, 0);
+    });
+    postings::term_frequency const once{1, static_cast<std::uint32_t>(terms_.size())};
+    add({}, 0);
+    for (term& occurrence : terms_) occurrence.payload = once.payload();
+}
+
 std::span<row_terms::term const> row_terms::of(index_reference target, index_rows& rows, keyed_row const* row) {
     if (row == nullptr) return {};
     schema::row_reference cells = row->cells;
@@ -70,6 +81,7 @@ std::span<row_terms::term const> row_terms::of(index_reference target, index_row
     terms_.clear();
     memory_.reset();
     if (!index_.is_scored()) add_columns(cells);
+    else if (nullable_datum const text = cells.at(index_.columns[0].place); !text.null) add_document(text.value.t);
 
     long_loop pace;
     std::ranges::sort(terms_, [&](term const& a, term const& b) { return pace.step(), a.key < b.key; });

@@ -1,0 +1,138 @@
+"""Search indexes give the same answers with the packer stopped, racing and killed, on a server and on shards.
+
+PHANTOMDB_SEARCH_ROUNDS lengthens the tests.
+"""
+
+import concurrent.futures
+import contextlib
+import os
+import random
+import threading
+import time
+
+from corpus import BACKLOG, INDEXES, CorpusTest, change, table
+from stage import PHANTOMD, Client, crash, kill, main, servers
+
+ROUNDS = int(os.environ.get("PHANTOMDB_SEARCH_ROUNDS", "3"))
+ROWS = 700
+STOPPED = "--set", "phantomdb.index_packing=off"
+PACK = "select count(gin_clean_pending_list(i)) from unnest('{by_words,by_tags,by_score}'::regclass[]) i"
+
+
+class Packing(CorpusTest):
+    @contextlib.contextmanager
+    def racing(self, writer, packer, is_killed=False):
+        """A session writes and another packs meanwhile. Neither may see an error unless its server is killed."""
+        over = threading.Event()
+        rng = random.Random(self.rng.random())
+
+        def repeat(server, statement, wanted):
+            with Client(server) as client, contextlib.suppress(ConnectionError if is_killed else ()):
+                while not over.wait(0.005):
+                    answer = client(statement())
+                    if not is_killed:
+                        self.assertEqual(answer, wanted)
+
+        with concurrent.futures.ThreadPoolExecutor() as pool:
+            sessions = [
+                pool.submit(repeat, writer, lambda: change(rng, ROWS, rng.choice([1, 5, 60])), []),
+                pool.submit(repeat, packer, lambda: PACK, ["3"]),
+            ]
+            try:
+                yield
+            finally:
+                over.set()
+        for session in sessions:
+            session.result()
+
+    def check_snapshot(self, server, rounds=2):
+        with Client(server) as client:
+            client("begin isolation level repeatable read")
+            self.check_answers(client, rounds)
+
+    def test_answers_do_not_depend_on_packing(self):
+        server = self.start("server", *STOPPED)
+        for key in ("id", "label"):
+            with Client(server) as client:
+                self.assertEqual(client(f"{table(key)} {change(self.rng, ROWS, ROWS)}; {INDEXES} {BACKLOG}"), ["0"])
+                for _ in range(ROUNDS):
+                    self.assertEqual(client(f"begin; {change(self.rng, ROWS + 300, 250)}; {change(self.rng, ROWS, 30)}"), [])
+                    self.check_answers(client)
+                    self.assertNotEqual(client(f"commit; {BACKLOG}"), ["0"])
+                    self.check_integrity(server)
+                    self.assertEqual(client(f"vacuum notes; {BACKLOG}"), ["0"])
+                    self.check_answers(client)
+                self.assertEqual(client("update notes set id = id + 5000 where id % 3 = 0; vacuum notes"), [])
+                self.check_answers(client)
+                self.check_integrity(server)
+                self.assertEqual(client("delete from notes; vacuum notes; select count(*) from notes where tags && '{w0}'"), ["0"])
+                self.check_integrity(server)
+                client("drop table notes")
+
+    def test_the_background_task_packs(self):
+        server = self.start("server", *STOPPED)
+        self.sql(server, table() + INDEXES + change(self.rng, ROWS, ROWS))
+        server.stop()
+        server = self.start("server")
+        self.eventually(server, BACKLOG, ["0"])
+        self.check_snapshot(server)
+
+    def test_races_and_crashes(self):
+        server = self.start("server")
+        self.sql(server, table() + INDEXES + change(self.rng, ROWS, ROWS))
+        for _ in range(ROUNDS):
+            with self.racing(server, server):
+                self.check_snapshot(server)
+            with self.racing(server, server, is_killed=True):
+                time.sleep(self.rng.uniform(0.1, 0.4))
+                kill(server)
+            crash(server)
+            self.check_snapshot(server)
+            self.check_integrity(server)
+
+    def test_schema_changes_race_with_the_packer(self):
+        server = self.start("server")
+        self.sql(server, table() + INDEXES + change(self.rng, ROWS, ROWS))
+        with self.racing(server, server):
+            for statement in ("reindex table notes", "alter table notes add filler float default random()", "truncate notes"):
+                self.sql(server, statement)
+                self.check_integrity(server)
+
+    def test_only_writers_conflict_with_serializable_readers(self):
+        server = self.start("server", *STOPPED)
+        self.sql(server, f"create table other (n int); {table()} {INDEXES} {change(self.rng, ROWS, ROWS)}")
+        read = "begin isolation level serializable; insert into other select count(*) from notes where tags @> '{w1}'"
+        with Client(server) as reader:
+            for meanwhile, outcome in [
+                (PACK, []),
+                ("insert into notes values (-1, 'w2')", []),
+                (f"insert into notes values (-2, 'w1'); {PACK}", ["40001"]),
+                (f"delete from notes where id = -2; {PACK}", ["40001"]),
+            ]:
+                self.assertEqual(reader(read), [])
+                self.sql(server, meanwhile)
+                self.assertEqual(reader("commit"), outcome, meanwhile)
+
+    def test_shards_and_a_killed_leader(self):
+        nodes = servers.cluster(PHANTOMD, self.folder, *servers.STEADY, "--http", "", "--set", "phantomdb.on_follower=serve")
+        [number] = self.sql(nodes[0], "create table other (); select node from phantom.cluster where role = 'leader'")
+        leader = nodes.pop(int(number) - 1)
+        self.sql(leader, f"{table()} {change(self.rng, 3 * ROWS, 3 * ROWS)}; {INDEXES}")
+        self.sql(leader, "select phantom.set_goal('copies', '2'), phantom.set_goal('shard_size', '64kB')")
+        self.eventually(leader, "select bool_and(state = 'settled'), count(*) > 5, max(cardinality(nodes)) from phantom.shards", ["t|t|2"])
+        with self.racing(nodes[0], leader):
+            for node in (leader, *nodes):
+                self.check_snapshot(node, 1)
+        with self.racing(leader, leader, is_killed=True):
+            time.sleep(0.3)
+            kill(leader)
+        self.eventually(nodes[0], f"{change(self.rng, ROWS, ROWS)}; select 1", ["1"])
+        self.eventually(nodes[0], "select max(backlog) < 256 from phantom.search_indexes", ["t"])
+        crash(leader)
+        for node in (leader, *nodes):
+            self.check_snapshot(node, 1)
+        self.check_integrity(nodes[0])
+
+
+if __name__ == "__main__":
+    main()
