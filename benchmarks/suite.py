@@ -6,7 +6,8 @@
     tools/bench analytics          TPC-H and everyday statements beside PostgreSQL and DuckDB; writes docs/benchmarks/analytics.md
     tools/bench joins              join orders against the best one
     tools/bench typed              constant queries: TPC-H beside its SQL, TPC-C beside SQLite, and the client beside libpq
-    tools/bench plan               the planner's unit costs; these four have options of their own, see their --help
+    tools/bench search             GIN, GiST, BM25 and B-tree plans beside PostgreSQL and Tantivy
+    tools/bench plan               the planner's unit costs; these five have options of their own, see their --help
     tools/bench --quick            one short round, about two minutes; writes nothing
     tools/bench --build FOLDER     builds there rather than in build/release
     tools/bench --earlier PHANTOMD a cluster of another build takes turns, too
@@ -572,7 +573,7 @@ def measure_cluster(folder, made, quick, earlier):
 
 
 def main():
-    if sys.argv[1:2] in (["analytics"], ["joins"], ["plan"], ["typed"]):
+    if sys.argv[1:2] in (["analytics"], ["joins"], ["plan"], ["typed"], ["search"]):
         from analytics import command
 
         sys.exit(command.main(sys.argv[1:], build))

@@ -8,6 +8,8 @@ import pathlib
 import tempfile
 from collections.abc import Callable
 
+import harness
+
 from . import PROJECT, Missing, packages
 from .options import Options
 
@@ -42,6 +44,8 @@ def parse(words: list[str]) -> argparse.Namespace:
     joins.add_argument("--run", action="store_true", help="also runs the queries, and compares answers and true counts")
     add("plan", "The planner's unit costs, measured.", 9, "seek,sort_step")
     add("typed", "Constant queries beside their SQL, SQLite and libpq.", 3, "tpch, tpcc, remote or 'q05,q1*'")
+    search = add("search", "Indexes and text search beside PostgreSQL and Tantivy.", 5, "queries, writes, ranking or statements")
+    search.add_argument("--postgres", type=absolute, metavar="FOLDER", default=harness.POSTGRES_15, help="has PostgreSQL's programs")
     arguments = parser.parse_args(words)
     if min(arguments.rounds, arguments.scale, arguments.timeout) <= 0:
         parser.error("--rounds, --scale and --timeout must be positive")
@@ -62,6 +66,10 @@ def measure(arguments: argparse.Namespace, options: Options) -> bool:
         from . import typed
 
         return typed.run(options)
+    if arguments.command == "search":
+        from search import run
+
+        return run.run(options, arguments.postgres)
     if arguments.command == "joins":
         packages.make_importable(options.build, packages.NUMPY)
         from .joins import orders, queries

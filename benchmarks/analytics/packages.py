@@ -14,6 +14,7 @@ from .report import say
 PSYCOPG = "psycopg[binary]==3.3.10"
 NUMPY = "numpy==2.3.4"
 DUCKDB = "duckdb==2.0.1"
+TANTIVY = "tantivy==0.27.0"
 TPCH_ROWS = "tpchgen-cli==4.0.0"
 TPCH_QUERIES = "duckdb==1.1.3"  # has the texts built in; DuckDB 2.0 would download an extension
 

@@ -101,19 +101,21 @@ def phantomd(program: pathlib.Path, parent: pathlib.Path, load: Callable[[Server
         yield server
 
 
-def require_postgres() -> None:
-    if not (harness.POSTGRES_15 / "initdb").exists():
-        raise Missing("PostgreSQL 15 is not installed")
+def require_postgres(programs: pathlib.Path = harness.POSTGRES_15) -> None:
+    if not (programs / "initdb").exists():
+        raise Missing(f"PostgreSQL is not installed in {programs}")
 
 
 @contextlib.contextmanager
-def postgres(parent: pathlib.Path, load: Callable[[Server], object], buffers_mb: int) -> Iterator[Server]:
+def postgres(
+    parent: pathlib.Path, load: Callable[[Server], object], buffers_mb: int, programs: pathlib.Path = harness.POSTGRES_15
+) -> Iterator[Server]:
     """As `phantomd`. Under root it runs as the user postgres, who must be able to reach `parent`. Raises Missing."""
-    require_postgres()
+    require_postgres(programs)
     folder = parent / "postgres"
     is_empty = prepare_folder(folder)
     settings = [f"--{setting}" for setting in (*POSTGRES_SETTINGS, f"shared_buffers={buffers_mb}MB")]
-    started = harness.Postgres(folder, *settings, fsync=False, programs=harness.POSTGRES_15, initdb=[*POSTGRES_LOCALE, "-N"])
+    started = harness.Postgres(folder, *settings, fsync=False, programs=programs, initdb=[*POSTGRES_LOCALE, "-N"])
     with connected(POSTGRES, started) as server:
         if is_empty:
             say(f"loading {parent.name} into {POSTGRES}")
