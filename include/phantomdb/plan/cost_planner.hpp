@@ -95,8 +95,8 @@ private:
         // A cursor may be read to its end after all, and then should not take many times as long.
         double const sending = rows * costs::seek + (wanted_order.empty() ? 0 : costs::sort(rows, rows));
         if (hurried && limiting == none && driven.cost > 3 * (cheapest.cost + sending)) return false;
-        double const other = wanted_order.empty() ? cheapest.cost_of(driven_share(rows))
-                                                  : cheapest.cost + costs::sort(rows, rows * wanted_share(rows));
+        double const other =
+            wanted_order.empty() ? cheapest.cost_of(driven_share(rows)) : cheapest.cost + sort_cost(wanted_order, rows);
         return driven.cost_of(driven_share(rows)) < other;
     }
 

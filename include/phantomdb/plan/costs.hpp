@@ -14,6 +14,7 @@ inline constexpr double joined_row = 30;     ///< a pair that a join puts togeth
 inline constexpr double grouped_row = 40;    ///< added to its group
 inline constexpr double sort_step = 15;      ///< for each row and each halving
 inline constexpr double subquery_run = 400;  ///< to start the operators of a subquery
+inline constexpr double scored_text = 3000;  ///< to parse and stem a short text for BM25
 
 /// How much dearer a hash table of so many rows is than one that fits the processor's caches.
 constexpr double cache_penalty(double rows) { return 1 + 2 * rows / (rows + 500'000); }

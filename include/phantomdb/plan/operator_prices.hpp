@@ -42,6 +42,17 @@ protected:
         return lesser((limiting == first_row ? 1 : rows_asked(rel(limiting))) / larger(rows, 1), 1);
     }
 
+    /// Includes the BM25 scores among the keys, which cost far more than sorting by them.
+    constexpr double sort_cost(array_view<query::sort_key> keys, double rows) const {
+        double cost = costs::sort(rows, rows * wanted_share(rows));
+        for (query::sort_key const& key : keys) {
+            expression const& e = q.expressions[key.expression];
+            if (e.kind == expression_kind::call && e.function == function_id::bm25_score)
+                cost += rows * costs::scored_text;
+        }
+        return cost;
+    }
+
     /// Plans a relation of which all rows are wanted, in no order.
     constexpr node plan_whole(node number, growing_array<node> const& conjuncts) {
         auto const order = std::exchange(wanted_order, {});
@@ -122,7 +133,7 @@ protected:
                 cost += (assumed_rounds - 1) * cost_of(p.right);
                 break;
             case relation_kind::window: startup = cost += costs::sort(input, input) + input * costs::hashed_row; break;
-            case relation_kind::sort: startup = cost += costs::sort(input, input * wanted_share(input)); break;
+            case relation_kind::sort: startup = cost += sort_cost(q.keys(r.sort), input); break;
             case relation_kind::limit:
                 if (r.limit != none) rows = lesser(input, rows_asked(r));
                 cost = startup + (cost - startup) * lesser(larger(rows, first_batch) / input, 1);
