@@ -74,8 +74,8 @@ struct index_check {
 /// Methods have no state, and are thread-safe.
 class index_method {
 public:
-    /// Updates the entries of a row. `before` is null for an insert, and `after` for a delete. A method without a
-    /// builder returns the bytes that it has added.
+    /// Updates the entries of a row. `before` is null for an insert, and `after` for a delete. Returns the bytes
+    /// that it has added.
     virtual std::size_t change(index_reference, index_write const&, keyed_row const* before,
                                keyed_row const* after) const = 0;
     /// Returns the key of a row with which `row` would violate the index, and locks what keeps that answer true.

@@ -25,9 +25,11 @@ public:
         }
     }
 
-    void change(index_reference target, index_write const& write, keyed_row const* before, keyed_row const* after) {
+    /// Returns the bytes that it has added.
+    std::size_t change(index_reference target, index_write const& write, keyed_row const* before,
+                       keyed_row const* after) {
         bool const stays = before != nullptr && after != nullptr && before->key == after->key;
-        if (stays && has_same_inputs(*target.layout.table, before->cells, after->cells)) return;
+        if (stays && has_same_inputs(*target.layout.table, before->cells, after->cells)) return 0;
         auto const old_terms = old_terms_.of(target, write.rows, before),
                    new_terms = new_terms_.of(target, write.rows, after);
         for (row_terms::term const& term : old_terms) {
@@ -36,15 +38,18 @@ public:
             if (term.is_entry()) write.transaction.erase(key_);
             else write.transaction.put(key_, {});
         }
+        std::size_t bytes = 0;
         for (row_terms::term const& term : new_terms) {
             auto const* const old = stays ? find(old_terms, term) : nullptr;
             if (old != nullptr && old->payload == term.payload) continue;
             std::string value;
             if (!term.is_entry()) codec::append_varint(value, term.payload);
             write.transaction.put(key_.assign(term.key).append(after->key.substr(schema::id_bytes)), value);
+            bytes += key_.size() + value.size();
         }
         if (std::size_t const terms = old_terms.size() + new_terms.size(); write.locks && terms > 0)
             throttle(write.transaction, target.index.id, terms);
+        return bytes;
     }
 
 private:
@@ -88,8 +93,8 @@ class search_index_method final : public index_method {
 public:
     std::size_t change(index_reference target, index_write const& write, keyed_row const* before,
                        keyed_row const* after) const override {
-        write.rows.state_of<search_writer>(target.layout, target.index.id, target).change(target, write, before, after);
-        return 0;
+        return write.rows.state_of<search_writer>(target.layout, target.index.id, target)
+            .change(target, write, before, after);
     }
     std::unique_ptr<index_builder> make_builder(index_reference target) const override {
         return std::make_unique<search_builder>(target);
