@@ -22,7 +22,7 @@ SETUP = [
         for subtype in ("float8", "int2", "interval", "text")
     ),
 ]
-COMMUTATOR_PAIRS = "@> <@, < >, <= >=, << >>, <<= >>=, <<| |>>, %> <%, %>> <<%, = =, && &&, -|- -|-, ~= ~=, % %"
+COMMUTATOR_PAIRS = "@> <@, < >, <= >=, << >>, <<= >>=, <<| |>>, %> <%, %>> <<%, = =, && &&, -|- -|-, ~= ~=, % %, @@@ @@@"
 COMMUTATORS = {pair.split()[i]: pair.split()[1 - i] for pair in COMMUTATOR_PAIRS.split(",") for i in (0, 1)}
 COMPARISONS = "= < <= > >="
 
@@ -47,9 +47,11 @@ class Kind:
     classes: Sequence[str]  # Each is a method, which the name of a class may follow.
     operators: Sequence[Operator]
     distances: Sequence[Operator] = ()
+    key: str = "{}"  # The index and the predicates apply this expression to the column.
 
     def predicate(self, rng: Random, column: str, operator: Operator | None = None) -> str:
         name, operand = operator or rng.choice(self.operators)
+        column = self.key.format(column)
         if name in COMMUTATORS and rng.random() < 0.25:
             return f"{operand.value(rng)} {COMMUTATORS[name]} {column}"
         return f"{column} {name} {operand.value(rng)}"
@@ -249,6 +251,28 @@ TRIGRAM_CLASSES = ["gin gin_trgm_ops", "gist gist_trgm_ops"]
 PATTERN_OPERATORS = operators("~~ ~~*", LIKE) + operators("~ ~*", REGEX)
 TRIGRAM_OPERATORS = PATTERN_OPERATORS * 3 + operators("= % %> %>>", PROSE) + operators("^@", PREFIX)
 
+# ---- text search ----
+
+LEXEME = one_of([*["ship", "run", "a"] * 3, "shipyard", "sh", "été", LONG, LONG + "a"])
+WORD = one_of(["Ships", "ship", "running", "runs", "the", "a", "shipyard", "run-ship", "été", LONG])
+
+
+def lexeme_entry(rng: Random) -> str:
+    positions = [f"{position}{rng.choice('ABDD')}" for position in rng.sample(range(1, 5), rng.choice([0, 1, 1, 2]))]
+    return LEXEME(rng) + (":" + ",".join(positions) if positions else "")
+
+
+def text_query(rng: Random, depth: int = 3) -> str:
+    if depth == 0 or rng.random() < 0.3:
+        return rng.choice(["", "", "", "!"]) + LEXEME(rng) + rng.choice([*[""] * 5, ":*", ":A", ":BD", ":*AD"])
+    operator = rng.choice(["&", "&", "|", "|", "<->", "<2>"])
+    return f"{rng.choice(['', '', '!'])}({text_query(rng, depth - 1)} {operator} {text_query(rng, depth - 1)})"
+
+
+TSVECTOR = Type("tsvector", lambda rng: " ".join(several(rng, lexeme_entry)))
+SENTENCE = Type("text", lambda rng: " ".join(several(rng, WORD)))
+MATCH_OPERATORS = operators("@@ @@ @@@", Type("tsquery", text_query)) * 6
+
 # ---- hierarchies ----
 
 
@@ -338,4 +362,6 @@ KINDS = [
     Kind(MODEST_BOX, ["gist"], operators("&&", BOX), [("<->", MODEST_POINT)]),
     Kind(CIRCLE, ["gist"], [*operators("&& @> <@ ~=", CIRCLE), ("@>", POINT)], [("<->", POINT)]),
     *SCALAR_KINDS,
+    *(Kind(TSVECTOR, [method], MATCH_OPERATORS) for method in ("gin", "gist")),
+    Kind(SENTENCE, ["gin", "gist"], MATCH_OPERATORS, key="to_tsvector('english', {})"),
 ]

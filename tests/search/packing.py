@@ -17,6 +17,10 @@ ROUNDS = int(os.environ.get("PHANTOMDB_SEARCH_ROUNDS", "3"))
 ROWS = 700
 STOPPED = "--set", "phantomdb.index_packing=off"
 PACK = "select count(gin_clean_pending_list(i)) from unnest('{by_words,by_tags,by_score}'::regclass[]) i"
+NAMES = """create extension pg_trgm;
+    create table names (id int, name text) with (place = 'everywhere');
+    insert into names values (1, 'harbour'), (2, 'harp'), (3, 'train');
+    create index by_name on names using gin (name gin_trgm_ops)"""
 
 
 class Packing(CorpusTest):
@@ -94,7 +98,13 @@ class Packing(CorpusTest):
         server = self.start("server")
         self.sql(server, table() + INDEXES + change(self.rng, ROWS, ROWS))
         with self.racing(server, server):
-            for statement in ("reindex table notes", "alter table notes add filler float default random()", "truncate notes"):
+            for statement in (
+                "reindex table notes",
+                "begin; drop index by_tags; rollback",
+                "create index concurrently extra on notes using gin (tags); vacuum notes; drop index extra",
+                "alter table notes add filler float default random()",
+                "truncate notes",
+            ):
                 self.sql(server, statement)
                 self.check_integrity(server)
 
@@ -113,6 +123,34 @@ class Packing(CorpusTest):
                 self.sql(server, meanwhile)
                 self.assertEqual(reader("commit"), outcome, meanwhile)
 
+    def test_a_prepared_transaction_outlasts_packing_and_a_crash(self):
+        server = self.start("server", *STOPPED, "--set", "max_prepared_transactions=1")
+        self.sql(server, table() + INDEXES + change(self.rng, 300, 300))
+        update = "update notes set body = 'w2 w3' where tags @> '{w1}'"
+        self.sql(server, f"begin isolation level serializable; {update}; prepare transaction 'p'")
+        crash(server)
+        self.assertEqual(self.sql(server, f"vacuum notes; {BACKLOG}"), ["0"])
+        self.assertEqual(self.sql(server, "commit prepared 'p'; select count(*) from notes where tags @> '{w1}'"), ["0"])
+        self.check_snapshot(server)
+        self.check_integrity(server)
+
+    def test_a_partial_index_whose_keys_decide_nothing(self):
+        with Client(self.start("server")) as client:
+            client("create table t as select i, array[i] a from generate_series(1, 50) i")
+            client("create index few on t using gin (a) where i < 10")
+            self.assertEqual(self.through(client, "few", "select count(*) from t where a @> '{}' and i < 10"), ["9"])
+
+    def check_distributed_joins(self, nodes):
+        """Other nodes can search their copy of a small table, but they do not have the session's settings."""
+        self.sql(nodes[0], NAMES)
+        join = "select count(*) from notes join names on notes.id % 100 = names.id where name"
+        for node in nodes:
+            with Client(node) as client:
+                self.assertEqual(self.through(client, "by_name", f"{join} like '%bour'"), ["21"])
+                for threshold, count in [(0.9, "21"), (0.1, "42")]:
+                    client(f"set pg_trgm.similarity_threshold = {threshold}")
+                    self.assertEqual(self.through(client, "by_name", f"{join} % 'harbour'"), [count])
+
     def test_shards_and_a_killed_leader(self):
         nodes = servers.cluster(PHANTOMD, self.folder, *servers.STEADY, "--http", "", "--set", "phantomdb.on_follower=serve")
         [number] = self.sql(nodes[0], "create table other (); select node from phantom.cluster where role = 'leader'")
@@ -120,6 +158,7 @@ class Packing(CorpusTest):
         self.sql(leader, f"{table()} {change(self.rng, 3 * ROWS, 3 * ROWS)}; {INDEXES}")
         self.sql(leader, "select phantom.set_goal('copies', '2'), phantom.set_goal('shard_size', '64kB')")
         self.eventually(leader, "select bool_and(state = 'settled'), count(*) > 5, max(cardinality(nodes)) from phantom.shards", ["t|t|2"])
+        self.check_distributed_joins([leader, *nodes])
         with self.racing(nodes[0], leader):
             for node in (leader, *nodes):
                 self.check_snapshot(node, 1)

@@ -72,9 +72,9 @@ class Scenario:
         self.add(f"create table t ({columns}{rng.choice(PRIMARY_KEYS)})")
         for _ in range(2):
             self.insert(15 if self.kind in SCALAR_KINDS else rng.choice([40, 40, 200]))
-        keys = [f"{self.key} {self.class_name}"]
+        keys = [f"{self.kind.key.format(self.key)} {self.class_name}"]
         if self.is_multicolumn:
-            keys.insert(rng.randrange(2), f"b {self.other_class}")
+            keys.insert(rng.randrange(2), f"{self.other.key.format('b')} {self.other_class}")
         index = f"create index {INDEX} on t using {self.method} ({', '.join(keys)})"
         self.steps.insert(
             rng.randint(1, 3), Step(f"{index} where {self.scope}" if self.scope else index, needs_index=True)
@@ -134,7 +134,7 @@ class Scenario:
 
     def variable_operands(self) -> None:
         name, operand = self.rng.choice(self.kind.operators)
-        values, test = [operand.value(self.rng) for _ in range(3)], f"{self.key} {name}"
+        values, test = [operand.value(self.rng) for _ in range(3)], f"{self.kind.key.format(self.key)} {name}"
         form = self.rng.choice(["any", "join", "parameter"])
         if form == "any" and not operand.name.endswith("[]"):
             self.select(f"{test} any (array[{', '.join(values)}])")
@@ -200,7 +200,7 @@ def main() -> int:
         for server in ours, postgres:
             run(server, SETUP)
         for number, kind in enumerate(KINDS):
-            if not re.search(options.types, kind.type.name):
+            if not re.search(options.types, kind.key.format(kind.type.name)):
                 continue
             counts: Counter[str] = Counter()
             for seed in range(options.start, options.start + options.seeds):

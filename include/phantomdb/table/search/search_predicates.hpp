@@ -56,7 +56,7 @@ public:
         context_.check_cancelled();
         row_memory_.reset();
         row_ = row;
-        if (!target.index.computed) return true;
+        if (!target.index.computed && index.descriptor.predicate.empty()) return true;
         target.layout.decode(row, values_, nulls_);
         cells_ = {values_.data(), nulls_.data()};
         return admitted_.admit(target.layout, target.index, cells_);
