@@ -39,6 +39,16 @@ class Ranking(CorpusTest):
         each = "select (select id from notes order by body <@> q limit 1) from unnest('{ship,train,harbour}'::text[]) q"
         self.assertEqual(self.client(each), ["1", "4", "2"])
 
+    def test_scores_in_common_tables_and_returning_lists(self):
+        for statement in [
+            "with c as materialized (select body, id from notes order by id limit 1) select body <@> 'ship' from c",
+            "update notes set title = '' where id = 1 returning body <@> 'ship'",
+            "insert into notes select 9, '', body from notes where id = 1 returning body <@> 'ship'",
+            "delete from notes where id = 1 returning body <@> 'ship'",
+        ]:
+            [score] = self.client(f"begin; {statement}; rollback")
+            self.assertAlmostEqual(-float(score), bm25(STEMS, ["ship"])[1], msg=statement)
+
     def test_options_change_the_scores(self):
         for options, k1, b in [("reset (k1)", 1.2, 0.75), ("set (k1 = 2, b = 0.1)", 2, 0.1), ("set (k1 = 0, b = 1)", 0, 1)]:
             [score] = self.client(f"alter index by_body {options}; select body <@> 'harbour' from notes where id = 2")

@@ -59,16 +59,23 @@ private:
         return q_.view().name(q_.literals[e.detail].characters);
     }
 
-    /// Follows a column through views and subqueries.
+    query::relation const& producer_of(query::node source) const {
+        query::relation const* home = &q_.relations[q_.sources[source].relation];
+        while (home->left != query::none && (home->kind == query::relation_kind::common || home->source == query::none))
+            home = &q_.relations[home->left];
+        return *home;
+    }
+
+    /// Follows a column through views, subqueries and CTEs.
     query::node origin_of(query::node number) const {
         for (;;) {
             number = plan::without_relabels(q_.view(), number);
             query::expression const& e = q_.expressions[number];
             if (e.kind != query::expression_kind::column || q_.sources[e.source].relation == query::none) return number;
-            query::relation const& home = q_.relations[q_.sources[e.source].relation];
+            query::relation const& home = producer_of(e.source);
             bool const computes =
                 home.kind == query::relation_kind::project || home.kind == query::relation_kind::aggregate;
-            if (!computes || home.source != e.source || e.column >= home.expressions.count) return number;
+            if (!computes || e.column >= home.expressions.count) return number;
             number = q_.lists[home.expressions.first + e.column];
         }
     }
@@ -83,7 +90,7 @@ private:
     schema::object_id find_index(query::node text, std::vector<std::string> const& name) const {
         schema::object_id chosen = 0;
         for (query::relation const& scan : q_.relations) {
-            if (scan.kind != query::relation_kind::table) continue;
+            if (scan.table == query::none) continue;  // A change of rows is the source of its RETURNING list.
             schema::table_descriptor const& table = *statement_.tables[static_cast<std::size_t>(scan.table)];
             if (name.size() > 1 && name[name.size() - 2] != table.schema_name) continue;
             for (schema::index_descriptor const& index : table.indexes) {
