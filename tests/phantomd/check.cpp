@@ -1,5 +1,6 @@
 /// @file phantomd --check and phantomdb_check(): a sound directory is clean, and what is broken is found and named.
 #include <phantomdb/sql/maintenance.hpp>
+#include <phantomdb/table/postings/key_format.hpp>
 
 #include "support/catch.hpp"
 #include "support/phantomd.hpp"
@@ -228,6 +229,40 @@ TEST_CASE("a wrong value of an included column is found") {
     CHECK(checked.status == 1);
     CHECK_THAT(checked.output, contains("the entry for (a)=(1) of row number"));
     CHECK_THAT(checked.output, contains("stores values that the row does not have"));
+}
+
+TEST_CASE("a damaged GIN index is found, and REINDEX repairs it") {
+    temporary_folder folder;
+    std::string const data = folder / "data";
+    {
+        phantomd_server server(data);
+        REQUIRE(sql_client(server.connection())
+                    .query("create table t (id int primary key, a int[]); insert into t values (1, '{7}'), (2, '{7}');"
+                           "create index lost on t using gin (a); create index cut on t using gin (a);"
+                           "create index stray on t using gin (a); create index sound on t using gin (a)")
+                    .ok());
+    }
+    change_keys(data, [](auto& transaction, auto& ids, auto const& view) {
+        std::string key, block;
+        transaction.erase(first_of(view, ids.at("lost"), key, block).key);
+        first_of(view, ids.at("cut"), key, block);
+        transaction.put(key, block.substr(0, block.size() - 1));
+        ++key.back();  // Row 3 does not exist.
+        transaction.put(store_key(ids.at("stray"), postings::section::deltas, key.substr(postings::section_bytes)),
+                        std::string(1, '\0'));
+    });
+    auto const found = check_here(data);
+    INFO(all(found));
+    CHECK(names(found, "index \"lost\"", "the entries of row (id)=(1) do not match its values"));
+    CHECK(names(found, "index \"lost\"", "the entries of row (id)=(2) do not match its values"));
+    CHECK(names(found, "index \"cut\"", "damaged postings"));
+    CHECK(names(found, "index \"stray\"", "points to a row that does not exist"));
+    CHECK(found.size() == 4);
+    {
+        phantomd_server server(data);
+        REQUIRE(sql_client(server.connection()).query("reindex table t").ok());
+    }
+    CHECK(check_here(data).empty());
 }
 
 TEST_CASE("an index entry removed behind the back is found") {
