@@ -156,9 +156,12 @@ function RunTo({ operator, columns, restarts }: Operator & { restarts?: string }
 const purposes: [RegExp, string][] = [
   [/Seq Scan/, "Reads the whole table."],
   [/Index Scan/, "Finds rows through an index."],
+  [/Index Only Scan/, "Reads the columns from an index, without the rows of the table."],
   [/Hash .*Join/, "Builds a hash table from its second input, and probes it with each row of the first."],
   [/Nested Loop/, "Scans its second input for each row of the first."],
+  [/GroupAggregate/, "Reads input that is in the order of its groups, and passes on the groups that are complete."],
   [/Aggregate/, "Reads all its input, then passes on a row for each group."],
+  [/Incremental Sort/, "Reads input that is in the order of the first keys, and sorts a few runs of it at a time."],
   [/Sort/, "Reads all its input, then passes it on in order."],
   [/Project/, "Computes the columns of the result."],
 ];
