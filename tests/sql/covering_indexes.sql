@@ -63,3 +63,23 @@ select id from nulls where a is null order by a, c;
 select id from nulls where a is null order by id desc;
 select id from nulls where b is null;
 select (select id from nulls where a is null);
+
+-- The predicate of a partial index decides no test that needs the session, the clock or a user function.
+create function five() returns int language plpgsql immutable as 'begin return 5; end';
+create table lease (id int primary key, a int, b int, m mood, until timestamptz);
+insert into lease select i, i, i % 10, 'high', '2020-01-01 00:00Z' from generate_series(1, 300) i;
+create index on lease (a) where until = '2020-01-01 00:00Z';
+create index on lease (a) where b > 5 and m = 'high';
+analyze lease;
+select a from lease where a = 7 and until = '2020-01-01 00:00Z' and until > now();
+set timezone = 'America/New_York';
+select a from lease where a = 7 and until = '2020-01-01 00:00Z' and until = any (array[date '2020-01-01']);
+select a from lease where a = 7 and until = '2020-01-01 00:00Z' and until in (date '2020-01-01', date '2021-01-01');
+select a from lease where a = 7 and until = '2020-01-01 00:00Z' and until >= make_timestamptz(2020, 1, 1, 0, 0, 0);
+reset timezone;
+select a from lease where a = 7 and b > 5 and m = 'high' and b > five();
+select a from lease where a = 7 and b > 5 and m = 'high' and b > length(current_user) + 8;
+select a from lease where a = 7 and b > 5 and m = 'high' and m = lower('HIGH')::mood;
+create index on lease (a) where b > five();
+select a from lease where a = 7 and b = 7;
+select a from lease where a = 7 and b > five();

@@ -3,6 +3,7 @@
 
 #include <phantomdb/plan/expression_facts.hpp>
 #include <phantomdb/query/code_writer.hpp>
+#include <phantomdb/sql/bind/immutability.hpp>
 #include <phantomdb/sql/bind/implication.hpp>
 #include <phantomdb/sql/index/planning.hpp>
 #include <phantomdb/table/index/index_rows.hpp>
@@ -68,7 +69,7 @@ public:
     bool guarantees(query::query_view const& q, query::node source, std::size_t ordinal,
                     query::node conjunct) const override {
         schema::index_descriptor const& index = table_->indexes[ordinal];
-        if (index.predicate.empty()) return false;
+        if (index.predicate.empty() || !is_immutable(q, conjunct)) return false;
         schema::expression_code const wanted = code_over_source(q, conjunct, source);
         return !wanted.empty() && implies(std::vector{index.predicate_code}, wanted);
     }

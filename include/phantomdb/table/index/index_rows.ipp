@@ -197,8 +197,13 @@ bool is_true_constant(schema::expression_code const& condition) {
     auto const program = row_program::of(condition);
     if (!program) return false;
     arena memory;
-    nullable_datum const holds = detail::run_without_session(*program, memory, {});
-    return !holds.null && holds.value.i != 0;
+    try {
+        nullable_datum const holds = detail::run_without_session(*program, memory, {});
+        return !holds.null && holds.value.i != 0;
+    } catch (error const&) {  // A user function needs a session, and the statement may never compute this condition.
+        check_cancelled();
+        return false;
+    }
 }
 
 }  // namespace phantomdb::exec
