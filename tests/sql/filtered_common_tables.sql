@@ -32,6 +32,13 @@ with recursive t(n) as (select 1 union all select n + 1 from t where n < 9) sele
 -- The join and the filter keep rows from expressions that would fail.
 with t as (select c.code::int n from customer c join sale s on s.cust = c.id) select count(*) from t a, t b where a.n = 10 and b.n = 20;
 with t as (select amt from sale where amt <> 0) select count(*) from t a, t b where 30 / a.amt = 1 and 30 / b.amt = 2;
+-- Only one branch can test `b`, which must neither bring back a removed row nor leave half a group.
+with t as (select a, b, 10 / b from (select x a, y - 1 b from (values (1, 1), (1, 2), (2, 3)) v (x, y)
+                                     except select * from (values (1, 0), (5, 5)) w) e)
+select * from t x, t y where x.a = 1 and x.b > 0 and y.a = 2 and y.b > 0;
+with t as (select a, b, 10 / sum(c) from (select x a, y - 1 b, c from (values (1, 1, 0), (1, 2, 1), (2, 3, 1)) v (x, y, c)
+                                          union all select * from (values (1, 0, 1), (5, 5, 1)) w) u group by a, b)
+select * from t x, t y where x.a = 1 and x.b > 0 and y.a = 2 and y.b > 0;
 -- Predicates pass from one CTE to the next.
 with t as (table sale), u as (select a.id, b.yr from t a join t b on a.cust = b.cust where b.amt < 9)
 select count(*), sum(x.yr) from u x, u y where x.id = 3 and y.id in (4, 5);

@@ -36,7 +36,7 @@ public:
             if (readers.size() < 2 || is_materialized) continue;
             disjunction const needed = needed_rows(body, readers);
             if (!restricts(needed) || has_effects(view(), body) || !uses_of_relation(view(), body).empty()) continue;
-            node const smaller = restricted(body, needed);
+            node const smaller = restricted(body, needed, false);
             for (node const reader : readers) rel(reader).left = smaller;
         }
     }
@@ -73,26 +73,32 @@ private:
         });
     }
 
-    /// Returns a relation that has at least those rows of `number` that satisfy `needed`.
-    node restricted(node number, disjunction const& needed) {
+    /// Returns a relation that has at least those rows of `number` that satisfy `needed`. If it `is_grouped`, an
+    /// operator above combines rows, and must get all rows of a group or none.
+    node restricted(node number, disjunction const& needed, bool is_grouped) {
         check_cancelled();
         relation const r = rel(number);
         if (r.kind == relation_kind::filter) {
             // The body's own predicates come first, because the OR may be long and remove few rows.
             nodes conjuncts = list(r.expressions);
-            node const input = below_filters(restricted(r.left, needed), conjuncts);
+            node const input = below_filters(restricted(r.left, needed, is_grouped), conjuncts);
             return filtered(input, conjuncts);
         }
+        // Branches can drop different conjuncts. That would make up rows, for which the expressions above may fail.
+        bool const filters_again =
+            r.kind == relation_kind::set_operation && (is_grouped || r.set == query::set_kind::except);
+        is_grouped |=
+            r.kind == relation_kind::aggregate || r.kind == relation_kind::window || r.kind == relation_kind::distinct;
         bool has_descended = false;
         for (auto const input : {&relation::left, &relation::right}) {
             if (r.*input == none || r.kind == relation_kind::common) continue;
             disjunction const below = implied_for(r, r.*input, needed);
             if (!restricts(below)) continue;
-            node const smaller = restricted(r.*input, below);
+            node const smaller = restricted(r.*input, below, is_grouped && !filters_again);
             rel(number).*input = smaller;
             has_descended = true;
         }
-        if (has_descended) return number;
+        if (has_descended && !filters_again) return number;
         nodes alternatives, conjuncts;
         for (nodes const& parts : needed) alternatives.push_back(combined(expression_kind::logical_and, parts));
         condition_splitter(q, tables).split(combined(expression_kind::logical_or, alternatives), conjuncts);
