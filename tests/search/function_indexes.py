@@ -52,6 +52,22 @@ class FunctionIndexes(Stage):
         crash(self.server)
         self.verify(4)
 
+    def test_only_visible_functions_rebuild_an_index(self) -> None:
+        writer, client = (self.enterContext(Client(self.server)) for _ in range(2))
+        self.sql(
+            self.server,
+            """create schema tenant; create schema named; create schema "On Path"; create schema postgres;
+            create function named.same(a int) returns int immutable return a;
+            create function far(a int) returns int language sql immutable set search_path = "On Path" as 'select named.same(a)';
+            create index on t (far(a))""",
+        )
+        # A rebuild has to wait for the writer.
+        self.assertEqual(writer("begin; delete from t where id = 1") + client("set lock_timeout = '20ms'"), [])
+        for name in ("tenant.twice", "pg_temp.twice"):
+            self.assertEqual(client(f"create function {name}(text) returns int return 0"), [], name)
+        for name in ("public.twice", "postgres.twice", "named.same", '"On Path".same'):
+            self.assertEqual(client(f"create function {name}(text) returns int return 0"), ["55P03"], name)
+
     def test_a_replacement_waits_for_a_new_index(self) -> None:
         first, second = (self.enterContext(Client(self.server)) for _ in range(2))
         self.assertEqual(first("create table u as select 50 a; begin; create index on u (rare(a))"), [])

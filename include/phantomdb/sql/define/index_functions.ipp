@@ -37,16 +37,22 @@ std::set<std::string> call_sites_of(schema::index_descriptor const& index) {
 class reachable_functions {
 public:
     reachable_functions(schema::catalog const& catalog, schema::object_id database,
-                        schema::index_descriptor const& index) {
+                        schema::table_descriptor const& table, schema::index_descriptor const& index) {
+        add_paths(index.routine_settings);
+        add_user_schema(catalog, table);
         for (std::string const& site : call_sites_of(index)) add(catalog, pl::call_site::read(site).routine);
-        auto const is_here = [&](auto const& object) { return catalog.schema(object->schema)->database == database; };
+        auto const is_visible = [&](auto const& object) {
+            auto const home = catalog.schema(object->schema);
+            return home->database == database && may_search(home->name);
+        };
         for (std::size_t count = 0; std::exchange(count, ids.size()) != ids.size();) {
             check_cancelled();
             for (auto const& [id, routine] : catalog.all<schema::routine_descriptor>()) {
-                if (is_here(routine) && names(routine->name)) add(catalog, id);
+                if (names(routine->name) && is_visible(routine)) add(catalog, id);
             }
             for (auto const& [id, entry] : catalog.all<schema::operator_descriptor>()) {
-                if (is_here(entry) && bodies_.find(entry->name) != std::string::npos) add(catalog, entry->function.id);
+                if (bodies_.find(entry->name) != std::string::npos && is_visible(entry))
+                    add(catalog, entry->function.id);
             }
         }
     }
@@ -67,9 +73,38 @@ public:
     std::set<schema::object_id> ids;
 
 private:
+    /// Returns whether a schema is on one of the search paths, or is a word of a body.
+    bool may_search(std::string const& name) const {
+        if (searched_.contains(name) || name.find_first_of("\"'") != std::string::npos) return true;
+        std::string const word = pl::in_capitals(name.starts_with("pg_temp_") ? "pg_temp" : name);
+        auto const is_in_word = [](unsigned char c) { return std::isalnum(c) != 0 || c == '_'; };
+        for (std::size_t at = bodies_.find(word); at != std::string::npos; at = bodies_.find(word, at + 1)) {
+            if (!is_in_word(bodies_[at - 1]) && !is_in_word(bodies_[at + word.size()])) return true;
+        }
+        return false;
+    }
+
+    void add_path(std::string_view path) {
+        for (std::string& name : split_identifiers(path)) searched_.insert(std::move(name));
+    }
+    void add_paths(std::vector<std::string> const& settings) {
+        constexpr std::string_view prefix = "search_path=";
+        for (std::string_view const setting : settings) {
+            if (setting.starts_with(prefix)) add_path(setting.substr(prefix.size()));
+        }
+    }
+    /// Adds the schema that `"$user"` stands for while the owner of the object runs a body.
+    void add_user_schema(schema::catalog const& catalog, auto const& object) {
+        if (auto const owner = catalog.role(owner_of(catalog, object.access, object.schema)))
+            searched_.insert(owner->name);
+    }
+
     void add(schema::catalog const& catalog, schema::object_id id) {
         auto const routine = catalog.get<schema::routine_descriptor>(id);
         if (!routine || !ids.insert(id).second) return;
+        add_paths(routine->settings);
+        add_path(routine->body_path);
+        if (routine->security_definer) add_user_schema(catalog, *routine);
         bodies_.append(1, '\0').append(pl::in_capitals(routine->body));
         for (auto const& parameter : routine->parameters)
             bodies_.append(1, '\0').append(pl::in_capitals(parameter.default_expression));
@@ -78,6 +113,7 @@ private:
     }
 
     std::string bodies_;
+    std::set<std::string> searched_{"pg_catalog"};
 };
 
 /// Translates SQL functions of one expression into code.
@@ -188,8 +224,8 @@ bool has_same_behavior(schema::routine_descriptor const& a, schema::routine_desc
 /// Returns whether the functions of an index may return other results in `after`. A call that has merely lost its
 /// function fails until there is one again, and then the index is rebuilt.
 bool has_changed_functions(schema::catalog const& before, schema::catalog const& after, schema::object_id database,
-                           schema::index_descriptor const& index) {
-    reachable_functions const earlier(before, database, index), later(after, database, index);
+                           schema::table_descriptor const& table, schema::index_descriptor const& index) {
+    reachable_functions const earlier(before, database, table, index), later(after, database, table, index);
     std::set<std::string> lost_names;
     for (schema::object_id const id : earlier.ids) {
         if (!later.ids.contains(id)) lost_names.insert(before.get<schema::routine_descriptor>(id)->name);
@@ -230,7 +266,7 @@ void bind_index_functions(session_context& session, schema::table_descriptor con
     if (sites.empty() || index.is_definition_only()) return index.routine_settings.clear();
     if (index.routine_settings.empty()) index.routine_settings = settings_for_index(session, table);
     // Writing the functions makes a concurrent CREATE OR REPLACE wait, and then see this index.
-    for (schema::object_id const id : reachable_functions(session.edit().now(), session.database, index).ids)
+    for (schema::object_id const id : reachable_functions(session.edit().now(), session.database, table, index).ids)
         session.edit().put(schema::routine_descriptor(*session.edit().now().get<schema::routine_descriptor>(id)));
     pl::index_call_scope const scope(session.core(), table, index);
     body_translator translator(session.core(), is_portable);
@@ -250,7 +286,7 @@ void rebuild_indexes_of_changed_functions(session_context& session, schema::cata
     for (auto const& [id, table] : after->tables()) {
         for (std::size_t i = 0; i < table->indexes.size(); ++i) {
             if (table->indexes[i].calls_routines() && session.core().runs_routines_of(*table) &&
-                has_changed_functions(before, *after, session.database, table->indexes[i]))
+                has_changed_functions(before, *after, session.database, *table, table->indexes[i]))
                 rebuild_function_index(session, id, i);
         }
     }
