@@ -168,6 +168,18 @@ class BtreePlans(Stage):
                 client(query.format("spot")), client(query.format("plain"))
             )
 
+    def test_search_indexes_give_estimates(self) -> None:
+        """The sample is older than the rows that are asked for."""
+        client = self.session(
+            self.start("server"),
+            "create table item as select array[i] tags, int4range(i, i + 1) span from generate_series(1, 2000) i;"
+            "create index on item using gin (tags); create index on item using gist (span); analyze item;"
+            "insert into item select '{-1}', '[-9,-5)' from generate_series(1, 20)",
+        )
+        for predicate in ("tags @> '{-1}'", "span && '[-8,-7)'"):
+            plan = client(f"explain select * from item where {predicate}")
+            self.assertIn("rows=20 ", plan[0], predicate)
+
     def test_queue(self) -> None:
         server = self.start("server")
         client = self.session(server, JOBS)

@@ -42,11 +42,12 @@ inline std::optional<double> count_candidates(estimation& planning, schema::tabl
 inline std::optional<double> count_in_search_index(estimation& planning, schema::table_layout const& layout,
                                                    exec::sql_view const& view, query::query_view const& q,
                                                    query::node source, array_view<query::node> conjuncts) {
-    if (std::ranges::none_of(layout.table->indexes, &schema::index_descriptor::is_search)) return std::nullopt;
+    if (conjuncts.empty() || std::ranges::none_of(layout.table->indexes, &schema::index_descriptor::is_search))
+        return std::nullopt;
     plan::table_facts facts = planner_facts(layout, view);
     auto const expressions = add_index_expressions(layout, facts);
     for (std::size_t i = 0; i < facts.indexes.size(); ++i) {
-        if (facts.indexes[i].search_keys.empty() || layout.indexes[i].partial) continue;
+        if (facts.indexes[i].search_keys.empty() || !expressions->covers(q, source, i, {})) continue;
         auto const match = plan::match_search(q, facts, i, source, conjuncts, {}, false, {});
         if (match && match->decided.size() == conjuncts.size())
             return count_candidates(planning, layout, view, q, match->choice);
