@@ -350,6 +350,21 @@ TEST_CASE("a typed transaction sees what it has reserved in SQL, and its own wri
     CHECK(db.find<totals>(1)->artists == 24);
 }
 
+TEST_CASE("SQL maintains a typed index that includes a reservable column") {
+    using covered = pdb::table<"totals", total, pdb::primary_key<&total::id>,
+                               pdb::including<pdb::index<"by_id", &total::id>, &total::artists>>;
+    temporary_folder const folder;
+    {
+        auto db = pdb::open<store>(folder / "store");
+        db.insert(total{1, 0});
+        pdb::connection(db).query("alter table totals alter artists set (reservable = on)");
+    }
+    auto db = pdb::open<pdb::schema_of<covered>>(folder / "store");
+    pdb::connection sql(db);
+    sql.run("begin; update totals set artists = artists + 10; commit");
+    CHECK(sql.query("select count(*) from phantomdb_check()").front()[0].text() == "0");
+}
+
 TEST_CASE("deferred references are looked at when a typed transaction commits") {
     auto db = pdb::in_memory<store>();
     pdb::connection(db).run("alter table totals add foreign key (id) references artists deferrable initially deferred");

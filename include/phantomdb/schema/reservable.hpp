@@ -74,14 +74,16 @@ inline bool is_convex(table_descriptor const& table, expression_code const& cond
 inline bool takes_reservations(table_descriptor const& table) {
     auto const is_free = [&](std::int16_t column) {
         auto const& described = table.columns[static_cast<std::size_t>(column)];
-        auto const has_key = [&](index_descriptor const& index) {
-            return std::ranges::count(index.keys, column, &index_key::column) > 0;
+        auto const uses_it = [&](index_descriptor const& index) {
+            return std::ranges::count(index.keys, column, &index_key::column) > 0 ||
+                   std::ranges::count(index.included, column) > 0 ||
+                   !reservable_places(table, index.predicate_code).empty();
         };
         auto const refers = [&](foreign_key_descriptor const& key) {
             return std::ranges::count(key.columns, column) > 0;
         };
         return !described.dropped && is_exact_number(described.type.id) &&
-               std::ranges::none_of(table.indexes, has_key) && std::ranges::none_of(table.foreign_keys, refers);
+               std::ranges::none_of(table.indexes, uses_it) && std::ranges::none_of(table.foreign_keys, refers);
     };
     return !table.reservable.empty() && std::ranges::all_of(table.reservable, is_free);
 }
