@@ -86,6 +86,14 @@ class Statements(Served):
             self.root.execute(change)
             self.expect("select ddl from phantom.index_advice")
 
+    def test_advice_keeps_a_covering_index(self) -> None:
+        self.root.execute("create table u (a int, b int, c int); create index plain on u (a); create index covering on u (a) include (b)")
+        self.expect("select ddl from phantom.index_advice", "DROP INDEX public.plain")
+        self.root.execute("drop index plain; create index on u (a, c)")
+        self.expect("select ddl from phantom.index_advice")
+        self.root.execute("create index on u (a, b)")
+        self.expect("select ddl from phantom.index_advice", "DROP INDEX public.covering")
+
     def test_advice_runs_no_routine(self) -> None:
         self.make_plays()
         self.root.execute("create function loud(int) returns int immutable language plpgsql as 'begin raise notice ''ran''; return 1; end'")

@@ -168,11 +168,21 @@ private:
         advice_.push_back(std::move(more));
     }
 
+    /// Whether `other` holds the INCLUDE columns of `index`. A primary key holds the whole row.
+    static bool has_included_columns(schema::index_descriptor const& other, schema::index_descriptor const& index) {
+        return other.primary || std::ranges::all_of(index.included, [&](std::int16_t column) {
+                   return std::ranges::count(other.included, column) > 0 ||
+                          std::ranges::count(other.keys, column, &schema::index_key::column) > 0;
+               });
+    }
+
     /// Whether `other` serves all that `index` does. Of two equal indexes, the older one stays.
     static bool replaces(schema::index_descriptor const& other, schema::index_descriptor const& index) {
         if (!other.is_plain() || other.method != index.method || other.keys.size() < index.keys.size()) return false;
-        if (other.keys.size() == index.keys.size() ? !other.unique && other.id >= index.id
-                                                   : other.method == codec::engine::hash)
+        if (!has_included_columns(other, index)) return false;
+        if (other.keys.size() == index.keys.size()
+                ? !other.unique && other.id >= index.id && has_included_columns(index, other)
+                : other.method == codec::engine::hash)
             return false;
         return std::equal(index.keys.begin(), index.keys.end(), other.keys.begin(), [](auto const& a, auto const& b) {
             return a.column == b.column && a.descending == b.descending && a.nulls_first == b.nulls_first;
