@@ -49,7 +49,8 @@ void table_writer::refuse_equal_document(schema::table_layout const& layout, std
         check_cancelled();
         for (storage::slice const& entry : std::span(entries, count)) {
             std::string const row_key =
-                index.primary ? std::string(entry.key) : storage::object_prefix(layout.table->id).append(entry.value);
+                index.primary ? std::string(entry.key)
+                              : storage::object_prefix(layout.table->id).append(schema::row_key_in(index, entry.value));
             auto const stored = view.get(row_key);
             if (row_key == own_key || !stored) continue;
             layout.decode(*stored, values, nulls);
