@@ -75,6 +75,13 @@ insert into kinds (f) values ('[3,4]');
 insert into kinds (a) values ('2030-01-01');
 insert into kinds (i, a, b) values ('1.1.1.1', '2020-01-01', '2020-01-01');
 
+create table shapes (p point, b box, c circle,
+    exclude using gist (p with ~=), exclude using gist (b with &&), exclude using gist (c with &&));
+insert into shapes values ('(0,0)', '(0,0),(1,1)', '<(0,0),1>'), ('(0,1)', '(0,2),(1,3)', '<(1.5,1.5),1>');
+insert into shapes (p) values ('(0.0000005,0)');
+insert into shapes (b) values ('(1,-1),(2,0)');
+insert into shapes (c) values ('<(-2,0),1>');
+
 -- Deferred checks.
 create table slot (id int primary key, r int4range, k int,
     constraint apart exclude using gist (r with &&) deferrable, constraint single exclude (k with =) initially deferred);

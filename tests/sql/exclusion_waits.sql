@@ -123,3 +123,40 @@ commit;
 commit;
 -- on b
 select * from d;
+
+-- Shapes that only touch, or are equal within the tolerance of their operators.
+create table shapes (p point, b box, c circle,
+    exclude using gist (p with ~=), exclude using gist (b with &&), exclude using gist (c with &&));
+-- on a
+begin;
+insert into shapes (p) values ('(0,0)');
+-- on b
+insert into shapes (p) values ('(1,0)');
+-- waits
+insert into shapes (p) values ('(-0.0000005,0)');
+-- on a
+commit;
+-- on b
+select count(*) from shapes;
+-- on a
+begin;
+insert into shapes (b) values ('(0,0),(1,1)');
+-- on b
+insert into shapes (b) values ('(5,0),(6,1)');
+-- waits
+insert into shapes (b) values ('(1,1),(2,2)');
+-- on a
+commit;
+-- on b
+select count(*) from shapes;
+-- on a
+begin;
+insert into shapes (c) values ('<(0,0),1>');
+-- on b
+insert into shapes (c) values ('<(5,0),1>');
+-- waits
+insert into shapes (c) values ('<(-2,0),1>');
+-- on a
+commit;
+-- on b
+select count(*) from shapes;
