@@ -14,6 +14,7 @@ bool is_type(type_id type) {
     return ((type == Types) || ...);
 }
 bool is_comparable_array(type_id type) { return is_array(type) && is_comparable(type); }
+bool is_oid_column(type_id type) { return is_object_id(type) || type == type_id::int4; }
 constexpr auto is_text_column = is_type<type_id::text, type_id::varchar, type_id::citext>;
 constexpr auto is_network_column = is_type<type_id::inet, type_id::cidr>;
 constexpr auto is_int4_array = is_type<array_of(type_id::int4)>;
@@ -45,6 +46,7 @@ constexpr key_family hstore_family{key_storage::postings, "@> ? ?| ?&", document
 constexpr key_family trigram_family{key_storage::postings, "~~ ~~* ~ ~* = ^@ % %> %>> <-> <->> <->>>", trigram_keys,
                                     trigram_query};
 constexpr key_family lexeme_family{key_storage::postings, "@@ @@@", lexeme_keys, lexeme_query};
+constexpr key_family tsquery_family{key_storage::postings, "@> <@", tsquery_keys, tsquery_containment};
 constexpr key_family ltree_array_family{key_storage::postings, "@> <@ ~ ? @", ltree_array_keys, ltree_query};
 constexpr key_family ltree_family{key_storage::entries, "@> <@ ~ ? @ = < <= > >=", verbatim_keys, ltree_query};
 constexpr key_family range_family{key_storage::entries, "&& @> <@ = -|- << >> &< &>", range_keys, range_query};
@@ -75,6 +77,7 @@ constexpr key_class key_class_table[] = {
     trigram_family.named("gist", "gist_trgm_ops", is_text_column, "pg_trgm"),
     lexeme_family.as_default("gin", "tsvector_ops", is_type<type_id::tsvector>),
     lexeme_family.as_default("gist", "tsvector_ops", is_type<type_id::tsvector>),
+    tsquery_family.as_default("gist", "tsquery_ops", is_type<type_id::tsquery>),
     ltree_family.as_default("gist", "gist_ltree_ops", is_type<type_id::ltree>, "ltree"),
     ltree_array_family.as_default("gist", "gist__ltree_ops", is_type<array_of(type_id::ltree)>, "ltree"),
     range_family.as_default("gist", "range_ops", is_range),
@@ -98,7 +101,7 @@ constexpr key_class key_class_table[] = {
     scalar_class("float8_ops", is_type<type_id::float8>),
     scalar_class("numeric_ops", is_type<type_id::numeric>),
     scalar_class("money_ops", is_type<type_id::money>),
-    scalar_class("oid_ops", is_object_id),
+    scalar_class("oid_ops", is_oid_column),
     scalar_class("date_ops", is_type<type_id::date>),
     scalar_class("time_ops", is_type<type_id::time>),
     scalar_class("timetz_ops", is_type<type_id::timetz>),
@@ -128,7 +131,7 @@ constexpr key_class key_class_table[] = {
     scalar_class("gist_float8_ops", is_type<type_id::float8>),
     scalar_class("gist_numeric_ops", is_type<type_id::numeric>),
     scalar_class("gist_cash_ops", is_type<type_id::money>),
-    scalar_class("gist_oid_ops", is_object_id),
+    scalar_class("gist_oid_ops", is_oid_column),
     scalar_class("gist_date_ops", is_type<type_id::date>),
     scalar_class("gist_time_ops", is_type<type_id::time>),
     scalar_class("gist_timetz_ops", is_type<type_id::timetz>),

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <phantomdb/functions/search/lexeme_keys.hpp>
+#include <phantomdb/functions/search/query_parts.hpp>
 #include <phantomdb/value/packed/tsquery.hpp>
 
 namespace phantomdb::search {
@@ -92,6 +93,25 @@ key_query lexeme_query(key_predicate const& predicate) {
     if (nodes.empty()) return key_query::nothing();
     lexeme_rows rows = rows_of_subquery(nodes, 0, false, 0);
     return rows.is_complement ? key_query::everything() : std::move(rows.keys);
+}
+
+void tsquery_keys(type_id, datum query, key_sink sink) {
+    auto const nodes = packed::tsquery_nodes(query.t);
+    if (nodes.empty()) sink("", 0);  // Every query contains the empty one.
+    for (packed::tsquery_node const& node : nodes) {
+        if (node.is_lexeme()) sink(node.word, 0);
+    }
+}
+
+key_query tsquery_containment(key_predicate const& predicate) {
+    if (predicate.operand_type != type_id::tsquery) return key_query::everything();
+    std::vector<key_query> words;
+    for (packed::tsquery_node const& node : packed::tsquery_nodes(predicate.operand.t)) {
+        if (node.is_lexeme()) words.push_back(key_query::key(std::string(node.word)));
+    }
+    if (predicate.name == "@>") return words.empty() ? key_query::everything() : conjunction(std::move(words));
+    words.push_back(key_query::key(""));
+    return disjunction(std::move(words)).inexact();
 }
 
 }  // namespace phantomdb::search
