@@ -166,7 +166,9 @@ private:
         append_text(text, l.type, query::datum_of(q_, l), settings_);
         bool bare = is_number(l.type.id) || l.type.id == type_id::boolean;
         if (bare) return text;
-        return "'" + text + "'::" + std::string(facts(l.type.id).name);
+        std::string quoted = "'";
+        for (char const c : text) quoted.append(c == '\'' ? 2 : 1, c);
+        return quoted + "'::" + std::string(facts(l.type.id).name);
     }
     std::string call(query::expression const& e, array_view<node> arguments) const {
         auto const& signature = signature_of(e.function);
