@@ -212,3 +212,15 @@ create index on review using gin (to_tsvector('shop.wording', body));
 create trigger fire before insert on review for each row execute function tsvector_update_trigger_column(fired, language, body);
 create view reviewed as select ts_headline('shop.wording', body, wanted), ts_lexize('plain_letters', body) from review;
 insert into review (body, wanted) values ('les Hôtels', 'hotel:* & !(a <2> b)');
+
+create extension btree_gist;
+create extension ltree with schema shop;
+create table slot (room int, during int4range, path shop.ltree, guest citext, pairs shop.hstore, place point, area box,
+    words tsvector, wanted tsquery, host inet,
+    exclude using gist (room with =, during with &&) include (host) with (fillfactor = 80) where (guest <> 'staff') deferrable,
+    exclude using gist (shop.subpath(path, 1) shop.gist_ltree_ops (siglen = 8) with operator(shop.=)),
+    exclude (guest with =));
+create index on slot using gist (pairs shop.gist_hstore_ops (siglen = 32), words tsvector_ops (siglen = 100), wanted);
+create index on slot using gist (host inet_ops, area) where words @@ 'open'::tsquery;
+create index on slot using spgist (place kd_point_ops);
+insert into slot values (1, '[1,5)', 'a.b', 'Ann', 'a=>1', '(1,2)', '(0,0),(1,1)', 'open:1', 'a & b', '::1');

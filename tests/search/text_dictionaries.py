@@ -99,6 +99,46 @@ def check_integrity_without_session(client: Client) -> None:
         select * from phantomdb_check()""")
 
 
+def check_bm25_configuration(client: Client) -> None:
+    client.expect("create database ranked; create database restored")
+    ranked, restored = Client(client.server, "ranked"), Client(client.server, "restored")
+    ranked.expect("""
+        create schema other;
+        create text search configuration own (copy = english);
+        create table post as values ('ships'), ('harbours');
+        create index by_rank on post using bm25 (column1) with (text_config = own, k1 = 2)""")
+    ranked.fails("alter index by_rank set (k1 = -1)", "22023")
+    ranked.fails("drop text search configuration own", "2BP01")
+    for statement, name in [
+        ("alter text search configuration own rename to ours", "public.ours"),
+        ("alter text search configuration ours set schema other", "other.ours"),
+        ("alter schema other rename to words", "words.ours"),
+    ]:
+        ranked.expect(f"{statement}; reindex table post; select reloptions[1] from pg_class where relname = 'by_rank'", f"text_config={name}")
+    dump = subprocess.check_output([servers.POSTGRES_15 / "pg_dump", ranked.address()], text=True)
+    restored.expect(dump)
+    search = "select * from post where column1 <@> 'ship' < 0"
+    restored.expect(search, "ships")
+    restored.expect(f"alter text search configuration words.ours alter mapping for asciiword with simple; {search}")
+    ranked.expect("select objid::regclass from pg_depend where refobjid = 'words.ours'::regconfig", "by_rank")
+    ranked.expect("set client_min_messages = warning; drop schema words cascade; select to_regclass('by_rank')")
+
+
+def check_configurations_in_functions(client: Client) -> None:
+    for language, body in [("sql", "select {}"), ("plpgsql", "begin return {}; end")]:
+        source = body.format(f"to_tsvector('of_{language}', $1)")
+        search = f"select body from {language} where {language}_words(body) @@ 'ships'"
+        client.expect(f"""
+            create text search configuration of_{language} (copy = english);
+            create function {language}_words(text) returns tsvector language {language} immutable as $${source}$$;
+            create table {language} as select n::text body from generate_series(1, 300) n union select 'ships';
+            create index by_{language} on {language} using gin ({language}_words(body));
+            alter text search configuration of_{language} alter mapping for asciiword with simple""")
+        plan = client.run(f"explain {search}")
+        assert f"by_{language}" in plan and "'''ships'''::tsquery" in plan, plan
+        client.expect(f"{search}; select * from phantomdb_check()", "ships")
+
+
 def check_refusals(client: Client) -> None:
     for statement in [
         "create text search dictionary d (template = ispell, dictfile = a, afffile = a)",
@@ -129,6 +169,8 @@ def main() -> int:
         check_files(client, pathlib.Path(folder, "data", "tsearch_data"))
         check_copies(client, build / "phantomsql")
         check_integrity_without_session(client)
+        check_bm25_configuration(client)
+        check_configurations_in_functions(client)
         check_refusals(client)
     return 0
 

@@ -29,7 +29,7 @@ inline constexpr built_in_extension built_in_extensions[] = {
     {"citext", "1.6", "data type for case-insensitive character strings", " citext "},
     {"hstore", "1.8", "data type for storing sets of (key, value) pairs",
      " hstore akeys avals skeys svals each exist defined delete slice hstore_to_array hstore_to_matrix hstore_to_json"
-     " hstore_to_jsonb hstore_to_json_loose hstore_to_jsonb_loose "},
+     " hstore_to_jsonb hstore_to_json_loose hstore_to_jsonb_loose gist_hstore_ops "},
     {"ltree", "1.2", "data type for hierarchical tree-like structures",
      " ltree lquery ltxtquery subltree subpath nlevel index lca text2ltree ltree2text gist_ltree_ops gist__ltree_ops "},
     {"pg_stat_statements", "1.10", "track planning and execution statistics of all SQL statements executed",

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <phantomdb/catalog/catalog_text.hpp>
+#include <phantomdb/schema/class_options.hpp>
 
 #include <functional>
 #include <string>
@@ -84,21 +85,23 @@ private:
         return "EXCLUDE USING " + std::string(index_.method_name()) + " (" + keys + ")" + included() +
                storage_options() + (index_.predicate.empty() ? "" : " WHERE (" + expression(index_.predicate) + ")");
     }
-    std::string storage_options() const {
-        std::string options;
-        for (std::string const& option : index_.options) {
+    static std::string option_list(std::string_view keyword, std::vector<std::string_view> const& options) {
+        std::string list;
+        for (std::string_view const option : options) {
             std::size_t const at = option.find('=') + 1;
-            std::string const said = option.substr(at);
-            options += (options.empty() ? "" : ", ") + option.substr(0, at) +
-                       (quote_name(said) == said ? said : quote_text(said));
+            std::string const said(option.substr(at));
+            list.append(list.empty() ? "" : ", ").append(option.substr(0, at));
+            list += quote_name(said) == said ? said : quote_text(said);
         }
-        return options.empty() ? "" : " WITH (" + options + ")";
+        return list.empty() ? "" : std::string(keyword) + " (" + list + ")";
     }
+    std::string storage_options() const { return option_list(" WITH", schema::storage_parameters(index_)); }
     std::string key_options(std::size_t place) const {
         schema::index_key const& key = index_.keys[place];
         std::string text;
         if (key.says_collation) text += " COLLATE " + collation_text(catalog_, key.collation, is_visible_);
         if (!key.operator_class.empty()) text += " " + quote_name(key.operator_class);
+        text += option_list("", schema::class_options(index_, place));
         if (key.descending) text += " DESC";
         if (key.nulls_first != key.descending) text += key.nulls_first ? " NULLS FIRST" : " NULLS LAST";
         return text;

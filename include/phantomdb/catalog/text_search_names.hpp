@@ -37,7 +37,4 @@ schema::object_id unaccent_schema(name_space const& names);
 /// Returns the comment of a built-in text search object, or an empty string.
 std::string built_in_text_search_comment(schema::object_id id);
 
-/// Returns what functions/text_search/analyzer.hpp takes as a configuration. Throws as `text_search_object` does.
-std::string portable_configuration(name_space const& names, std::string_view written);
-
 }  // namespace phantomdb::sql

@@ -124,8 +124,4 @@ std::string built_in_text_search_comment(schema::object_id id) {
     return id == text_search::default_parser_id ? "default word parser" : "";
 }
 
-std::string portable_configuration(name_space const& names, std::string_view written) {
-    return text_search::portable_form(names.catalog, text_search_object(names, type_id::regconfig, written));
-}
-
 }  // namespace phantomdb::sql

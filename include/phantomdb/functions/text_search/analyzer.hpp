@@ -1,6 +1,6 @@
 /// @file Declares text search for callers without a session or a catalog, such as indexes. All of it is thread-safe.
 ///
-/// A `configuration` is the name of a built-in one, such as "english", or the definition that `sql::portable_configuration`
+/// A `configuration` is the name of a built-in one, such as "english", or the definition that `portable_form`
 /// returns. An unknown name throws `undefined_object`. Stemming throws `feature_not_supported` unless the program includes
 /// snowball.hpp. Texts must be valid UTF-8. Vectors and queries are in their stored forms.
 #pragma once

@@ -183,7 +183,7 @@ std::string alter_table(session_context& session, ast node, std::string_view tex
                              "Change the ownership of the index's table, instead.");
             }
             if (is_index && (what == "AT_SetRelOptions" || what == "AT_ResetRelOptions"))
-                alter_index_options(session, found->table, found->id, command["def"].list("items"),
+                alter_index_options(session, found->table, found->id, command["def"].list("items"), text,
                                     what == "AT_SetRelOptions");
             if (found->type == schema::relation_type::view && what != "AT_ChangeOwner")
                 set_view_options(session, found->id, command["def"].list("items"), what == "AT_SetRelOptions");

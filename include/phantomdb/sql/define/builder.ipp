@@ -320,7 +320,7 @@ void table_builder::add_key(ast constraint, std::string_view column, bool primar
     std::vector<std::string> names;
     for (std::string_view included : constraint.names("including"))
         index.included.push_back(key_column(included, constraint));
-    set_index_options(session_, index, constraint.list("options"));
+    set_index_options(session_, index, constraint.list("options"), text_);
     if (constraint.has("keys")) {
         for (std::string_view key : constraint.names("keys")) names.emplace_back(key);
     } else {

@@ -51,16 +51,6 @@ expression_row row_of_check(schema::catalog const& catalog, schema::object_id co
     return {};
 }
 
-std::string shown_constraint(session_context const& session, schema::object_id id, std::string const& stored,
-                             bool pretty) {
-    std::string const head = "CHECK (";
-    if (!stored.starts_with(head)) return stored;
-    std::size_t const end = stored.rfind(')');
-    std::string const condition = stored.substr(head.size(), end - head.size());
-    auto const spelled = spelled_expressions(session, condition, row_of_check(session.catalog(), id), pretty);
-    return head + (spelled ? *spelled : expression_as_written(session, condition)) + stored.substr(end);
-}
-
 expression_row row_of_index(schema::catalog const& catalog, schema::object_id index) {
     for (auto const& [id, table] : catalog.tables()) {
         if (std::ranges::count(table->indexes, index, &schema::index_descriptor::id) > 0) return {table.get(), nullptr};
@@ -68,7 +58,7 @@ expression_row row_of_index(schema::catalog const& catalog, schema::object_id in
     return {};
 }
 
-/// Spells the expressions in what pg_get_indexdef gives: a whole CREATE INDEX, or one of its keys.
+/// Spells the expressions in a CREATE INDEX statement, an EXCLUDE clause or one key.
 std::string spelled_index(session_context const& session, expression_row row, std::string const& stored, bool pretty) {
     text_edits edits;
     auto const spell = [&](std::size_t begin, std::size_t end, bool is_key) {
@@ -79,14 +69,16 @@ std::string spelled_index(session_context const& session, expression_row row, st
                              parsed.root.is("MinMaxExpr") || parsed.root.text("kind") == "AEXPR_NULLIF";
         edits.replace(begin, end - begin, is_key && !is_call ? "(" + *spelled + ")" : *spelled);
     };
-    int depth = stored.starts_with("CREATE ") ? 0 : 1;  // 1: in the list of keys
+    bool const is_exclusion = stored.starts_with("EXCLUDE ");
+    int depth = is_exclusion || stored.starts_with("CREATE ") ? 0 : 1;  // 1: in the list of keys
     std::size_t key = 0;
     bool key_follows = true;
     token previous;
     token_reader reader(stored);
     for (token t = reader.next(); !t.text.empty(); previous = std::exchange(t, reader.next())) {
         if (depth == 0 && t.is_word("where")) {
-            spell(reader.next().begin, stored.size(), false);
+            if (is_exclusion) spell(reader.next().end(), stored.rfind(')'), false);
+            else spell(reader.next().begin, stored.size(), false);
             break;
         }
         if (pretty && depth == 0 && previous.is_word("on") && row.table) {
@@ -96,13 +88,46 @@ std::string spelled_index(session_context const& session, expression_row row, st
             edits.replace(t.begin, reader.next().end() - t.begin, name);
         }
         if (key_follows) key = t.begin;
-        else if (depth == 1 && t.text.ends_with("_trgm_ops") && !previous.is('.'))
+        else if (depth == 1 && t.text.ends_with("_ops") && !previous.is('.') && !previous.is_word("collate"))
             edits.insert(t.begin, extension_prefix(session.names(), t.text));
         depth += t.is('(') - t.is(')');
         key_follows = depth == 1 && (t.is('(') || t.is(','));
+        // After the options of a class or an OPERATOR, the text is no expression and stays as it is.
         if (depth == 1 && t.is(')')) spell(key, t.end(), true);
     }
     return edits.apply(stored, 0, stored.size());
+}
+
+/// Names the operators of extensions with their schemas, where the search path does not find them.
+std::string shown_exclusion(session_context const& session, schema::object_id constraint, std::string const& stored,
+                            bool pretty) {
+    name_space const names = session.names();
+    auto const is_visible = [&](schema::object_id home) { return std::ranges::count(names.search_path, home) > 0; };
+    for (auto const& [id, table] : session.catalog().tables()) {
+        for (schema::index_descriptor const& index : table->indexes) {
+            if (!index.is_exclusion() || derived_id(id, index.name) != constraint) continue;
+            schema::index_descriptor shown = index;
+            for (std::size_t k = 0; k < shown.keys.size(); ++k) {
+                type_id const type = schema::type_of_key(*table, shown.keys[k]).id;
+                std::string const prefix = extension_prefix(names, facts(type).pg_name);
+                if (!prefix.empty()) shown.exclusion_operators[k].insert(0, "OPERATOR(" + prefix).append(")");
+            }
+            return spelled_index(session, {table.get(), nullptr},
+                                 index_writer(session.catalog(), *table, shown, is_visible).constraint(), pretty);
+        }
+    }
+    return stored;
+}
+
+std::string shown_constraint(session_context const& session, schema::object_id id, std::string const& stored,
+                             bool pretty) {
+    if (stored.starts_with("EXCLUDE ")) return shown_exclusion(session, id, stored, pretty);
+    std::string const head = "CHECK (";
+    if (!stored.starts_with(head)) return stored;
+    std::size_t const end = stored.rfind(')');
+    std::string const condition = stored.substr(head.size(), end - head.size());
+    auto const spelled = spelled_expressions(session, condition, row_of_check(session.catalog(), id), pretty);
+    return head + (spelled ? *spelled : expression_as_written(session, condition)) + stored.substr(end);
 }
 
 /// pg_dump writes no list of columns, so the query has to give them their names.

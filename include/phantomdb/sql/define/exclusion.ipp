@@ -109,7 +109,7 @@ schema::index_descriptor read_exclusion(session_context& session, schema::table_
         failure.position = 0;
         throw;
     }
-    set_index_options(session, index, constraint.list("options"));
+    set_index_options(session, index, constraint.list("options"), text);
     index.constraint = true;
     index.exclusion_operators = std::move(operators);
     index.deferrable = constraint.flag("deferrable");

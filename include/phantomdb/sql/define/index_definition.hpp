@@ -25,9 +25,10 @@ std::vector<std::string> index_column_names(schema::table_descriptor const& tabl
 void bind_indexes(session_context& session, schema::object_id table, schema::object_id only = 0);
 
 /// WITH (…) and SET (…); RESET (…) unless `sets`. 22023.
-void set_index_options(session_context& session, schema::index_descriptor& index, ast_list options, bool sets = true);
+void set_index_options(session_context& session, schema::index_descriptor& index, ast_list options,
+                       std::string_view text, bool sets = true);
 void alter_index_options(session_context& session, schema::object_id table, schema::object_id index, ast_list options,
-                         bool sets);
+                         std::string_view text, bool sets);
 /// Takes the index that ADD CONSTRAINT … USING INDEX names out of the table. 42704, 42809, 55000.
 schema::index_descriptor take_index(schema::table_descriptor& table, std::string const& name);
 /// A primary key that is deferrable, or to which different bytes are equal, cannot be the key of the rows. It becomes a unique index.

@@ -15,6 +15,7 @@
 #include <phantomdb/sql/define/expression_code.hpp>
 #include <phantomdb/sql/define/index_definition.hpp>
 #include <phantomdb/sql/define/index_functions.hpp>
+#include <phantomdb/sql/define/index_options.hpp>
 #include <phantomdb/sql/define/search_definition.hpp>
 #include <phantomdb/sql/parse/source_text.hpp>
 #include <phantomdb/table/row_program.hpp>
@@ -76,6 +77,7 @@ public:
                              [](query::query_view const& q, schema::expression_code const& code) {
                                  return !converts_names(code) && std::ranges::none_of(q.expressions, calls_the_session);
                              });
+        index_.stemmer_version = stemmer_version_for(index_);
         index_.stored_columns = schema::columns_to_store(table_, index_);
     }
 
@@ -161,17 +163,31 @@ private:
     schema::index_descriptor& index_;
 };
 
+std::string settled_for_index(session_context& session, schema::table_descriptor const& table,
+                              std::string_view written) {
+    // `clause` ends at the last token, so that no comment swallows what is put behind.
+    std::string_view const bare = clause_text(without_parentheses(written), 0);
+    return settled_expression(session, "SELECT (", std::string(bare), ")" + from_indexed(table));
+}
+
+/// Older versions stored a key with `to_tsvector` as it was written, without resolving its names.
+bool is_unbound_key(schema::index_key const& key) { return key.column < 0 && key.code.empty(); }
+
 /// Builds an index that an older version only recorded. Those versions also accepted definitions that cannot be built.
 void adopt_unbuilt_index(session_context& session, schema::table_descriptor const& table,
                          schema::index_descriptor& index) {
     schema::index_descriptor built = index;
     if (is_search_method(built.absent_method)) built.search_method = built.absent_method;
-    built.absent_method.clear();
+    if (built.is_search() || built.absent_method == codec::engine_name(built.method)) built.absent_method.clear();
     try {
+        for (schema::index_key& key : built.keys) {
+            if (is_unbound_key(key)) key.expression = settled_for_index(session, table, key.expression);
+        }
         index_binder(session, table, built).run();
         index = std::move(built);
     } catch (error const& failure) {
-        if (!failure.code.view().starts_with("42") && failure.code != errc::feature_not_supported) throw;
+        constexpr std::string_view definition_errors[] = {"0A", "22", "3F", "42"};
+        if (std::ranges::count(definition_errors, failure.code.view().substr(0, 2)) == 0) throw;
         session.note(severity::warning, errc::warning,
                      "index \"" + index.name + "\" cannot be built: " + failure.message);
     }
@@ -197,13 +213,6 @@ std::int16_t indexed_column(schema::table_descriptor const& table, std::string_v
     int const ordinal = table.find_column(name);
     if (ordinal < 0) throw error(errc::undefined_column, "column \"" + std::string(name) + "\" does not exist");
     return static_cast<std::int16_t>(ordinal);
-}
-
-std::string settled_for_index(session_context& session, schema::table_descriptor const& table,
-                              std::string_view written) {
-    // `clause` ends at the last token, so that no comment swallows what is put behind.
-    std::string_view const bare = clause_text(without_parentheses(written), 0);
-    return settled_expression(session, "SELECT (", std::string(bare), ")" + from_indexed(table));
 }
 
 /// The expression at the start of a key: up to the parenthesis that closes the first one.
@@ -281,13 +290,6 @@ bool is_index_option(std::string_view method, std::string_view name) {
     return name == "fillfactor" || name == (method == "gist" ? "buffering" : "deduplicate_items");
 }
 
-std::string index_option_value(ast given) {
-    if (!given) return "true";
-    if (given.is("Integer")) return std::to_string(given.number("ival"));
-    if (given.is("TypeName")) return std::string(given.names("names").back());
-    return std::string(given.text(given.is("Float") ? "fval" : "sval"));
-}
-
 }  // namespace
 
 schema::index_descriptor read_index(session_context& session, schema::table_descriptor const& table, ast node,
@@ -326,7 +328,7 @@ schema::index_descriptor read_index(session_context& session, schema::table_desc
             throw error(errc::feature_not_supported, "expressions are not supported in included columns");
         index.included.push_back(indexed_column(table, element.text("name")));
     }
-    set_index_options(session, index, node.list("options"));
+    set_index_options(session, index, node.list("options"), text);
     index_binder(session, table, index).run();
     for (std::size_t i = 0; i < elements.size() && !index.is_definition_only() && !index.is_search(); ++i) {
         schema::index_key& key = index.keys[i];
@@ -335,6 +337,7 @@ schema::index_descriptor read_index(session_context& session, schema::table_desc
                                 key.operator_class != "varchar_ops";
         if (is_default) key.operator_class.clear();
     }
+    for (std::size_t i = 0; i < elements.size(); ++i) read_class_options(index, i, elements[i], text);
     if (index.is_definition_only()) {
         std::string const which =
             find_index_method(method) && !is_search_method(method) ? "using " + method : "over such a function";
@@ -365,34 +368,36 @@ void bind_indexes(session_context& session, schema::object_id table, schema::obj
     for (schema::index_descriptor& index : next.indexes) {
         if (only != 0 && index.id != only) continue;
         settle_primary_key(next, index);
-        if (is_search_method(index.absent_method) || index.absent_method == codec::engine_name(index.method))
+        if (is_search_method(index.absent_method) || index.absent_method == codec::engine_name(index.method) ||
+            (index.is_definition_only() && std::ranges::any_of(index.keys, is_unbound_key)))
             adopt_unbuilt_index(session, next, index);
         else index_binder(session, next, index).run();
     }
     session.edit().put(std::move(next));
 }
 
-void set_index_options(session_context& session, schema::index_descriptor& index, ast_list options, bool sets) {
+void set_index_options(session_context& session, schema::index_descriptor& index, ast_list options,
+                       std::string_view text, bool sets) {
     for (ast option : options) {
         std::string const name(option.text("defname"));
         std::erase_if(index.options, [&](std::string const& one) { return one.starts_with(name + "="); });
         if (!sets) continue;
         if (option.has("defnamespace") || !is_index_option(index.method_name(), name))
             throw error(errc::invalid_parameter_value, "unrecognized parameter \"" + name + "\"");
-        index.options.push_back(name + "=" + index_option_value(option["arg"]));
+        index.options.push_back(name + "=" + index_option_value(option, text));
         if (index.search_method != "bm25") note_no_effect(session, "storage parameter \"" + name + "\"");
     }
 }
 
 void alter_index_options(session_context& session, schema::object_id table, schema::object_id index, ast_list options,
-                         bool sets) {
+                         std::string_view text, bool sets) {
     session.edit();
     session.lock_for_definition(table);
     schema::table_descriptor next = *session.edit().now().table(table);
     for (auto& one : next.indexes) {
         if (one.id != index) continue;
         schema::index_descriptor const before = one;
-        set_index_options(session, one, options, sets);
+        set_index_options(session, one, options, text, sets);
         check_changed_search_options(before, one);
     }
     session.edit().put(std::move(next));

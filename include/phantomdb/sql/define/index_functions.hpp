@@ -34,4 +34,8 @@ void bind_index_functions(session_context& session, schema::table_descriptor con
 /// Rebuilds the indexes whose functions may return other results than they did in the catalog `before`.
 void rebuild_indexes_of_changed_functions(session_context& session, schema::catalog const& before, ast statement);
 
+/// Returns whether the body of a function that the index may reach contains one of the names.
+bool index_functions_mention(schema::catalog const& catalog, schema::object_id database,
+                             schema::index_descriptor const& index, std::set<std::string> const& names);
+
 }  // namespace phantomdb::sql::ddl

@@ -11,6 +11,7 @@
 #include <phantomdb/sql/define/index_functions.hpp>
 #include <phantomdb/sql/define/routine.hpp>
 #include <phantomdb/sql/define/rows.hpp>
+#include <phantomdb/sql/define/stored_meaning.hpp>
 #include <phantomdb/sql/routine/index_calls.hpp>
 
 #include <algorithm>
@@ -290,6 +291,13 @@ void rebuild_indexes_of_changed_functions(session_context& session, schema::cata
                 rebuild_function_index(session, id, i);
         }
     }
+}
+
+bool index_functions_mention(schema::catalog const& catalog, schema::object_id database,
+                             schema::index_descriptor const& index, std::set<std::string> const& names) {
+    return std::ranges::any_of(reachable_functions(catalog, database, index).ids, [&](schema::object_id id) {
+        return mentions_any(catalog.get<schema::routine_descriptor>(id)->body, names);
+    });
 }
 
 }  // namespace phantomdb::sql::ddl

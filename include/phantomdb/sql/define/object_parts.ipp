@@ -6,6 +6,7 @@
 #include <phantomdb/schema/access_methods.hpp>
 #include <phantomdb/schema/implied_types.hpp>
 #include <phantomdb/schema/object_uses.hpp>
+#include <phantomdb/sql/define/index_configurations.hpp>
 #include <phantomdb/sql/define/object_parts.hpp>
 #include <phantomdb/sql/define/range_type.hpp>
 #include <phantomdb/sql/parse/ast_walk.hpp>
@@ -45,6 +46,12 @@ object_parts::object_parts(schema::catalog const& catalog, schema::object_id dat
             if (schema::database_of(catalog, schema::head_of(*entry.second)) == database) add_parts(*entry.second);
         }
     });
+    for (auto const& [id, table] : catalog.tables()) {
+        for (auto const& index : table->indexes) {
+            if (auto const configuration = bm25_configuration(catalog, *table, index))
+                add({{object_kind::index, id, index.name}, {configuration}});
+        }
+    }
 }
 
 void object_parts::add(object_part part) {

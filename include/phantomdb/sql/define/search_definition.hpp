@@ -4,7 +4,9 @@
 #include <phantomdb/catalog/text_search_names.hpp>
 #include <phantomdb/functions/search/key_class.hpp>
 #include <phantomdb/functions/text_search/analyzer.hpp>
+#include <phantomdb/schema/class_options.hpp>
 #include <phantomdb/sql/define/ddl.hpp>
+#include <phantomdb/sql/define/index_configurations.hpp>
 #include <phantomdb/table/search/bm25.hpp>
 
 #include <algorithm>
@@ -27,18 +29,21 @@ namespace phantomdb::sql::ddl {
                 "operator class \"" + name + "\" does not exist for access method \"" + method + "\"");
 }
 
-inline void bind_key_class(std::string const& method, schema::index_key& key, type_id type) {
+inline void bind_key_class(schema::index_descriptor& index, std::size_t position, type_id type) {
+    std::string const& method = index.search_method;
+    schema::index_key& key = index.keys[position];
     if (method == "bm25") {
         if (key.operator_class == "text_bm25_ops") key.operator_class.clear();
         if (key.operator_class.empty() && (type == type_id::text || type == type_id::varchar)) return;
     } else if (auto const* const keys = search::find_key_class(method, key.operator_class, type)) {
-        if (keys == search::find_key_class(method, {}, type)) key.operator_class.clear();
+        if (keys == search::find_key_class(method, {}, type) && schema::class_options(index, position).empty())
+            key.operator_class.clear();
         return;
     }
     throw_no_key_class(method, key.operator_class, format_type({type}));
 }
 
-/// Resolves `text_config`. The option keeps the schema of a user's configuration, so that a dump can be restored.
+/// Resolves `text_config`.
 inline void bind_bm25_options(session_context& session, schema::index_descriptor& index) {
     exec::bm25_parameters::of(index);
     auto const written = index.option("text_config");
@@ -47,32 +52,32 @@ inline void bind_bm25_options(session_context& session, schema::index_descriptor
             .with_hint("Add WITH (text_config = 'english'), or name another text search configuration.");
     }
     schema::catalog const& catalog = session.edit().now();
-    schema::object_id const id = text_search_object(session.names_in(catalog), type_id::regconfig, *written);
-    index.text_configuration = portable_configuration(session.names_in(catalog), *written);
-    std::string const qualified = text_search_name(catalog, id, [](schema::object_id) { return false; });
-    for (std::string& option : index.options) {
-        if (!qualified.empty() && option.starts_with("text_config=")) option = "text_config=" + qualified;
-    }
+    bool const is_new = index.text_configuration.empty();
+    name_space const names =
+        is_new ? session.names_in(catalog) : name_space{&catalog, session.database, {schema::pg_catalog_id}};
+    schema::object_id const id = text_search_object(names, type_id::regconfig, *written);
+    index.text_configuration = text_search::portable_form(&catalog, id);
+    name_bm25_configuration(catalog, index, id);
+    // Writing the configuration makes a concurrent DROP or ALTER wait, and then see this index.
+    if (auto const entry = catalog.get<schema::ts_configuration_descriptor>(id))
+        session.edit().put(schema::ts_configuration_descriptor(*entry));
 }
 
-inline bool depends_on_stemmer(schema::index_descriptor const& index) {
-    auto const stems = [](schema::expression_code const& code) {
-        return std::ranges::any_of(text_search::configurations_in(code), text_search::needs_stemmer);
-    };
-    return stems(index.predicate_code) || std::ranges::any_of(index.keys, stems, &schema::index_key::code) ||
-           (!index.text_configuration.empty() && text_search::needs_stemmer(index.text_configuration));
+/// The functions of the index must be bound.
+inline std::string stemmer_version_for(schema::index_descriptor const& index) {
+    bool const stems =
+        !index.is_definition_only() && std::ranges::any_of(configurations_of(index), text_search::needs_stemmer);
+    return stems ? text_search::stemmer_fingerprint() : "";
 }
 
 /// Completes an index whose expressions are bound.
 inline void bind_search_index(session_context& session, schema::table_descriptor const& table,
                               schema::index_descriptor& index) {
     if (index.is_search()) {
-        for (schema::index_key& key : index.keys)
-            bind_key_class(index.search_method, key, schema::type_of_key(table, key).id);
+        for (std::size_t k = 0; k < index.keys.size(); ++k)
+            bind_key_class(index, k, schema::type_of_key(table, index.keys[k]).id);
     }
     if (index.search_method == "bm25") bind_bm25_options(session, index);
-    index.stemmer_version =
-        !index.is_definition_only() && depends_on_stemmer(index) ? text_search::stemmer_fingerprint() : "";
 }
 
 inline void check_changed_search_options(schema::index_descriptor const& before,

@@ -7,6 +7,7 @@
 #include <phantomdb/instance/settings.hpp>
 #include <phantomdb/schema/implied_types.hpp>
 #include <phantomdb/schema/object_head.hpp>
+#include <phantomdb/sql/define/index_configurations.hpp>
 #include <phantomdb/sql/define/index_functions.hpp>
 #include <phantomdb/sql/define/routine.hpp>
 #include <phantomdb/sql/define/stored_meaning.hpp>
@@ -145,6 +146,25 @@ std::string path_after_renames(session_context const& session, schema::catalog c
         next += (next.empty() ? "" : ", ") + quote_name(later ? later->name : name);
     }
     return next;
+}
+
+/// Makes BM25 indexes follow a configuration whose qualified name has changed.
+void rename_bm25_configurations(session_context& session, schema::catalog const& before) {
+    shared_catalog const after = session.context().catalog;
+    for (auto const& [id, table] : before.tables()) {
+        for (std::size_t i = 0; i < table->indexes.size(); ++i) {
+            schema::object_id const configuration = bm25_configuration(before, *table, table->indexes[i]);
+            if (configuration == 0 ||
+                bm25_configuration_name(before, configuration) == bm25_configuration_name(*after, configuration))
+                continue;
+            session.edit();
+            session.lock_for_definition(id);
+            schema::table_descriptor next = *session.edit().now().table(id);
+            name_bm25_configuration(*after, next.indexes[i], configuration);
+            session.edit().put(std::move(next));
+        }
+    }
+    session.finish_edit();
 }
 
 bool says_cascade(ast statement) {
@@ -358,6 +378,8 @@ void cast_arguments(schema::catalog const& catalog, schema::routine_descriptor c
 void preserve_stored_meanings(session_context& session, shared_catalog const& before, ast statement) {
     session.finish_edit();
     if (before == session.context().catalog) return;
+    if (statement.is("RenameStmt") || statement.is("AlterObjectSchemaStmt"))
+        rename_bm25_configurations(session, *before);
     name_changes changes(session, *before);
     if (changes.is_indirect || !changes.reshaped.empty()) settle_older_natural_joins(session, before);
     if (!changes.reshaped.empty()) check_views(session, before, changes, statement);

@@ -13,7 +13,9 @@
 #include <phantomdb/sql/define/domain.hpp>
 #include <phantomdb/sql/define/drop.hpp>
 #include <phantomdb/sql/define/expression_code.hpp>
+#include <phantomdb/sql/define/index_configurations.hpp>
 #include <phantomdb/sql/define/index_definition.hpp>
+#include <phantomdb/sql/define/index_functions.hpp>
 #include <phantomdb/sql/define/routine.hpp>
 #include <phantomdb/sql/define/rows.hpp>
 #include <phantomdb/sql/define/text_search.hpp>
@@ -30,8 +32,9 @@ public:
         auto const compare_forms = [&](auto const& objects) {
             for (auto const& entry : objects) {
                 std::string form = text_search::portable_form(&before, entry.first);
-                if (form != text_search::portable_form(&session.catalog(), entry.first))
-                    outdated_.insert(std::move(form));
+                if (form == text_search::portable_form(&session.catalog(), entry.first)) continue;
+                outdated_.insert(std::move(form));
+                names_.insert(entry.second->name);
             }
         };
         compare_forms(before.all<schema::ts_configuration_descriptor>());
@@ -56,6 +59,11 @@ private:
         return std::ranges::any_of(text_search::configurations_in(code),
                                    [&](auto const& form) { return outdated_.contains(form); });
     }
+    bool may_be_outdated(schema::index_descriptor const& index) const {
+        return std::ranges::any_of(configurations_of(index),
+                                   [&](auto const& form) { return outdated_.contains(form); }) ||
+               (index.needs_session() && index_functions_mention(before_, session_.database, index, names_));
+    }
     template <class Parts>
     bool has_outdated(Parts const& parts) const {
         return std::ranges::any_of(parts, [&](auto const& part) { return may_be_outdated(part.code); });
@@ -71,9 +79,7 @@ private:
     void refresh_table(schema::table_descriptor const& table) {
         std::vector<std::size_t> indexes;
         for (std::size_t i = 0; i < table.indexes.size(); ++i) {
-            if (has_outdated(table.indexes[i].keys) || may_be_outdated(table.indexes[i].predicate_code) ||
-                outdated_.contains(table.indexes[i].text_configuration))
-                indexes.push_back(i);
+            if (may_be_outdated(table.indexes[i])) indexes.push_back(i);
         }
         if (indexes.empty() && !has_outdated(table.columns) && !has_outdated(table.checks)) return;
         session_.edit();
@@ -91,7 +97,7 @@ private:
 
     session_context& session_;
     schema::catalog const& before_;
-    std::set<std::string> outdated_;
+    std::set<std::string> outdated_, names_;  ///< The earlier portable forms of the changed objects, and their names.
 };
 
 /// Runs one statement about a configuration or a dictionary.

@@ -101,7 +101,7 @@ void fill_class(system_rows& rows) {
             triggers);
         for (auto const& index : table.indexes) {
             add(index.id, index.name, object, method_of_index(table, index).id, tuples, false, "i",
-                index.keys.size() + index.included.size(), 0, false, index_options(index));
+                index.keys.size() + index.included.size(), 0, false, index_options(schema::storage_parameters(index)));
         }
     });
     rows.each_view([&](schema::view_descriptor const& view) {
@@ -159,7 +159,8 @@ void fill_attribute(system_rows& rows) {
         }
         for (auto const& index : table.indexes) {
             auto const columns = index_attributes(table, index);
-            for (std::size_t i = 0; i < columns.size(); ++i) add(index.id, i, columns[i], false);
+            for (std::size_t i = 0; i < columns.size(); ++i)
+                add(index.id, i, columns[i], false, 0, index_options(schema::class_options(index, i)));
         }
     });
     rows.each_view([&](schema::view_descriptor const& view) {

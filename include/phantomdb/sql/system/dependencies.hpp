@@ -9,6 +9,7 @@
 #include <phantomdb/schema/object_head.hpp>
 #include <phantomdb/schema/target_index.hpp>
 #include <phantomdb/sql/define/expression_uses.hpp>
+#include <phantomdb/sql/define/index_configurations.hpp>
 #include <phantomdb/sql/define/index_definition.hpp>
 #include <phantomdb/sql/define/standard_body.hpp>
 #include <phantomdb/sql/session/system_rows.hpp>
@@ -165,6 +166,8 @@ private:
             address const user = index.constraint ? constraint_at(table.id, index.name) : relation_at(index.id);
             if (index.constraint) add(relation_at(index.id), user, internal);
             add_uses(user, uses_of_expression(names_, index.predicate));
+            if (auto const configuration = ddl::bm25_configuration(rows_.catalog, table, index))
+                add(user, {schema::pg_ts_config_id, configuration}, normal);
             for (auto const& key : index.keys) {
                 add_uses(user, uses_of_expression(names_, key.expression));
                 add_collation_use(user, key.collation);

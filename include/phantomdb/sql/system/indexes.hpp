@@ -35,11 +35,11 @@ inline std::vector<schema::column_descriptor> index_attributes(schema::table_des
     return columns;
 }
 
-/// `reloptions`.
-inline std::optional<std::string> index_options(schema::index_descriptor const& index) {
-    if (index.options.empty()) return std::nullopt;
+/// `reloptions` or `attoptions`.
+inline std::optional<std::string> index_options(std::vector<std::string_view> const& entries) {
+    if (entries.empty()) return std::nullopt;
     array_builder options(type_id::text);
-    for (std::string_view option : index.options) options.add(datum{option});
+    for (std::string_view option : entries) options.add(datum{option});
     return options.take();
 }
 
