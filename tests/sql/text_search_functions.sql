@@ -90,3 +90,4 @@ set default_text_search_config = german;
 show default_text_search_config;
 select to_tsvector('Die Häuser');
 set default_text_search_config = klingon;
+select tsvectorin(tsvectorout('b:2A a'::tsvector)), tsqueryin(tsqueryout('a & !b:*'::tsquery));

@@ -100,6 +100,10 @@ inline constexpr inline_function inline_functions[] = {
     {"pg_advisory_unlock", {"int4", "int4"}, "bool", "pg_advisory_unlock(_pg_advisory_key(arg1, arg2))"},
 
     // ---- text search ----
+    {"tsvectorin", {"cstring"}, "tsvector", "arg1::tsvector"},
+    {"tsvectorout", {"tsvector"}, "cstring", "arg1::text"},
+    {"tsqueryin", {"cstring"}, "tsquery", "arg1::pg_catalog.tsquery"},
+    {"tsqueryout", {"tsquery"}, "cstring", "arg1::text"},
     {"pg_ts_config_is_visible", {"oid"}, "bool", "(select arg1::regconfig::text = quote_ident(cfgname) from pg_ts_config where oid = arg1)"},
     {"pg_ts_dict_is_visible", {"oid"}, "bool", "(select arg1::regdictionary::text = quote_ident(dictname) from pg_ts_dict where oid = arg1)"},
     {"pg_ts_parser_is_visible", {"oid"}, "bool", "(select true from pg_ts_parser where oid = arg1)"},
