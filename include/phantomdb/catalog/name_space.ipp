@@ -5,6 +5,7 @@
 #include <phantomdb/catalog/name_space.hpp>
 #include <phantomdb/catalog/object_rights.hpp>
 #include <phantomdb/catalog/quoting.hpp>
+#include <phantomdb/catalog/yielding_types.hpp>
 #include <phantomdb/schema/temporary_schema.hpp>
 #include <phantomdb/value/modifier.hpp>
 
@@ -119,7 +120,7 @@ std::optional<sql_type> type_with_oid(schema::catalog const& catalog, std::uint3
 }
 
 std::string format_type(name_space const& names, sql_type type) {
-    if (!is_catalog_type(type.id) || type.modifier < 0) return format_type(type);
+    if (!is_catalog_type(type.id) || type.modifier < 0) return yielding_type_prefix(names, type.id) + format_type(type);
     auto const entry = schema::describe_type(*names.catalog, static_cast<schema::object_id>(type.modifier));
     if (!entry) return "???";
     return shown_name(names, *entry) + (is_array(type.id) ? "[]" : "");

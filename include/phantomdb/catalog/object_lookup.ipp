@@ -13,6 +13,7 @@
 #include <phantomdb/catalog/text_search_templates.hpp>
 #include <phantomdb/catalog/value_functions.hpp>
 #include <phantomdb/catalog/valueless_types.hpp>
+#include <phantomdb/catalog/yielding_types.hpp>
 #include <phantomdb/query/function_resolution.hpp>
 #include <phantomdb/schema/name_parts.hpp>
 
@@ -78,7 +79,9 @@ std::uint32_t find_written_type(std::string_view written, object_lookup const& s
             throw error(errc::invalid_schema_name, "schema \"" + schema + "\" does not exist");
         return made_type_called(names, schema, parts.back(), array);
     }
-    if (auto const found = type_called(parts.back(), array); found && !find_extension_type(parts.back())) return found;
+    std::uint32_t const found = type_called(parts.back(), array);
+    bool const is_hidden = parts.size() == 1 && is_hidden_type(names, type_by_oid(found).id);
+    if (found != 0 && !is_hidden && !find_extension_type(parts.back())) return found;
     return made_type_called(names, {}, parts.back(), array);
 }
 
@@ -371,6 +374,7 @@ void object_lookup::append(std::string& out, type_id type, std::uint32_t id) con
                 out += format_type(names, *known);
                 return;
             }
+            out += yielding_type_prefix(names, type_by_oid(id).id);
             out += extension_type_prefix(names, type_by_oid(id).id) + text_of_type(id);
             return;
         case type_id::regnamespace: {

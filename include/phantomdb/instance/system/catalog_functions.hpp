@@ -9,6 +9,7 @@
 #include <phantomdb/catalog/operator_text.hpp>
 #include <phantomdb/catalog/text_search_names.hpp>
 #include <phantomdb/catalog/valueless_types.hpp>
+#include <phantomdb/catalog/yielding_types.hpp>
 #include <phantomdb/instance/system/call.hpp>
 #include <phantomdb/schema/materialized.hpp>
 #include <phantomdb/schema/statistics_objects.hpp>
@@ -158,7 +159,7 @@ private:
         auto const found = type_with_oid(catalog_, oid(0));
         if (!found) return made(oid(0) == 0 ? "-" : "???");
         sql_type type = *found;
-        if (is_catalog_type(type.id)) return made(format_type(names(), type));
+        if (is_catalog_type(type.id) || is_yielding_type(type.id)) return made(format_type(names(), type));
         if (!arguments_[1].null && integer(1) >= 0) {
             type_id const plain = is_array(type.id) ? element_of(type.id) : type.id;
             bool header = plain == type_id::varchar || plain == type_id::bpchar || plain == type_id::numeric;

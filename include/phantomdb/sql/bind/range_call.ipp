@@ -26,6 +26,8 @@ node binding::range_constructor(ast e, std::vector<std::string_view> const& part
     name_space const& names = context_.names;
     auto const entry = find_constructed_range(names, parts);
     if (!entry) return none;
+    // Stored text names a constructor with its schema, so a reader's type cannot capture a built-in function.
+    if (parts.size() == 1 && is_stored_text() && !packed_functions_named(parts[0]).empty()) return none;
     if (names.role != 0 && entry->schema != names.temporary) {
         require_any_right(*names.catalog, names.role,
                           guarded_object_of(*names.catalog, *names.catalog->schema(entry->schema)),

@@ -3,6 +3,7 @@
 
 #include <phantomdb/catalog/quoting.hpp>
 #include <phantomdb/catalog/routine_text.hpp>
+#include <phantomdb/catalog/yielding_types.hpp>
 #include <phantomdb/query/packed_resolution.hpp>
 #include <phantomdb/sql/bind/binding.hpp>
 #include <phantomdb/sql/bind/lineage.hpp>
@@ -22,20 +23,22 @@ namespace phantomdb::sql {
 
 namespace {
 
-/// Adds the built-in function or aggregate that the call would mean if there were no routines.
+/// Adds the built-in function or aggregate that the call would mean if there were no routines. Returns whether it
+/// added one that yields to routines that fit equally well.
 template <class Id>
-void add_built_in_overload(std::string_view name, pl::call_arguments const& given,
+bool add_built_in_overload(name_space const& space, std::string_view name, pl::call_arguments const& given,
                            std::vector<pl::overload>& overloads) {
     std::vector<type_id> types;
     for (sql_type const type : given.types) types.push_back(type.id);
     auto const resolved = query::resolve_in_sql<Id>(name, types);
-    if (!resolved) return;
+    if (!resolved || is_hidden_type(space, signature_of(resolved.id).result)) return false;
     pl::overload& match = overloads.emplace_back();
     for (std::size_t i = 0; i < types.size(); ++i) {
         type_id const wanted = signature_of(resolved.id).argument(i);
         match.wanted.push_back(is_polymorphic(wanted) ? schema::declared_type{{}, schema::pseudo_type::anyelement}
                                                       : schema::declared_type{{wanted}});
     }
+    return is_yielding_function(signature_of(resolved.id));
 }
 
 /// Keeps only the overloads that take exactly the domains of the arguments, if there are any.
@@ -65,9 +68,10 @@ std::optional<pl::overload> choose_overload(name_space const& space, ast call, p
     given.names = pl::names_of_arguments(call, given.types.size());
     bool const is_plain = !given.is_variadic && (given.names.empty() || given.names.back().empty());
     std::vector<pl::overload> overloads;
+    bool built_in_yields = false;
     if (home.empty() && is_plain) {
-        add_built_in_overload<function_id>(name, given, overloads);
-        add_built_in_overload<aggregate_id>(name, given, overloads);
+        built_in_yields = add_built_in_overload<function_id>(space, name, given, overloads);
+        add_built_in_overload<aggregate_id>(space, name, given, overloads);
     }
     for (auto const& entry : entries) {
         auto match = pl::place_arguments(entry, given, is_call_statement);
@@ -79,6 +83,10 @@ std::optional<pl::overload> choose_overload(name_space const& space, ast call, p
     }
     prefer_exact_domains(overloads, given.types, domain_of_argument);
     pl::keep_best_overloads(overloads, given.types);
+    if (built_in_yields && overloads.size() > 1 && !overloads[0].routine) {
+        overloads.erase(overloads.begin());
+        pl::keep_best_overloads(overloads, given.types);
+    }
     bool const is_built_in = overloads.size() == 1 && !overloads[0].routine;
     if (!is_call_statement && (is_built_in || (overloads.empty() && is_plain))) return std::nullopt;
     if (overloads.size() == 1 && !is_built_in && overloads[0].routine->is_procedure == is_call_statement)

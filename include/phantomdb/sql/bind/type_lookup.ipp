@@ -1,6 +1,7 @@
 #pragma once
 
 #include <phantomdb/catalog/quoting.hpp>
+#include <phantomdb/catalog/yielding_types.hpp>
 #include <phantomdb/query/function_resolution.hpp>
 #include <phantomdb/schema/implied_types.hpp>
 #include <phantomdb/sql/bind/binder.hpp>
@@ -12,7 +13,7 @@ std::shared_ptr<schema::type_descriptor const> domain_of(ast type_name, name_spa
     auto const parts = type_name.names("names");
     if (parts.empty() || names.catalog == nullptr) return nullptr;
     std::string_view const schema = parts.size() > 1 ? parts[parts.size() - 2] : std::string_view();
-    if (schema == "pg_catalog" || (schema.empty() && find_type(parts.back()))) return nullptr;
+    if (schema == "pg_catalog" || find_built_in_type(names, schema, parts.back())) return nullptr;
     auto found = find_made_type(names, schema, parts.back());
     if (!found || !found->domain) return nullptr;
     return type_name.has("arrayBounds") ? schema::describe_type(*names.catalog, found->id + 1) : found;
@@ -38,8 +39,10 @@ std::vector<domain_rule> rules_of(schema::catalog const& catalog, schema::type_d
 std::shared_ptr<schema::type_descriptor const> find_constructed_range(name_space const& names,
                                                                       std::vector<std::string_view> const& parts) {
     std::string_view const name = parts.back(), home = parts.size() > 1 ? parts[parts.size() - 2] : "";
-    if (home.empty() && (!query::detail::functions_named(name).empty() || !packed_functions_named(name).empty() ||
-                         !query::detail::aggregates_named(name).empty()))
+    auto const yields = [](function_id id) { return is_yielding_function(signature_of(id)); };
+    if (home.empty() &&
+        (!query::detail::functions_named(name).empty() || !std::ranges::all_of(packed_functions_named(name), yields) ||
+         !query::detail::aggregates_named(name).empty()))
         return nullptr;
     auto const type = find_made_type(names, home, name);
     return type && type->range ? type : nullptr;

@@ -3,6 +3,7 @@
 
 #include <phantomdb/base/error.hpp>
 #include <phantomdb/catalog/extension_types.hpp>
+#include <phantomdb/catalog/yielding_types.hpp>
 #include <phantomdb/schema/catalog.hpp>
 #include <phantomdb/sql/bind/binder.hpp>
 #include <phantomdb/sql/bind/types.hpp>
@@ -88,6 +89,7 @@ sql_type read_type(ast type_name, std::string_view text, int position, name_spac
     auto found = names.empty() || names.size() > 2 || (names.size() == 2 && names[0] != "pg_catalog")
                      ? std::nullopt
                      : find_type(names.back());
+    if (found && others != nullptr && names.size() == 1 && is_hidden_type(*others, *found)) found.reset();
     if (!found && others != nullptr && !names.empty()) {
         std::string_view const schema = names.size() > 1 ? names[names.size() - 2] : std::string_view();
         if (auto const domain = find_made_type(*others, schema, names.back()); domain && domain->domain) {

@@ -3,6 +3,7 @@
 
 #include <phantomdb/catalog/quoting.hpp>
 #include <phantomdb/catalog/token_reader.hpp>
+#include <phantomdb/catalog/yielding_types.hpp>
 #include <phantomdb/instance/settings.hpp>
 #include <phantomdb/schema/implied_types.hpp>
 #include <phantomdb/schema/name_parts.hpp>
@@ -198,7 +199,7 @@ private:
             if (kind == "FuncCall") note_sequence(names, node);
             if (kind != "typeName") return;
             written_name const name = name_of(node.list("names"));
-            if (name.schema.empty() && find_type(name.name)) return;
+            if (find_built_in_type(names, name.schema, name.name)) return;
             if (auto const type = find_made_type(names, name.schema, name.name))
                 note(node.location(), {schema::object_of_type(type->id)});
         });

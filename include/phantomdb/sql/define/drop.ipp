@@ -1,6 +1,7 @@
 #include <phantomdb/catalog/catalog_text.hpp>
 #include <phantomdb/catalog/operator_text.hpp>
 #include <phantomdb/catalog/quoting.hpp>
+#include <phantomdb/catalog/yielding_types.hpp>
 #include <phantomdb/functions/text_search/objects.hpp>
 #include <phantomdb/schema/access_methods.hpp>
 #include <phantomdb/schema/materialized.hpp>
@@ -480,8 +481,7 @@ std::string drop(session_context& session, ast node, std::string_view) {
         bool const only_domains = type == "OBJECT_DOMAIN";
         for (ast object : node.list("objects")) {
             written_name const name = name_of(object.list("names"));
-            if (auto const known = find_type(name.name);
-                known && (name.schema.empty() || name.schema == "pg_catalog")) {
+            if (auto const known = find_built_in_type(session.names(), name.schema, name.name)) {
                 throw error(errc::dependent_objects_still_exist, "cannot drop type " + std::string(facts(*known).name) +
                                                                      " because it is required by the database system");
             }

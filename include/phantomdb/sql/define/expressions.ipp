@@ -1,4 +1,5 @@
 #include <phantomdb/catalog/catalog_text.hpp>
+#include <phantomdb/catalog/yielding_types.hpp>
 #include <phantomdb/sql/bind/collations.hpp>
 #include <phantomdb/sql/bind/settled_text.hpp>
 #include <phantomdb/sql/bind/types.hpp>
@@ -152,7 +153,11 @@ void settle_types(session_context& session, ast tree, std::string_view text, tex
                 edits.insert(static_cast<std::size_t>(type.location()), quote_name(range->schema_name) + ".");
         }
         auto const parts = kind == "typeName" ? type.names("names") : std::vector<std::string_view>();
-        if (parts.size() != 1 || type.location() < 0 || find_type(parts[0])) return;
+        if (parts.size() != 1 || type.location() < 0) return;
+        if (auto const built_in = find_built_in_type(names, {}, parts[0])) {
+            if (is_yielding_type(*built_in)) edits.insert(static_cast<std::size_t>(type.location()), "pg_catalog.");
+            return;
+        }
         bool const is_array = parts[0].starts_with('_') && !find_made_type(names, {}, parts[0]);
         if (auto const known = (is_array ? find_element_type : find_made_type)(names, {}, parts[0]))
             edits.insert(static_cast<std::size_t>(type.location()), quote_name(known->schema_name) + ".");

@@ -6,6 +6,7 @@
 
 #include <phantomdb/catalog/operator_text.hpp>
 #include <phantomdb/catalog/routine_text.hpp>
+#include <phantomdb/catalog/yielding_types.hpp>
 #include <phantomdb/instance/settings.hpp>
 #include <phantomdb/query/function_resolution.hpp>
 #include <phantomdb/schema/name_parts.hpp>
@@ -77,7 +78,7 @@ private:
 
     void note_type(ast named) {
         ddl::written_name const name = ddl::name_of(named.list("names"));
-        if (name.schema.empty() && find_type(name.name)) return;
+        if (find_built_in_type(creator_, name.schema, name.name)) return;
         auto const type = find_made_type(creator_, name.schema, name.name);
         if (!type) return qualify_by_extension(named, name);
         qualify(named, name, type->schema);
