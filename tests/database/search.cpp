@@ -30,6 +30,12 @@ struct booking {
     std::optional<pdb::point> place;
 };
 
+struct offer {
+    int id;
+    pdb::range<pdb::numeric> prices;
+    std::vector<double> weights;
+};
+
 }  // namespace search_test
 
 template <>
@@ -263,7 +269,8 @@ TEST_CASE("an index without entries or with another stemmer is rebuilt or refuse
     SECTION("an older version") {
         index.absent_method = std::exchange(index.search_method, {});
         index.stemmer_version.clear();
-        index.keys.back() = {.expression = "to_tsvector('english',body)"};
+        index.keys.back() = {.expression = GENERATE(as<std::string>(), "to_tsvector('english',body)",
+                                                    R"(to_tsvector('pg_catalog.english', "body"::text))")};
     }
     auto work = parts.begin({});
     pdb::schema::catalog_edit edit(*before);
@@ -278,6 +285,18 @@ TEST_CASE("an index without entries or with another stemmer is rebuilt or refuse
     CHECK(sorted(reopened<pdb::schema_of<notes>>(db).run<with_words>("words"_arg = std::string("ship"))) ==
           numbers{1, 2, 4});
     CHECK(parts.catalog->current()->table(table.id)->indexes.size() == table.indexes.size());
+}
+
+TEST_CASE("equal ranges and vectors form one group, whatever their bytes") {
+    using offers = pdb::table<"offers", offer, pdb::primary_key<&offer::id>>;
+    static constexpr auto prices = from<offers> | select(col<&offer::prices>) | pdb::distinct();
+    static constexpr auto weights = from<offers> | select(pdb::count_distinct(col<&offer::weights>));
+    auto db = empty_database<pdb::schema_of<offers>>();
+    db.insert(offer{1, {pdb::numeric("1.0"), std::nullopt}, {0.0}});
+    db.insert(offer{2, {pdb::numeric("1.00"), std::nullopt}, {-0.0}});
+    db.insert(offer{3, {pdb::numeric("1.01"), std::nullopt}, {1.0}});
+    CHECK(db.run<prices>().size() == 2);
+    CHECK(std::get<0>(db.run<weights>()[0]) == 2);
 }
 
 static_assert(

@@ -16,7 +16,7 @@ using namespace phantomdb::exec;
 
 TEST_CASE("group_table: numbers keys in order of appearance, and finds each again") {
     std::mt19937_64 random(7);
-    group_table<typed_keys<std::int64_t, nullable<std::string_view>>> table;
+    group_table<typed_keys<std::tuple<std::int64_t, nullable<std::string_view>>, type_id::int8, type_id::text>> table;
     std::map<std::pair<std::int64_t, std::string>, std::uint32_t> expected;
     for (int i = 0; i < 200000; ++i) {
         auto number = static_cast<std::int64_t>(random() % 300) - 150;

@@ -135,10 +135,15 @@ bool is_text_key(std::string_view expression, std::string_view configuration, st
         if (is_next) expression.remove_prefix(token.size());
         return is_next;
     };
-    if (!take("to_tsvector(") || !take(sql::quote_text(configuration)) || !(take("::regconfig,") || take(",")))
-        return false;
-    bool const is_cast = take("(");
-    return take(sql::quote_name(column)) && take(is_cast ? ")::text)" : ")") && expression.empty();
+    take("pg_catalog.");
+    if (!take("to_tsvector(") || !take("'")) return false;
+    take("pg_catalog.");
+    if (!take(configuration) || !take("'") || !(take("::regconfig,") || take(","))) return false;
+    bool const has_parentheses = take("(");
+    if (!take(sql::quote_name(column)) && !take('"' + std::string(column) + '"')) return false;
+    if (has_parentheses && !take(")")) return false;
+    take("::text");
+    return take(")") && expression.empty();
 }
 
 bool is_no_overlap(std::string_view definition) {

@@ -81,11 +81,12 @@ constexpr node lowering::lower_bm25(node root, query_scope& scope) {
 constexpr void lowering::refuse_point_keys() {
     query_view const q = out_.ir.view();
     auto const check = [&](node key) {
-        if (type_at(key) == type_id::point)
+        if (type_at(key) == type_id::point || type_at(key) == array_of(type_id::point))
             fail("rows cannot be sorted or grouped by ", describe(key), "; use its distance");
     };
     for (sort_key const& key : q.sort_keys) check(key.expression);
     for (relation const& r : q.relations) {
+        for (node const key : q.list(r.partition)) check(key);
         if (r.kind != relation_kind::aggregate && r.kind != relation_kind::distinct) continue;
         for (node const key : q.list((r.kind == relation_kind::distinct ? q.relations[r.left] : r).expressions))
             check(key);

@@ -75,7 +75,8 @@ constexpr wording problem_of_table(table_shape const& table, bool owns_all_membe
         if (key.columns.empty()) return wording("phantomdb: a key of table `", name, "` has no columns");
         if (key.primary && i > 0) return wording("phantomdb: table `", name, "` has two primary keys");
         for (std::int16_t column : key.columns) {
-            if (!key.is_search() && members[column].type.id == type_id::point) {
+            type_id const type = members[column].type.id;
+            if (type == array_of(type_id::point) || (!key.is_search() && type == type_id::point)) {
                 return wording("phantomdb: points have no order, so `", members[column].name, "` of table `", name,
                                "` needs a point_index");
             }

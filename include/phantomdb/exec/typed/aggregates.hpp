@@ -114,9 +114,10 @@ struct typed_aggregates {
         struct seen_by<E, std::true_type> {
             template <node... Arg>
             static auto make() {
-                return group_table<
-                    typed_keys<std::int64_t, decltype(evaluate<Scope, Arg>(std::declval<Context&>(),
-                                                                           std::declval<Row const&>()))...>>();
+                using key =
+                    std::tuple<std::int64_t,
+                               decltype(evaluate<Scope, Arg>(std::declval<Context&>(), std::declval<Row const&>()))...>;
+                return group_table<typed_keys<key, type_id::int8, expression_at<Scope, Arg>.type.id...>>();
             }
             decltype(with_arguments<Scope, E>([]<node... Arg>() { return make<Arg...>(); })) table;
             bool fresh(Context& context, std::uint32_t group, Row const& row) {

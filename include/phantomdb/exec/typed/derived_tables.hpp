@@ -26,7 +26,9 @@ struct derived_columns {
     using cells = decltype(cells_of(ordinals{}));
     using values = decltype(cells::values);
     using row = source_row<Source, cells>;
-    using set = group_table<typename keys_policy<values>::type>;
+    template <std::size_t... I>
+    static auto keys_of(std::index_sequence<I...>) -> typed_keys<values, columns[I].type.id...>;
+    using set = group_table<decltype(keys_of(ordinals{}))>;
 
     /// Reads the result of the relation `Input`.
     template <node Input, class Row>

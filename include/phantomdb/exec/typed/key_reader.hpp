@@ -15,23 +15,17 @@ namespace phantomdb::exec {
 
 namespace detail {
 
-/// What a table of groups is told of keys that are such tuples.
-template <class Key>
-struct keys_policy;
-template <class... Ts>
-struct keys_policy<std::tuple<Ts...>> {
-    using type = typed_keys<Ts...>;
-};
-
 /// Keys to hash: expressions E over rows of type Row.
 template <class Scope, class Context, class Row, node... E>
 struct typed_key_reader {
     using key = std::tuple<decltype(evaluate<Scope, E>(std::declval<Context&>(), std::declval<Row const&>()))...>;
+    template <class Key>
+    using policy = typed_keys<Key, expression_at<Scope, E>.type.id...>;
     void prepare(Context&, Row const&) {}
     key get(Context& context, Row const& row) { return key(evaluate<Scope, E>(context, row)...); }
     auto make_table() const {
         if constexpr (std::is_same_v<key, std::tuple<std::int64_t>>) return integer_groups();
-        else return group_table<typename keys_policy<key>::type>();
+        else return group_table<policy<key>>();
     }
     static constexpr std::size_t size() { return sizeof...(E); }
     template <class... Ts>
@@ -48,7 +42,6 @@ struct nullable_key_reader : Reader {
     template <class... Ts>
     struct with_nulls<std::tuple<Ts...>> {
         using key = std::tuple<nullable<plain_of<Ts>>...>;
-        using policy = typed_keys<nullable<plain_of<Ts>>...>;
     };
     using key = typename with_nulls<typename Reader::key>::key;
     template <class Context, class Row>
@@ -58,7 +51,7 @@ struct nullable_key_reader : Reader {
     auto make_table() const {
         if constexpr (std::is_same_v<key, std::tuple<nullable<std::int64_t>>>)
             return integer_groups();  // A join leaves out nulls.
-        else return group_table<typename with_nulls<typename Reader::key>::policy>();
+        else return group_table<typename Reader::template policy<key>>();
     }
 };
 
@@ -117,7 +110,7 @@ struct no_keys {
 };
 
 /// Every column of a row of one source, as a key.
-template <node Source, std::size_t Width, class Context, class Row>
+template <class Scope, node Source, std::size_t Width, class Context, class Row>
 struct whole_row_key {
     template <std::size_t... I>
     static auto read(Row const& row, std::index_sequence<I...>) {
@@ -126,7 +119,11 @@ struct whole_row_key {
     using key = decltype(read(std::declval<Row const&>(), std::make_index_sequence<Width>{}));
     void prepare(Context&, Row const&) {}
     key get(Context&, Row const& row) { return read(row, std::make_index_sequence<Width>{}); }
-    auto make_table() const { return group_table<typename keys_policy<key>::type>(); }
+    template <std::size_t... I>
+    static auto make_table(std::index_sequence<I...>) {
+        return group_table<typed_keys<key, Scope::query.view().columns_of(Source)[I].type.id...>>();
+    }
+    auto make_table() const { return make_table(std::make_index_sequence<Width>{}); }
 };
 
 /// Sort keys as bytes.

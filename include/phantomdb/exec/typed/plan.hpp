@@ -245,7 +245,7 @@ auto make_operator(Context& context) {
             constexpr node source = relation_at<Scope, r.left>.source;
             constexpr auto width =
                 static_cast<std::size_t>(Scope::query.sources[static_cast<std::size_t>(source)].columns.count);
-            using keys = whole_row_key<source, width, Context, row>;
+            using keys = whole_row_key<Scope, source, width, Context, row>;
             return distinct<child, keys>{make_operator<Scope, p.left>(context), {}};
         }
     } else if constexpr (p.kind == operator_kind::values) {

@@ -89,17 +89,24 @@ T copied(arena& memory, T const& v) {
     }
 }
 
+/// Whether equal values of a type can have different bytes, as `{1.0}` and `{1.00}` do.
+constexpr bool has_several_spellings(type_id type) {
+    return is_array(type) || is_packed(type) || type == type_id::jsonb;
+}
+
 /// Hash and equality of plan values, as GROUP BY means it: NaN equals NaN, 1.0 equals 1.00, a month is 30 days.
-template <class T>
+template <type_id Type, class T>
 std::uint64_t hash_value(T const& v) {
-    if constexpr (std::is_integral_v<T>) return hash_of(static_cast<std::uint64_t>(v));
+    if constexpr (has_several_spellings(Type)) return hash_of(Type, datum{v});
+    else if constexpr (std::is_integral_v<T>) return hash_of(static_cast<std::uint64_t>(v));
     else if constexpr (std::is_same_v<T, interval>) return hash_of(type_id::interval, datum{v});
     else if constexpr (std::is_same_v<T, numeric>) return hash_of(type_id::numeric, datum{v});
     else return hash_of(v);
 }
-template <class T>
+template <type_id Type, class T>
 bool equal_values(T const& a, T const& b) {
-    if constexpr (std::is_integral_v<T> || std::is_same_v<T, std::string_view> || std::is_same_v<T, uuid>)
+    if constexpr (has_several_spellings(Type)) return equals(Type, datum{a}, datum{b});
+    else if constexpr (std::is_integral_v<T> || std::is_same_v<T, std::string_view> || std::is_same_v<T, uuid>)
         return a == b;
     else if constexpr (std::is_same_v<T, double>) return compare(a, b) == 0;
     else if constexpr (std::is_same_v<T, interval>) return equals(type_id::interval, datum{a}, datum{b});
@@ -129,9 +136,11 @@ outer_row<R> kept(arena& memory, outer_row<R> const& row) {
     return {kept(memory, row.row), false};
 }
 
-/// A `group_table` policy for tuples of plan values.
-template <class... Ts>
-class typed_keys {
+/// A `group_table` policy for tuples of plan values, which have these SQL types.
+template <class Key, type_id... Types>
+class typed_keys;
+template <class... Ts, type_id... Types>
+class typed_keys<std::tuple<Ts...>, Types...> {
 public:
     using key = std::tuple<Ts...>;
 
@@ -139,7 +148,8 @@ public:
         std::uint64_t running = 0x243f6a8885a308d3u;
         std::apply(
             [&](auto const&... v) {
-                ((running = mix_hash(running, missing(v) ? 0x9216d5d98979fb1bu : detail::hash_value(plain(v)))), ...);
+                ((running = mix_hash(running, missing(v) ? 0x9216d5d98979fb1bu : detail::hash_value<Types>(plain(v)))),
+                 ...);
             },
             k);
         return running;
@@ -155,9 +165,9 @@ public:
 private:
     template <std::size_t... I>
     static bool same(key const& a, key const& b, std::index_sequence<I...>) {
-        return (... &&
-                (missing(std::get<I>(a)) == missing(std::get<I>(b)) &&
-                 (missing(std::get<I>(a)) || detail::equal_values(plain(std::get<I>(a)), plain(std::get<I>(b))))));
+        return (... && (missing(std::get<I>(a)) == missing(std::get<I>(b)) &&
+                        (missing(std::get<I>(a)) ||
+                         detail::equal_values<Types>(plain(std::get<I>(a)), plain(std::get<I>(b))))));
     }
     object_list<key> kept_;
     arena memory_;

@@ -147,7 +147,7 @@ private:
         constexpr type_id type = Scope::query.view().columns_of(source)[0].type.id;
         using value = physical_type<type>;
         struct value_set {
-            group_table<typed_keys<value>> values;
+            group_table<typed_keys<std::tuple<value>, type>> values;
             bool has_null = false;
         };
         value_set const& set = kept<value_set>(context, [&](value_set& state) {
