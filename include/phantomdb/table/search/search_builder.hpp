@@ -18,15 +18,7 @@ public:
         : target_(target), terms_(target), is_scored_(search_index(target).is_scored()) {}
 
     void add(keyed_row const& row, entry_sink put) override {
-        for (row_terms::term const& term : terms_.of(target_, admitted_, &row)) {
-            auto position = lists_.find(term.key);
-            if (position == lists_.end()) position = lists_.emplace(memory_.copy(term.key), term_list()).first;
-            term_list& list = position->second;
-            std::size_t const size = list.bytes.size();
-            codec::append_varint(list.bytes, rows_.size() - std::exchange(list.last_row, rows_.size()));
-            codec::append_varint(list.bytes, term.payload);
-            list_bytes_ += list.bytes.size() - size;
-        }
+        for (row_terms::term const& term : terms_.occurrences(target_, admitted_, row)) add_posting(term);
         rows_.push_back(postings::row_id::of(row.key.substr(schema::id_bytes)).copied_to(memory_));
         if (list_bytes_ + memory_.reserved() + (lists_.size() + rows_.size()) * bytes_per_item > max_bytes) flush(put);
     }
@@ -42,12 +34,28 @@ private:
     struct term_list {
         std::string bytes;  ///< Each posting is the gap between positions in `rows_`, and its payload.
         std::size_t last_row = 0;
+        std::uint64_t last_payload = 0;  ///< It is not in `bytes` yet, because the row may repeat the term.
     };
+
+    void add_posting(row_terms::term const& term) {
+        auto position = lists_.find(term.key);
+        if (position == lists_.end()) position = lists_.emplace(memory_.copy(term.key), term_list()).first;
+        term_list& list = position->second;
+        std::size_t const size = list.bytes.size();
+        if (size > 0 && list.last_row == rows_.size()) return terms_.combine(list.last_payload, term);
+        if (size > 0) codec::append_varint(list.bytes, list.last_payload);
+        codec::append_varint(list.bytes, rows_.size() - std::exchange(list.last_row, rows_.size()));
+        list.last_payload = term.payload;
+        list_bytes_ += list.bytes.size() - size;
+    }
 
     void flush(entry_sink put) {
         std::vector<std::pair<std::string_view, std::string_view>> sorted;
         sorted.reserve(lists_.size());
-        for (auto const& [key, list] : lists_) sorted.emplace_back(key, list.bytes);
+        for (auto& [key, list] : lists_) {
+            codec::append_varint(list.bytes, list.last_payload);
+            sorted.emplace_back(key, list.bytes);
+        }
         long_loop pace;
         std::ranges::sort(sorted, [&](auto const& a, auto const& b) { return pace.step(), a.first < b.first; });
         std::vector<postings::posting> list;

@@ -42,6 +42,11 @@ public:
 
     /// Returns distinct terms in key order, which are valid until the next call. A null row has none.
     std::span<term const> of(index_reference target, index_rows& rows, keyed_row const* row);
+    /// The same in any order, and with repetitions, whose payloads the caller must `combine`.
+    std::span<term const> occurrences(index_reference target, index_rows& rows, keyed_row const& row);
+    void combine(std::uint64_t& payload, term const& repeated) const {
+        payload = index_.is_scored() ? payload + 1 : payload | repeated.payload;
+    }
 
 private:
     void add(std::string_view key, std::uint64_t payload);

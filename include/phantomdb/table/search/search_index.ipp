@@ -74,22 +74,25 @@ void row_terms::add_document(std::string_view text) {
     for (term& occurrence : terms_) occurrence.payload = once.payload();
 }
 
-std::span<row_terms::term const> row_terms::of(index_reference target, index_rows& rows, keyed_row const* row) {
-    if (row == nullptr) return {};
-    schema::row_reference cells = row->cells;
+std::span<row_terms::term const> row_terms::occurrences(index_reference target, index_rows& rows,
+                                                        keyed_row const& row) {
+    schema::row_reference cells = row.cells;
     if (!rows.admit(target.layout, target.index, cells)) return {};
     terms_.clear();
     memory_.reset();
     if (!index_.is_scored()) add_columns(cells);
     else if (nullable_datum const text = cells.at(index_.columns[0].place); !text.null) add_document(text.value.t);
+    return terms_;
+}
 
+std::span<row_terms::term const> row_terms::of(index_reference target, index_rows& rows, keyed_row const* row) {
+    if (row == nullptr || occurrences(target, rows, *row).empty()) return {};
     long_loop pace;
     std::ranges::sort(terms_, [&](term const& a, term const& b) { return pace.step(), a.key < b.key; });
     std::size_t size = 0;
     for (term const& next : terms_) {
         if (size == 0 || terms_[size - 1].key != next.key) terms_[size++] = next;
-        else if (index_.is_scored()) ++terms_[size - 1].payload;
-        else terms_[size - 1].payload |= next.payload;
+        else combine(terms_[size - 1].payload, next);
     }
     return std::span(terms_).first(size);
 }
