@@ -154,7 +154,28 @@ private:
             if (!uses(q, c).within(source_set(source_)) || has_subquery(q, c))
                 selectivity = lesser(selectivity, joined_selectivity);
         }
-        return priced(*match, 2, larger(estimates::rows_of(table_) * selectivity, 1));
+        return priced(*match, 2 * searched_prefixes(match->choice),
+                      larger(estimates::rows_of(table_) * selectivity, 1));
+    }
+
+    /// A search is repeated for each value of the prefix columns that it does not test.
+    constexpr double searched_prefixes(access_choice const& scan) const {
+        constexpr double unknown_values = 10;
+        double count = 1;
+        node position = 0;
+        for (search_key_facts const& key : table_.indexes[scan.index].search_keys) {
+            bool is_open = key.is_prefix;
+            for (std::size_t i = 0; i < step_count(scan.search); ++i) {
+                search_step const step = step_at(scan.search, i);
+                if (step.what == search_step::test && step.key == position) is_open = false;
+            }
+            ++position;
+            if (!is_open) continue;
+            double const values =
+                table_.values != nullptr ? table_.values->distinct(static_cast<std::int16_t>(key.column)) : 0;
+            count *= values >= 1 ? values : unknown_values;
+        }
+        return lesser(count, larger(estimates::rows_of(table_), 1));
     }
 
     constexpr std::optional<index_match> path_match(std::size_t ordinal, array_view<query::sort_key> order) const {
