@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import pathlib
+import re
 import statistics
 import subprocess
 import tempfile
@@ -12,30 +13,52 @@ import harness
 from analytics import report
 from analytics.options import Options
 from analytics.servers import PHANTOMD, POSTGRES, Server
+from psycopg.errors import Diagnostic
 
 from . import workload
 
 CLIENTS, INSERTS_PER_CLIENT = 8, 4000
 
 
+def page_bytes(server: Server) -> int:
+    """Returns the size of all pages in use. The size functions of phantomd count only keys and values, which would flatter it."""
+    if server.name == POSTGRES:
+        return int(server.ask("select pg_database_size(current_database())")[0][0])
+    notices: list[str] = []
+
+    def keep(notice: Diagnostic) -> None:
+        notices.append(notice.message_primary or "")
+
+    server.connection.add_notice_handler(keep)
+    for _ in range(3):  # A freed page stays in use for as long as a checkpoint refers to it.
+        server.ask("drop table if exists small; create table small ()")
+        server.ask("checkpoint")
+    server.ask("vacuum verbose small")
+    server.connection.remove_notice_handler(keep)
+    [(total, free)] = re.findall(r"(\d+) now, (\d+) of them free", "".join(notices))
+    return int(total) - int(free)
+
+
 def build(server: Server, name: str) -> dict[str, float]:
+    bytes_before = page_bytes(server)
     start_s = server.processor_s()
     server.ask(f"create index measured on {workload.GIN_INDEXES[name]}")
     time_s = server.processor_s() - start_s
-    [(size,)] = server.ask("select pg_relation_size('measured')")
+    size = page_bytes(server) - bytes_before
     server.ask("drop index measured")
     return {f"{name}: size, MB": size / 1e6, f"{name}: build, ms": time_s * 1000}
 
 
 def insert(server: Server, scale: float) -> dict[str, float]:
     """Inserts definitions one by one into a copy of the table, with pgbench. These times are on the clock."""
+    server.ask("drop table if exists inserted")  # An interrupted run may have left it.
     server.ask("create table inserted (id serial primary key, words tsvector); insert into inserted (words) select words from senses")
     server.ask("create index on inserted using gin (words)")
     server.ask("checkpoint")
     [(last,)] = server.ask("select max(id) from senses")
     with tempfile.TemporaryDirectory() as scratch:
         folder = pathlib.Path(scratch)
-        script = f"\\set id random(0, {last})\ninsert into inserted (words) select words from senses where id = :id"
+        script = f"\\set id random(0, {last})\ninsert into inserted (words) select words from senses where id = :id;\n"
         (folder / "script").write_text(script)
         address = f"host=127.0.0.1 port={server.connection.info.port} user=postgres dbname=postgres sslmode=disable"
         load = f"-c{CLIENTS}", f"-t{max(round(INSERTS_PER_CLIENT * scale), 1)}"

@@ -15,14 +15,13 @@ namespace phantomdb::exec {
 /// first entries are looked at and stand for the rest, of which the store knows the number; small objects come out exactly.
 /// O(log n). `View` is a mvcc::read_view.
 template <class View>
-std::uint64_t stored_bytes(View const& view, schema::object_id object) {
+std::uint64_t stored_bytes(View const& view, schema::object_id object, std::uint64_t most_looked_at = 4096) {
     std::string from, to;
     schema::append_id(from, object);
     schema::append_id(to, object + 1);
     if constexpr (requires { view.base().bytes(from, to); }) {
         return view.base().bytes(from, to);
     } else {
-        constexpr std::uint64_t most_looked_at = 4096;
         std::array<storage::slice, 256> entries;
         std::uint64_t seen = 0, bytes = 0;
         auto scan = view.scan(from, to);

@@ -52,18 +52,27 @@ private:
     }
 
     std::int64_t size_of(schema::object_id id, bool with_indexes) const {
-        auto bytes_below = [&](schema::object_id prefix) {
+        auto bytes_below = [&](schema::object_id prefix, bool is_search) {
             context_.check_cancelled();
-            return static_cast<std::int64_t>(exec::stored_bytes(caller_.transaction().view(), prefix));
+            // Blocks of postings differ too much in size for the first ones to stand for the rest.
+            constexpr std::uint64_t search_entries = 1 << 20;
+            auto const view = caller_.transaction().view();
+            return static_cast<std::int64_t>(is_search ? exec::stored_bytes(view, prefix, search_entries)
+                                                       : exec::stored_bytes(view, prefix));
         };
         if (id < schema::first_user_id) return 0;
-        std::int64_t bytes = bytes_below(id);
+        std::int64_t bytes = bytes_below(id, !catalog_.table(id) && is_search_index(id));
         if (auto table = catalog_.table(id); table && with_indexes) {
             for (auto const& index : table->indexes) {
-                if (!index.primary) bytes += bytes_below(index.id);
+                if (!index.primary) bytes += bytes_below(index.id, index.is_search());
             }
         }
         return bytes;
+    }
+    bool is_search_index(schema::object_id id) const {
+        auto const is_meant = [&](auto const& index) { return index.id == id && index.is_search(); };
+        return std::ranges::any_of(
+            catalog_.tables(), [&](auto const& entry) { return std::ranges::any_of(entry.second->indexes, is_meant); });
     }
     bool is_relation(schema::object_id id) const {
         if (catalog_.table(id) || catalog_.view(id) || catalog_.sequence(id)) return true;
