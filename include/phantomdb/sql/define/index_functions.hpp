@@ -36,6 +36,7 @@ void rebuild_indexes_of_changed_functions(session_context& session, schema::cata
 
 /// Returns whether the body of a function that the index may reach contains one of the names.
 bool index_functions_mention(schema::catalog const& catalog, schema::object_id database,
-                             schema::index_descriptor const& index, std::set<std::string> const& names);
+                             schema::table_descriptor const& table, schema::index_descriptor const& index,
+                             std::set<std::string> const& names);
 
 }  // namespace phantomdb::sql::ddl

@@ -294,8 +294,9 @@ void rebuild_indexes_of_changed_functions(session_context& session, schema::cata
 }
 
 bool index_functions_mention(schema::catalog const& catalog, schema::object_id database,
-                             schema::index_descriptor const& index, std::set<std::string> const& names) {
-    return std::ranges::any_of(reachable_functions(catalog, database, index).ids, [&](schema::object_id id) {
+                             schema::table_descriptor const& table, schema::index_descriptor const& index,
+                             std::set<std::string> const& names) {
+    return std::ranges::any_of(reachable_functions(catalog, database, table, index).ids, [&](schema::object_id id) {
         return mentions_any(catalog.get<schema::routine_descriptor>(id)->body, names);
     });
 }

@@ -59,10 +59,10 @@ private:
         return std::ranges::any_of(text_search::configurations_in(code),
                                    [&](auto const& form) { return outdated_.contains(form); });
     }
-    bool may_be_outdated(schema::index_descriptor const& index) const {
+    bool may_be_outdated(schema::table_descriptor const& table, schema::index_descriptor const& index) const {
         return std::ranges::any_of(configurations_of(index),
                                    [&](auto const& form) { return outdated_.contains(form); }) ||
-               (index.needs_session() && index_functions_mention(before_, session_.database, index, names_));
+               (index.needs_session() && index_functions_mention(before_, session_.database, table, index, names_));
     }
     template <class Parts>
     bool has_outdated(Parts const& parts) const {
@@ -79,7 +79,7 @@ private:
     void refresh_table(schema::table_descriptor const& table) {
         std::vector<std::size_t> indexes;
         for (std::size_t i = 0; i < table.indexes.size(); ++i) {
-            if (may_be_outdated(table.indexes[i])) indexes.push_back(i);
+            if (may_be_outdated(table, table.indexes[i])) indexes.push_back(i);
         }
         if (indexes.empty() && !has_outdated(table.columns) && !has_outdated(table.checks)) return;
         session_.edit();
