@@ -43,4 +43,10 @@ std::uint64_t stored_bytes(View const& view, schema::object_id object, std::uint
     }
 }
 
+/// Blocks of postings differ too much in size for the first few to stand for the rest, so this reads many more.
+template <class View>
+std::uint64_t search_index_bytes(View const& view, schema::object_id index) {
+    return stored_bytes(view, index, 1 << 20);
+}
+
 }  // namespace phantomdb::exec

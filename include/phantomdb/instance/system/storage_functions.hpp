@@ -54,10 +54,8 @@ private:
     std::int64_t size_of(schema::object_id id, bool with_indexes) const {
         auto bytes_below = [&](schema::object_id prefix, bool is_search) {
             context_.check_cancelled();
-            // Blocks of postings differ too much in size for the first ones to stand for the rest.
-            constexpr std::uint64_t search_entries = 1 << 20;
             auto const view = caller_.transaction().view();
-            return static_cast<std::int64_t>(is_search ? exec::stored_bytes(view, prefix, search_entries)
+            return static_cast<std::int64_t>(is_search ? exec::search_index_bytes(view, prefix)
                                                        : exec::stored_bytes(view, prefix));
         };
         if (id < schema::first_user_id) return 0;

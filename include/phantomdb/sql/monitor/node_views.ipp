@@ -62,7 +62,7 @@ void fill_search_indexes(system_rows& rows) {
                 return number ? datum{static_cast<std::int64_t>(*number)} : nullable_datum{};
             };
             rows.add(table.schema_name, table.name, index.name, index.method_name(),
-                     cell(exec::stored_bytes<exec::sql_view>),
+                     cell(exec::search_index_bytes<exec::sql_view>),
                      index.is_search() ? cell(postings::backlog_of) : nullable_datum{}, !reason.empty(),
                      or_null(reason));
         }
