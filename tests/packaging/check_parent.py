@@ -33,7 +33,7 @@ write_state(after)
 # New variables may be PhantomDB's own, or what CMake's modules keep in the cache about the libraries that were looked for.
 EXPECTED = re.compile(
     r"phantomdb|fetch_?content|^git_|^boost|^_|pkg_?config|^prefix_result|^find_package_message|^cmake_have_|^threads_|^(range-v3|fmt|spdlog|cli11)_dir$"
-    r"|openssl|^icu_|^cmake_match_",
+    r"|openssl|^icu_|^stemmer_|^cmake_match_",
     re.I,
 )
 

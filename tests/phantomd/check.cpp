@@ -304,6 +304,11 @@ TEST_CASE("whatever does not fit is found") {
          },
          "index \"parent_city\"", "is not that of row (id)=("},
         {[](auto& t, auto& ids, auto const&) { t.put(storage::object_prefix(ids.at("loose_a")) + "abc", "12345678"); },
+         "index \"loose_a\"", "the value of an index entry is damaged"},
+        {[](auto& t, auto& ids, auto const& view) {
+             std::string key, value;
+             t.erase(first_of(view, ids.at("loose"), key, value).key);
+         },
          "index \"loose_a\"", "points to a row that does not exist"},
         {[](auto& t, auto& ids, auto const& view) {
              std::string key, value, other;

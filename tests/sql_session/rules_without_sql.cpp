@@ -97,6 +97,7 @@ std::string sample_argument(pdb::function_signature const& function, std::size_t
 std::string sample_call(pdb::function_id id) {
     static std::map<std::string_view, std::string> const special{
         {"phantom.in_domain", "(random() * 0 + 1)::int::positive"},
+        {"gin_clean_pending_list", "gin_clean_pending_list('by_tag')"},
         {"pg_backend_pid", "pg_backend_pid() >= 0"},
         {"pg_cancel_backend", "pg_cancel_backend(-1)"},
         {"pg_terminate_backend", "pg_terminate_backend(-1)"},
@@ -130,6 +131,7 @@ std::vector<std::string> typed_defaults(std::vector<std::string> const& expressi
             set synchronous_commit = off; create role reader;
             create type mood as enum ('calm'); create domain positive as int check (value > 0);
             create table things (id serial primary key, feels mood); insert into things values (0, 'calm');
+            create table notes (tags text[]); create index by_tag on notes using gin (tags);
             create view moods as select 'calm'::mood from things; grant select (feels) on things to reader;
             comment on table things is 'all of them'; comment on column things.id is 'its number')")
                     .ok());
@@ -342,6 +344,7 @@ TEST_CASE("every function about the system answers a rule as it does in a sessio
         std::string_view const name = pdb::signature_of(id).name;
         if (name.starts_with("phantom.debug")) continue;  // the debugger belongs to a session
         if (id >= pdb::function_id::set_goal && id <= pdb::function_id::reset_lost_shard) continue;  // of clusters
+        if (name == "<@>" || name.find("bm25") != name.npos) continue;  // Only queries can compute scores.
         if (name.find("saga") != name.npos || name == "phantom.skip_undo") continue;  // refused without SQL
         if (name != "crypt" && name != "gen_salt") calls.push_back(sample_call(id));  // their library comes with SQL
     }

@@ -31,7 +31,7 @@ public:
         }
     }
 
-    static bool is_test(step const& node) { return node.what == step::test || node.what == step::test_any; }
+    static bool is_test(step const& part) { return part.what == step::test || part.what == step::test_any; }
     std::vector<step const*> conjuncts() const { return trees(steps_.data(), steps_.data() + steps_.size()); }
     static std::vector<step const*> children(step const& parent) { return trees(&parent + 1, &parent + parent.size); }
     search_column const& column_of(step const& test) const { return index.columns[static_cast<std::size_t>(test.key)]; }
@@ -77,15 +77,15 @@ public:
         call_context context = context_.with_memory(row_memory_);
         return scalar_call_of(static_cast<function_id>(test.function))(context, {values, types, 2});
     }
-    bool holds(step const& node) {
-        if (is_test(node)) {
-            return any_operand(node, [&](datum operand) {
-                nullable_datum const result = call(node, operand);
+    bool holds(step const& part) {
+        if (is_test(part)) {
+            return any_operand(part, [&](datum operand) {
+                nullable_datum const result = call(part, operand);
                 return !result.null && result.value.i != 0;
             });
         }
-        bool const is_or = node.what == step::any_of;
-        for (step const* child = &node + 1; child != &node + node.size; child += child->size) {
+        bool const is_or = part.what == step::any_of;
+        for (step const* child = &part + 1; child != &part + part.size; child += child->size) {
             if (holds(*child) == is_or) return is_or;
         }
         return !is_or;
