@@ -123,6 +123,21 @@ class Packing(CorpusTest):
                 self.sql(server, meanwhile)
                 self.assertEqual(reader("commit"), outcome, meanwhile)
 
+    def test_the_entries_of_a_deleted_row_never_lead_to_a_new_row(self):
+        server = self.start("server")
+        self.sql(server, f"{table()} {INDEXES} insert into notes values (2, 'new')")
+        old_rows = "select id from notes where tags @> '{old}'"
+        with Client(server) as client:
+            for reuse in "insert into notes values (1, 'new')", "update notes set id = 1 where id = 2":
+                for level, outcome in ("read committed", []), ("repeatable read", ["40001"]), ("serializable", ["40001"]):
+                    self.sql(server, "insert into notes values (1, 'old')")
+                    self.assertEqual(client(f"begin isolation level {level}; {old_rows}"), ["1"])
+                    self.sql(server, "delete from notes where id = 1")
+                    self.assertEqual(client("insert into notes values (3, 'unrelated')"), [])
+                    self.assertEqual(client("delete from notes where id = 2; insert into notes values (2, 'own')"), [])
+                    self.assertEqual(client(reuse), outcome)
+                    client("rollback")
+
     def test_a_prepared_transaction_outlasts_packing_and_a_crash(self):
         server = self.start("server", *STOPPED, "--set", "max_prepared_transactions=1")
         self.sql(server, table() + INDEXES + change(self.rng, 300, 300))

@@ -291,6 +291,11 @@ public:
         return true;
     }
 
+    /// Throws serialization_failure if the snapshot still has a row under `key`, which the caller has just claimed.
+    [[gnu::noinline]] void require_absent_in_snapshot(std::string_view key) const {
+        if (fate_since(snapshot_, key) == row_fate::removed && !has_written(key)) throw changed_since_snapshot(false);
+    }
+
     /// Numbers what the transaction writes to change feeds.
     std::uint32_t next_change_number() { return changes_++; }
     commit_time wall_time() const { return host_->wall_time(); }

@@ -97,7 +97,7 @@ public:
         bool locks = !is_exclusive(layout);
         if (!layout.is_numbered()) {
             if (locks) with_.transaction.lock(row_key_);
-            if (!claim_row_key(locks, {})) refuse_duplicate(layout, 0, row, row_key_);
+            if (!claim_row_key(layout, locks, {})) refuse_duplicate(layout, 0, row, row_key_);
             if (layout.table->indexes[0].documents_by_bytes) refuse_equal_document(layout, 0, row, {});
         }
         for (std::size_t i = 0; i < layout.indexes.size(); ++i) {
@@ -177,7 +177,7 @@ public:
                 return *is_outdated = true, std::string_view();
             if (moves) with_.transaction.lock(row_key_);
         }
-        if (moves && !claim_row_key(locks, old_key)) refuse_duplicate(layout, 0, after, row_key_);
+        if (moves && !claim_row_key(layout, locks, old_key)) refuse_duplicate(layout, 0, after, row_key_);
         if (moves && layout.table->indexes[0].documents_by_bytes) refuse_equal_document(layout, 0, after, old_key);
         for (std::size_t i = 0; i < layout.indexes.size(); ++i) {
             if (layout.indexes[i].has_method()) {
@@ -359,8 +359,12 @@ private:
 
     /// Returns false if `row_key_` is taken. Even without row locks, the cursors of other sessions need the notices.
     /// TRUNCATE and table rewrites leave one notice for the whole table instead of one for each new row.
-    bool claim_row_key(bool locks, std::string_view old_key) const {
-        return with_.transaction.claim_row_key(row_key_, old_key, locks);
+    bool claim_row_key(schema::table_layout const& layout, bool locks, std::string_view old_key) const {
+        if (!with_.transaction.claim_row_key(row_key_, old_key, locks)) return false;
+        // The snapshot keeps the index entries of a row that another transaction has deleted. They would lead to the new row.
+        if (with_.transaction.level() != mvcc::isolation::read_committed && layout.indexes.size() > 1)
+            with_.transaction.require_absent_in_snapshot(row_key_);
+        return true;
     }
 
     void refuse_nulls(schema::table_layout const& layout, schema::row_reference row) const {
