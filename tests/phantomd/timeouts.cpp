@@ -315,6 +315,7 @@ TEST_CASE("regular expressions and functions of long texts end in time") {
             "select count(*) from regexp_split_to_table(repeat('ab ', 30000000), ' ')",
             "select repeat('a', 50000) || 'b' like '%a%a%a%a%a%a%a%a%a%a%a%c' from many",
             "select md5(repeat('x', 200000000))",
+            "select length(to_tsvector('english', repeat(repeat('é', 900) || ' ', 20000)))",
             "select length(repeat(repeat('x', 1000000), 200))",
             "select length(replace(repeat('x', 100000000), 'x', 'yyyyyyy'))",
             "select length(replace(repeat('ab', 100000000), 'ba', 'yz'))",

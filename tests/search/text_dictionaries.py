@@ -156,6 +156,8 @@ def check_refusals(client: Client) -> None:
     # Each of these takes minutes if the parser searches again from every start.
     for piece in ["a_", "/.", "<!--", "a@", '<a "']:
         client.expect(f"set statement_timeout = '20s'; select length(to_tsvector('english', repeat('{piece}', 200000)))", "0")
+    client.expect(r"select length(to_tsvector('simple', repeat(U&'1e1\0301', 100000)))", "1")
+    client.fails("select (repeat('!', 3000000) || 'a')::tsquery", "54000")
     client.expect("select length(to_tsvector('simple', 'b ' || repeat('a ', 530000) || 'c'))", "3")
 
 

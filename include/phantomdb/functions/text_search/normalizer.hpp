@@ -93,7 +93,7 @@ struct analysis {
         std::string lexeme;
         long_loop loop;
         while (token const next = tokens.next()) {
-            loop.step();
+            loop.step(next.text.size());
             if (next.text.size() > packed::lexeme_bytes_max) {
                 report_long_word();
                 continue;

@@ -60,16 +60,20 @@ token tokenizer::blank() {
 tokenizer::run tokenizer::run_at(std::size_t at) const {
     unsigned classes = 0;
     for (; is_ascii_letter(byte(at)); ++at) classes = ascii_letter_class;
-    for (; unsigned const next_class = class_at(text_, at); at += character_size(text_[at])) classes |= next_class;
+    for (unsigned next_class = class_at(text_, at); next_class != 0; next_class = class_at(text_, at)) {
+        classes |= next_class;
+        at += character_size(text_[at]);
+    }
     return {at, classes};
 }
 
 token tokenizer::word_or_number() {
+    // Such a number ends within its run, so measuring the run first would take quadratic time.
+    if (is_digit(text_[at_]) && exponent_end(skip_digits(at_)) != 0) return number(at_);
     run const word = run_at(at_);
     auto const type = type_by_classes(word.classes, token_type::asciiword, token_type::word, token_type::numword);
     char const follower = byte(word.end);
     if (follower == ' ' && type != token_type::numword) return take(type, word.end);
-    if (is_digit(text_[at_]) && exponent_end(skip_digits(at_)) != 0) return number(at_);
     if (type != token_type::word) {
         if (token const host = address()) return host;
         if (std::size_t const end = email_end(word.end)) return take(token_type::email, end);

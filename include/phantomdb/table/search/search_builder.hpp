@@ -18,7 +18,11 @@ public:
         : target_(target), terms_(target), is_scored_(search_index(target).is_scored()) {}
 
     void add(keyed_row const& row, entry_sink put) override {
-        for (row_terms::term const& term : terms_.occurrences(target_, admitted_, row)) add_posting(term);
+        long_loop pace;
+        for (row_terms::term const& term : terms_.occurrences(target_, admitted_, row)) {
+            pace.step();
+            add_posting(term);
+        }
         rows_.push_back(postings::row_id::of(row.key.substr(schema::id_bytes)).copied_to(memory_));
         if (list_bytes_ + memory_.reserved() + (lists_.size() + rows_.size()) * bytes_per_item > max_bytes) flush(put);
     }

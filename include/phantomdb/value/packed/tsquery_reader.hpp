@@ -1,4 +1,4 @@
-/// @file Defines how the text of a tsquery is read. Nothing here is recursive, so queries may nest to any depth.
+/// @file Defines how the text of a tsquery is read. Nothing here is recursive, so nesting needs no stack.
 #pragma once
 
 #include <phantomdb/base/function_ref.hpp>
@@ -23,9 +23,9 @@ public:
     void add_stop_word() { operands_.emplace_back(); }
     void add_operator(tsquery_kind kind, std::uint16_t distance = 1) {
         if (kind != tsquery_kind::negation) reduce(precedence_of(kind));
-        pending_.push_back({.kind = kind, .distance = distance});
+        add_pending({.kind = kind, .distance = distance});
     }
-    void open() { pending_.emplace_back(); }
+    void open() { add_pending({}); }
     /// Returns false if no parenthesis is open.
     bool close() {
         reduce(0);
@@ -49,6 +49,14 @@ private:
         std::int64_t before = 0, after = 0;
     };
 
+    static constexpr std::size_t max_nodes = 2'000'000;
+
+    void add_pending(tsquery_node node) {
+        check_cancelled();
+        if (pending_.size() + postfix_.size() >= max_nodes)
+            throw error(errc::program_limit_exceeded, "tsquery is too large");
+        pending_.push_back(node);
+    }
     void reduce(int precedence) {
         for (; !pending_.empty(); pending_.pop_back()) {
             tsquery_node const& node = pending_.back();
