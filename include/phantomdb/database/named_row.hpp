@@ -90,7 +90,9 @@ auto tuple_of_fields() {
 
 }  // namespace phantomdb
 
+// NOLINTBEGIN(bugprone-std-namespace-modification): Structured bindings need these specializations.
 template <auto const& Query, class Tuple>
 struct std::tuple_size<phantomdb::named_row<Query, Tuple>> : std::tuple_size<Tuple> {};
 template <std::size_t I, auto const& Query, class Tuple>
 struct std::tuple_element<I, phantomdb::named_row<Query, Tuple>> : std::tuple_element<I, Tuple> {};
+// NOLINTEND(bugprone-std-namespace-modification)

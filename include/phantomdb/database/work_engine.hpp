@@ -31,6 +31,7 @@ struct untyped_work::engine final : exec::index_routines {
           began(from->parts().clock()) {}
     engine(engine const&) = delete;
     engine& operator=(engine const&) = delete;
+    // NOLINTNEXTLINE(bugprone-exception-escape): The holders of a lock cannot exceed the maximum size of a vector.
     ~engine() {
         if (companion && transaction.is_active()) roll_back();
     }

@@ -85,7 +85,7 @@ private:
             for (schema::index_descriptor const& index : table->indexes) {
                 try {
                     if (index.is_search()) pack_if_due(id, index, indexes_[{id, index.id}]);
-                } catch (std::exception const&) {
+                } catch (...) {
                     continue;  // The next round tries again. A lasting failure raises the alert for the backlog, and VACUUM reports it.
                 }
             }

@@ -20,7 +20,7 @@ PROJECT = HERE.parents[2]
 TESTS = PROJECT / "tests"
 FOLDERS = ("benchmarks", "examples", "include", "tests", "tools")
 LISTS = ("phantomdb.ipp", "sql.ipp", "client.ipp", "testing.ipp")  # These only include other files, and would bring in whole libraries.
-CLANG_TIDY = "clang-tidy-19"  # Other versions have other checks.
+CLANG_TIDY = "clang-tidy-22"  # Other versions have other checks.
 
 
 def checked_files() -> list[pathlib.Path]:
@@ -85,6 +85,8 @@ def passes(build: pathlib.Path, flags: list[str], name: str, files: list[pathlib
         unit.write_text(unit_text(name, files))
     only_files = json.dumps([{"name": str(path)} for path in files])
     options = ["--quiet", f"--config-file={PROJECT / '.clang-tidy'}", f"--line-filter={only_files}"]
+    if name != "headers":  # The library is checked in that unit. Here it counts as system headers, which clang-tidy does not search.
+        options.append("--extra-arg=--system-header-prefix=phantomdb/")
     result = subprocess.run([CLANG_TIDY, *options, str(unit), "--", *flags], stdout=subprocess.PIPE, text=True)
     folders = sorted({path.parent for path in files})
     if name == "tests" and len(folders) > 1 and "[clang-diagnostic-error]" in result.stdout:

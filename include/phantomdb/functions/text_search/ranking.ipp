@@ -107,9 +107,10 @@ std::vector<ranked_occurrence> matching_occurrences(query_matcher const& matcher
     for (std::size_t const node : matcher.lexemes()) {
         check_cancelled();
         for (auto const& entry : matcher.entries(node)) {
+            char const* const identity = entry.word.data();
             for (std::size_t i = 0; i < entry.size(); ++i) {
                 if (matcher.nodes()[node].accepts_weight(entry.weight(i)))
-                    all.push_back({entry.position(i), entry.weight(i), entry.word.data(), node});
+                    all.push_back({entry.position(i), entry.weight(i), identity, node});
             }
         }
     }

@@ -65,7 +65,7 @@ inline void append_field(std::string& out, std::string_view key) {
 /// Returns the position after the field that begins at `start`.
 inline std::size_t skip_field(std::string_view bytes, std::size_t start) {
     for (std::size_t at = start; at + 1 < bytes.size(); ++at) {
-        if (bytes[at] == '\0' && bytes[++at] != '\xff') return at + 1;
+        if (bytes[at] == '\0' && bytes[at + 1] != '\xff') return at + 2;
     }
     throw_damaged();
 }
