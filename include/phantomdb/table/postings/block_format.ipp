@@ -36,7 +36,8 @@ void append_row_tail(std::string& out, row_id const& row, row_id const& next) {
 }
 
 /// `row` has the size and the tail of the next row when this is called.
-void take_row_tail(std::string_view& bytes, row_id& row, std::string& buffer, arena& memory) {
+[[gnu::always_inline]] inline void take_row_tail(std::string_view& bytes, row_id& row, std::string& buffer,
+                                                 arena& memory) {
     std::uint64_t const size = take_number(bytes), shared = take_number(bytes);
     std::uint64_t const tail_size = size - std::min<std::uint64_t>(size, row_id::head_bytes);
     if (shared > row.tail().size() || shared > tail_size || tail_size - shared > bytes.size()) throw_damaged();

@@ -35,9 +35,15 @@ inline constexpr std::string_view end_of_terms = "\x7f";
     throw error(errc::index_corrupted, "an index contains damaged postings").with_hint("Rebuild it with REINDEX.");
 }
 
-inline std::uint64_t take_number(std::string_view& bytes) {
-    std::uint64_t number = 0;
-    if (!codec::take_varint(bytes, number)) throw_damaged();
+[[gnu::always_inline]] inline std::uint64_t take_number(std::string_view& bytes) {
+    std::uint64_t number = bytes.empty() ? 0x80 : static_cast<unsigned char>(bytes[0]);
+    if (number < 0x80) [[likely]] {
+        bytes.remove_prefix(1);
+        return number;
+    }
+    std::string_view rest = bytes;  // The copy lets the caller keep `bytes` in registers.
+    if (!codec::take_varint(rest, number)) throw_damaged();
+    bytes = rest;
     return number;
 }
 

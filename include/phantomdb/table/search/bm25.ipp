@@ -156,6 +156,16 @@ private:
         return optional;
     }
 
+    /// Skips the rows that could not win even if they reached the bounds of all other lists.
+    void skip_losers(term_list& list, postings::row_id const& end) const {
+        double const needed = threshold_ - (by_bound_.back()->cumulative_bound * margin - list.bound);
+        if (needed <= 0) return;
+        auto const may_win = [&](postings::posting const& entry) {
+            return query_.score(list.weight, postings::term_frequency::of(entry.payload)) > needed || end < entry.row;
+        };
+        list.rest = {std::ranges::find_if(list.rest, may_win), list.rest.end()};
+    }
+
     void search_window(postings::row_id const& end) {
         std::size_t const optional = sort_by_bound();
         auto const essential = std::span(by_bound_).subspan(optional);
@@ -166,7 +176,8 @@ private:
         }
         for (;;) {
             postings::row_id const* row = nullptr;
-            for (term_list const* list : essential) {
+            for (term_list* list : essential) {
+                skip_losers(*list, end);
                 if (!list->rest.empty() && (row == nullptr || list->rest.front().row < *row))
                     row = &list->rest.front().row;
             }
