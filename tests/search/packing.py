@@ -138,6 +138,34 @@ class Packing(CorpusTest):
                     self.assertEqual(client(reuse), outcome)
                     client("rollback")
 
+    def test_a_reused_key_commits_but_never_hides_a_row_of_the_snapshot(self):
+        server = self.start("server")
+        self.sql(server, "create table p (k int primary key); insert into p values (1), (2)")
+        self.sql(server, "create table t (id int primary key, code int unique, k int references p on delete cascade)")
+        self.sql(server, "create index on t (k); insert into t select n, n, 2 from generate_series(10, 1000) n")
+        self.sql(server, "create table u (id int references t on delete cascade)")
+        cases = [
+            (1, 2, "select * from t where id = 1"),
+            (1, 2, "select * from t where code = 1"),
+            (1, 2, "select * from t order by id desc"),
+            (1, 2, "select count(*) from t where k = 1"),
+            (1, 2, "insert into t values (1) on conflict (id) do update set code = 3"),
+            (1, 2, "delete from p where k = 1"),
+            (2, 1, "select * from t where code = 1"),
+            (2, 1, "update t set id = 3 where id = 2"),
+            (2, 1, "delete from t where id = 2"),
+        ]
+        with Client(server) as client:
+            for key, code, ambiguous in cases:
+                self.sql(server, "delete from t where k = 1; insert into t values (1, 1, 1)")
+                self.assertEqual(client("begin isolation level repeatable read; select id from t where k = 1"), ["1"])
+                self.sql(server, "delete from t where k = 1")
+                self.assertEqual(client(f"insert into t values ({key}, {code}, 1) returning id"), [str(key)])
+                self.assertEqual(client("savepoint written; select code from t where id = 10"), ["10"])
+                self.assertEqual(client(ambiguous), ["40001"], ambiguous)
+                self.assertEqual(client(f"rollback to written; insert into u values ({key}); commit"), [])
+                self.assertEqual(client("select code from t join u using (id)"), [str(code)])
+
     def test_a_prepared_transaction_outlasts_packing_and_a_crash(self):
         server = self.start("server", *STOPPED, "--set", "max_prepared_transactions=1")
         self.sql(server, table() + INDEXES + change(self.rng, 300, 300))

@@ -1,6 +1,7 @@
 /// @file Defines `read_view`, what a statement sees: a snapshot of the store below the transaction's own writes.
 #pragma once
 
+#include <phantomdb/base/error.hpp>
 #include <phantomdb/mvcc/read_set.hpp>
 #include <phantomdb/storage/entry_run.hpp>
 #include <phantomdb/storage/ordered_store.hpp>
@@ -21,15 +22,38 @@ namespace phantomdb::mvcc {
 /// How an entry of a write set is marked, in the place of its LSN.
 inline constexpr storage::lsn_type erased_mark = 0;
 inline constexpr storage::lsn_type written_mark = 1;
+/// The write reuses a unique key that another transaction has freed since the snapshot, which still has the old row.
+inline constexpr storage::lsn_type reused_mark = 2;
+
+[[noreturn, gnu::noinline]] inline void refuse_reused_key() {
+    throw error(errc::serialization_failure, "could not serialize access due to concurrent delete")
+        .with_detail("This transaction reuses the key of a row that is still in its snapshot.")
+        .with_hint("Run the transaction again.");
+}
+
+/// Throws serialization_failure if `base` has a value under a reused key. The reader would have to see both rows.
+template <class Snapshot>
+[[gnu::noinline]] void require_single_row(Snapshot const& base, std::string_view key) {
+    if (base.get(key)) refuse_reused_key();
+}
+
+/// Returns whether an entry of a write set has a value for a reader of `base`.
+template <class Snapshot>
+bool shows_value(storage::lsn_type mark, Snapshot const& base, std::string_view key) {
+    if (mark == reused_mark) [[unlikely]]
+        require_single_row(base, key);
+    return mark != erased_mark;
+}
 
 /// Spans whose keys in the store a transaction has erased as a whole; null: none.
 using erased_spans = std::shared_ptr<storage::span_set const>;
 
-/// A transaction's own writes, each marked `written_mark` or `erased_mark`, over the spans it has erased before.
+/// A transaction's own writes, each with one of the marks above, over the spans it has erased before.
 struct write_set {
     storage::write_tree tree;
     storage::write_snapshot empty = tree.snapshot();
     erased_spans erased;
+    bool may_have_reused_keys = false;
 
     /// What the store has under `key` is not seen any more.
     bool hides(std::string_view key) const { return erased != nullptr && erased->find(key) != nullptr; }
@@ -137,7 +161,7 @@ public:
                     step(base_);
                 }
             }
-            if (own_.lsn() == written_mark) out[n++] = {own_.key(), own_.value()};
+            if (shows_value(own_.lsn(), base_snapshot_, own_.key())) out[n++] = {own_.key(), own_.value()};
             step(own_);
         }
         if (reads_ != nullptr) remember(n > 0 ? out[n - 1].key : std::string_view(), n == 0);
@@ -153,7 +177,7 @@ public:
             storage::entry_run run = stored_run(own ? own_.key() : end_of_span());
             if (run.size() == 0 && own) {
                 if (stored_is_valid() && base_.key() == own_.key()) step(base_);
-                bool const written = own_.lsn() == written_mark;
+                bool const written = shows_value(own_.lsn(), base_snapshot_, own_.key());
                 run = own_.next_run({}, 1);
                 if (!written) continue;
             }
@@ -279,7 +303,7 @@ public:
         if (reads_ != nullptr) reads_->add_key(key);
         if (own_) {
             if (auto mine = own_->get(key)) {
-                if (mine->lsn == erased_mark) return {};
+                if (!shows_value(mine->lsn, base_, key)) return {};
                 return mine;
             }
             if (own_.hides(key)) return {};
@@ -299,7 +323,7 @@ public:
             if (reads_ != nullptr) reads_->add_key(keys[i]);
             if (!own_) continue;
             if (auto mine = own_->get(keys[i])) {
-                if (mine->lsn == erased_mark) out[i].reset();
+                if (!shows_value(mine->lsn, base_, keys[i])) out[i].reset();
                 else out[i] = std::move(mine);
             } else if (own_.hides(keys[i])) {
                 out[i].reset();

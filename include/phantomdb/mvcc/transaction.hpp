@@ -193,7 +193,7 @@ public:
         if (reads_ != nullptr) reads_->add_key(key);
         if (writes_ != nullptr) {
             if (auto mine = writes_->tree.get(key)) {
-                if (mine->lsn == erased_mark) return {};
+                if (!shows_value(mine->lsn, snapshot_, key)) return {};
                 return mine;
             }
             if (writes_->hides(key)) return {};
@@ -262,8 +262,8 @@ public:
     // ---- writing ----
 
     /// Throws read_only_sql_transaction, program_limit_exceeded (keys beyond storage::max_key_bytes).
-    void put(std::string_view key, std::string_view value) { writes().put(key, value, written_mark); }
-    void erase(std::string_view key) { writes().put(key, {}, erased_mark); }
+    void put(std::string_view key, std::string_view value) { write(key, value, written_mark); }
+    void erase(std::string_view key) { write(key, {}, erased_mark); }
     /// Erases the keys in [from, to), whoever has written them and whatever the snapshot; empty `to`: to the end. In memory, in the
     /// log and for the store it costs the same however many there are. For what others are kept from by a lock on the whole.
     void erase_span(std::string_view from, std::string_view to) {
@@ -291,9 +291,14 @@ public:
         return true;
     }
 
-    /// Throws serialization_failure if the snapshot still has a row under `key`, which the caller has just claimed.
-    [[gnu::noinline]] void require_absent_in_snapshot(std::string_view key) const {
-        if (fate_since(snapshot_, key) == row_fate::removed && !has_written(key)) throw changed_since_snapshot(false);
+    /// Returns whether the snapshot still has a value under a key that the caller has found free.
+    bool would_reuse(std::string_view key) const {
+        return options_.level != isolation::read_committed && is_freed_since_snapshot(key);
+    }
+    /// Writes under such a key. Later reads and writes of the key fail with serialization_failure.
+    [[gnu::noinline]] void put_reused(std::string_view key, std::string_view value) {
+        write(key, value, reused_mark);
+        writes_->may_have_reused_keys = true;
     }
 
     /// Numbers what the transaction writes to change feeds.
@@ -521,6 +526,9 @@ private:
         if (auto const now = newest.get(key)) return now->lsn > seen.lsn() ? row_fate::changed : row_fate::unchanged;
         return seen.get(key).has_value() ? row_fate::removed : row_fate::unchanged;
     }
+    [[gnu::noinline]] bool is_freed_since_snapshot(std::string_view key) const {
+        return fate_since(snapshot_, key) == row_fate::removed && !has_written(key);
+    }
     void require_unchanged(std::string_view key) const {
         if (row_fate const fate = fate_since(snapshot_, key); fate != row_fate::unchanged)
             refuse_changed_row(fate == row_fate::changed);
@@ -532,6 +540,16 @@ private:
         auto const newest = host_->newest();
         auto const now = newest.get(key);
         return now && now->lsn > snapshot_.lsn();
+    }
+
+    void write(std::string_view key, std::string_view value, storage::lsn_type mark) {
+        storage::write_tree& tree = writes();
+        if (writes_->may_have_reused_keys) [[unlikely]]
+            keep_reused_mark(key);
+        tree.put(key, value, mark);
+    }
+    [[gnu::noinline]] void keep_reused_mark(std::string_view key) const {
+        if (auto const mine = writes_->tree.get(key); mine && mine->lsn == reused_mark) refuse_reused_key();
     }
 
     storage::write_tree& writes() {
@@ -551,7 +569,7 @@ private:
         }
         auto cursor = own->cursor();
         for (cursor.seek({}); cursor.valid(); cursor.next()) {
-            if (cursor.lsn() == written_mark) {
+            if (cursor.lsn() != erased_mark) {
                 batch.put(cursor.key(), cursor.value());
                 if (is_feed_key(cursor.key()) && has_feed_keys != nullptr) *has_feed_keys = true;
             } else {

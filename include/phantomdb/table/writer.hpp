@@ -106,7 +106,7 @@ public:
         row_bytes_.clear();
         layout.rows.encode(row_bytes_, row.values, row.nulls);
         if (layout.table->feed.is_on()) record(layout, {}, row_bytes_);
-        with_.transaction.put(row_key_, row_bytes_);
+        put(row_key_, row_bytes_);
         for (auto const& key : layout.table->foreign_keys)
             check_reference(layout, key, row, row_key_, with_.several_changes);
         if (with_.usage) ++counted(layout, meter).inserted;
@@ -195,7 +195,7 @@ public:
         layout.rows.encode(row_bytes_, after.values, after.nulls);
         if (layout.table->feed.is_on()) record(layout, old_key, row_bytes_);
         if (moves) with_.transaction.erase(old_key);
-        with_.transaction.put(row_key_, row_bytes_);
+        put(row_key_, row_bytes_);
         note_parent_change(layout, before, &after);  // its actions come first: they may change this very row
         for (auto const& reference : layout.table->foreign_keys) {
             if (!differs(layout, reference.columns, before, after)) {
@@ -359,12 +359,21 @@ private:
 
     /// Returns false if `row_key_` is taken. Even without row locks, the cursors of other sessions need the notices.
     /// TRUNCATE and table rewrites leave one notice for the whole table instead of one for each new row.
-    bool claim_row_key(schema::table_layout const& layout, bool locks, std::string_view old_key) const {
+    bool claim_row_key(schema::table_layout const& layout, bool locks, std::string_view old_key) {
         if (!with_.transaction.claim_row_key(row_key_, old_key, locks)) return false;
-        // The snapshot keeps the index entries of a row that another transaction has deleted. They would lead to the new row.
-        if (with_.transaction.level() != mvcc::isolation::read_committed && layout.indexes.size() > 1)
-            with_.transaction.require_absent_in_snapshot(row_key_);
+        if (!with_.transaction.would_reuse(row_key_)) [[likely]]
+            return true;
+        // A search index counts rows without reading them, and its postings cannot carry a mark.
+        if (std::ranges::any_of(layout.table->indexes, &schema::index_descriptor::is_search)) mvcc::refuse_reused_key();
+        has_reused_row_key_ = true;
         return true;
+    }
+
+    /// The entries of a row whose key is reused can equal those of the old row, even in an index that is not unique.
+    [[gnu::always_inline]] void put(std::string_view key, std::string_view bytes, bool is_claimed = false) const {
+        if ((is_claimed || has_reused_row_key_) && with_.transaction.would_reuse(key)) [[unlikely]]
+            with_.transaction.put_reused(key, bytes);
+        else with_.transaction.put(key, bytes);
     }
 
     void refuse_nulls(schema::table_layout const& layout, schema::row_reference row) const {
@@ -413,24 +422,26 @@ private:
         if (!admit(layout, i, row)) return;
         schema::make_entry_key(entry_key_, index, row, row_key_);
         if (index.checked_apart) check_deferrable(layout, i, row);
-        if (!schema::needs_row_key(index, row)) {
+        bool const is_unique = !schema::needs_row_key(index, row);
+        if (is_unique) {
             if (locks) with_.transaction.lock(entry_key_);
             if (is_there(entry_key_)) refuse_duplicate(layout, i, row, entry_key_);
         }
-        put_entry(index, row);
+        put_entry(index, row, is_unique);
     }
 
     /// Writes the entry `entry_key_` of the row `row_key_`, and returns the size of its value.
-    [[gnu::always_inline]] std::size_t put_entry(schema::table_layout::index const& index, schema::row_reference row) {
+    [[gnu::always_inline]] std::size_t put_entry(schema::table_layout::index const& index, schema::row_reference row,
+                                                 bool is_claimed = false) {
         if (index.stores_columns()) [[unlikely]]
-            return put_entry_with_columns(index, row);
-        with_.transaction.put(entry_key_, std::string_view(row_key_).substr(schema::id_bytes));
+            return put_entry_with_columns(index, row, is_claimed);
+        put(entry_key_, std::string_view(row_key_).substr(schema::id_bytes), is_claimed);
         return row_key_.size() - schema::id_bytes;
     }
     [[gnu::noinline]] std::size_t put_entry_with_columns(schema::table_layout::index const& index,
-                                                         schema::row_reference row) {
+                                                         schema::row_reference row, bool is_claimed) {
         std::string const bytes = schema::encode_entry_value(index, row, row_key_);
-        with_.transaction.put(entry_key_, bytes);
+        put(entry_key_, bytes, is_claimed);
         return bytes.size();
     }
 
@@ -537,6 +548,7 @@ private:
     }
 
     writer_surroundings with_;
+    bool has_reused_row_key_ = false;
     std::string row_key_, entry_key_, other_key_, row_bytes_;
     std::vector<bool> changed_;
     std::shared_ptr<row_numbers::counter> counter_;
