@@ -166,6 +166,17 @@ class Packing(CorpusTest):
                 self.assertEqual(client(f"rollback to written; insert into u values ({key}); commit"), [])
                 self.assertEqual(client("select code from t join u using (id)"), [str(code)])
 
+    def test_a_reused_key_of_a_path_index_hides_no_row(self):
+        server = self.start("server")
+        self.sql(server, "create table d (_id int primary key, doc jsonb not null); create unique index on d (phantom.path(doc, 'm'))")
+        self.sql(server, "insert into d select n, jsonb_build_object('m', n) from generate_series(1, 1000) n")
+        find = """select _id from phantom.find('d', '{"m": 1}')"""
+        with Client(server) as client:
+            self.assertEqual(client(f"begin isolation level repeatable read; {find}"), ["1"])
+            self.sql(server, "delete from d where _id = 1")
+            self.assertEqual(client("""insert into d values (-1, '{"m": 1}')"""), [])
+            self.assertEqual(client(find), ["40001"])
+
     def test_a_prepared_transaction_outlasts_packing_and_a_crash(self):
         server = self.start("server", *STOPPED, "--set", "max_prepared_transactions=1")
         self.sql(server, table() + INDEXES + change(self.rng, 300, 300))

@@ -138,10 +138,14 @@ public:
         is_settling_ = false;
         std::vector<std::string_view> keys;
         for (mvcc::lock_request const& one : batch) keys.push_back(one.key);
-        auto const found = look_up(keys);
+        auto found = look_up(keys);
         for (std::size_t i = 0; i < keys.size(); ++i) {
             if (found[i]) refuse_duplicate(*index_of(keys[i]));
         }
+        if (transaction_.level() == mvcc::isolation::read_committed) return;
+        // The rows are written already, so it is too late to mark their keys as reused.
+        transaction_.untracked_view().base().get_many(keys, found);
+        if (std::ranges::any_of(found, [](auto const& row) { return row.has_value(); })) mvcc::refuse_reused_key();
     }
 
 private:

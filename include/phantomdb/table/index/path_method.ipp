@@ -35,10 +35,13 @@ public:
         std::size_t bytes = 0;
         auto const add = [&](std::string_view entry, schema::row_reference keys) {
             if (std::binary_search(old_entries.begin(), old_entries.end(), entry)) return;
-            if (!schema::needs_row_key(target.index, keys)) {
+            bool const is_unique = !schema::needs_row_key(target.index, keys);
+            if (is_unique) {
                 if (auto const duplicate = find_duplicate(write, entry)) write.refuse_duplicate(keys, duplicate->first);
             }
-            write.transaction.put(entry, after->key.substr(schema::id_bytes));
+            std::string_view const row = after->key.substr(schema::id_bytes);
+            if (is_unique && write.transaction.would_reuse(entry)) write.transaction.put_reused(entry, row);
+            else write.transaction.put(entry, row);
             bytes += entry.size() + after->key.size();
         };
         if (before != nullptr) each_entry(target, write.rows, *before, remove);
