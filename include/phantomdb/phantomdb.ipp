@@ -59,6 +59,7 @@
 #include <phantomdb/functions/packed/citext.ipp>
 #include <phantomdb/functions/packed/collations.ipp>
 #include <phantomdb/functions/packed/functions.ipp>
+#include <phantomdb/functions/packed/hashes.ipp>
 #include <phantomdb/functions/packed/hstore.ipp>
 #include <phantomdb/functions/packed/json_path.ipp>
 #include <phantomdb/functions/packed/ltree.ipp>
@@ -70,6 +71,7 @@
 #include <phantomdb/functions/packed/ranges.ipp>
 #include <phantomdb/functions/packed/row_version.ipp>
 #include <phantomdb/functions/packed/shapes.ipp>
+#include <phantomdb/functions/packed/strings.ipp>
 #include <phantomdb/functions/packed/trigrams.ipp>
 #include <phantomdb/functions/records.ipp>
 #include <phantomdb/functions/regex/alphabet.ipp>
@@ -126,6 +128,7 @@
 #include <phantomdb/instance/sagas/records.ipp>
 #include <phantomdb/instance/sagas/worker_pool.ipp>
 #include <phantomdb/instance/settings.ipp>
+#include <phantomdb/instance/system/advisory_locks.ipp>
 #include <phantomdb/instance/system/call.ipp>
 #include <phantomdb/instance/system/outcome_records.ipp>
 #include <phantomdb/instance/transaction_context.ipp>

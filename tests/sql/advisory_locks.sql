@@ -40,3 +40,22 @@ select pg_advisory_unlock(1, 2);
 select pg_try_advisory_xact_lock(1, 2);
 -- on a
 commit;
+
+-- A session can hold a key in both modes, in either order, and releases each separately.
+select pg_advisory_lock_shared(5), pg_advisory_lock(5), pg_advisory_lock(6), pg_advisory_lock_shared(6);
+-- on b
+select pg_try_advisory_xact_lock_shared(5), pg_try_advisory_xact_lock_shared(6);
+-- on a
+select pg_advisory_unlock(5), pg_advisory_unlock(6), pg_advisory_unlock(6);
+-- on b
+select pg_try_advisory_xact_lock(5), pg_try_advisory_xact_lock(6), pg_try_advisory_lock_shared(5);
+-- on a
+begin;
+select pg_try_advisory_lock(5), pg_try_advisory_xact_lock(5), pg_try_advisory_xact_lock(6);
+select pg_advisory_xact_lock_shared(7), pg_advisory_lock(7), pg_advisory_unlock(7);
+-- on b
+select pg_try_advisory_xact_lock_shared(6), pg_try_advisory_xact_lock(7), pg_try_advisory_xact_lock_shared(7);
+-- on a
+commit;
+-- on b
+select pg_try_advisory_xact_lock(6), pg_try_advisory_xact_lock_shared(6), pg_try_advisory_xact_lock(7);

@@ -185,6 +185,14 @@ auto stored_operators(name_space const& names, std::vector<std::string> const& p
     return operators_named(names, parts.size() > 1 ? schema::split_name(parts[0]).back() : "", parts.back());
 }
 
+std::vector<std::uint32_t> value_function_types(std::string_view name, object_lookup const& scope) {
+    std::vector<std::uint32_t> types;
+    std::string shown;
+    for (auto const& argument : value_function_arguments(name))
+        types.push_back(find_written_type(argument, scope, shown));
+    return types;
+}
+
 /// The one with exactly these arguments.
 std::optional<std::uint32_t> find_call(std::string_view written, bool operators, object_lookup const& scope) {
     written_call const call = split_call(written);
@@ -214,6 +222,9 @@ std::optional<std::uint32_t> find_call(std::string_view written, bool operators,
         }
         if (inputs == types) return entry->id;
     }
+    std::uint32_t const id =
+        parts.size() == 1 || parts[parts.size() - 2] == "pg_catalog" ? find_value_function(parts.back()) : 0;
+    if (id != 0 && value_function_types(parts.back(), scope) == types) return id;
     return std::nullopt;
 }
 
@@ -349,7 +360,16 @@ void object_lookup::append(std::string& out, type_id type, std::uint32_t id) con
         auto const* const estimator = std::ranges::find(estimator_functions, id, &value_function::id);
         if (estimator != std::end(estimator_functions)) return void(out += estimator->name);
         auto const* const of_values = std::ranges::find(value_functions, id, &value_function::id);
-        if (of_values != std::end(value_functions)) return void(out += of_values->name);
+        if (of_values != std::end(value_functions)) {
+            out += of_values->name;
+            if (type != type_id::regprocedure) return;
+            char separator = '(';
+            for (std::string const& argument : value_function_arguments(of_values->name)) {
+                std::uint32_t const known = type_called(argument, false);
+                out += std::exchange(separator, ',') + (known != 0 ? text_of_type(known) : argument);
+            }
+            return void(out += ')');
+        }
         if (auto const name = text_search_function_name(id); !name.empty()) return void(out += name);
         function_signature const* found = signature_with_id(id);
         bool const operators = type == type_id::regoper || type == type_id::regoperator;

@@ -7,6 +7,7 @@
 #include <iterator>
 #include <string>
 #include <string_view>
+#include <vector>
 
 namespace phantomdb::sql {
 
@@ -75,6 +76,29 @@ inline constexpr value_function value_functions[] = {
 inline std::uint32_t find_value_function(std::string_view name) {
     auto const found = std::ranges::find(value_functions, name, &value_function::name);
     return found == std::end(value_functions) ? 0 : found->id;
+}
+/// Returns the names of the argument types. The function must be one of `value_functions`.
+inline std::vector<std::string> value_function_arguments(std::string_view name) {
+    auto const take_end = [&](std::string_view end) {
+        bool const has_end = name.ends_with(end);
+        if (has_end) name.remove_suffix(end.size());
+        return has_end;
+    };
+    bool const reads_text = take_end("in"), writes = !reads_text && (take_end("out") || take_end("send"));
+    take_end("recv");
+    take_end("_");
+    if (writes) {
+        bool const is_polymorphic = name == "array" || name == "enum" || name.ends_with("range");
+        if (is_polymorphic) return {"any" + std::string(name)};
+        return {name == "cash" ? "money" : name == "char" ? "\"char\"" : std::string(name)};
+    }
+    constexpr std::string_view with_modifier[] = {"array",      "bit",         "bpchar", "domain", "interval",
+                                                  "multirange", "numeric",     "range",  "record", "time",
+                                                  "timestamp",  "timestamptz", "timetz", "varbit", "varchar"};
+    std::string const source = reads_text ? "cstring" : "internal";
+    if (std::ranges::count(with_modifier, name) > 0) return {source, "oid", "integer"};
+    if (name == "enum") return {source, "oid"};
+    return {source};
 }
 /// Of the type with this name in pg_type; `way` is "in" or "out".
 inline std::uint32_t value_function_of(std::string const& type, std::string const& way) {

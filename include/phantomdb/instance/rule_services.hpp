@@ -5,6 +5,7 @@
 #pragma once
 
 #include <phantomdb/functions/system_services.hpp>
+#include <phantomdb/instance/system/advisory_locks.hpp>
 #include <phantomdb/instance/system/caller.hpp>
 #include <phantomdb/value/object_names.hpp>
 
@@ -34,7 +35,6 @@ public:
     explicit rule_services(sources const& from) : from_(from) {}
     rule_services(rule_services const&) = delete;
     rule_services& operator=(rule_services const&) = delete;
-    ~rule_services() override { release_advisory_locks(); }
 
     /// The surroundings of a rule that depends on settings or names. Throws as `sql::configuration` does.
     exec::call_context call(arena& memory, exec::random_stream& random);
@@ -48,11 +48,6 @@ public:
 
 private:
     class own_functions;
-    struct advisory_lock {
-        explicit advisory_lock(std::uint64_t id) : owner(id) {}
-        mvcc::lock_owner owner;
-        std::int64_t count = 0;
-    };
 
     data_directory::engine& directory() const override { return from_.directory; }
     exec::sql_transaction& transaction() const override { return from_.transaction; }
@@ -77,7 +72,6 @@ private:
     schema::catalog const* find_catalog() const override { return &catalog(); }
 
     void follow_settings();
-    void release_advisory_locks();
 
     sources from_;
     // Both null until the first `call`: immutable functions need neither.
@@ -89,7 +83,7 @@ private:
     sql::name_space names_;
     schema::object_id role_ = 0;
 
-    std::map<std::int64_t, advisory_lock> advisory_locks_;
+    sql::advisory_locks advisory_locks_;
     std::string outcome_id_;
 };
 

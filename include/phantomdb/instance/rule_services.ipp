@@ -16,7 +16,7 @@
 namespace phantomdb {
 
 /// The functions that sql/system/functions.ipp answers for a session.
-class rule_services::own_functions : sql::system_call {
+class rule_services::own_functions final : sql::system_call, sql::advisory_caller {
 public:
     own_functions(rule_services& services, system_call const& call) : system_call(call), services_(services) {}
 
@@ -29,12 +29,11 @@ public:
                 return boolean(true);
             case function_id::pg_postmaster_start_time: return number(caller_.directory().surroundings->opened_at);
 
-            case function_id::pg_advisory_lock: return lock(mvcc::lock_wait::block), made("");
-            case function_id::pg_try_advisory_lock: return boolean(lock(mvcc::lock_wait::skip));
-            case function_id::pg_advisory_xact_lock:
-            case function_id::pg_try_advisory_xact_lock: return share_lock(), common_answer(which);
-            case function_id::pg_advisory_unlock: return boolean(unlock());
-            case function_id::pg_advisory_unlock_all: return services_.release_advisory_locks(), made("");
+#define X(enumerator, ...) case function_id::enumerator:
+                PHANTOMDB_ADVISORY_FUNCTIONS(X)
+#undef X
+                return services_.advisory_locks_.call(which, arguments_,
+                                                      {*this, caller_.transaction(), lock_timeout()});
 
             case function_id::transaction_id:
                 if (services_.outcome_id_.empty())
@@ -136,29 +135,10 @@ private:
         throw error(errc::active_sql_transaction, std::string(name) + " must be set before any query");
     }
 
-    bool lock(mvcc::lock_wait wait) {
+    mvcc::lock_table& lock_table() const override { return shard().locks(); }
+    std::uint64_t new_lock_owner() const override {
         constexpr std::uint64_t of_rules = std::uint64_t{1} << 61;  // owners of locks that are no transactions
-        auto& entry =
-            services_.advisory_locks_.try_emplace(integer(0), of_rules | caller_.transaction().id()).first->second;
-        std::chrono::milliseconds const timeout(caller_.settings().active().lock_timeout_ms);
-        std::string const key = advisory_key(integer(0));
-        if (entry.count == 0 && caller_.transaction().holds(key, mvcc::lock_mode::update))
-            shard().locks().impose(entry.owner, key, mvcc::lock_mode::update);
-        else if (!shard().locks().acquire(entry.owner, key, mvcc::lock_mode::update, wait, timeout)) return false;
-        ++entry.count;
-        return true;
-    }
-    /// Grants the advisory lock to the transaction too, if the caller holds it at session level.
-    void share_lock() {
-        auto const entry = services_.advisory_locks_.find(integer(0));
-        if (entry != services_.advisory_locks_.end() && entry->second.count > 0)
-            caller_.transaction().share_lock(advisory_key(integer(0)));
-    }
-    bool unlock() {
-        auto const entry = services_.advisory_locks_.find(integer(0));
-        if (entry == services_.advisory_locks_.end() || entry->second.count == 0) return false;
-        if (--entry->second.count == 0) shard().locks().release_all(entry->second.owner);
-        return true;
+        return of_rules | caller_.transaction().id();
     }
 
     rule_services& services_;
@@ -228,11 +208,6 @@ enum_type const* rule_services::find_enum(std::uint32_t id) const {
 
 void rule_services::record_outcome() {
     if (!outcome_id_.empty()) sql::write_outcome(from_.transaction, outcome_id_);
-}
-
-void rule_services::release_advisory_locks() {
-    for (auto& [key, entry] : advisory_locks_) from_.directory.shard->locks().release_all(entry.owner);
-    advisory_locks_.clear();
 }
 
 }  // namespace phantomdb

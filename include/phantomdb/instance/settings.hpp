@@ -45,11 +45,11 @@ struct setting_definition {
     std::string_view unit;     ///< "ms", "s", "B", "kB", "8kB", "MB" or empty; values of numbers are kept in this unit
     std::string_view choices;  ///< separated by commas
     bool reported = false;     ///< clients are told of its value (ParameterStatus)
-    std::int64_t minimum = 0, maximum = 0;  ///< of numbers; both 0: not bounded
+    std::int64_t minimum = 0, maximum = 0;  ///< A maximum of 0 means that there is none.
     std::string_view category;              ///< as pg_settings groups them
     std::string_view description;
 
-    bool is_bounded() const { return minimum != 0 || maximum != 0; }
+    bool is_bounded() const { return maximum != 0; }
     /// Whether somebody who sets it to `value` expects what will not happen.
     bool is_vain(std::string_view value) const;
     bool in_session() const { return context == setting_context::user || context == setting_context::superuser; }

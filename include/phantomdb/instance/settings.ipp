@@ -234,7 +234,7 @@ std::string canonical(setting_definition const& definition, std::string_view tex
             if (!unit.empty()) number *= factor / factor_of(definition.unit, definition.unit);
             bool const outside = definition.is_bounded() ? number < static_cast<double>(definition.minimum) ||
                                                                number > static_cast<double>(definition.maximum)
-                                                         : !(number >= 0);
+                                                         : !(number >= static_cast<double>(definition.minimum));
             if (outside) {
                 throw error(errc::invalid_parameter_value,
                             std::string(text) + " is outside the valid range for parameter \"" +

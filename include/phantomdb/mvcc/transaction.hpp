@@ -322,10 +322,10 @@ public:
     }
 
     /// Takes a lock beside its holder, which has to be the transaction's own session. Not for a remote transaction.
-    void share_lock(std::string_view key) {
+    void share_lock(std::string_view key, lock_mode mode) {
         require_own_epoch();
         if (owner_ == nullptr) owner_ = std::make_unique<lock_owner>(id_);
-        if (!holds(key, lock_mode::update)) host_->locks().impose(*owner_, key, lock_mode::update);
+        if (!holds(key, mode)) host_->locks().impose(*owner_, key, mode);
     }
 
     /// Locks a row that the statement has seen, and makes sure that it is still the row it saw: if somebody changed or

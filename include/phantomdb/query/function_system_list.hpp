@@ -3,6 +3,7 @@
 /// A row is `X(enumerator, "SQL name", (argument types), result type, flags)`; `query/function.hpp` says what the flags mean.
 #pragma once
 
+#include <phantomdb/query/function_advisory_list.hpp>
 #include <phantomdb/query/function_saga_list.hpp>
 
 // clang-format off
@@ -65,14 +66,9 @@
     X(pg_has_role, "pg_has_role", (text, text), boolean, stable)                               \
     X(pg_has_role_user, "pg_has_role", (text, text, text), boolean, stable)                    \
     X(pg_has_role_oid, "pg_has_role", (oid, text), boolean, stable)                            \
-    X(pg_advisory_lock, "pg_advisory_lock", (int8), void_, volatile_)                          \
-    X(pg_advisory_unlock, "pg_advisory_unlock", (int8), boolean, volatile_)                    \
-    X(pg_try_advisory_lock, "pg_try_advisory_lock", (int8), boolean, volatile_)                \
-    X(pg_advisory_unlock_all, "pg_advisory_unlock_all", (), void_, volatile_)                  \
+    PHANTOMDB_ADVISORY_FUNCTIONS(X)                                                            \
     X(pg_notify, "pg_notify", (text, text), void_, volatile_ | nonstrict)                      \
     X(pg_notification_queue_usage, "pg_notification_queue_usage", (), float8, volatile_)       \
-    X(pg_advisory_xact_lock, "pg_advisory_xact_lock", (int8), void_, volatile_)                \
-    X(pg_try_advisory_xact_lock, "pg_try_advisory_xact_lock", (int8), boolean, volatile_)      \
     X(txid_current, "txid_current", (), int8, stable)                                          \
     X(pg_sleep, "pg_sleep", (float8), void_, volatile_)                                        \
     X(current_schemas, "current_schemas", (boolean), array_of(name), stable)                   \

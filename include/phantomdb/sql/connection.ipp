@@ -76,7 +76,7 @@ private:
     void note_calls(schema::expression_code const& rule) {
         for (auto const& part : rule.parts) {
             std::string_view const name = part.function;
-            if (name == "set_config" || name.ends_with("advisory_lock")) rules_left_state_ = true;
+            if (name == "set_config" || name.find("advisory_lock") != name.npos) rules_left_state_ = true;
         }
     }
     sql::instance::shared_state& open_;

@@ -42,6 +42,10 @@ void add_operator_names(registry& all) {
         if (std::string name = function_behind_operator(signature_of(id)); !name.empty())
             all.add_alias(std::move(name), id);
     }
+    // JDBC programs use these, because `?` marks their parameters.
+    all.add_alias("jsonb_exists", function_id::jsonb_exists);
+    all.add_alias("jsonb_exists_any", function_id::jsonb_exists_any);
+    all.add_alias("jsonb_exists_all", function_id::jsonb_exists_all);
 }
 
 }  // namespace phantomdb::packed

@@ -154,6 +154,8 @@ void add_points(registry& all);
 void add_shapes(registry& all);
 void add_row_version(registry& all);
 void add_ordinary(registry& all);
+void add_strings(registry& all);
+void add_hashes(registry& all);
 void add_operator_names(registry& all);
 void add_collations(registry& all);
 void add_hstore(registry& all);

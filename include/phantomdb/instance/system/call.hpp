@@ -35,6 +35,10 @@ protected:
     static nullable_datum boolean(bool value) { return datum{static_cast<std::int64_t>(value)}; }
     nullable_datum made(std::string_view value) { return datum{context_.memory.copy(value)}; }
 
+    std::chrono::milliseconds lock_timeout() const {
+        return std::chrono::milliseconds(caller_.settings().active().lock_timeout_ms);
+    }
+
     name_space names() const { return caller_.objects().names; }
     std::optional<schema::relation_reference> find(std::string_view written) const {
         auto const parts = schema::split_name(written);
@@ -78,14 +82,6 @@ protected:
     void require_superuser(std::string_view what) const {
         if (!caller_.is_superuser())
             throw error(errc::insufficient_privilege, "must be superuser to " + std::string(what));
-    }
-
-    static std::string advisory_key(std::int64_t key) {
-        std::string bytes;
-        schema::append_id(bytes, schema::lock_names_id);
-        bytes += "advisory";
-        for (int shift = 56; shift >= 0; shift -= 8) bytes.push_back(static_cast<char>(key >> shift));
-        return bytes;
     }
 
     system_caller const& caller_;

@@ -35,8 +35,6 @@ public:
                 caller_.directory().domains.require(catalog_, oid(1), context_, arguments_[0]);
                 return arguments_[0];
 
-            case function_id::pg_advisory_xact_lock: return transaction_lock(mvcc::lock_wait::block), made("");
-            case function_id::pg_try_advisory_xact_lock: return boolean(transaction_lock(mvcc::lock_wait::skip));
             case function_id::txid_current: return number(static_cast<std::int64_t>(caller_.transaction().id()));
             case function_id::pg_sleep: return sleep(), made("");
 
@@ -47,10 +45,6 @@ public:
     }
 
 private:
-    bool transaction_lock(mvcc::lock_wait wait) {
-        return caller_.transaction().lock(advisory_key(integer(0)), mvcc::lock_mode::update, wait);
-    }
-
     void sleep() const {
         auto until =
             std::chrono::steady_clock::now() + std::chrono::duration<double>(std::max(0.0, arguments_[0].value.d));

@@ -125,6 +125,11 @@ public:
 private:
     nullable_datum serial_sequence() {
         auto found = find(text(0));
+        if (auto const view = found ? catalog_.view(found->id) : nullptr) {
+            if (std::ranges::count(view->columns, text(1), &schema::column_descriptor::name) > 0) return {};
+            throw error(errc::undefined_column,
+                        "column \"" + std::string(text(1)) + "\" of relation \"" + view->name + "\" does not exist");
+        }
         if (!found || found->type != schema::relation_type::table) {
             throw error(errc::undefined_table, "relation \"" + std::string(text(0)) + "\" does not exist");
         }

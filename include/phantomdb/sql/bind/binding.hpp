@@ -178,7 +178,7 @@ private:
     std::size_t output_target(ast item, std::vector<target>& targets, clause where, bool output_names_first);
     void refuse_aggregates(node value) const;
     std::size_t expression_target(ast item, std::vector<target>& targets, clause where);
-    std::pair<bool, bool> direction_of(ast item, node value);
+    std::pair<bool, bool> direction_of(ast item, node& value);
     std::vector<target_order> order_by(ast_list items, std::vector<target>& targets);
     void check_sortable(node value, std::int64_t location);
     void check_groupable(node value, std::int64_t location);

@@ -274,7 +274,7 @@ std::vector<query::sort_key> binding::call_order(ast_list items) {
         check_sortable(value, location_of(value));
         query::sort_key key;
         key.expression = value;
-        std::tie(key.descending, key.nulls_first) = direction_of(item, value);
+        std::tie(key.descending, key.nulls_first) = direction_of(item, key.expression);
         keys.push_back(key);
     }
     return keys;

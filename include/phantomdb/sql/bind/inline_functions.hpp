@@ -45,6 +45,8 @@ inline constexpr inline_function inline_functions[] = {
     {"_pg_numeric_scale", {"oid", "int4"}, "int4", "case when arg1 = 1700 then (nullif(arg2, -1) - 4) % 65536 when arg1 in (20, 21, 23) then 0 end"},
     {"_pg_datetime_precision", {"oid", "int4"}, "int4", "case when arg1 = 1082 then 0 when arg1 in (1083, 1114, 1184, 1186, 1266) then least(arg2 & 65535, 6) end"},
     {"_pg_interval_type", {"oid", "int4"}, "text", "case when arg1 = 1186 then upper(substring(format_type(arg1, arg2) from ' (.*)')) end"},
+    {"_pg_truetypid", {"record", "record"}, "oid", "case when (arg1).atttypid is null or (arg2).oid is null then null when (arg2).typtype = 'd' then (arg2).typbasetype else (arg1).atttypid end"},
+    {"_pg_truetypmod", {"record", "record"}, "int4", "case when (arg1).atttypid is null or (arg2).oid is null then null when (arg2).typtype = 'd' then (arg2).typtypmod else (arg1).atttypmod end"},
 
     // ---- objects ----
     {"pg_describe_object", {"oid", "oid", "int4"}, "text", R"(case arg1::regclass::text
@@ -67,6 +69,8 @@ inline constexpr inline_function inline_functions[] = {
         when 'pg_rewrite' then (select concat('rule ', rulename, ' on view ', ev_class::regclass::text) from pg_rewrite where oid = arg2)
         when 'pg_attrdef' then (select concat('default value for column ', attname, ' of table ', adrelid::regclass::text)
             from pg_attrdef d join pg_attribute on attrelid = adrelid and attnum = adnum where d.oid = arg2) end)"},
+    {"oidvectortypes", {"oidvector"}, "text", R"(case when arg1 is not null then
+        array_to_string(array(select format_type(t, null) from unnest(arg1) with ordinality u (t, n) order by n), ', ') end)"},
     {"pg_get_function_arg_default", {"oid", "int4"}, "text", "(select expression from phantomdb_parameter_defaults where routine = arg1 and place = arg2)"},
     {"pg_get_viewdef", {"oid", "int4"}, "text", "pg_get_viewdef(arg1, arg2 is not null or null)"},
     {"pg_relation_filenode", {"regclass"}, "oid", "(select relfilenode from pg_class where oid = arg1 and relkind in ('r', 'i', 'S'))"},
@@ -98,6 +102,15 @@ inline constexpr inline_function inline_functions[] = {
     {"pg_try_advisory_lock", {"int4", "int4"}, "bool", "pg_try_advisory_lock(_pg_advisory_key(arg1, arg2))"},
     {"pg_try_advisory_xact_lock", {"int4", "int4"}, "bool", "pg_try_advisory_xact_lock(_pg_advisory_key(arg1, arg2))"},
     {"pg_advisory_unlock", {"int4", "int4"}, "bool", "pg_advisory_unlock(_pg_advisory_key(arg1, arg2))"},
+    {"pg_advisory_lock_shared", {"int4", "int4"}, "void", "pg_advisory_lock_shared(_pg_advisory_key(arg1, arg2))"},
+    {"pg_advisory_xact_lock_shared", {"int4", "int4"}, "void", "pg_advisory_xact_lock_shared(_pg_advisory_key(arg1, arg2))"},
+    {"pg_try_advisory_lock_shared", {"int4", "int4"}, "bool", "pg_try_advisory_lock_shared(_pg_advisory_key(arg1, arg2))"},
+    {"pg_try_advisory_xact_lock_shared", {"int4", "int4"}, "bool", "pg_try_advisory_xact_lock_shared(_pg_advisory_key(arg1, arg2))"},
+    {"pg_advisory_unlock_shared", {"int4", "int4"}, "bool", "pg_advisory_unlock_shared(_pg_advisory_key(arg1, arg2))"},
+
+    // ---- delays ----
+    {"pg_sleep_for", {"interval"}, "void", "pg_sleep(extract(epoch from statement_timestamp() + arg1) - extract(epoch from statement_timestamp()))"},
+    {"pg_sleep_until", {"timestamptz"}, "void", "pg_sleep(extract(epoch from arg1) - extract(epoch from clock_timestamp()))"},
 
     // ---- text search ----
     {"tsvectorin", {"cstring"}, "tsvector", "arg1::tsvector"},
@@ -116,12 +129,30 @@ inline constexpr inline_function inline_functions[] = {
     {"pg_partition_root", {"regclass"}, "regclass", "null"},
     {"pg_partition_tree", {"regclass"}, "", "null::regclass as relid, null::regclass as parentrelid, true as isleaf, 0 as level where false"},
 
+    // ---- statistics of tables; a counter of any other object is 0 ----
+    {"_pg_counter", {"oid", "int8"}, "int8", "case when arg1 is not null then coalesce(arg2, 0) end"},
+    {"pg_stat_get_live_tuples", {"oid"}, "int8", "_pg_counter(arg1, (select n_live_tup from pg_stat_all_tables where relid = arg1))"},
+    {"pg_stat_get_dead_tuples", {"oid"}, "int8", "_pg_counter(arg1, (select n_dead_tup from pg_stat_all_tables where relid = arg1))"},
+    {"pg_stat_get_tuples_inserted", {"oid"}, "int8", "_pg_counter(arg1, (select n_tup_ins from pg_stat_all_tables where relid = arg1))"},
+    {"pg_stat_get_tuples_updated", {"oid"}, "int8", "_pg_counter(arg1, (select n_tup_upd from pg_stat_all_tables where relid = arg1))"},
+    {"pg_stat_get_tuples_deleted", {"oid"}, "int8", "_pg_counter(arg1, (select n_tup_del from pg_stat_all_tables where relid = arg1))"},
+    {"pg_stat_get_tuples_hot_updated", {"oid"}, "int8", "_pg_counter(arg1, (select n_tup_hot_upd from pg_stat_all_tables where relid = arg1))"},
+    {"pg_stat_get_mod_since_analyze", {"oid"}, "int8", "_pg_counter(arg1, (select n_mod_since_analyze from pg_stat_all_tables where relid = arg1))"},
+    {"pg_stat_get_ins_since_vacuum", {"oid"}, "int8", "_pg_counter(arg1, (select n_ins_since_vacuum from pg_stat_all_tables where relid = arg1))"},
+    {"pg_stat_get_vacuum_count", {"oid"}, "int8", "_pg_counter(arg1, (select vacuum_count from pg_stat_all_tables where relid = arg1))"},
+    {"pg_stat_get_autovacuum_count", {"oid"}, "int8", "_pg_counter(arg1, (select autovacuum_count from pg_stat_all_tables where relid = arg1))"},
+    {"pg_stat_get_analyze_count", {"oid"}, "int8", "_pg_counter(arg1, (select analyze_count from pg_stat_all_tables where relid = arg1))"},
+    {"pg_stat_get_autoanalyze_count", {"oid"}, "int8", "_pg_counter(arg1, (select autoanalyze_count from pg_stat_all_tables where relid = arg1))"},
+    {"pg_stat_get_last_vacuum_time", {"oid"}, "timestamptz", "(select last_vacuum from pg_stat_all_tables where relid = arg1)"},
+    {"pg_stat_get_last_autovacuum_time", {"oid"}, "timestamptz", "(select last_autovacuum from pg_stat_all_tables where relid = arg1)"},
+    {"pg_stat_get_last_analyze_time", {"oid"}, "timestamptz", "(select last_analyze from pg_stat_all_tables where relid = arg1)"},
+    {"pg_stat_get_last_autoanalyze_time", {"oid"}, "timestamptz", "(select last_autoanalyze from pg_stat_all_tables where relid = arg1)"},
+
     // ---- what monitors ask; no node is a standby of PostgreSQL's kind ----
     {"pg_last_wal_receive_lsn", {}, "pg_lsn", "null"},
     {"pg_last_wal_replay_lsn", {}, "pg_lsn", "null"},
     {"pg_last_xact_replay_timestamp", {}, "timestamptz", "null"},
     {"pg_current_wal_lsn", {}, "pg_lsn", "(select upper(concat(to_hex(wal_bytes >> 32), '/', to_hex(wal_bytes & 4294967295))) from pg_stat_wal)"},
-    {"pg_stat_get_live_tuples", {"oid"}, "int8", "(select n_live_tup from pg_stat_all_tables where relid = arg1)"},
     {"pg_blocking_pids", {"int4"}, "_int4",
         "case when arg1 is not null then array(select distinct coalesce(blocking_pid, 0) from phantom.blocking where pid = arg1 order by 1) end"},
     {"pg_ls_waldir", {}, "", "* from phantomdb_log_files"},

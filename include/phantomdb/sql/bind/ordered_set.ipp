@@ -35,7 +35,10 @@ node binding::ordered_set_call(ast e, std::string const& name, std::vector<node>
     if (is_array(type(value))) throw at(error(errc::feature_not_supported, name + " over arrays is not supported"), e);
     node const group = aggregate_call(e, "array_agg", {resolve_unknown(value)});
     expr(group).order = {};  // the function sorts
-    bool const is_descending = direction_of(order.front(), all.back()).first;
+    node sorted = all.back();
+    bool const is_descending = direction_of(order.front(), sorted).first;
+    if (sorted != all.back())
+        throw at(error(errc::feature_not_supported, "this ordering operator is not supported in WITHIN GROUP"), e);
     node const descending = add_literal({type_id::boolean}, datum{std::int64_t{is_descending}}, -1);
     std::vector<node> operands{group, descending};
     bool const is_list = !direct.empty() && is_array(type(direct.front()));

@@ -201,7 +201,8 @@ std::size_t binding::expression_target(ast item, std::vector<target>& targets, c
 }
 
 /// Whether an item of ORDER BY, which sorts by `value`, sorts descending, and NULLs first.
-std::pair<bool, bool> binding::direction_of(ast item, node value) {
+/// `USING ~<~` and `USING ~>~` give `value` the collation "C".
+std::pair<bool, bool> binding::direction_of(ast item, node& value) {
     bool descending = item.text("sortby_dir") == "SORTBY_DESC";
     if (item.text("sortby_dir") == "SORTBY_USING") {
         operator_name const name = written_operator(item, "useOp");
@@ -210,13 +211,17 @@ std::pair<bool, bool> binding::direction_of(ast item, node value) {
         bool is_defined = find_operator(name, value, value, item.location()) != nullptr;
         for (auto const& [id, entry] : context_.names.catalog->all<schema::operator_descriptor>())
             is_defined |= entry->name == symbol && context_.names.catalog->schema(entry->schema)->name == name.schema;
-        if (is_defined || (symbol != "<" && symbol != ">")) {
+        bool const is_bytewise =
+            (symbol == "~<~" || symbol == "~>~") &&
+            (type(value) == type_id::text || type(value) == type_id::varchar || type(value) == type_id::bpchar);
+        if (is_defined || (symbol != "<" && symbol != ">" && !is_bytewise)) {
             throw at(
                 error(errc::wrong_object_type, "operator " + std::string(symbol) + " is not a valid ordering operator")
                     .with_hint("Ordering operators must be \"<\" or \">\" members of btree operator families."),
                 item);
         }
-        descending = symbol == ">";
+        descending = symbol == ">" || symbol == "~>~";
+        if (is_bytewise) value = inline_expression(R"(arg1 collate pg_catalog."C")", {value});
     }
     std::string_view const nulls = item.text("sortby_nulls");
     return {descending, nulls == "SORTBY_NULLS_FIRST" || (nulls != "SORTBY_NULLS_LAST" && descending)};
@@ -227,8 +232,13 @@ std::vector<target_order> binding::order_by(ast_list items, std::vector<target>&
     for (ast item : items) {
         target_order key;
         key.target = output_target(item["node"], targets, clause::order_by, true);
-        check_sortable(targets[key.target].value, item["node"].location());
-        std::tie(key.descending, key.nulls_first) = direction_of(item, targets[key.target].value);
+        node value = targets[key.target].value;
+        check_sortable(value, item["node"].location());
+        std::tie(key.descending, key.nulls_first) = direction_of(item, value);
+        if (value != targets[key.target].value) {
+            key.target = targets.size();
+            targets.push_back({"", value, true});
+        }
         bool repeated =
             std::any_of(order.begin(), order.end(), [&](auto const& each) { return each.target == key.target; });
         if (!repeated) order.push_back(key);

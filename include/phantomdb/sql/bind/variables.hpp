@@ -50,8 +50,8 @@ public:
     virtual schema::collation_descriptor parameter_collation(schema::catalog const&, std::size_t) const { return {}; }
     /// Returns the domain of the variable or field that `find` has given a parameter, or 0.
     virtual schema::object_id parameter_domain(schema::catalog const&, std::size_t) const { return 0; }
-    /// Whether the variable takes its collation from the routine's arguments, even if that is the default.
-    virtual bool has_collation_of_call(std::size_t) const { return false; }
+    /// Whether the variable takes its collation from COLLATE or from the routine's arguments, even if that is the default.
+    virtual bool overrides_type_collation(std::size_t) const { return false; }
 
 protected:
     ~variable_names() = default;

@@ -316,6 +316,7 @@ private:
                                                  "starts_with", "^@",       "string_to_array", "string_to_table"};
         if (derived.collation == nullptr || derived.collation->deterministic) return;
         if (name.find("~~") != name.npos) refuse(name.ends_with('*') ? "ILIKE" : "LIKE");
+        if (name.starts_with("hashtext") || name.starts_with("hashbpchar")) refuse("hash functions");
         if (is_regex) refuse("regular expressions");
         if (std::ranges::count(searches, name) > 0) refuse("substring searches");
     }

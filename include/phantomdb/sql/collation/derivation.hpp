@@ -230,7 +230,7 @@ private:
             case query::expression_kind::cast: return is_collatable(q_.expressions[q_.list(e.arguments)[0]].type.id);
             case query::expression_kind::parameter:
                 return context_.variables != nullptr &&
-                       context_.variables->has_collation_of_call(static_cast<std::size_t>(e.detail));
+                       context_.variables->overrides_type_collation(static_cast<std::size_t>(e.detail));
             case query::expression_kind::column: {
                 node const relation = q_.sources[e.source].relation;
                 if (relation == query::none) return false;

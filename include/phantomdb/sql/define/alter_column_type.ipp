@@ -27,12 +27,10 @@ std::optional<std::string> table_alteration::change_type(schema::table_descripto
     sql_type from = before.columns[ordinal].type, to = type_of(definition["typeName"], text_, &names);
     refuse_triggers_on_column(before, name);
     bool has_using = static_cast<bool>(definition["raw_default"]);
-    for (schema::object_id id : views_over(session_.edit().now(), id_)) {
-        auto columns = referenced_columns(parse(session_.edit().now().view(id)->query).statements().front().node);
-        if (std::find(columns.begin(), columns.end(), name) == columns.end()) continue;
+    if (auto const views = views_using(static_cast<std::int16_t>(ordinal)); !views.empty()) {
         throw error(errc::feature_not_supported, "cannot alter type of a column used by a view or rule")
-            .with_detail("rule _RETURN on view " + session_.edit().now().view(id)->name + " depends on column \"" +
-                         name + "\"");
+            .with_detail("rule _RETURN on view " + session_.edit().now().view(views.front())->name +
+                         " depends on column \"" + name + "\"");
     }
     auto converts = [&](type_id given) {
         if (is_catalog_type(to.id) && given == to.id) return has_using || from == to;

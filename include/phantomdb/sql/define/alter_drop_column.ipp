@@ -121,14 +121,14 @@ void table_alteration::drop_columns_computed_from(std::string const& name, std::
     }
 }
 
-void table_alteration::drop_views_using(std::int16_t ordinal, std::string const& what, bool cascade) {
+std::vector<schema::object_id> table_alteration::views_using(std::int16_t ordinal) {
     bind_context context = session_.binding();
     context.names.role = 0;  // whoever asks, views may read what they read
     context.is_definition = true;
     auto const reads_it = [&](relation_use const& use) {
         return use.relation == id_ && std::ranges::find(use.read, ordinal) != use.read.end();
     };
-    std::vector<schema::object_id> broken;
+    std::vector<schema::object_id> views;
     for (schema::object_id id : views_over(session_.edit().now(), id_)) {
         parsed_script const script = parse(session_.edit().now().view(id)->query);
         ast const query = script.statements().front().node;
@@ -140,8 +140,13 @@ void table_alteration::drop_views_using(std::int16_t ordinal, std::string const&
             is_used =
                 std::ranges::find(columns, now()->columns[static_cast<std::size_t>(ordinal)].name) != columns.end();
         }
-        if (is_used) broken.push_back(id);
+        if (is_used) views.push_back(id);
     }
+    return views;
+}
+
+void table_alteration::drop_views_using(std::int16_t ordinal, std::string const& what, bool cascade) {
+    std::vector<schema::object_id> const broken = views_using(ordinal);
     if (broken.empty()) return;
     if (!cascade) {
         std::string detail;

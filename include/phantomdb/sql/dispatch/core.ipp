@@ -99,7 +99,7 @@ session_core::~session_core() {
     rollback();
     notifications.end_session();
     temporary.end_session();
-    release_advisory();
+    advisory.clear();
     watch.hand_in_runs();
     std::lock_guard hold(shared.sessions_mutex);
     shared.cache_hits += client.cache_hits;

@@ -322,7 +322,7 @@ std::string run_discard(session_core& session, ast node) {
     if (session.start_role != "none") session.set_role("role", "", session_settings::scope::session);
     session.notifications.unlisten({});
     session.temporary.discard();
-    session.release_advisory();
+    session.advisory.clear();
     session.debugger.reset();
     session.numbers_taken = {};
     return "DISCARD ALL";

@@ -89,8 +89,10 @@ public:
         return field_collation(catalog, code_.variables[number], *shapes[number], static_cast<std::size_t>(field));
     }
 
-    bool has_collation_of_call(std::size_t parameter) const override {
-        return code_.input_collation != 0 && parameter < sources.size() && sources[parameter].field == scalar;
+    bool overrides_type_collation(std::size_t parameter) const override {
+        if (parameter >= sources.size()) return false;
+        auto const [number, field] = sources[parameter];
+        return field == scalar && (code_.input_collation != 0 || code_.variables[number].declared_collation != 0);
     }
 
     schema::object_id parameter_domain(schema::catalog const& catalog, std::size_t parameter) const override {

@@ -3,6 +3,7 @@
 
 #include <phantomdb/base/stack_left.hpp>
 #include <phantomdb/catalog/routine_text.hpp>
+#include <phantomdb/sql/bind/collations.hpp>
 #include <phantomdb/sql/routine/plpgsql_parser.hpp>
 
 #include <optional>
@@ -91,7 +92,7 @@ void plpgsql_parser::read_declaration(step& block, std::string const& label, vis
         if (added.declared.is_generic() || added.declared.type.id == type_id::void_)
             throw error(errc::feature_not_supported, "variable \"" + added.name + "\" has pseudo-type " +
                                                          declared_type_text(names_, added.declared));
-        if (sees("collate")) throw error(errc::feature_not_supported, "collations of variables are not supported");
+        if (accept("collate")) added.declared_collation = read_collation(added.declared.type.id);
         if (accept("not")) expect("null"), added.not_null = true;
         if (accept_assignment() || accept("default")) added.initial = read_expression({";"});
         if (added.not_null && !added.initial)
@@ -123,6 +124,16 @@ void plpgsql_parser::read_cursor_declaration(variable& cursor) {
     code_.scope = outer;
 }
 
+std::uint32_t plpgsql_parser::read_collation(type_id type) {
+    std::string name;
+    for (std::string const& part : read_dotted_name()) name += (name.empty() ? "" : ".") + quote_name(part);
+    parsed_script const script = sql::parse("SELECT '' COLLATE " + name);
+    ast const clause = script.statements().front().node.list("targetList").front()["val"];
+    std::uint32_t const id = collation_named(names_, clause.list("collname"), 0).id;
+    require_collatable(type, 0);
+    return id;
+}
+
 /// Returns the collation of the column or variable that a following `name%TYPE` names, or 0. Consumes no token.
 std::uint32_t plpgsql_parser::collation_of_type_ahead() {
     std::size_t const first = at_;
@@ -130,8 +141,10 @@ std::uint32_t plpgsql_parser::collation_of_type_ahead() {
     bool const is_copied = accept("%") && accept("type");
     at_ = first;
     if (!is_copied) return 0;
-    if (auto const like = find(parts); like && like->field.empty())
-        return code_.variables[like->variable].column_collation;
+    if (auto const like = find(parts); like && like->field.empty()) {
+        variable const& model = code_.variables[like->variable];
+        return model.declared_collation != 0 ? model.declared_collation : model.column_collation;
+    }
     if (parts.size() < 2) return 0;
     auto const relation = names_.find(parts.size() > 2 ? parts[parts.size() - 3] : "", parts[parts.size() - 2]);
     auto const row = relation ? schema::describe_type(*names_.catalog, schema::row_type_id(relation->id)) : nullptr;

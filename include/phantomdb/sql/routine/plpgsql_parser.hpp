@@ -105,6 +105,7 @@ private:
     void read_declaration(step& block, std::string const& label, visible_name const* outer);
     void read_cursor_declaration(variable& cursor);
     schema::declared_type read_type(word_list stops);
+    std::uint32_t read_collation(type_id type);
     std::uint32_t collation_of_type_ahead();
     void read_handlers(step& block);
     std::vector<step> read_statements();

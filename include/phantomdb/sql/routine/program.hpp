@@ -57,7 +57,8 @@ struct variable {
     sql_text* cursor_query = nullptr;
     std::vector<std::size_t> cursor_parameters;
     bool no_scroll = false;
-    std::uint32_t column_collation = 0;  ///< The collation of the column that %TYPE names, or 0.
+    std::uint32_t column_collation = 0;    ///< The collation of the column that %TYPE names, or 0.
+    std::uint32_t declared_collation = 0;  ///< The collation that COLLATE names, or 0.
 };
 
 struct step {

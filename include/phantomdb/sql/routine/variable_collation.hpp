@@ -21,6 +21,7 @@ inline bool has_computed_domain(schema::catalog const& catalog, result_column co
 inline schema::collation_descriptor scalar_collation(schema::catalog const& catalog, program const& code,
                                                      variable const& scalar) {
     if (!is_collatable(scalar.declared.type.id)) return {};
+    if (scalar.declared_collation != 0) return collation_with_id(catalog, scalar.declared_collation);
     if (code.input_collation != 0) return collation_with_id(catalog, code.input_collation);
     if (scalar.column_collation != 0) return collation_with_id(catalog, scalar.column_collation);
     return domain_collation(catalog, scalar.declared.domain);

@@ -7,6 +7,7 @@
 
 #include <phantomdb/exec/vector/dynamic_context.hpp>
 #include <phantomdb/functions/system_services.hpp>
+#include <phantomdb/instance/system/advisory_locks.hpp>
 #include <phantomdb/sql/session/client_objects.hpp>
 #include <phantomdb/sql/session/notifications.hpp>
 #include <phantomdb/sql/session/routine_state.hpp>
@@ -149,19 +150,13 @@ public:
 
     /// Parses the text of the running simple query, which is one statement; makes it what is cached for it if `keep`.
     std::shared_ptr<prepared_statement const> parse_again(prepared_statement const& outdated, bool keep);
-    struct advisory_lock {
-        std::unique_ptr<mvcc::lock_owner> owner;
-        std::unique_ptr<mvcc::leader_link> link;  ///< holds it instead, where the session outlives a change of leader
-        int count = 0;
-    };
-    /// Nothing but the end of its session tells a client that it has lost such a lock.
+    /// Nothing but the end of its session tells a client that it has lost an advisory lock.
     struct advisory_watch final : mvcc::loss_listener {
         explicit advisory_watch(session_core& of) : session(of) {}
         void link_lost() noexcept override { session.interrupt(mvcc::interrupt_reason::shutdown); }
         session_core& session;
     } advisory_loss{*this};
-    std::map<std::int64_t, advisory_lock> advisory;  ///< held by the session, not by its transactions
-    void release_advisory();
+    advisory_locks advisory;
 
     nullable_datum ask(function_id which, exec::call_context& context,
                        std::span<nullable_datum const> arguments) override;

@@ -43,7 +43,7 @@ private:
     session_core& session_;
 };
 
-class session_functions : system_call {
+class session_functions final : system_call, advisory_caller {
 public:
     session_functions(session_core& session, system_call const& call) : system_call(call), session_(session) {}
 
@@ -92,12 +92,11 @@ public:
 
             case function_id::pg_is_in_recovery: return boolean(session_.follows);
 
-            case function_id::pg_advisory_lock: return advisory_lock(mvcc::lock_wait::block), made("");
-            case function_id::pg_try_advisory_lock: return boolean(advisory_lock(mvcc::lock_wait::skip));
-            case function_id::pg_advisory_xact_lock:
-            case function_id::pg_try_advisory_xact_lock: return share_advisory_lock(), common_answer(which);
-            case function_id::pg_advisory_unlock: return advisory_unlock();
-            case function_id::pg_advisory_unlock_all: return session_.release_advisory(), made("");
+#define X(enumerator, ...) case function_id::enumerator:
+                PHANTOMDB_ADVISORY_FUNCTIONS(X)
+#undef X
+                return session_.advisory.call(which, arguments_,
+                                              {*this, caller_.transaction(), lock_timeout(), &session_.cancel});
             case function_id::pg_postmaster_start_time: return number(session_.shared.opened_at);
             case function_id::pg_stat_reset:
             case function_id::pg_stat_reset_table:
@@ -264,61 +263,22 @@ private:
         return made("");
     }
 
-    bool advisory_lock(mvcc::lock_wait wait) {
-        auto& held = session_.advisory[integer(0)];
-        if (held.count > 0) return ++held.count, true;
-        if (!held.owner) {
-            auto const serial = static_cast<std::uint32_t>(session_.shared.advisory_owner.fetch_add(1));
-            held.owner = std::make_unique<mvcc::lock_owner>(monitor::session_lock_owner(session_.number, serial));
-        }
-        if (session_.serves) return advisory_lock_at_leader(held, wait);
-        if (session_.transaction()->holds(advisory_key(integer(0)), mvcc::lock_mode::update)) {
-            session_.shared.shard->locks().impose(*held.owner, advisory_key(integer(0)), mvcc::lock_mode::update);
-            return ++held.count, true;
-        }
-        bool got = session_.shared.shard->locks().acquire(
-            *held.owner, advisory_key(integer(0)), mvcc::lock_mode::update, wait,
-            std::chrono::milliseconds(session_.settings.active().lock_timeout_ms), &session_.cancel);
-        if (got) ++held.count;
-        return got;
+    // ---- advisory locks ----
+
+    mvcc::lock_table& lock_table() const override { return session_.shared.shard->locks(); }
+    std::uint64_t new_lock_owner() const override {
+        auto const serial = static_cast<std::uint32_t>(session_.shared.advisory_owner.fetch_add(1));
+        return monitor::session_lock_owner(session_.number, serial);
     }
-    /// Also on the node that leads: only a link tells the session when the lock is lost.
-    bool advisory_lock_at_leader(session_core::advisory_lock& held, mvcc::lock_wait wait) {
-        std::string const key = advisory_key(integer(0));
-        if (session_.transaction()->holds(key, mvcc::lock_mode::update)) throw own_advisory_lock();
+    /// The leader uses a link too, because only a link tells the session when the lock is lost.
+    std::unique_ptr<mvcc::leader_link> new_link(std::uint64_t owner) const override {
+        if (!session_.serves) return nullptr;
         auto link = session_.shared.shard->link_to_leader();
         link->patience = std::chrono::milliseconds(session_.settings.active().cluster_timeout_ms);
-        link->watch(session_.advisory_loss, held.owner->id());
-        auto const timeout = std::chrono::milliseconds(session_.settings.active().lock_timeout_ms);
-        if (!link->lock(key, mvcc::lock_mode::update, wait, timeout, &session_.cancel)) return false;
-        held.link = std::move(link);
-        held.count = 1;
-        return true;
+        link->watch(session_.advisory_loss, owner);
+        return link;
     }
-    /// The leader's lock table does not know that a link and a transaction are of one session, and would let it wait for ever.
-    static error own_advisory_lock() {
-        return error(errc::lock_not_available, "could not obtain lock on advisory lock: this session itself keeps it")
-            .with_hint("Take a key either for the session or for its transaction.");
-    }
-    /// Grants the advisory lock to the transaction too, if the session holds it.
-    void share_advisory_lock() const {
-        auto const found = session_.advisory.find(integer(0));
-        if (found == session_.advisory.end() || found->second.count == 0) return;
-        if (session_.transaction()->choose_leader() != nullptr) throw own_advisory_lock();
-        if (found->second.link) found->second.link->require_locks();
-        session_.transaction()->share_lock(advisory_key(integer(0)));
-    }
-    nullable_datum advisory_unlock() {
-        auto found = session_.advisory.find(integer(0));
-        if (found == session_.advisory.end() || found->second.count == 0) {
-            session_.note(severity::warning, errc::warning, "you don't own a lock of type ExclusiveLock");
-            return boolean(false);
-        }
-        if (--found->second.count > 0) return boolean(true);
-        session_.shared.shard->locks().release_all(*found->second.owner);
-        session_.advisory.erase(found);
-        return boolean(true);
-    }
+    void warn(std::string const& message) const override { session_.note(severity::warning, errc::warning, message); }
 
     session_core& session_;
 };
@@ -349,13 +309,6 @@ void session_core::check_database(exec::call_context&,
     // The check reads the newest commit, whose functions may differ from those that this transaction sees.
     if (catalog().version() == shared.catalog.current()->version()) report.routines = this;
     sql::check_database(*shared.shard, shared.catalog, report);
-}
-
-void session_core::release_advisory() {
-    for (auto& [key, held] : advisory) {
-        if (held.count > 0) shared.shard->locks().release_all(*held.owner);
-    }
-    advisory.clear();
 }
 
 }  // namespace phantomdb::sql
