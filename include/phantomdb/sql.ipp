@@ -116,6 +116,7 @@
 #include <phantomdb/sql/bind/record.ipp>
 #include <phantomdb/sql/bind/record_function.ipp>
 #include <phantomdb/sql/bind/routine_call.ipp>
+#include <phantomdb/sql/bind/row_security.ipp>
 #include <phantomdb/sql/bind/rule_check.ipp>
 #include <phantomdb/sql/bind/sample.ipp>
 #include <phantomdb/sql/bind/select.ipp>
@@ -184,6 +185,7 @@
 #include <phantomdb/sql/define/object_parts.ipp>
 #include <phantomdb/sql/define/operator.ipp>
 #include <phantomdb/sql/define/owned.ipp>
+#include <phantomdb/sql/define/policy.ipp>
 #include <phantomdb/sql/define/privileges.ipp>
 #include <phantomdb/sql/define/range_type.ipp>
 #include <phantomdb/sql/define/rename.ipp>

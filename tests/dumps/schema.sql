@@ -224,3 +224,11 @@ create index on slot using gist (pairs shop.gist_hstore_ops (siglen = 32), words
 create index on slot using gist (host inet_ops, area) where words @@ 'open'::tsquery;
 create index on slot using spgist (place kd_point_ops);
 insert into slot values (1, '[1,5)', 'a.b', 'Ann', 'a=>1', '(1,2)', '(0,0),(1,1)', 'open:1', 'a & b', '::1');
+
+create table draft (id int, author text);
+insert into draft values (1, 'keeper'), (2, 'reader');
+create policy own on draft to keeper, reader using (author = current_user) with check (id > 0);
+create policy few on draft as restrictive for select using (draft.id < 100);
+comment on policy own on draft is 'by author';
+create view first_drafts as select id from draft where id < 10 with local check option;
+alter table draft enable row level security, force row level security;

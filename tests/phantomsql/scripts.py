@@ -115,7 +115,7 @@ select 'b\';', x'1';
             self.assertIn(words, shown)
 
     def test_refusals_speak_sql(self) -> None:
-        self.assertIn("CREATE POLICY", self.run_script("create policy p on t", status=3))
+        self.assertIn("CREATE CONVERSION", self.run_script("create conversion c for 'a' to 'b' from f", status=3))
 
 
 if __name__ == "__main__":

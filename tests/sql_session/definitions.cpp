@@ -62,7 +62,7 @@ TEST_CASE("what a clause asks for is not silently left out") {
         return sink.notices;
     };
     s.run("create table t(a int primary key, b int, unique (a, b))");
-    CHECK(s.run("create view v with (check_option = local) as select * from t").sqlstate == "0A000");
+    CHECK(s.run("create view v with (check_option = local) as select distinct * from t").sqlstate == "0A000");
     CHECK(s.run("create table u(a int, b int, foreign key (a, b) references t(a, b) on delete set null (a, b))").ok());
     CHECK(said("create database d connection limit -1 allow_connections true is_template false locale 'C'").empty());
     CHECK(said("create database e locale 'German_Germany.1252'") ==

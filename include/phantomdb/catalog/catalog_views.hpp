@@ -42,6 +42,12 @@ inline constexpr system_view catalog_views[] = {
         join pg_stats_ext s on s.statistics_schemaname = n.nspname and s.statistics_name = e.stxname)"},
     {12008, "pg_views", "schemaname = nspname; viewname = relname; viewowner = pg_get_userbyid(relowner); definition text = pg_get_viewdef(c.oid)",
         "pg_class c join pg_namespace n on n.oid = relnamespace where relkind = 'v' and c.oid >= 16384"},
+    {12302, "pg_policies", R"(schemaname = nspname; tablename = relname; policyname = polname;
+        permissive text = case when polpermissive then 'PERMISSIVE' else 'RESTRICTIVE' end;
+        roles _name = case when polroles[1] = 0 then array['public'::name] else array(select rolname from pg_roles r where r.oid = any (polroles) order by 1) end;
+        cmd text = case polcmd when 'r' then 'SELECT' when 'a' then 'INSERT' when 'w' then 'UPDATE' when 'd' then 'DELETE' else 'ALL' end;
+        qual text = pg_get_expr(polqual, polrelid); with_check text = pg_get_expr(polwithcheck, polrelid))",
+        "pg_policy join pg_class c on c.oid = polrelid join pg_namespace n on n.oid = relnamespace"},
     {12210, "pg_shadow", R"(usename = u.usename; usesysid oid = u.usesysid; usecreatedb bool = u.usecreatedb; usesuper bool = u.usesuper;
         userepl bool = u.userepl; usebypassrls bool = u.usebypassrls; passwd text = a.rolpassword; valuntil timestamptz = u.valuntil;
         useconfig _text = u.useconfig)", "pg_user u join pg_authid a on a.oid = u.usesysid"},

@@ -52,6 +52,7 @@ void each_comment_place(Descriptor& object, Visit const& visit) {
             visit(address{index.id, schema::pg_class_id}, index.constraint ? index.comment_of_index : index.comment);
         }
         for (auto& trigger : object.triggers) visit(address{trigger.id, table_of_triggers}, trigger.comment);
+        for (auto& policy : object.row_security.policies) visit(address{policy.id, schema::pg_policy_id}, policy.comment);
         for (auto& one : object.statistics) visit(address{one.id, table_of_statistics}, one.comment);
     }
 }

@@ -25,7 +25,6 @@ inline constexpr system_view empty_catalog_tables[] = {
     {3592, "pg_shseclabel", R"(objoid oid; classoid oid; provider text; label text)"},
     {12301, "pg_seclabels", R"(objoid oid; classoid oid; objsubid int4; objtype text; objnamespace oid; objname text; provider text;
         label text)"},
-    {12302, "pg_policies", R"(schemaname; tablename; policyname; permissive text; roles _name; cmd text; qual text; with_check text)"},
     {12303, "pg_rules", R"(schemaname; tablename; rulename; definition text)"},
     {6102, "pg_subscription_rel", R"(srsubid oid; srrelid oid; srsubstate char; srsublsn pg_lsn)"},
     {6000, "pg_replication_origin", R"(roident oid; roname text)"},

@@ -113,7 +113,8 @@ inline constexpr system_view information_views[] = {
         PHANTOMDB_TYPE_OF("coalesce(d.typbasetype, a.atttypid)") PHANTOMDB_COLLATION_OF("a.attcollation")
         "where c.relkind in ('r', 'v') and n.nspname <> 'phantom' and" PHANTOMDB_USABLE_COLUMN "order by c.oid, a.attnum"},
     {13108, "views", PHANTOMDB_TABLE_NAME "view_definition varchar = case when" PHANTOMDB_OWNED R"(then pg_get_viewdef(c.oid) end;
-        check_option varchar = 'NONE'; is_updatable)" PHANTOMDB_UPDATABLE("> 0") "is_insertable_into" PHANTOMDB_UPDATABLE("> 0") R"(
+        check_option varchar = coalesce(upper(substring(c.reloptions::text from 'check_option.([a-z]+)')), 'NONE');
+        is_updatable)" PHANTOMDB_UPDATABLE("> 0") "is_insertable_into" PHANTOMDB_UPDATABLE("> 0") R"(
         is_trigger_updatable varchar = 'NO'; is_trigger_deletable varchar = 'NO'; is_trigger_insertable_into varchar = 'NO')",
         PHANTOMDB_RELATION "where c.relkind = 'v' and n.nspname <> 'phantom' and" PHANTOMDB_USABLE},
     {13109, "sequences", R"(sequence_* = n.nspname | c.relname; data_type varchar = format_type(seqtypid, null);

@@ -187,7 +187,7 @@ inline std::vector<setting_definition> const& setting_definitions() {
         {"port", integer, postmaster, "5432", empty, empty, false, 0, 65535, "Connections and Authentication / Connection Settings", "Shows the TCP port the server listens on."},
         {"quote_all_identifiers", boolean, user, "off", empty, empty, false, 0, 0, "Version and Platform Compatibility / Previous PostgreSQL Versions", "Makes quote_ident and format quote all identifiers."},
         {"random_page_cost", real, user, "4", empty, empty, false, 0, 0, "Query Tuning / Planner Cost Constants", unused},
-        {"row_security", boolean, user, "on", empty, empty, false, 0, 0, "Client Connection Defaults / Statement Behavior", pointless},
+        {"row_security", boolean, user, "on", empty, empty, false, 0, 0, "Client Connection Defaults / Statement Behavior", "When off, a query that a policy would restrict fails instead."},
         {"search_path", text, user, "\"$user\", public", empty, empty, false, 0, 0, "Client Connection Defaults / Statement Behavior", "Sets the schema search order for names that are not schema-qualified."},
         {"seq_page_cost", real, user, "1", empty, empty, false, 0, 0, "Query Tuning / Planner Cost Constants", unused},
         {"server_encoding", text, internal, "UTF8", empty, empty, true, 0, 0, "Preset Options", "Shows the server (database) character set encoding."},

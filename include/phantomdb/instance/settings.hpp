@@ -158,6 +158,7 @@ public:
         bool default_read_only = false, default_deferrable = false;
         std::string default_isolation;  ///< as SHOW has it
         bool caches_statements = true;  ///< plan_cache_mode is not force_custom_plan
+        bool row_security = true;
         bool as_replica = false;        ///< session_replication_role = replica
         int client_min_level = 3;       ///< position in debug5 … notice … error, see settings.ipp
     };

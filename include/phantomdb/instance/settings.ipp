@@ -547,7 +547,7 @@ void session_settings::apply(std::string const& key, held const& what) {
     for (std::string_view bound :
          {"timezone", "datestyle", "intervalstyle", "search_path", "role", "session_authorization",
           "phantomdb.skip_rewrites", "array_nulls", "quote_all_identifiers", "lc_monetary", "lc_numeric", "lc_time",
-          "plpgsql.extra_errors", "plpgsql.extra_warnings"}) {
+          "plpgsql.extra_errors", "plpgsql.extra_warnings", "row_security"}) {
         if (key == bound) ++binding_version_;
     }
     if ((key == "role" || key == "session_authorization") && on_role_change) on_role_change();
@@ -632,6 +632,8 @@ void session_settings::apply(std::string const& key, held const& what) {
         active_.default_isolation = now;
     } else if (key == "standard_conforming_strings") {
         active_.standard_strings = now == "on";
+    } else if (key == "row_security") {
+        active_.row_security = now == "on";
     } else if (key == "plan_cache_mode") {
         active_.caches_statements = now != "force_custom_plan";
     } else if (key == "client_min_messages") {

@@ -148,16 +148,23 @@ private:
             if (r.join == join_kind::inner) gather(r.right);
             else owner = attach(is_right ? r.left : r.right, is_right ? join_kind::left_outer : r.join);
         } else {
-            leaves.push_back({number, join_kind::inner, visible(q, number)});
+            add_leaf(number, join_kind::inner);
             return;
         }
         for (node c : conjuncts_of(q, r.expressions)) pool_.push_back({c, owner});
     }
 
+    /// The policies of a table are its first filters, so that no other predicate sees a row that they hide.
+    constexpr void add_leaf(node number, join_kind kind) {
+        leaves.push_back({number, kind, visible(q, number)});
+        relation const& r = q.relations[number];
+        if (query::is_secured_scan(r)) leaves.back().filters = conjuncts_of(q, r.checks);
+    }
+
     constexpr leaf_set attach(node number, join_kind kind) {
         relation const& r = q.relations[number];
         if (r.kind != relation_kind::filter) {
-            leaves.push_back({number, kind, visible(q, number)});
+            add_leaf(number, kind);
             return only(leaves.size() - 1);
         }
         leaf_set const leaf = attach(r.left, kind);

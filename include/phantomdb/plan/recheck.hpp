@@ -28,6 +28,9 @@ public:
 
     void visit(node number) {
         relation const& r = q_.relations[number];
+        if (r.kind == relation_kind::table) {
+            for (node conjunct : q_.list(r.checks)) add_policy(conjunct);
+        }
         if (r.source != none || r.left == none) return;
         if (r.kind == relation_kind::join) return visit_join(r);
         if (r.kind == relation_kind::filter) {
@@ -54,6 +57,13 @@ private:
         }
     }
 
+    /// Policies come first. They never become joins, so their subqueries can run again.
+    void add_policy(node conjunct) {
+        if (!uses(q_, conjunct).touches(targets_)) return;
+        predicates.insert(predicates.begin() + policies_, conjunct);
+        ++policies_;
+    }
+
     void add(node conjunct) {
         if (!uses(q_, conjunct).touches(targets_)) return;
         if (can_be_tested_again(conjunct)) predicates.push_back(conjunct);
@@ -78,6 +88,7 @@ private:
 
     query_view q_;
     source_set targets_;
+    std::ptrdiff_t policies_ = 0;
 };
 
 }  // namespace detail

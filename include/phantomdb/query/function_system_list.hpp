@@ -203,4 +203,6 @@
     X(bm25_operator, "<@>", (text, text), float8, op | stable) \
     X(bm25_score, "phantom.bm25", (text, text, oid), float8, stable) \
     X(to_bm25query, "to_bm25query", (text), text, stable) \
-    X(to_bm25query_index, "to_bm25query", (text, text), text, stable)
+    X(to_bm25query_index, "to_bm25query", (text, text), text, stable) \
+    X(row_security_active, "row_security_active", (oid), boolean, stable) \
+    X(row_security_active_name, "row_security_active", (text), boolean, stable)

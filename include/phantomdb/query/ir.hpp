@@ -204,7 +204,9 @@ struct relation {
     slice sort{};         ///< into `sort_keys`
     slice partition{};    ///< into `lists`
     slice assigned{};     ///< into `lists`: column ordinals of an update
-    slice checks{};       ///< insert, update: the table's CHECK conditions (in its order) over the new row's source
+    /// insert, update: the table's CHECK conditions (in its order) over the new row's source, and then query/row_guard.hpp.
+    /// table: conjuncts that the scan tests before any other predicate, such as those of policies.
+    slice checks{};
     slice
         generated{};  ///< insert, update: (column ordinal, expression over the new row's source) pairs, stored generated columns
     frame window_frame{};
@@ -217,6 +219,8 @@ struct relation {
 
     friend constexpr bool operator==(relation const&, relation const&) = default;
 };
+
+constexpr bool is_secured_scan(relation const& r) { return r.checks.count != 0 && r.kind == relation_kind::table; }
 
 /// Whether `r` changes or locks rows that it has found, and so tests them again when others have changed them (plan/recheck.hpp).
 /// A `lock_rows` does so for the `width` topmost of its stack.

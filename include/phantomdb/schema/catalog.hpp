@@ -205,7 +205,7 @@ private:
     void take_names(sequence_descriptor const& sequence) {
         name(sequence.schema, sequence.name, {relation_type::sequence, sequence.id, 0});
     }
-    /// The query of a materialized view follows its table's name and schema.
+    /// The views of a materialized view and of policies follow their table's name and schema.
     void rename_definition(table_descriptor const& table);
     /// Another relation may have taken the name meanwhile, and keeps it.
     void forget_name(object_id schema, std::string const& text, object_id id);

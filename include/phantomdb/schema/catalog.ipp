@@ -34,13 +34,20 @@ void catalog_edit::name(object_id schema, std::string const& text, relation_refe
 }
 
 void catalog_edit::rename_definition(table_descriptor const& table) {
-    auto const view = made_->view(table.filled_by);
-    if (!view || (view->name == table.name && view->schema == table.schema)) return;
-    view_descriptor next = *view;
-    next.name = table.name;
-    next.schema = table.schema;
-    next.schema_name = table.schema_name;
-    put(std::move(next));
+    auto const follow = [&](object_id id) {
+        auto const view = made_->view(id);
+        if (!view || (view->name == table.name && view->schema == table.schema)) return;
+        view_descriptor next = *view;
+        next.name = table.name;
+        next.schema = table.schema;
+        next.schema_name = table.schema_name;
+        put(std::move(next));
+    };
+    follow(table.filled_by);
+    for (policy_descriptor const& policy : table.row_security.policies) {
+        follow(policy.using_view);
+        follow(policy.check_view);
+    }
 }
 
 void catalog_edit::forget_name(object_id schema, std::string const& text, object_id id) {

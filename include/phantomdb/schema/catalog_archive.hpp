@@ -165,6 +165,7 @@ void serialize(Archive& a, schema::table_descriptor& t, unsigned version) {
     if (version >= 7) {
         for (schema::foreign_key_descriptor& key : t.foreign_keys) a & key.disabled_in_child & key.disabled_in_parent;
     }
+    if (version >= 8) a & t.row_security;
 }
 template <class Archive>
 void serialize(Archive& a, schema::view_descriptor& v, unsigned version) {
@@ -172,6 +173,7 @@ void serialize(Archive& a, schema::view_descriptor& v, unsigned version) {
     serialize_access(a, v.access, version);
     if (version >= 1) a & v.security_invoker;
     if (version >= 2) a & v.fills & v.security_barrier;
+    if (version >= 3) a & v.checks_rows;
 }
 template <class Archive>
 void serialize(Archive& a, schema::sequence_descriptor& s, unsigned version) {
@@ -258,9 +260,9 @@ BOOST_CLASS_VERSION(phantomdb::schema::index_descriptor, 3)
 BOOST_CLASS_VERSION(phantomdb::schema::index_key, 1)
 BOOST_CLASS_VERSION(phantomdb::schema::check_descriptor, 5)
 BOOST_CLASS_VERSION(phantomdb::schema::foreign_key_descriptor, 2)
-BOOST_CLASS_VERSION(phantomdb::schema::table_descriptor, 7)
+BOOST_CLASS_VERSION(phantomdb::schema::table_descriptor, 8)
 BOOST_CLASS_VERSION(phantomdb::schema::type_descriptor, 5)
-BOOST_CLASS_VERSION(phantomdb::schema::view_descriptor, 2)
+BOOST_CLASS_VERSION(phantomdb::schema::view_descriptor, 3)
 BOOST_CLASS_VERSION(phantomdb::schema::sequence_descriptor, 2)
 BOOST_CLASS_VERSION(phantomdb::schema::schema_descriptor, 2)
 BOOST_CLASS_VERSION(phantomdb::schema::database_descriptor, 5)

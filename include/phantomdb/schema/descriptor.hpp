@@ -8,6 +8,7 @@
 
 #include <phantomdb/schema/collation.hpp>
 #include <phantomdb/schema/expression_code.hpp>
+#include <phantomdb/schema/policy_descriptor.hpp>
 #include <phantomdb/schema/replication_descriptor.hpp>
 #include <phantomdb/schema/rights.hpp>
 #include <phantomdb/schema/table_options.hpp>
@@ -282,9 +283,11 @@ struct table_descriptor {
     std::vector<std::int16_t>
         shard_by{};  ///< ordinals of the first columns of its key; rows that agree in them share a shard
     table_place place = table_place::anywhere;
+    row_security_descriptor row_security{};
 
     /// A table is stored in the oldest form that holds what it uses, so that older nodes read it.
     unsigned archive_version() const {
+        if (row_security.is_used()) return 8;
         for (foreign_key_descriptor const& key : foreign_keys) {
             if (key.disabled_in_child || key.disabled_in_parent) return 7;
         }
@@ -317,6 +320,9 @@ struct table_descriptor {
     }
 };
 
+/// WITH CHECK OPTION. The numbers are stored.
+enum class check_option : std::uint8_t { none, local, cascaded };
+
 struct view_descriptor {
     static constexpr record_kind kind = record_kind::view;
     static constexpr kind_terms terms{"view", 'r', pg_class_id};
@@ -332,8 +338,11 @@ struct view_descriptor {
     object_access access;
     bool security_invoker =
         false;            ///< its tables are read with the rights of who reads it, not with those of its owner
-    object_id fills = 0;  ///< the table of the materialized view whose query this is; then no name finds this view
+    object_id fills = 0;  ///< the table whose materialized query or policy this is; then no name finds this view
     bool security_barrier = false;  ///< conditions of its readers see no row that it leaves out
+    check_option checks_rows = check_option::none;
+
+    unsigned archive_version() const { return checks_rows == check_option::none ? 2 : 3; }
 };
 
 struct sequence_descriptor {
@@ -481,7 +490,8 @@ struct role_descriptor {
     std::string password;  ///< SCRAM-SHA-256 verifier as PostgreSQL stores it, empty for none
     bool inherits = true;
     bool creates_roles = false, creates_databases = false;
-    bool replicates = false, bypasses_row_security = false;  ///< shown; there is nothing that they would allow
+    bool replicates = false;  ///< shown; there is nothing that it would allow
+    bool bypasses_row_security = false;
     std::int32_t connection_limit = -1;                      ///< sessions at a time; -1: any number
     std::optional<std::int64_t> valid_until;  ///< of the password: µs since 2000-01-01 UTC, as in a timestamptz
     std::vector<role_membership> member_of;

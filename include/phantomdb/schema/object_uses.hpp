@@ -130,6 +130,7 @@ inline void add_own_uses(std::set<object_id>& uses, table_descriptor const& tabl
     for (auto const& key : table.foreign_keys) uses.insert(key.referenced_table);
     for (auto const& object : table.statistics) uses.insert(object.schema);
     for (auto const& trigger : table.triggers) uses.insert(trigger.routine);
+    for (auto const& policy : table.row_security.policies) uses.insert(policy.roles.begin(), policy.roles.end());
 }
 inline void add_own_uses(std::set<object_id>& uses, routine_descriptor const& routine) {
     uses.insert({object_of_type(routine.result.used_type()), object_of_type(routine.aggregate.state.used_type()),

@@ -51,7 +51,10 @@ row_recheck plan_compiler::recheck_of(query::relation const& r, output_layout co
     if (r.all) return recheck;  // MERGE has chosen its action by the old row
     recheck.fixed_positions = positions_read(q_.list(query::recheck_fixed_columns(r)), in);
     auto const predicates = q_.list(query::recheck_predicates(r));
-    recheck.compile_predicates = [this, predicates, in] { return condition(predicates, in); };
+    recheck.compile_predicates = [this, predicates, in] {
+        if (std::ranges::none_of(q_.relations, query::is_secured_scan)) return condition(predicates, in);
+        return conjunction(expressions(predicates, in));  // The policies have to stay in front.
+    };
     // The outer slots of subqueries have to be known before a run starts.
     if (std::ranges::any_of(predicates, [&](node e) { return plan::has_subquery(q_, e); })) recheck.compile();
     return recheck;
@@ -68,6 +71,16 @@ compiled plan_compiler::changing(node number) {
     auto erase_type = []<class Operator>(Operator made, node at) {
         return any_operator(std::make_unique<Operator>(std::move(made)), at);
     };
+    auto const guards_after = [&](std::size_t constraints) {
+        auto const list = q_.list(r.checks);
+        auto const constant = [&](node e) { return query::datum_of(q_, q_.literals[q_.expressions[e].detail]); };
+        row_guards guards;
+        for (std::size_t i = constraints; i < list.size(); i += query::expressions_per_guard) {
+            guards.add(static_cast<guard_phase>(constant(list[i]).i), constant(list[i + 1]).t,
+                       expression(list[i + 2], columns_of_source(r.source)));
+        }
+        return guards;
+    };
     auto rules_over = [&](node source) {
         row_rules rules;
         output_layout columns = columns_of_source(source);
@@ -76,7 +89,10 @@ compiled plan_compiler::changing(node number) {
         for (std::size_t i = 0; i + 1 < generated.size(); i += 2) {
             rules.generated.emplace_back(static_cast<std::size_t>(generated[i]), expression(generated[i + 1], columns));
         }
-        rules.checks = expressions(q_.list(r.checks), columns);
+        std::size_t const constraints = tables_[static_cast<std::size_t>(r.table)].layout->table->checks.size();
+        std::span<node const> const checks = q_.list(r.checks);
+        rules.checks = expressions(checks.first(std::min(constraints, checks.size())), columns);
+        rules.guards = guards_after(rules.checks.size());
         return rules;
     };
     auto layout_of_table = [&] { return tables_[static_cast<std::size_t>(r.table)].layout; };
@@ -129,14 +145,14 @@ compiled plan_compiler::changing(node number) {
                        !made.rules.generated.empty();
             });
             made.merges = r.all;
-            if (r.reserves) made.reservable = reservation_rules(made.layout);
+            if (r.reserves && made.rules.guards.empty()) made.reservable = reservation_rules(made.layout);
             made.child = std::move(child.run);
             return {erase_type(std::move(made), number), changed_layout()};
         }
         case operator_kind::erase: {
             std::size_t offset = target_offset();
             return {erase_type(
-                        erase_rows{std::move(child.run), layout_of_table(), offset, recheck_of(r, child.layout), r.all},
+                        erase_rows{std::move(child.run), layout_of_table(), offset, recheck_of(r, child.layout), r.all, guards_after(0)},
                         number),
                     changed_layout()};
         }

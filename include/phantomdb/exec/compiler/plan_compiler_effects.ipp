@@ -6,6 +6,7 @@
 #include <phantomdb/exec/vector/operators/paused_common.hpp>
 #include <phantomdb/exec/vector/operators/single_rows.hpp>
 #include <phantomdb/exec/vector/plan_compiler.hpp>
+#include <phantomdb/plan/conjuncts.hpp>
 
 #include <algorithm>
 #include <set>
@@ -40,11 +41,16 @@ bool plan_compiler::shares_subqueries(query::relation const& r) const {
            std::ranges::any_of(q_.expressions, is_shared);
 }
 
-/// PostgreSQL tests cheap conditions first, which decides for which rows the others are called.
+/// PostgreSQL tests cheap conditions first, which decides for which rows the others are called. Policies stay in front.
 std::size_t plan_compiler::move_side_effects_last(std::vector<node>& conjuncts) const {
     if (!pacing_.has_side_effects()) return conjuncts.size();
     std::vector<node> plain, others;
-    for (node const c : conjuncts) (plan::expression_has_side_effects(q_, c) ? others : plain).push_back(c);
+    auto const is_policy = [&](node c) {
+        return std::ranges::any_of(q_.relations, [&](query::relation const& r) {
+            return query::is_secured_scan(r) && std::ranges::count(plan::conjuncts_of(q_, r.checks), c) != 0;
+        });
+    };
+    for (node const c : conjuncts) (plan::expression_has_side_effects(q_, c) && !is_policy(c) ? others : plain).push_back(c);
     std::ranges::copy(others, std::ranges::copy(plain, conjuncts.begin()).out);
     return plain.size();
 }

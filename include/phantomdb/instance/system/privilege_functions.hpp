@@ -4,6 +4,7 @@
 #include <phantomdb/catalog/function_ids.hpp>
 #include <phantomdb/catalog/object_rights.hpp>
 #include <phantomdb/catalog/role_rights.hpp>
+#include <phantomdb/catalog/row_security.hpp>
 #include <phantomdb/catalog/value_functions.hpp>
 #include <phantomdb/instance/system/call.hpp>
 
@@ -29,12 +30,19 @@ public:
             case function_id::pg_has_role_user_oid: return has_role(role_named(text(0)), oid(1), text(2));
             case function_id::pg_has_role_id: return has_role(oid(0), role_named(text(1)), text(2));
             case function_id::pg_has_role_id_oid: return has_role(oid(0), oid(1), text(2));
+            case function_id::row_security_active: return is_restricted(oid(0));
+            case function_id::row_security_active_name: return is_restricted(relation_called(text(0)));
             default: return std::nullopt;
         }
     }
 
 private:
     // ---- privileges ----
+
+    nullable_datum is_restricted(schema::object_id id) const {
+        auto const table = catalog_.table(id);
+        return boolean(table && obeys_policies(catalog_, caller_.role(), *table));
+    }
 
     /// has_table_privilege and its kin: [role,] object, [column,] rights. Each but the rights comes by name or by id. Null where there is
     /// no object of an id; names that mean nothing are errors.

@@ -178,7 +178,7 @@ private:
     /// The copy has every row that reaches `number`. It has no relation if the table is absent or on a nullable side.
     constexpr table_copy restricted_copy(node number, node source) {
         relation const r = rel(number);
-        if (r.kind == relation_kind::table && r.source == source) {
+        if (r.kind == relation_kind::table && r.source == source && r.checks.count == 0) {
             node const copy = q.add(r);
             q.sources.push_back({q.sources[source].columns, q.sources[source].name, copy});
             rel(copy).source = static_cast<node>(q.sources.size() - 1);

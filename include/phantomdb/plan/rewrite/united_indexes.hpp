@@ -35,6 +35,7 @@ public:
             if (rel(r).kind != relation_kind::filter) continue;
             node const table = rel(r).left;
             if (rel(table).kind != relation_kind::table || identifying_index(rel(table)) == nullptr) continue;
+            if (!holds_for_all(list(rel(table).checks), [&](node c) { return can_be_copied(c); })) continue;
             for (node conjunct : list(rel(r).expressions)) {
                 auto sides = indexed_sides(conjunct, rel(table));
                 if (!sides.empty()) found.push_back({r, table, std::move(sides)});
@@ -57,6 +58,9 @@ public:
             scan.source = static_cast<node>(q.sources.size());
             q.sources.push_back(query::source(q.sources[table.source]));
             q.sources[scan.source].relation = relation_count();
+            nodes policies = list(table.checks);
+            for (node& policy : policies) policy = copied(policy, table.source, columns(scan.source));
+            scan.checks = q.add_list(policies);
             node const rows = q.add(scan);
             for (node& part : parts) part = copied(part, table.source, columns(scan.source));
             node const side = projected(filtered(rows, parts), key_of(scan.source));
@@ -77,6 +81,12 @@ public:
 
 private:
     static constexpr std::size_t most_sides = 32;
+
+    bool can_be_copied(node policy) const {
+        bool reads_row_key = false;
+        column_walk(view(), [&](node e) { reads_row_key |= view().is_row_key(expr(e)); }).from_expression(policy);
+        return is_movable(view(), policy) && !reads_row_key;
+    }
 
     /// An index whose columns tell all rows apart; null where the table has none.
     index_facts const* identifying_index(relation const& table) const {

@@ -58,6 +58,9 @@ struct bind_context {
     ast keyed_select{};                                ///< the SELECT of a cursor: it gets `bound_statement::row_keys`
     /// For WHERE CURRENT OF: the primary key of the table's row that a cursor is on. May be empty.
     std::function<std::vector<value>(std::string_view cursor, schema::table_descriptor const&)> cursor_key{};
+    /// The statement gets the policies of this role. It is 0 where a statement is only analyzed, or checks rows for DDL.
+    schema::object_id policy_role = 0;
+    bool refuses_policies = false;  ///< `row_security` is off.
 };
 
 /// What a name of the statement's text stands for, wherever its tables get other columns.
@@ -125,6 +128,7 @@ struct bound_statement {
     std::vector<relation_use> uses;  ///< of tables and views, in the order in which rights are asked for
     std::vector<schema::collation_descriptor> collations;  ///< of `columns`; empty if all are the default
     std::uint64_t catalog_version = 0;
+    schema::object_id policy_role = 0;  ///< A statement that uses row-level security is valid for this role alone.
     std::vector<bound_call> calls;          ///< inner ones first
     std::vector<bound_operator> operators;  ///< likewise
     bool changes_descriptions = false;      ///< UPDATE or DELETE of pg_description: sql/define/descriptions.hpp runs it

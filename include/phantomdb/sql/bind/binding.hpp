@@ -24,6 +24,7 @@
 ///     ordered_set.ipp       WITHIN GROUP
 ///     changed_view.ipp      changes through views
 ///     inheritance.ipp       tables with children
+///     row_security.ipp      policies
 ///     call.ipp              function and aggregate calls
 ///     routine_call.ipp      calls of functions and procedures of the catalog
 ///     operator_call.ipp     operators of the catalog
@@ -43,6 +44,7 @@
 
 #include <phantomdb/base/error.hpp>
 #include <phantomdb/query/function_resolution.hpp>
+#include <phantomdb/query/row_guard.hpp>
 #include <phantomdb/sql/bind/binder.hpp>
 #include <phantomdb/sql/bind/scope.hpp>
 #include <phantomdb/sql/parse/parser.hpp>
@@ -135,6 +137,7 @@ private:
     class clause_entry;  // says for a C++ block where expressions stand
     class stored_text;   // switches to a stored piece of SQL for a C++ block
     void check_stack() const;
+    void check_size() const;
     error at(error failed, std::int64_t location) const;
     error at(error failed, ast node_with_location) const {
         return at(std::move(failed), node_with_location.location());
@@ -456,6 +459,7 @@ private:
     node default_of(schema::table_descriptor const& table, std::size_t column);
     node assigned(schema::table_descriptor const& table, std::size_t column, node value);
     void add_constraints(node change, shared_table const& table);
+    void add_guard(node change, query::guard_phase phase, std::string const& message, node condition);
     void on_conflict(ast clause_node, node change, shared_table const& table, std::string const& name);
     node conflict_index(ast infer, node change, shared_table const& table, std::string const& alias);
     void assignments(ast_list items, schema::table_descriptor const& table, std::vector<node>& columns,
@@ -471,9 +475,17 @@ private:
                                 std::string const& name);
     scope_item hierarchy_item(shared_table const& table, std::string name);
     bool changes_descendants(ast range, schema::table_descriptor const& table) const;
+    static scope_item as_row_of(scope_item row, schema::table_descriptor const& ancestor);
     scope_item as_named_table(scope_item row) const;
     bound_rows change_with_descendants(ast statement, shared_table const& table,
                                        bound_rows (binding::*change_of)(ast, shared_table const&));
+
+    // row_security.ipp
+    class policy_binder;
+    std::vector<secured_access> secured_;  ///< They still lack their policies.
+    void note_secured_access(secured_access access);
+    void note_secured_target(node relation, shared_table const& table, schema::right_set rights);
+    void apply_policies(std::vector<schema::object_id>& enclosing);
 
     // description_change.ipp
     bool is_description_change(ast statement) const;
@@ -535,6 +547,8 @@ private:
     int changed_column(schema::table_descriptor const& table, std::string_view name) const;
     std::vector<std::size_t> insertable_columns() const;
     void note_changed_views(node change);
+    void add_check_options(node change, scope_item row);
+    void keep_barriers_first(node scan, std::vector<node>& where);
 
     // bind_ordered_set
     static bool is_ordered_set(std::string_view name);

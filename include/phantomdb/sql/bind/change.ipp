@@ -101,14 +101,24 @@ void binding::add_constraints(node change, shared_table const& table) {
     rel(change).generated = q_.add_list(generated);
 }
 
+void binding::add_guard(node change, query::guard_phase phase, std::string const& message, node condition) {
+    auto const present = q_.view().list(rel(change).checks);
+    std::vector<node> checks(present.begin(), present.end());
+    checks.push_back(add_literal({type_id::int4}, datum{static_cast<std::int64_t>(phase)}, -1));
+    checks.push_back(add_literal({type_id::text}, datum{std::string_view(message)}, -1));
+    checks.push_back(condition);
+    rel(change).checks = q_.add_list(checks);
+}
+
 /// Finishes a change: constraints, RETURNING.
 bound_rows binding::changed(node change, shared_table const& table, std::string name, std::vector<scope_item> others,
                             ast_list returning) {
     if (rel(change).kind != relation_kind::erase) add_constraints(change, table);
     note_changed_views(change);
+    note_secured_target(change, table, 0);
     bound_rows rows;
     rows.relation = change;
-    if (returning.empty()) return rows;
+    if (returning.empty() && scope_->changed_views.empty()) return rows;
     scope_item row = item_of_source(rel(change).source, std::move(name), change);
     std::erase_if(row.columns, [&](auto const& column) {
         return table->columns[static_cast<std::size_t>(column.prototype.column)].dropped;
@@ -116,6 +126,8 @@ bound_rows binding::changed(node change, shared_table const& table, std::string 
     row.schema = table->schema_name;
     row.table = table;
     row.stored_as = table->id;
+    if (!scope_->changed_views.empty()) add_check_options(change, row);
+    if (returning.empty()) return rows;
     scope_->items.clear();
     add_items({through_views(as_named_table(std::move(row)), nullptr)});
     add_items(std::move(others));
@@ -223,6 +235,7 @@ bound_rows binding::update_of(ast statement, shared_table const& table) {
     node target_source = item.source, relation = item.relation;
     std::vector<node> where;
     add_items({through_views(as_named_table(std::move(item)), &where)});
+    keep_barriers_first(relation, where);
     if (statement.has("fromClause")) {
         query::relation joined;
         joined.kind = relation_kind::join;
@@ -266,6 +279,7 @@ bound_rows binding::erase_of(ast statement, shared_table const& table) {
     node target_source = item.source, relation = item.relation;
     std::vector<node> where;
     add_items({through_views(as_named_table(std::move(item)), &where)});
+    keep_barriers_first(relation, where);
     if (statement.has("usingClause")) {
         query::relation joined;
         joined.kind = relation_kind::join;

@@ -74,8 +74,10 @@ scope_item binding::through_views(scope_item row, std::vector<node>* where) {
         if (!entered.inner.aggregates.empty()) throw view_is_not_updatable(layer, "that return aggregate functions");
         if (!entered.inner.windows.empty()) throw view_is_not_updatable(layer, "that return window functions");
         if (!entered.inner.set_calls.empty()) throw view_is_not_updatable(layer, "that return set-returning functions");
-        if (where && layer.query.has("whereClause"))
-            add_conjuncts(condition(layer.query["whereClause"], clause::where, "WHERE"), *where);
+        if (where && layer.query.has("whereClause")) {
+            layer.condition = condition(layer.query["whereClause"], clause::where, "WHERE");
+            add_conjuncts(layer.condition, *where);
+        }
         used_as_ = caller;
 
         row.table = nullptr;
@@ -92,6 +94,30 @@ scope_item binding::through_views(scope_item row, std::vector<node>* where) {
         }
     }
     return row;
+}
+
+/// Moves the views' conditions into the scan if one is a security barrier, so that they run before the statement's own.
+void binding::keep_barriers_first(node scan, std::vector<node>& where) {
+    auto const is_barrier = [](changed_view const& layer) { return layer.view->security_barrier; };
+    if (std::ranges::any_of(scope_->changed_views, is_barrier)) rel(scan).checks = q_.add_list(std::exchange(where, {}));
+}
+
+/// A new row has to satisfy each view WITH CHECK OPTION, and each view below one that says CASCADED.
+void binding::add_check_options(node change, scope_item row) {
+    std::vector<changed_view> const& layers = scope_->changed_views;
+    auto const has_option = [](changed_view const& layer) { return layer.view->checks_rows != schema::check_option::none; };
+    auto const cascades = [](changed_view const& layer) { return layer.view->checks_rows == schema::check_option::cascaded; };
+    if (rel(change).kind == query::relation_kind::erase || std::ranges::none_of(layers, has_option)) return;
+    auto const source = static_cast<std::size_t>(row.source);
+    node const use = std::exchange(source_uses_[source], none);  // The test needs no SELECT privilege.
+    std::vector<node> conjuncts;
+    through_views(as_named_table(std::move(row)), &conjuncts);
+    source_uses_[source] = use;
+    for (auto layer = layers.begin(); layer != layers.end(); ++layer) {
+        if (layer->condition == none || !(has_option(*layer) || std::any_of(layer, layers.end(), cascades))) continue;
+        add_guard(change, query::guard_phase::written_row,
+                  "new row violates check option for view \"" + layer->view->name + "\"", layer->condition);
+    }
 }
 
 /// The ordinal in the table of the column that the statement calls `name`; -1 where a table lacks it. Of a view, 42703 for

@@ -186,7 +186,9 @@ scope_item binding::table_item(std::shared_ptr<schema::table_descriptor const> c
     node relation = q_.add(made);
     scope_item item = row_item(table, std::move(name), relation);
     rel(relation).source = item.source;
-    source_uses_[static_cast<std::size_t>(item.source)] = add_use(table->id, rights);
+    node const use = source_uses_[static_cast<std::size_t>(item.source)] = add_use(table->id, rights);
+    if (rights == schema::rights::select) note_secured_access({item.source, table, use, use});
+    else note_secured_target(relation, table, rights);
     return item;
 }
 

@@ -103,7 +103,9 @@ scope_item binding::hierarchy_item(shared_table const& table, std::string name) 
     item.table = table;
     item.schema = table->schema_name;
     item.has_descendants = true;
-    source_uses_[static_cast<std::size_t>(item.source)] = add_use(table->id, schema::rights::select);
+    node const use = source_uses_[static_cast<std::size_t>(item.source)] = add_use(table->id, schema::rights::select);
+    for (bound_rows const& branch : branches) note_secured_access({rel(rel(branch.relation).left).source, table, use, use});
+    note_secured_access({rows.source, table, use, use});
     return item;
 }
 
@@ -116,15 +118,18 @@ bool binding::changes_descendants(ast range, schema::table_descriptor const& tab
 
 /// A row of the table that is being changed, as one of the table that the statement names.
 scope_item binding::as_named_table(scope_item row) const {
-    shared_table const& ancestor = scope_->changed_ancestor;
-    if (!ancestor) return row;
+    if (!scope_->changed_ancestor) return row;
+    return as_row_of(std::move(row), *scope_->changed_ancestor);
+}
+
+scope_item binding::as_row_of(scope_item row, schema::table_descriptor const& ancestor) {
     std::vector<scope_column> const own = std::exchange(row.columns, {});
-    for (schema::column_descriptor const& column : ancestor->columns) {
+    for (schema::column_descriptor const& column : ancestor.columns) {
         auto const found = std::ranges::find(own, column.name, &scope_column::name);
         if (!column.dropped && found != own.end()) row.columns.push_back(*found);
     }
-    row.schema = ancestor->schema_name;
-    row.row_type = schema::row_type_id(ancestor->id);
+    row.schema = ancestor.schema_name;
+    row.row_type = schema::row_type_id(ancestor.id);
     return row;
 }
 

@@ -66,6 +66,7 @@ inline constexpr inline_function inline_functions[] = {
         when 'pg_statistic_ext' then (select 'statistics object ' || quote_ident(stxname) from pg_statistic_ext where oid = arg2)
         when 'pg_constraint' then (select concat('constraint ', conname, ' on table ' || nullif(conrelid, 0)::regclass::text) from pg_constraint where oid = arg2)
         when 'pg_trigger' then (select concat('trigger ', tgname, ' on table ', tgrelid::regclass::text) from pg_trigger where oid = arg2)
+        when 'pg_policy' then (select concat('policy ', polname, ' on table ', polrelid::regclass::text) from pg_policy where oid = arg2)
         when 'pg_rewrite' then (select concat('rule ', rulename, ' on view ', ev_class::regclass::text) from pg_rewrite where oid = arg2)
         when 'pg_attrdef' then (select concat('default value for column ', attname, ' of table ', adrelid::regclass::text)
             from pg_attrdef d join pg_attribute on attrelid = adrelid and attnum = adnum where d.oid = arg2) end)"},

@@ -154,6 +154,16 @@ struct changed_view {
     node use = none;             ///< its entry among the statement's uses
     schema::object_id role = 0;  ///< whose rights count below it
     std::vector<int> ordinals;   ///< of its columns in the table; -1: computed
+    node condition = none;  ///< WHERE, as `through_views` has bound it last
+};
+
+/// A scan or change of a table with row-level security.
+struct secured_access {
+    node source = none;  ///< It identifies the relation, which may move while the statement is bound.
+    std::shared_ptr<schema::table_descriptor const> table;  ///< Its policies also apply to the rows of its descendants.
+    node use = none;                                        ///< This entry of the uses has the role.
+    node named_use = none;                                  ///< This one has the privileges that the statement needs.
+    schema::right_set rights = schema::rights::select;      ///< The command that a scan serves; 0 for MERGE.
 };
 
 struct scope {
@@ -174,6 +184,7 @@ struct scope {
     std::vector<changed_view> changed_views;  ///< from the table upwards
     /// While an UPDATE or DELETE is bound for a descendant: the table that it names.
     std::shared_ptr<schema::table_descriptor const> changed_ancestor;
+    node named_use = none;  ///< A change has this entry among the uses for the table or view that it names.
 };
 
 }  // namespace phantomdb::sql

@@ -49,11 +49,9 @@ bound_statement binding::take(ast statement) {
     stack_allowance_ = static_cast<std::ptrdiff_t>(std::min(stack_allowance, stack_left() * 3 / 8));
     bool const assigned = !context_.assigned_to.empty();
     bound_rows rows = query_of(statement, assigned || context_.keep_unknown);
-    if (q_.relations.size() > most_relations) {
-        throw error(errc::statement_too_complex, "statement too complex: it has more than " +
-                                                     std::to_string(most_relations) + " tables, joins and subqueries")
-            .with_hint("Split it, or put rows into VALUES.");
-    }
+    std::vector<schema::object_id> enclosing_policies;
+    apply_policies(enclosing_policies);
+    check_size();
     if (assigned) assign_columns(rows);
     made_.tag = statement.is("InsertStmt")   ? "INSERT"
                 : statement.is("UpdateStmt") ? "UPDATE"
@@ -132,6 +130,13 @@ void binding::finish_parameters() {
     for (auto& e : q_.expressions) {
         if (e.kind == query::expression_kind::parameter) e.type = made_.parameters[static_cast<std::size_t>(e.detail)];
     }
+}
+
+void binding::check_size() const {
+    if (q_.relations.size() <= most_relations) return;
+    throw error(errc::statement_too_complex, "statement too complex: it has more than " +
+                                                 std::to_string(most_relations) + " tables, joins and subqueries")
+        .with_hint("Split it, or put rows into VALUES.");
 }
 
 void binding::check_stack() const {

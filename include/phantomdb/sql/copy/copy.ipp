@@ -1,3 +1,4 @@
+#include <phantomdb/catalog/row_security.hpp>
 #include <phantomdb/instance/settings.hpp>
 #include <phantomdb/schema/materialized.hpp>
 #include <phantomdb/sql/copy/advice.hpp>
@@ -588,6 +589,11 @@ std::string run_copy_in(session_core& session, prepared_statement const& prepare
     use.rights = schema::rights::insert;
     use.inserted = ordinals;
     require_use(session.catalog(), session.role, use);
+    if (obeys_policies(session.catalog(), session.role, *table)) {
+        if (!session.settings.active().row_security) throw affected_by_policies(session.catalog(), session.role, *table);
+        throw error(errc::feature_not_supported, "COPY FROM not supported with row-level security")
+            .with_hint("Use INSERT statements instead.");
+    }
     std::vector<result_column> columns;
     for (std::int16_t ordinal : ordinals) {
         auto const& column = table->columns[static_cast<std::size_t>(ordinal)];

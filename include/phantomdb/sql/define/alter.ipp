@@ -3,6 +3,7 @@
 #include <phantomdb/sql/define/drop.hpp>
 #include <phantomdb/sql/define/index_definition.hpp>
 #include <phantomdb/sql/define/inheritance.hpp>
+#include <phantomdb/sql/define/policy.hpp>
 #include <phantomdb/sql/define/reservable.hpp>
 #include <phantomdb/sql/define/routine.hpp>
 #include <phantomdb/sql/define/rows.hpp>
@@ -87,6 +88,7 @@ void table_alteration::apply(ast command) {
     else if (what == "AT_SetIdentity") set_identity(name, command["def"].list("items"));
     else if (what == "AT_DropIdentity") drop_identity(name, missing_ok);
     else if (what == "AT_DropExpression") drop_expression(name, missing_ok);
+    else if (what.ends_with("RowSecurity")) switch_row_security(session_, id_, command);
     else if (what == "AT_SetAccessMethod") set_access_method(name);
     else if (what == "AT_SetCompression")
         check_compression(session_, command["def"].text("sval"), column(name).type.id);
@@ -122,12 +124,8 @@ namespace {
 
 void set_view_options(session_context& session, schema::object_id id, ast_list options, bool sets) {
     schema::view_descriptor view = *session.edit().now().view(id);
-    check_view_options(options);
-    for (ast option : options) {
-        if (option.text("defname") == "security_invoker") view.security_invoker = sets && option_flag(option);
-        if (option.text("defname") == "security_barrier") view.security_barrier = sets && option_flag(option);
-    }
-    session.edit().put(std::move(view));
+    apply_view_options(view, options, sets);
+    put_view(session, view);
 }
 
 std::string_view plural_of(schema::relation_type type) {

@@ -1,12 +1,14 @@
 /// @file Defines the parts of ALTER TABLE that change the types of columns.
 #pragma once
 
+#include <phantomdb/catalog/row_security.hpp>
 #include <phantomdb/schema/implied_types.hpp>
 #include <phantomdb/schema/target_index.hpp>
 #include <phantomdb/sql/bind/collations.hpp>
 #include <phantomdb/sql/bind/types.hpp>
 #include <phantomdb/sql/define/composite.hpp>
 #include <phantomdb/sql/define/domain.hpp>
+#include <phantomdb/sql/define/drop.hpp>
 #include <phantomdb/sql/define/index_definition.hpp>
 #include <phantomdb/sql/define/inheritance.hpp>
 #include <phantomdb/sql/define/routine.hpp>
@@ -28,6 +30,10 @@ std::optional<std::string> table_alteration::change_type(schema::table_descripto
     refuse_triggers_on_column(before, name);
     bool has_using = static_cast<bool>(definition["raw_default"]);
     if (auto const views = views_using(static_cast<std::int16_t>(ordinal)); !views.empty()) {
+        if (policy_of_view(session_.edit().now(), *session_.edit().now().view(views.front())) != nullptr) {
+            throw error(errc::feature_not_supported, "cannot alter type of a column used in a policy definition")
+                .with_detail(dropping(session_).description({object_kind::view, views.front(), {}}) + " depends on column \"" + name + "\"");
+        }
         throw error(errc::feature_not_supported, "cannot alter type of a column used by a view or rule")
             .with_detail("rule _RETURN on view " + session_.edit().now().view(views.front())->name +
                          " depends on column \"" + name + "\"");

@@ -152,7 +152,7 @@ void table_alteration::drop_views_using(std::int16_t ordinal, std::string const&
         std::string detail;
         for (schema::object_id id : broken) {
             detail +=
-                (detail.empty() ? "" : "\n") + ("view " + session_.edit().now().view(id)->name + " depends on " + what);
+                (detail.empty() ? "" : "\n") + (dropping(session_).description({object_kind::view, id, {}}) + " depends on " + what);
         }
         throw error(errc::dependent_objects_still_exist, "cannot drop " + what + " because other objects depend on it")
             .with_detail(detail)
@@ -162,7 +162,7 @@ void table_alteration::drop_views_using(std::int16_t ordinal, std::string const&
     plan.be_quiet();
     for (schema::object_id id : broken) {
         session_.note(severity::notice, sqlstate{"00000"},
-                      "drop cascades to view " + session_.edit().now().view(id)->name);
+                      "drop cascades to " + plan.description({object_kind::view, id, {}}));
         plan.target({object_kind::view, id, {}});
     }
     plan.execute(true);

@@ -81,6 +81,7 @@ private:
         for (auto const& index : table.indexes) number(index);
         for (auto const& statistics : table.statistics) number(statistics);
         for (auto const& trigger : table.triggers) number(trigger);
+        for (auto const& policy : table.row_security.policies) number(policy);
     }
     /// The ids behind that of a type are its array's and, for a composite type, its entry's in pg_class.
     void number(schema::type_descriptor const& type) {

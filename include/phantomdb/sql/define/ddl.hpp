@@ -215,8 +215,12 @@ std::vector<schema::column_descriptor> columns_with_domains(session_context& ses
                                                             schema::view_descriptor const& view);
 /// Returns the stored query of a view with USING in place of each NATURAL.
 std::string without_natural_joins(session_context& session, std::string const& query);
-/// WITH (…) of a view: 22023 for a name that PostgreSQL does not have, 0A000 for what is not there.
-void check_view_options(ast_list options);
+/// Sets or resets the options of a view. Throws 22023 for a name or value that PostgreSQL does not have.
+void apply_view_options(schema::view_descriptor& view, ast_list options, bool sets);
+/// Stores a view. Throws 0A000 if it has a check option but is not updatable.
+void put_view(session_context& session, schema::view_descriptor const& view);
+/// Returns the edits that make a query mean the same in every session. It must be bound with `notes_names`.
+text_edits settling_edits(session_context& session, bound_statement const& bound, ast query, std::string_view text);
 std::string comment_on(session_context& session, ast node, std::string_view text);
 std::string create_role(session_context& session, ast node, std::string_view text);
 std::string alter_role(session_context& session, ast node, std::string_view text);

@@ -1,6 +1,7 @@
 #include <phantomdb/catalog/catalog_text.hpp>
 #include <phantomdb/catalog/operator_text.hpp>
 #include <phantomdb/catalog/quoting.hpp>
+#include <phantomdb/catalog/row_security.hpp>
 #include <phantomdb/catalog/yielding_types.hpp>
 #include <phantomdb/functions/text_search/objects.hpp>
 #include <phantomdb/schema/access_methods.hpp>
@@ -17,6 +18,7 @@
 #include <phantomdb/sql/define/expression_uses.hpp>
 #include <phantomdb/sql/define/extensions.hpp>
 #include <phantomdb/sql/define/inheritance.hpp>
+#include <phantomdb/sql/define/policy.hpp>
 #include <phantomdb/sql/define/routine.hpp>
 #include <phantomdb/sql/define/rows.hpp>
 #include <phantomdb/sql/define/statistics.hpp>
@@ -52,12 +54,21 @@ schema::object_id id_of_statistics(dropped_object const& object) {
     return static_cast<schema::object_id>(std::stoul(object.name));
 }
 
+/// A view that is part of a materialized view or of a policy stands for that object.
+dropped_object shown_object(schema::catalog const& now, dropped_object const& object) {
+    auto const view = object.kind == object_kind::view ? now.view(object.id) : nullptr;
+    if (!view) return object;
+    if (auto const* const policy = policy_of_view(now, *view)) return {object_kind::policy, view->fills, policy->name};
+    return schema::is_materialized(now, view->fills) ? dropped_object{object_kind::table, view->fills, {}} : object;
+}
+
 void drop_index(session_context& session, schema::relation_reference found);
 
 }  // namespace
 
 std::string dropping::description(dropped_object const& object) const {
     schema::catalog const& now = session_.edit().now();
+    if (auto const whole = shown_object(now, object); whole != object) return description(whole);
     name_space names = session_.names();
     auto shown = [&](schema::object_id schema, std::string_view name) {
         bool visible = std::find(names.search_path.begin(), names.search_path.end(), schema) != names.search_path.end();
@@ -78,6 +89,7 @@ std::string dropping::description(dropped_object const& object) const {
         case object_kind::routine: return routine_description(session_, object.id);
         case object_kind::operator_:
             return "operator " + operator_signature(names, *now.get<schema::operator_descriptor>(object.id));
+        case object_kind::policy: return "policy " + object.name + " on table " + table_name(object.id);
         case object_kind::trigger: return "trigger " + object.name + " on table " + table_name(object.id);
         case object_kind::check:
         case object_kind::foreign_key: return "constraint " + object.name + " on table " + table_name(object.id);
@@ -103,18 +115,8 @@ std::string dropping::description(dropped_object const& object) const {
     }
 }
 
-namespace {
-
-/// The query of a materialized view only goes with its table.
-void widen_to_materialized(schema::catalog const& now, dropped_object& object) {
-    auto const view = object.kind == object_kind::view ? now.view(object.id) : nullptr;
-    if (view && view->fills != 0) object = {object_kind::table, view->fills, {}};
-}
-
-}  // namespace
-
 void dropping::target(dropped_object object) {
-    widen_to_materialized(session_.edit().now(), object);
+    object = shown_object(session_.edit().now(), object);
     if (going_.insert(object).second) targets_.push_back(std::move(object));
 }
 
@@ -180,7 +182,7 @@ void dropping::follow(object_parts const& parts, dropped_object const& object) {
         require_stack_for_children();
     if (object.is_whole()) going_whole_.insert(object.id);
     for (dropped_object& user : users_of(parts, object)) {
-        widen_to_materialized(session_.edit().now(), user);
+        user = shown_object(session_.edit().now(), user);
         if (!going_.insert(user).second) continue;
         dependents_.push_back({user, object});
         follow(parts, user);
@@ -255,7 +257,8 @@ void dropping::execute(bool cascade) {
     }
     for (bool const relations : {true, false}) {  // a column does not go while a view reads it
         for (auto one = dependents_.rbegin(); one != dependents_.rend(); ++one) {
-            if ((one->object.kind == object_kind::view || one->object.kind == object_kind::table) == relations)
+            object_kind const kind = one->object.kind;
+            if ((kind == object_kind::view || kind == object_kind::table || kind == object_kind::policy) == relations)
                 remove(one->object);
         }
     }
@@ -288,6 +291,7 @@ void dropping::remove(dropped_object const& object) {
             if (auto const found = edit.now().find_relation(edit.now().table(object.id)->schema, object.name))
                 drop_index(session_, *found);
             return;
+        case object_kind::policy: return remove_policy(session_, object.id, object.name);
         case object_kind::trigger: return remove_trigger(session_, object.id, object.name);
         case object_kind::extension: return remove_extension(session_, object);
         case object_kind::statistics: return remove_statistics(session_, id_of_statistics(object));
@@ -341,6 +345,7 @@ void dropping::remove_table(schema::object_id id) {
     }
     for (schema::object_id sequence : owned) edit.erase(schema::record_kind::sequence, sequence);
     if (table->filled_by != 0) edit.erase(schema::record_kind::view, table->filled_by);
+    for (auto const& policy : table->row_security.policies) remove_policy_conditions(session_, policy);
     edit.erase(schema::record_kind::table, id);
 }
 

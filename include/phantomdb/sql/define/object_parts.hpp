@@ -23,6 +23,7 @@ enum class object_kind : char {
     column_default,
     index,
     trigger,
+    policy,
     statistics,
     domain_check,
     attribute,

@@ -3,6 +3,7 @@
 #include <phantomdb/catalog/role_rights.hpp>
 #include <phantomdb/sql/define/ddl.hpp>
 #include <phantomdb/sql/define/drop.hpp>
+#include <phantomdb/sql/define/policy.hpp>
 #include <phantomdb/sql/sagas/service.hpp>
 
 #include <algorithm>
@@ -75,6 +76,10 @@ private:
         };
         if (object.kind == guarded_kind::table) look_at_columns(*now.table(object.id));
         if (object.kind == guarded_kind::view) look_at_columns(*now.view(object.id));
+        if (object.kind != guarded_kind::table) return;
+        for (schema::policy_descriptor const& policy : now.table(object.id)->row_security.policies) {
+            if (std::ranges::count(policy.roles, role_) != 0) add(database, policy.id, "target of policy " + policy.name + " on " + shown);
+        }
     }
 
     std::string shown_name(schema::catalog const& now, guarded_object const& object) const {
@@ -191,6 +196,7 @@ std::string drop_owned(session_context& session, ast node) {
     dropping plan(session);
     for (schema::object_id owner : owners) {
         disown_sagas(session, owner, std::nullopt);
+        remove_role_from_policies(session, owner);
         for (guarded_object const& object : guarded_objects(session.edit().now(), std::nullopt)) {
             schema::catalog const& now = session.edit().now();
             schema::object_id const home = object.kind == guarded_kind::schema ? object.id : object.schema;

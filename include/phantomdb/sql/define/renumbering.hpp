@@ -147,9 +147,10 @@ private:
     void change(schema::foreign_key_descriptor& key) const { apply(key.referenced_table); }
     void change(schema::statistics_descriptor& statistics) const { apply(statistics.id, statistics.schema); }
     void change(schema::trigger_descriptor& trigger) const { apply(trigger.id, trigger.routine, trigger.condition); }
+    void change(schema::policy_descriptor& policy) const { apply(policy.id, policy.using_view, policy.check_view); }
     void change(schema::table_descriptor& table) const {
         apply(table.id, table.schema, table.columns, table.indexes, table.checks, table.foreign_keys,
-              table.referenced_by, table.statistics, table.triggers, table.filled_by, table.parents, table.children);
+              table.referenced_by, table.statistics, table.triggers, table.filled_by, table.parents, table.children, table.row_security.policies);
     }
 
     void change(schema::view_descriptor& view) const {

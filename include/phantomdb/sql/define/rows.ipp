@@ -98,7 +98,7 @@ void fill_index(session_context& session, schema::table_descriptor const& table,
 void verify_check(session_context& session, schema::table_descriptor const& table,
                   schema::check_descriptor const& check) {
     require_newest_rows(session, table.id);
-    session.core().query(
+    session.core().query_all_rows(
         "SELECT 1 FROM ONLY " + written(table) + " WHERE NOT (" + check.expression + ") LIMIT 1",
         [&](std::span<nullable_datum const>) {
             if (auto const& origin = check.origin) throw exec::outside_domain(origin.domain_name, origin.rule);
@@ -152,7 +152,7 @@ void verify_keys_over(session_context& session, schema::table_descriptor const& 
 
 void verify_not_null(session_context& session, schema::table_descriptor const& table, std::size_t column) {
     require_newest_rows(session, table.id);
-    session.core().query("SELECT 1 FROM ONLY " + written(table) + " WHERE num_nulls(" +
+    session.core().query_all_rows("SELECT 1 FROM ONLY " + written(table) + " WHERE num_nulls(" +
                              quote_name(table.columns[column].name) + ") = 1 LIMIT 1",
                          [&](std::span<nullable_datum const>) {
                              throw error(errc::not_null_violation, "column \"" + table.columns[column].name +
@@ -268,7 +268,7 @@ void rewrite(session_context& session, schema::table_descriptor const& before, s
     for (std::size_t i : living) types.push_back(after.columns[i].type);
     std::vector<nullable_datum> cells(after.columns.size());
     arena memory;
-    session.core().query(
+    session.core().query_all_rows(
         query,
         [&](std::span<nullable_datum const> row) {
             for (std::size_t i = 0; i < living.size(); ++i)

@@ -3,6 +3,7 @@
 #include <phantomdb/sql/bind/types.hpp>
 #include <phantomdb/sql/define/composite.hpp>
 #include <phantomdb/sql/define/ddl.hpp>
+#include <phantomdb/sql/define/drop.hpp>
 #include <phantomdb/sql/define/temporary.hpp>
 #include <phantomdb/sql/parse/ast_walk.hpp>
 #include <phantomdb/sql/parse/source_text.hpp>
@@ -25,6 +26,17 @@ bool is_recursive(std::string_view text, std::size_t begin) {
     return false;
 }
 
+/// Returns the end of the token before the last WITH of a statement.
+std::size_t end_before_check_option(std::string_view text, std::size_t begin) {
+    std::size_t end = begin;
+    token_reader reader(text, begin);
+    token previous;
+    for (token t = reader.next(); !t.text.empty(); previous = std::exchange(t, reader.next())) {
+        if (t.is_word("with")) end = previous.end();
+    }
+    return end;
+}
+
 std::vector<schema::column_descriptor> columns_of(bound_statement const& bound) {
     std::vector<schema::column_descriptor> columns;
     for (result_column const& one : bound.columns) {
@@ -37,15 +49,50 @@ std::vector<schema::column_descriptor> columns_of(bound_statement const& bound) 
     return columns;
 }
 
+schema::check_option check_option_of(ast option) {
+    ast const argument = option["arg"];
+    std::string const word(argument.is("TypeName") ? argument.names("names").back() : argument.text("sval"));
+    if (boost::algorithm::to_lower_copy(word) == "local") return schema::check_option::local;
+    if (boost::algorithm::to_lower_copy(word) == "cascaded") return schema::check_option::cascaded;
+    throw error(errc::invalid_parameter_value, "invalid value for enum option \"check_option\": " + word)
+        .with_detail(R"(Valid values are "local" and "cascaded".)");
+}
+
 }  // namespace
 
-void check_view_options(ast_list options) {
+void apply_view_options(schema::view_descriptor& view, ast_list options, bool sets) {
     for (ast option : options) {
         std::string_view const what = option.text("defname");
-        if (what == "check_option") throw error(errc::feature_not_supported, "WITH CHECK OPTION is not supported");
-        if (what == "security_barrier" || what == "security_invoker") continue;
-        throw error(errc::invalid_parameter_value, "unrecognized parameter \"" + std::string(what) + "\"");
+        if (what == "check_option") view.checks_rows = sets ? check_option_of(option) : schema::check_option::none;
+        else if (what == "security_barrier") view.security_barrier = sets && option_flag(option);
+        else if (what == "security_invoker") view.security_invoker = sets && option_flag(option);
+        else throw error(errc::invalid_parameter_value, "unrecognized parameter \"" + std::string(what) + "\"");
     }
+}
+
+void put_view(session_context& session, schema::view_descriptor const& view) {
+    session.edit().put(view);
+    if (view.checks_rows == schema::check_option::none) return;
+    bind_context context = session.binding();
+    context.names.role = 0;
+    parsed_script const trial = parse("DELETE FROM " + quote_name(view.schema_name) + "." + quote_name(view.name));
+    try {
+        sql::bind(trial.statements().front().node, {}, context);
+    } catch (error const& obstacle) {
+        if (obstacle.code == errc::query_canceled) throw;
+        throw error(errc::feature_not_supported, "WITH CHECK OPTION is supported only on automatically updatable views")
+            .with_hint(obstacle.detail);
+    }
+}
+
+text_edits settling_edits(session_context& session, bound_statement const& bound, ast query, std::string_view text) {
+    text_edits edits;
+    settle_names(bound, text, edits);
+    settle_constants(bound, text, edits);
+    settle_operators(bound, text, edits);
+    settle_sequences(session, query, text, edits);
+    settle_types(session, query, text, edits);
+    return edits;
 }
 
 std::vector<schema::column_descriptor> columns_with_domains(session_context& session,
@@ -75,10 +122,6 @@ std::string without_natural_joins(session_context& session, std::string const& q
 std::string create_view(session_context& session, prepared_statement const& prepared) {
     ast node = prepared.node();
     std::string_view text = prepared.text();
-    if (node.text("withCheckOption") != "NO_CHECK_OPTION" && node.has("withCheckOption")) {
-        throw error(errc::feature_not_supported, "WITH CHECK OPTION is not supported");
-    }
-    check_view_options(node.list("options"));
     auto name = name_of(node["view"]);
     auto source = inner_statement(prepared, node["query"]);
     bind_context context = session.binding();
@@ -97,20 +140,22 @@ std::string create_view(session_context& session, prepared_statement const& prep
     follow_temporary_relations(session, name, node["query"]);
     auto const& place = schema_for(session, name, text);
     schema::view_descriptor view;
+    apply_view_options(view, node.list("options"), true);
+    std::size_t end = prepared.parsed->end;
+    if (std::string_view const option = node.text("withCheckOption"); option != "NO_CHECK_OPTION") {
+        if (view.checks_rows != schema::check_option::none)
+            throw error(errc::invalid_parameter_value, "parameter \"check_option\" specified more than once");
+        view.checks_rows = option == "LOCAL_CHECK_OPTION" ? schema::check_option::local : schema::check_option::cascaded;
+        end = end_before_check_option(text.substr(0, end), prepared.parsed->begin);
+    }
     auto found = edit.now().find_relation(place.id, name.name);
     bool replaces = found && found->type == schema::relation_type::view && node.flag("replace");
     if (!replaces) place_for(session, name);
     if (found && !replaces) throw error(errc::duplicate_table, "relation \"" + name.name + "\" already exists");
 
     std::size_t begin = after_word(text, static_cast<std::size_t>(std::max<std::int64_t>(name.location, 0)), "as");
-    text_edits edits;
     bool const recursive = is_recursive(text, prepared.parsed->begin);
-    settle_names(bound, text, edits);
-    settle_constants(bound, text, edits);
-    settle_operators(bound, text, edits);
-    settle_sequences(session, node["query"], text, edits);
-    settle_types(session, node["query"], text, edits);
-    view.query = edits.apply(text, begin, prepared.parsed->end);
+    view.query = settling_edits(session, bound, node["query"], text).apply(text, begin, end);
     view.columns = columns_of(bound);
     auto const domains = exact_domains_of_result(bound, source->node(), text, context);
     for (std::size_t i = 0; i < domains.size(); ++i) view.columns[i].domain = domains[i];
@@ -137,10 +182,6 @@ std::string create_view(session_context& session, prepared_statement const& prep
     view.uses = referenced_relations(session, node["query"]);
     view.schema = place.id;
     view.schema_name = place.name;
-    for (ast option : node.list("options")) {
-        if (option.text("defname") == "security_invoker") view.security_invoker = option_flag(option);
-        if (option.text("defname") == "security_barrier") view.security_barrier = option_flag(option);
-    }
     view.name = name.name;
     if (replaces) {
         auto before = edit.now().view(found->id);
@@ -172,7 +213,7 @@ std::string create_view(session_context& session, prepared_statement const& prep
     for (std::size_t i = old_columns; i < view.columns.size(); ++i)
         require_type_usage(session, view.columns[i].type, view.columns[i].domain);
     for (auto const& column : view.columns) require_storable(session, column, schema::row_type_id(view.id));
-    edit.put(std::move(view));
+    put_view(session, view);
     return "CREATE VIEW";
 }
 
@@ -411,7 +452,7 @@ void check_views_over(session_context& session, schema::object_id relation, std:
         if (!same) {
             throw error(errc::dependent_objects_still_exist,
                         "cannot " + std::string(action) + " because other objects depend on it")
-                .with_detail("view " + view.name + " depends on it")
+                .with_detail(dropping(session).description({object_kind::view, id, {}}) + " depends on it")
                 .with_hint("Drop the view first, and create it again afterwards.");
         }
         check_views_over(session, id, action, otherwise);

@@ -104,6 +104,7 @@ bool still_serves(session_core const& session, compiled_query const& query) {
         query.statistics_version != session.shared.statistics.version(session.shared.shard->changes())) {
         return false;
     }
+    if (query.bound.policy_role != 0 && query.bound.policy_role != session.role) return false;
     if (!session.transaction() || ++query.uses % uses_between_counts != 0) return true;
     if (is_stale(query, session.transaction()->view())) return false;
     return query.uses % uses_between_samples != 0 || !has_old_samples(session, query);
@@ -238,6 +239,13 @@ void prepared_statement::promise(compiled_query const& made) {
 
 namespace {
 
+bind_context binding_to_run(session_core const& session, prepared_statement const& prepared) {
+    bind_context context = session.binding();
+    if (!prepared.reads_all_rows) context.policy_role = session.role;
+    context.refuses_policies = !session.settings.active().row_security;
+    return context;
+}
+
 /// Puts a LIMIT on a SELECT with side effects, so that it locks and computes no more rows than its caller reads.
 void limit_side_effects(bound_statement& bound, std::int64_t rows) {
     query::query_builder& q = bound.query;
@@ -253,7 +261,7 @@ void limit_side_effects(bound_statement& bound, std::int64_t rows) {
 std::shared_ptr<compiled_query const> compile_anew(session_core& session, prepared_statement const& prepared,
                                                    parameter_values parameters) {
     auto made = std::make_shared<compiled_query>();
-    bind_context context = session.binding();
+    bind_context context = binding_to_run(session, prepared);
     context.parameters = prepared.given_types;
     context.parameter_values = parameters;
     context.takes_literals = prepared.literals_apart;
@@ -306,7 +314,7 @@ std::shared_ptr<compiled_query const> compile(session_core& session, prepared_st
 std::shared_ptr<compiled_query const> compile_for_values(session_core& session, prepared_statement const& prepared,
                                                          compiled_query const& model, parameter_values parameters) {
     auto query = std::make_shared<compiled_query>();
-    bind_context context = session.binding();
+    bind_context context = binding_to_run(session, prepared);
     context.parameters = model.bound.parameters;
     context.values = context.parameter_values = parameters;
     query->bound = sql::bind(prepared.node(), prepared.text(), context);

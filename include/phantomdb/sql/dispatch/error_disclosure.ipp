@@ -5,9 +5,11 @@
 /// 3. A row that is changed through an ancestor is shown as a row of that ancestor, with the privileges on the ancestor.
 /// 4. The action of a foreign key changes rows as the owner of their table. A violated foreign key is always reported to the role
 ///    of the statement.
+/// 5. A role that row-level security restricts sees no values.
 #pragma once
 
 #include <phantomdb/catalog/object_rights.hpp>
+#include <phantomdb/catalog/row_security.hpp>
 #include <phantomdb/sql/routine/triggers.hpp>
 #include <phantomdb/sql/session/catalog_names.hpp>
 #include <phantomdb/sql/session/core.hpp>
@@ -67,6 +69,7 @@ std::optional<shown_columns> catalog_names::columns_shown_in(error_subject subje
     schema::table_descriptor const& named = ancestor ? *ancestor : *table;
     guarded_object const object = guarded_object_of(catalog, named);
     shown_columns shown;
+    if (obeys_policies(catalog, role, named) || obeys_policies(catalog, session_.role, named)) return shown;
     shown.may_read_table = object.is_open || (rights_on(catalog, role, object) & schema::rights::select) != 0;
     if (shown.may_read_table && !ancestor) return std::nullopt;
     for (std::size_t i = 0; i < named.columns.size(); ++i) {

@@ -9,6 +9,7 @@
 #include <phantomdb/sql/session/core.hpp>
 #include <phantomdb/sql/session/explain.hpp>
 #include <phantomdb/sql/session/explain_formats.hpp>
+#include <phantomdb/sql/session/visible_counts.hpp>
 
 #include <boost/json/array.hpp>
 #include <boost/json/object.hpp>
@@ -215,7 +216,9 @@ std::string plan_of_run(session_core const& session, compiled_query const& query
     plan::explained_node root = explained_plan(session, query);
     if (run.hides_strings) hide_plan_strings(root);
     boost::json::object top;
-    top["Plan"] = plan_json(query, actuals_of(run.counters), {true, run.has_times}).write(root);
+    std::vector<exec::operator_counters> counters(run.counters.begin(), run.counters.end());
+    keep_visible_counts(query, counters);
+    top["Plan"] = plan_json(query, actuals_of(counters), {true, run.has_times}).write(root);
     top["Execution Time"] = run.duration_ms;
     std::string text = explained_as("json", top);
     return text.size() <= most_bytes ? text : std::string();
@@ -307,6 +310,7 @@ std::string run_explain(session_core& session, prepared_statement const& prepare
         touched = session.running.usage.sum();
         touched.hits -= before.hits;
         touched.reads -= before.reads;
+        keep_visible_counts(*query, counters);
         actuals = actuals_of(counters);
         if (!profile) add_fragment_lines(root, session, *query, counters);
         if (profile) {

@@ -400,9 +400,17 @@ std::shared_ptr<prepared_statement const> session_core::parse_again(prepared_sta
     return made;
 }
 
-void session_core::query(std::string const& text, row_visitor const& row, std::vector<sql_type> assigned_to,
+void session_core::query(std::string const& text, row_visitor const& row) {
+    prepared_statement own;
+    own.script = parse(text);
+    own.parsed = own.script.statements().front();
+    query(own, {}, row);
+}
+
+void session_core::query_all_rows(std::string const& text, row_visitor const& row, std::vector<sql_type> assigned_to,
                          bool is_definition) {
     prepared_statement own;
+    own.reads_all_rows = true;
     own.is_definition = is_definition;
     own.script = parse(text);
     own.parsed = own.script.statements().front();

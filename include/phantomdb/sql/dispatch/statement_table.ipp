@@ -8,6 +8,7 @@
 #include <phantomdb/sql/define/enumeration.hpp>
 #include <phantomdb/sql/define/extensions.hpp>
 #include <phantomdb/sql/define/materialized_view.hpp>
+#include <phantomdb/sql/define/policy.hpp>
 #include <phantomdb/sql/define/range_type.hpp>
 #include <phantomdb/sql/define/replication.hpp>
 #include <phantomdb/sql/define/routine.hpp>
@@ -115,6 +116,11 @@ constexpr statement_entry statement_table[] = {
     {"AlterDefaultPrivilegesStmt", "", handle<ddl::alter_default_privileges>, command_class::privileges},
     {"ReassignOwnedStmt", "", handle<ddl::reassign_owned>, command_class::privileges},
     {"DropOwnedStmt", "", handle<ddl::drop_owned>, command_class::privileges},
+    {"CreatePolicyStmt", "", handle<ddl::define_policy>, command_class::privileges},
+    {"AlterPolicyStmt", "", handle<ddl::define_policy>, command_class::privileges},
+    {"RenameStmt", "OBJECT_POLICY", handle<ddl::define_policy>, command_class::privileges},
+    {"DropStmt", "OBJECT_POLICY", handle<ddl::define_policy>, command_class::privileges},
+    {"CommentStmt", "OBJECT_POLICY", handle<ddl::define_policy>},
 
     // Types
     {"CreateEnumStmt", "", handle<ddl::create_enum>},

@@ -1,6 +1,7 @@
 #include <phantomdb/base/cancellation.hpp>
 #include <phantomdb/base/float_from_chars.hpp>
 #include <phantomdb/catalog/object_rights.hpp>
+#include <phantomdb/catalog/row_security.hpp>
 #include <phantomdb/sql/session/core.hpp>
 #include <phantomdb/sql/statistics/table_statistics.hpp>
 
@@ -236,6 +237,8 @@ table_statistics::sample table_statistics::renew(session_core& session, schema::
 }
 
 bool may_see_values(session_context const& session, schema::object_id table, std::vector<std::int16_t> columns) {
+    auto const stored = session.catalog().table(table);
+    if (stored && obeys_policies(session.catalog(), session.role, *stored)) return false;
     relation_use use;
     use.relation = table;
     use.rights = schema::rights::select;

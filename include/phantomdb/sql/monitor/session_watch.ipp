@@ -7,6 +7,7 @@
 #include <phantomdb/sql/session/compiled_query.hpp>
 #include <phantomdb/sql/session/core.hpp>
 #include <phantomdb/sql/session/explain.hpp>
+#include <phantomdb/sql/session/visible_counts.hpp>
 
 #include <algorithm>
 #include <charconv>
@@ -197,6 +198,7 @@ plan_progress session_watch::progress() const {
     if (counters == nullptr) return {};
     plan_progress now{query_, {}};
     for (exec::operator_counters const& one : *counters) now.counters.push_back(one.progress());
+    keep_visible_counts(*query_, now.counters);
     return now;
 }
 

@@ -1,6 +1,7 @@
 /// @file Defines phantom.changes and the functions beside it.
 #pragma once
 
+#include <phantomdb/catalog/row_security.hpp>
 #include <phantomdb/functions/json_build.hpp>
 #include <phantomdb/instance/feed_rules.hpp>
 #include <phantomdb/schema/name_parts.hpp>
@@ -48,8 +49,7 @@ struct requested_feeds {
         if (!home || home->database != session.database)
             throw error(errc::wrong_object_type, "\"" + std::string(schema::trimmed_name(name)) + "\" is not a table");
         if (!session.may_use(session.catalog(), *home)) refuse_access("schema", home->name);
-        require_any_right(session.catalog(), session.role, guarded_object_of(session.catalog(), *table),
-                          schema::rights::select);
+        require_all_rows(session.catalog(), session.role, *table);
         return table;
     }
 

@@ -7,6 +7,7 @@
 /// 4. A subscriber that has followed this database before a restore goes on from the last commit that was restored.
 #pragma once
 
+#include <phantomdb/catalog/row_security.hpp>
 #include <phantomdb/instance/feed_rules.hpp>
 #include <phantomdb/schema/reservable.hpp>
 #include <phantomdb/sql/replication/functions.hpp>
@@ -104,8 +105,7 @@ private:
         for (auto& [id, one] : found) {
             auto const home = catalog_->schema(one.table->schema);
             if (!session_.may_use(*catalog_, *home)) refuse_access("schema", home->name);
-            require_any_right(*catalog_, session_.role, guarded_object_of(*catalog_, *one.table),
-                              schema::rights::select);
+            require_all_rows(*catalog_, session_.role, *one.table);
             auto const progress = known.find(id);
             auto const is_kept = [&, table = one.table.get()](mvcc::feed_part part) {
                 return exec::has_changes_since(view_, {table, progress->second.position, part});

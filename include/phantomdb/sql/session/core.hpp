@@ -112,11 +112,13 @@ public:
     void merge_usage();
     exec::call_context call(arena& memory);
     using row_visitor = std::function<void(std::span<nullable_datum const>)>;
-    /// Runs a query of our own within the current statement; what `row` gets is borrowed for the call. Its columns are converted
-    /// to the types of `assigned_to`, as INSERT would, where there are any. `is_definition`: as in `prepared_statement`.
-    void query(std::string const& text, row_visitor const& row, std::vector<sql_type> assigned_to = {},
-               bool is_definition = false);
-    /// The same for a query that is kept.
+    /// Runs a query of our own within the current statement; what `row` gets is borrowed for the call.
+    void query(std::string const& text, row_visitor const& row);
+    /// The same for DDL that checks or rewrites a table, where no policy may hide a row. The columns are converted to the types
+    /// of `assigned_to`, as INSERT would, where there are any. `is_definition`: as in `prepared_statement`.
+    void query_all_rows(std::string const& text, row_visitor const& row, std::vector<sql_type> assigned_to = {},
+                        bool is_definition = false);
+    /// Runs a query that is kept.
     void query(prepared_statement const& own, std::span<nullable_datum const> parameters, row_visitor const& row);
     value default_of(schema::table_descriptor const& table, std::size_t column);
     /// For rows the writer changes by itself (ON DELETE SET NULL and alike): computes generated columns, whose text goes to

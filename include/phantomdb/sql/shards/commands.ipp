@@ -2,6 +2,7 @@
 #pragma once
 
 #include <phantomdb/catalog/object_rights.hpp>
+#include <phantomdb/catalog/row_security.hpp>
 #include <phantomdb/cluster/shards/map_editor.hpp>
 #include <phantomdb/cluster/shards/shard_verdicts.hpp>
 #include <phantomdb/sql/replicated_instance.hpp>
@@ -113,8 +114,7 @@ raft::node_id copy_target(session_core& session, cluster::group_picture const& g
 
 std::optional<std::uint64_t> shard_of_key(session_core& session, written_key const& key) {
     stored_object const object = object_of_key(session, key);
-    require_any_right(session.catalog(), session.role, guarded_object_of(session.catalog(), *object.table),
-                      schema::rights::select);
+    require_all_rows(session.catalog(), session.role, *object.table);
     std::string const bytes = bytes_of_key(object, key);
     auto const number = [&](cluster::shard_map const& map) {
         cluster::placed_shard const* const shard = map.span_of(bytes).shard;

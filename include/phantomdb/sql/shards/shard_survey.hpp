@@ -3,6 +3,7 @@
 
 #include <phantomdb/catalog/object_rights.hpp>
 #include <phantomdb/catalog/quoting.hpp>
+#include <phantomdb/catalog/row_security.hpp>
 #include <phantomdb/cluster/shards/shard_sizes.hpp>
 #include <phantomdb/cluster/shards/shard_verdicts.hpp>
 #include <phantomdb/sql/replicated_instance.hpp>
@@ -106,7 +107,7 @@ private:
     /// Bounds are values of rows.
     bool may_read(stored_object const& object) const {
         if (session_.is_superuser()) return true;
-        return rows_.is_here(object.table->schema) &&
+        return rows_.is_here(object.table->schema) && !obeys_policies(rows_.catalog, session_.role, *object.table) &&
                (rights_on(rows_.catalog, session_.role, guarded_object_of(rows_.catalog, *object.table)) &
                 schema::rights::select) != 0;
     }

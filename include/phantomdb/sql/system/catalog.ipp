@@ -19,6 +19,7 @@
 #include <phantomdb/sql/system/operators.hpp>
 #include <phantomdb/sql/system/packed_types.hpp>
 #include <phantomdb/sql/system/planner_statistics.hpp>
+#include <phantomdb/sql/system/policies.hpp>
 #include <phantomdb/sql/system/routine_rows.hpp>
 #include <phantomdb/sql/system/session_tables.hpp>
 #include <phantomdb/sql/system/text_search.hpp>
@@ -48,9 +49,11 @@ std::optional<std::string> options_of_relation(schema::catalog const& catalog, s
         return options.take();
     }
     auto const view = catalog.view(id);
-    if (!view || !(view->security_invoker || view->security_barrier)) return std::nullopt;
+    if (!view || !(view->security_invoker || view->security_barrier || view->checks_rows != schema::check_option::none)) return std::nullopt;
     if (view->security_barrier) options.add(datum{std::string_view("security_barrier=true")});
     if (view->security_invoker) options.add(datum{std::string_view("security_invoker=true")});
+    if (view->checks_rows == schema::check_option::local) options.add(datum{std::string_view("check_option=local")});
+    if (view->checks_rows == schema::check_option::cascaded) options.add(datum{std::string_view("check_option=cascaded")});
     return options.take();
 }
 
@@ -80,7 +83,7 @@ void fill_class(system_rows& rows) {
         auto const table = rows.catalog.table(id);
         rows.add(id, name, object.schema, row_type, 0, object.owner, method, id, 0, 0, tuples, 0, 0, has_index, false,
                  persistence_in(rows.catalog, object.schema), kind, columns, checks, kind == "v" || kind == "m",
-                 triggers, table && !table->children.empty(), false, false, kind != "m" || table->populated,
+                 triggers, table && !table->children.empty(), table && table->row_security.is_enabled, table && table->row_security.is_forced, kind != "m" || table->populated,
                  kind == "r" || kind == "m" ? "d" : "n", false, 0, 0, 0,
                  kind == "i" || kind == "c" ? std::nullopt : rows.privileges_of(object),
                  options ? options : options_of_relation(rows.catalog, id), nullptr);
@@ -538,7 +541,7 @@ void fill_pg_tables(system_rows& rows) {
     rows.each_table([&](schema::table_descriptor const& table) {
         if (is_shown_as_view(table.id) || table.filled_by != 0) return;
         rows.add(table.schema_name, table.name, rows.owner_name(table), nullptr, !table.indexes.empty(), false,
-                 !table.triggers.empty() || !table.foreign_keys.empty() || !table.referenced_by.empty(), false);
+                 !table.triggers.empty() || !table.foreign_keys.empty() || !table.referenced_by.empty(), table.row_security.is_enabled);
     });
 }
 

@@ -162,6 +162,7 @@ private:
         add_columns(table.id, table.columns);
         for (schema::object_id const parent : table.parents) add(relation_at(table.id), relation_at(parent), normal);
         if (auto const view = rows_.catalog.view(table.filled_by)) add_view(*view);
+        for (auto const& policy : table.row_security.policies) add_policy(table.id, policy);
         for (auto const& index : table.indexes) {
             address const user = index.constraint ? constraint_at(table.id, index.name) : relation_at(index.id);
             if (index.constraint) add(relation_at(index.id), user, internal);
@@ -198,6 +199,19 @@ private:
             auto const target = rows_.catalog.table(key.referenced_table);
             if (auto const* const index = target ? schema::target_index(*target, key) : nullptr)
                 add(user, relation_at(index->id), normal);
+        }
+    }
+
+    void add_policy(schema::object_id table, schema::policy_descriptor const& policy) {
+        address const user{schema::pg_policy_id, policy.id};
+        add(user, relation_at(table), automatic);
+        for (schema::object_id const condition : {policy.using_view, policy.check_view}) {
+            auto const view = rows_.catalog.view(condition);
+            if (!view) continue;
+            add_uses(user, uses_of_query(names_, view->query));
+            for (auto const& [id, column] : reads_of_view(rows_.session, *view).columns) {
+                if (id != table || column >= 0) add(user, relation_at(id, column), normal);
+            }
         }
     }
 

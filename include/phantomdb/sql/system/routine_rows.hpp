@@ -3,6 +3,7 @@
 
 #include <phantomdb/catalog/catalog_text.hpp>
 #include <phantomdb/catalog/function_ids.hpp>
+#include <phantomdb/catalog/row_security.hpp>
 #include <phantomdb/sql/define/routine.hpp>
 #include <phantomdb/sql/session/system_rows.hpp>
 #include <phantomdb/sql/system/dependencies.hpp>
@@ -103,7 +104,9 @@ inline void add_routine_dependencies(system_rows& rows) {
             rows.add(system_table, id, 0, is_operator ? schema::pg_operator_id : pg_proc_id, call.second, 0, "n");
         };
         switch (user.kind) {
-            case kind::view: add(pg_rewrite_id, rule_id_of(*rows.catalog.view(user.id))); break;
+            case kind::view:
+ if (auto const* const policy = policy_of_view(rows.catalog, *rows.catalog.view(user.id))) add(schema::pg_policy_id, policy->id);
+ else add(pg_rewrite_id, rule_id_of(*rows.catalog.view(user.id))); break;
             case kind::type: add(schema::pg_type_id, user.id); break;
             case kind::routine: add(pg_proc_id, user.id); break;
             case kind::trigger:

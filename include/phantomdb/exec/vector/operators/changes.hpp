@@ -6,6 +6,7 @@
 
 #include <phantomdb/exec/vector/chunk_flow.hpp>
 #include <phantomdb/exec/vector/operators/row_claim.hpp>
+#include <phantomdb/exec/vector/operators/row_guards.hpp>
 #include <phantomdb/functions/documents/upsert_mismatch.hpp>
 #include <phantomdb/table/reservations/reservations.hpp>
 #include <phantomdb/table/writer.hpp>
@@ -17,15 +18,16 @@
 
 namespace phantomdb::exec {
 
-/// Generated columns and CHECK conditions, over the columns of a new row.
+/// Generated columns, guards and CHECK conditions, over the columns of a new row.
 struct row_rules {
     std::vector<std::pair<std::size_t, any_expression>> generated;  ///< column, expression
     std::vector<any_expression> checks;
+    row_guards guards;
     std::vector<sql_type> types;  ///< of the table's columns
 
     /// Completes and checks the new row that lies in `out` at its current place, columns from `offset` on.
-    void apply(dynamic_context& context, schema::table_layout const& layout, chunk_builder& out, std::size_t offset) {
-        if (generated.empty() && checks.empty()) return;
+    void apply(dynamic_context& context, schema::table_layout const& layout, chunk_builder& out, std::size_t offset, guard_phase phase) {
+        if (generated.empty() && checks.empty() && guards.empty()) return;
         std::size_t row = out.size();
         chunk one;
         auto only = static_cast<std::uint16_t>(row);
@@ -36,11 +38,15 @@ struct row_rules {
         for (auto& [column, expression] : generated) {
             out.put(offset + column, cell_at(expression->evaluate(context, one), row));
         }
+        std::vector<datum> values;
+        std::vector<std::uint8_t> nulls;
+        if (!guards.empty()) {
+            copy_row(one, row, values, nulls);
+            guards.require(context, phase, *layout.table, {values.data(), nulls.data()});
+        }
         for (std::size_t i = 0; i < checks.size(); ++i) {
             kernel_input held = checks[i]->evaluate(context, one);
             if (is_null_at(held, row) || value_at(held, row).i != 0) continue;
-            std::vector<datum> values;
-            std::vector<std::uint8_t> nulls;
             copy_row(one, row, values, nulls);
             throw_check_violation(*layout.table, i, {values.data(), nulls.data()}, context.call.settings);
         }
@@ -145,7 +151,7 @@ struct insert_rows {
                 auto cells = values.get(unit.row(i));
                 for (std::size_t c = 0; c < width; ++c) out.put(c, cells[c]);
                 if (!passes_triggers(context, *layout, {}, nullptr, row, out, 0)) continue;
-                rules.apply(context, *layout, out, 0);
+                rules.apply(context, *layout, out, 0, guard_phase::inserted_row);
                 row.take(out, 0, width);
                 if (conflict.action != query::conflict_action::fail) {
                     if (auto rival = find_conflict(writer, row)) {
@@ -161,6 +167,7 @@ struct insert_rows {
                 }
                 std::string_view key = writer.insert(*layout, row.reference());
                 if (conflict.action == query::conflict_action::update) touched.emplace(key);
+rules.guards.require(context, guard_phase::written_row, *layout->table, row.reference());
                 if (marks_updates) out.put(width, {});
                 finish_row(context, out);
             }
@@ -230,6 +237,7 @@ private:
         chunk judged = one;
         conflict.filter.narrow(context, judged);
         if (judged.count == 0) return false;
+rules.guards.require(context, guard_phase::old_row, *layout->table, before.reference());
         try {
             conflict.values.prepare(context, one);
         } catch (documents::upsert_mismatch const&) {
@@ -249,11 +257,12 @@ private:
         for (std::size_t k = 0; k < conflict.assigned.size(); ++k) out.put(conflict.assigned[k], cells[k]);
         row_copy after;
         if (!passes_triggers(context, *layout, rival.row_key, &before, after, out, 0)) return false;
-        rules.apply(context, *layout, out, 0);
+        rules.apply(context, *layout, out, 0, guard_phase::updated_row);
         if (writer.has_nested_statements() && writer.transaction().latest(rival.row_key) != stored)
             throw changed_by_routine("updated");
         after.take(out, 0, width);
         touched.emplace(writer.update(*layout, rival.row_key, before.reference(), after.reference()));
+rules.guards.require(context, guard_phase::written_row, *layout->table, after.reference());
         if (writer.surroundings().several_changes) context.shared.changed.insert(rival.row_key);
         return true;
     }
@@ -300,6 +309,7 @@ struct update_rows {
                 chunk_row const row{&unit, unit.row(i)};
                 if (!is_first_change(done, key_of(row), merges)) continue;
                 stage(row, saved.empty() ? values.get(row.number) : std::span(saved).subspan(i * values.size()), out);
+rules.guards.require(context, guard_phase::old_row, *layout->table, before.reference());
                 bool is_checked = false;
                 if (!(reserves ? reserve_row(context, claim, row, out)
                                : write_directly(context, claim, row, out, is_checked))) {
@@ -316,6 +326,7 @@ struct update_rows {
                     }
                     if (!write(context, *newest, out, is_checked)) continue;
                 }
+rules.guards.require(context, guard_phase::written_row, *layout->table, after.reference());
                 ++context.shared.changed_rows;
                 out.next_row();
             }
@@ -355,7 +366,7 @@ private:
     bool write_directly(dynamic_context& context, row_claim const& claim, chunk_row row, chunk_builder& out,
                         bool& is_checked) {
         if (!layout->table->triggers.empty()) return false;
-        rules.apply(context, *layout, out, offset);
+        rules.apply(context, *layout, out, offset, guard_phase::updated_row);
         is_checked = true;
         // A row that this statement has moved may have the key of a later one that others have deleted.
         if (moves_rows || !claim.can_write_directly()) return false;
@@ -368,7 +379,7 @@ private:
     /// Writes a row that was claimed. Returns false if a trigger skips it.
     bool write(dynamic_context& context, chunk_row row, chunk_builder& out, bool is_checked) {
         if (!passes_triggers(context, *layout, key_of(row), &before, after, out, offset)) return false;
-        if (!is_checked) rules.apply(context, *layout, out, offset);
+        if (!is_checked) rules.apply(context, *layout, out, offset, guard_phase::updated_row);
         after.take(out, offset, rules.types.size());
         context.shared.writer.update(*layout, key_of(row), before.reference(), after.reference());
         return true;
@@ -392,6 +403,7 @@ struct erase_rows {
     std::size_t offset;
     row_recheck recheck;
     bool merges = false;
+    row_guards guards{};
     row_copy before{};
 
     template <class Sink>
@@ -403,6 +415,10 @@ struct erase_rows {
         auto const erase = [&](chunk_row row) -> std::optional<chunk_row> {
             std::string_view const key = row.at(offset + width).value.t;
             if (!is_first_change(done, key, merges)) return std::nullopt;
+            if (!guards.empty()) {
+                before.take(*row.rows, row.number, offset, width);
+                guards.require(context, guard_phase::old_row, *layout->table, before.reference());
+            }
             trigger_events* const events = writer.triggers_of(*layout);
             if (events == nullptr && claim.can_write_directly()) {
                 before.take(*row.rows, row.number, offset, width);
