@@ -76,14 +76,14 @@ TEST_CASE("phantomsql: a dump of PostgreSQL names each kind of object that it le
     auto const dump = shell(from, {"--dump"});
     CHECK(dump.output.find("ADD CONSTRAINT t_r_excl EXCLUDE USING gist (r WITH &&);") != std::string::npos);
     std::string const& errors = dump.errors;
+    CHECK(dump.output.find("CREATE POLICY p ON public.t USING (true);") != std::string::npos);
+    CHECK(dump.output.find("ALTER TABLE public.t ENABLE ROW LEVEL SECURITY;") != std::string::npos);
     INFO(errors);
     CHECK(errors.find("if there are any") == errors.npos);
     for (std::string const kind : {"foreign tables",
                                    "foreign servers",
                                    "foreign-data wrappers",
                                    "rules",
-                                   "policies",
-                                   "row-level security of tables",
                                    "defaults of views",
                                    "UNLOGGED, OF, tablespace or replica identity of relations",
                                    "storage and statistics settings of columns",

@@ -2,6 +2,8 @@
 
 #include "describe.hpp"
 
+#include "dump_policies.hpp"
+
 #include "queries.hpp"
 
 namespace phantomsql {
@@ -217,6 +219,12 @@ std::string function_definition(std::string const& name) {
            "n.oid = p.pronamespace WHERE p.prokind <> 'a' AND " +
            pattern_condition(name, "n.nspname", "p.proname") +
            (name.find('.') == name.npos ? " AND pg_catalog.pg_function_is_visible(p.oid)" : "") + " ORDER BY p.oid";
+}
+
+std::string policies_of(std::string const& oid) {
+    return "SELECT CASE WHEN relforcerowsecurity THEN 'enabled and forced' ELSE 'enabled' END, 0 FROM pg_catalog.pg_class "
+           "WHERE relrowsecurity AND oid = " + oid + " UNION ALL SELECT 'POLICY ' || quote_ident(polname) || " + policy_clauses +
+           ", 1 FROM pg_catalog.pg_policy WHERE polrelid = " + oid + " ORDER BY 2, 1";
 }
 
 std::string triggers_of(std::string const& oid) {

@@ -43,6 +43,7 @@ std::string indexes_of(std::string const& oid);
 /// The access method of a table: "heap", "lsm", …
 std::string method_of(std::string const& oid);
 std::string triggers_of(std::string const& oid);
+std::string policies_of(std::string const& oid);
 std::string checks_of(std::string const& oid);
 std::string foreign_keys_of(std::string const& oid);
 std::string references_to(std::string const& oid);

@@ -41,6 +41,9 @@ std::string notes_on_table(target& from, std::string const& oid, bool wide) {
     lines.clear();
     for (auto const& t : fetch(from, triggers_of(oid))) lines += "    " + t[0].value_or("") + "\n";
     section("Triggers", lines);
+    lines.clear();
+    for (auto const& p : fetch(from, policies_of(oid))) lines += "    " + p[0].value_or("") + "\n";
+    section("Row-level security", lines);
     for (auto const& m : fetch(from, method_of(oid))) {
         if (wide || m[0] != "heap") notes += "Access method: " + m[0].value_or("") + "\n";
     }

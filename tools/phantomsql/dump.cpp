@@ -2,6 +2,7 @@
 
 #include "dump_bodies.hpp"
 #include "dump_omissions.hpp"
+#include "dump_policies.hpp"
 #include "dump_privileges.hpp"
 #include "dump_programs.hpp"
 #include "dump_text_search.hpp"
@@ -217,12 +218,15 @@ public:
                             "'pg_constraint'::regclass JOIN pg_namespace n ON n.oid = connamespace WHERE contype IN "
                             "('p', 'u', 'x', 'f', 'c') AND") +
                     users_schema + "ORDER BY 1");
+        if (has_rows(" FROM pg_policy")) section("Policies", policy_statements(false));
+        section("Row-level security", row_security_statements);
     }
 
     /// Not rehearsed: the roles are not there.
     void add_privileges() {
         trial_ = nullptr;
         section("Owners and privileges", owners_and_privileges);
+        if (has_rows(" FROM pg_policy")) section("Policies that name roles", policy_statements(true));
         if (has_text_search()) section("Owners of text search objects", text_search_owners());
         if (has_operators())
             section("Owners of operators",
@@ -393,8 +397,8 @@ dump_gaps dump(target& from, text_sink const& out, bool with_privileges) {
          {"search_path = ''", "datestyle = 'ISO'", "intervalstyle = 'postgres'", "bytea_output = 'hex'",
           "extra_float_digits = 3", "standard_conforming_strings = on"})
         query(from, std::string("SET LOCAL ") + setting, {});
-    // With this, PostgreSQL fails where a policy would hide rows.
-    if (trial) query(from, "SET LOCAL row_security = off", {});
+    // With this, the dump fails where a policy would hide rows.
+    query(from, "SET LOCAL row_security = off", {});
     out("-- Database " + from.database() + ", as SQL. To load it: phantomsql WHERE --stop-on-error -q -f FILE\n");
     out("\nSET standard_conforming_strings = on;\n");
     dumping script(from, out, trial ? &*trial : nullptr);

@@ -1,5 +1,6 @@
 #include "dump_omissions.hpp"
 
+#include "dump_policies.hpp"
 #include "dump_privileges.hpp"
 #include "dump_programs.hpp"
 #include "queries.hpp"
@@ -89,8 +90,6 @@ std::vector<omission> postgres_omissions() {
         {"foreign servers", "SELECT srvname FROM pg_foreign_server"},
         {"foreign-data wrappers", global_objects("pg_foreign_data_wrapper", "fdwname")},
         {"rules", R"(SELECT format('%I on %I', rulename, tablename) FROM pg_rules WHERE schemaname <> 'pg_catalog')"},
-        {"policies", "SELECT format('%I on %I', policyname, tablename) FROM pg_policies"},
-        {"row-level security of tables", relations_where("relrowsecurity OR relforcerowsecurity")},
         {"defaults of views", relations_where("relkind = 'v' AND x.oid IN (SELECT adrelid FROM pg_attrdef)")},
         {"UNLOGGED, OF, tablespace or replica identity of relations",
          relations_where("relpersistence = 'u' AND relkind <> 'i' OR reloftype <> 0 OR reltablespace <> 0 OR relkind = "
@@ -138,7 +137,10 @@ std::string short_list(std::vector<std::string> names) {
 std::vector<std::string> find_omissions(target& from, bool with_privileges) {
     std::vector<omission> kinds = is_phantomdb(from) ? phantomdb_omissions() : postgres_omissions();
     for (omission& common : common_omissions()) kinds.push_back(std::move(common));
-    if (!with_privileges) kinds.push_back({"owners and privileges, which --privileges adds", objects_with_privileges});
+    if (!with_privileges) {
+        kinds.push_back({"owners and privileges, which --privileges adds", objects_with_privileges});
+        kinds.push_back({"policies that need roles, which --privileges adds", "SELECT format('%I on %I', polname, relname)" + policies_of_tables(true)});
+    }
     std::vector<std::string> lines;
     for (omission const& kind : kinds) {
         std::vector<std::string> names;
