@@ -119,6 +119,7 @@
 #include <phantomdb/sql/bind/row_security.ipp>
 #include <phantomdb/sql/bind/rule_check.ipp>
 #include <phantomdb/sql/bind/sample.ipp>
+#include <phantomdb/sql/bind/search_cycle.ipp>
 #include <phantomdb/sql/bind/select.ipp>
 #include <phantomdb/sql/bind/set.ipp>
 #include <phantomdb/sql/bind/settled_operators.ipp>

@@ -128,7 +128,7 @@ struct bound_statement {
     std::vector<relation_use> uses;  ///< of tables and views, in the order in which rights are asked for
     std::vector<schema::collation_descriptor> collations;  ///< of `columns`; empty if all are the default
     std::uint64_t catalog_version = 0;
-    schema::object_id policy_role = 0;  ///< A statement that uses row-level security is valid for this role alone.
+    schema::object_id policy_role = 0;      ///< A statement that uses row-level security is valid for this role alone.
     std::vector<bound_call> calls;          ///< inner ones first
     std::vector<bound_operator> operators;  ///< likewise
     bool changes_descriptions = false;      ///< UPDATE or DELETE of pg_description: sql/define/descriptions.hpp runs it

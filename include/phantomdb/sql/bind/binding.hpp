@@ -10,6 +10,7 @@
 ///     grouping.ipp          what may stand above an aggregate, and its rewriting to the aggregate's source
 ///     set.ipp               set operations, VALUES
 ///     with.ipp              WITH, recursion
+///     search_cycle.ipp      SEARCH and CYCLE
 ///     from.ipp              FROM: tables, views, subqueries
 ///     function_scan.ipp       functions in FROM, set-returning ones anywhere
 ///     join.ipp              FROM: joins
@@ -235,6 +236,10 @@ private:
     std::shared_ptr<common_table> find_common_table(std::string_view name) const;
     void settle_common_tables();
     void run_changing_tables(bound_rows& rows);
+
+    // search_cycle.ipp
+    bound_rows with_search_columns(ast item, bound_rows const& rows, common_table const& table);
+    void carry_search_columns(std::vector<target>& targets);
 
     // bind_function_scan
     node set_function(node called);

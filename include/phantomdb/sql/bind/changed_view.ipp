@@ -99,14 +99,19 @@ scope_item binding::through_views(scope_item row, std::vector<node>* where) {
 /// Moves the views' conditions into the scan if one is a security barrier, so that they run before the statement's own.
 void binding::keep_barriers_first(node scan, std::vector<node>& where) {
     auto const is_barrier = [](changed_view const& layer) { return layer.view->security_barrier; };
-    if (std::ranges::any_of(scope_->changed_views, is_barrier)) rel(scan).checks = q_.add_list(std::exchange(where, {}));
+    if (std::ranges::any_of(scope_->changed_views, is_barrier))
+        rel(scan).checks = q_.add_list(std::exchange(where, {}));
 }
 
 /// A new row has to satisfy each view WITH CHECK OPTION, and each view below one that says CASCADED.
 void binding::add_check_options(node change, scope_item row) {
     std::vector<changed_view> const& layers = scope_->changed_views;
-    auto const has_option = [](changed_view const& layer) { return layer.view->checks_rows != schema::check_option::none; };
-    auto const cascades = [](changed_view const& layer) { return layer.view->checks_rows == schema::check_option::cascaded; };
+    auto const has_option = [](changed_view const& layer) {
+        return layer.view->checks_rows != schema::check_option::none;
+    };
+    auto const cascades = [](changed_view const& layer) {
+        return layer.view->checks_rows == schema::check_option::cascaded;
+    };
     if (rel(change).kind == query::relation_kind::erase || std::ranges::none_of(layers, has_option)) return;
     auto const source = static_cast<std::size_t>(row.source);
     node const use = std::exchange(source_uses_[source], none);  // The test needs no SELECT privilege.

@@ -104,7 +104,8 @@ scope_item binding::hierarchy_item(shared_table const& table, std::string name) 
     item.schema = table->schema_name;
     item.has_descendants = true;
     node const use = source_uses_[static_cast<std::size_t>(item.source)] = add_use(table->id, schema::rights::select);
-    for (bound_rows const& branch : branches) note_secured_access({rel(rel(branch.relation).left).source, table, use, use});
+    for (bound_rows const& branch : branches)
+        note_secured_access({rel(rel(branch.relation).left).source, table, use, use});
     note_secured_access({rows.source, table, use, use});
     return item;
 }

@@ -50,7 +50,9 @@ private:
     };
 
     bool reads_rows() const { return (needed_ & schema::rights::select) != 0; }
-    bool locks_rows() const { return access_.rights == schema::rights::select && (needed_ & schema::rights::update) != 0; }
+    bool locks_rows() const {
+        return access_.rights == schema::rights::select && (needed_ & schema::rights::update) != 0;
+    }
 
     std::vector<node> scan_conditions() {
         std::vector<node> all;
@@ -60,9 +62,12 @@ private:
             for (named_condition const& part : parts) b_.add_conjuncts(part.value, all);
         };
         bool const updates = access_.rights == schema::rights::update || locks_rows();
-        command const main = updates ? command::update : access_.rights == schema::rights::erase ? command::erase : command::select;
+        command const main = updates                                   ? command::update
+                             : access_.rights == schema::rights::erase ? command::erase
+                                                                       : command::select;
         if (main != command::select) add(main);
-        if (reads_rows() && (main == command::select || policies(main) != policies(command::select))) add(command::select);
+        if (reads_rows() && (main == command::select || policies(main) != policies(command::select)))
+            add(command::select);
         return all;
     }
 
@@ -128,10 +133,12 @@ private:
             if (policy->is_permissive && view_of(policy) != 0) alternatives.push_back(condition_of(view_of(policy)));
         }
         if (alternatives.empty()) return {{"", b_.add_literal({type_id::boolean}, datum{std::int64_t{0}}, -1)}};
-        std::vector<named_condition> parts{
-            {"", alternatives.size() == 1 ? alternatives[0] : b_.logical(query::expression_kind::logical_or, alternatives, 0)}};
+        std::vector<named_condition> parts{{"", alternatives.size() == 1
+                                                    ? alternatives[0]
+                                                    : b_.logical(query::expression_kind::logical_or, alternatives, 0)}};
         for (auto const* policy : applicable) {
-            if (!policy->is_permissive && view_of(policy) != 0) parts.push_back({policy->name, condition_of(view_of(policy))});
+            if (!policy->is_permissive && view_of(policy) != 0)
+                parts.push_back({policy->name, condition_of(view_of(policy))});
         }
         return parts;
     }
@@ -181,7 +188,8 @@ void binding::note_secured_access(secured_access access) {
 /// Notes the change, or the scan of the table that is being changed. Only the policies of the named table apply.
 void binding::note_secured_target(node relation, shared_table const& table, schema::right_set rights) {
     node const use = source_uses_[static_cast<std::size_t>(rel(relation).source)];
-    if (scope_->named_use == none) scope_->named_use = scope_->changed_views.empty() ? use : scope_->changed_views.back().use;
+    if (scope_->named_use == none)
+        scope_->named_use = scope_->changed_views.empty() ? use : scope_->changed_views.back().use;
     note_secured_access({rel(relation).source, scope_->changed_ancestor ? scope_->changed_ancestor : table,
                          use != none ? use : scope_->named_use, scope_->named_use, rights});
 }

@@ -65,6 +65,7 @@ struct scope_column {
     node merged = none;
     node view_use = none;  ///< of a view that is changed: the entry of the uses that notes reads of `view_column`
     std::int16_t view_column = 0;
+    bool is_search_column = false;  ///< SEARCH or CYCLE has added it, so `*` omits it within the recursive term.
 };
 
 /// One item of FROM, or the columns of a join.
@@ -125,7 +126,8 @@ struct common_table {
     bool being_bound = false;
     int scope_number = 0;  ///< of the recursive query itself
     std::int64_t self_location = -1;
-    bool in_first_term = false;  ///< of a recursive query, where it must not name itself
+    bool in_first_term = false;     ///< of a recursive query, where it must not name itself
+    std::size_t added_columns = 0;  ///< by SEARCH and CYCLE
 };
 
 /// A window: the calls over it become the columns of one window relation.
@@ -154,7 +156,7 @@ struct changed_view {
     node use = none;             ///< its entry among the statement's uses
     schema::object_id role = 0;  ///< whose rights count below it
     std::vector<int> ordinals;   ///< of its columns in the table; -1: computed
-    node condition = none;  ///< WHERE, as `through_views` has bound it last
+    node condition = none;       ///< WHERE, as `through_views` has bound it last
 };
 
 /// A scan or change of a table with row-level security.

@@ -46,6 +46,7 @@ bound_rows binding::simple_select(ast statement, bool keep_unknown) {
 
     node relation = from(statement.list("fromClause"));
     std::vector<target> targets = target_list(statement.list("targetList"), clause::select_list);
+    carry_search_columns(targets);
     if (targets.empty() && statement.has("distinctClause")) {
         throw at(error(errc::syntax_error, "SELECT DISTINCT must have at least one column"), -1);
     }

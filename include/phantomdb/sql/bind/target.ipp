@@ -36,6 +36,7 @@ void binding::expand_star(ast reference, std::vector<target>& into) {
         noted = {noted_name::kind::table, scope_->items.front().location, {}};  // TABLE t
     auto add = [&](scope_item const& item) {
         for (auto const& column : item.columns) {
+            if (column.is_search_column) continue;
             into.push_back({column.name, refer(column, reference)});
             if (context_.notes_names && positions_) {
                 noted.text += (noted.text.empty() ? "" : ", ") + prefix_of(item, column) + quote_name(column.name);

@@ -17,6 +17,12 @@ namespace phantomdb::sql {
 using query::expression_kind;
 using query::relation_kind;
 
+namespace {
+
+bool has_search_or_cycle(ast item) { return item.has("search_clause") || item.has("cycle_clause"); }
+
+}  // namespace
+
 void binding::with(ast clause_node, scope& into) {
     if (!clause_node) return;
     bool recursive = clause_node.flag("recursive");
@@ -30,9 +36,6 @@ void binding::with(ast clause_node, scope& into) {
                                "WITH query name \"" + std::string(name) + "\" specified more than once"),
                          item);
             }
-        }
-        if (item.has("search_clause") || item.has("cycle_clause")) {
-            throw at(error(errc::feature_not_supported, "SEARCH and CYCLE are not supported"), item);
         }
         auto table = std::make_shared<common_table>();
         table->name = name;
@@ -58,6 +61,8 @@ void binding::common_query(ast item, common_table& table, bool recursive) {
     table.changes_rows = !query.is("SelectStmt");
     table.being_bound = true;
     bool may_recurse = recursive && query.is("SelectStmt") && query.text("op") == "SETOP_UNION";
+    if (!may_recurse && has_search_or_cycle(item))
+        throw at(error(errc::syntax_error, "WITH query is not recursive"), item);
     if (may_recurse) {
         recursive_query(item, table);
     } else {
@@ -83,10 +88,17 @@ void binding::recursive_query(ast item, common_table& table) {
     }
     coerce_columns(left, types);
     rename_columns(left, item.list("aliascolnames"), table.name, item.location());
+    if (has_search_or_cycle(item)) {
+        left = with_search_columns(item, left, table);
+        table.added_columns = left.columns.size() - types.size();
+        while (types.size() < left.columns.size()) types.push_back(left.columns[types.size()].type);
+    }
     table.rows = left;
     table.recursion = recursions_++;
 
     bound_rows right = set_side(query["rarg"]);
+    if (table.added_columns != 0 && table.self_references == 0)
+        throw at(error(errc::syntax_error, "WITH query is not recursive"), item);
     bool all = query.flag("all");
     if (table.self_references > 0) {
         std::pair<std::string_view, std::int64_t> const clauses[] = {
@@ -127,6 +139,7 @@ void binding::recursive_query(ast item, common_table& table) {
         }
     }
     coerce_columns(right, types);
+    if (table.added_columns != 0) right = with_search_columns(item, right, table);
 
     query::relation made;
     made.kind = table.self_references > 0 ? relation_kind::recursive : relation_kind::set_operation;
@@ -216,6 +229,11 @@ scope_item binding::common_use(std::shared_ptr<common_table> const& table, std::
                        "recursive reference to query \"" + table->name + "\" must not appear within a subquery"),
                  reference);
     }
+    if (inside && table->added_columns != 0 && scope_->outer->number != table->scope_number) {
+        throw error(errc::feature_not_supported,
+                    "with a SEARCH or CYCLE clause, the recursive reference to WITH query \"" + table->name +
+                        "\" must be at the top level of its right-hand SELECT");
+    }
     if (inside) table->self_location = reference.location();
     query::relation made;
     made.kind = inside ? relation_kind::working : relation_kind::common;
@@ -230,7 +248,10 @@ scope_item binding::common_use(std::shared_ptr<common_table> const& table, std::
     node source = add_source(table->name, columns, relation);
     rel(relation).source = source;
     if (!inside) table->uses.push_back(relation);
-    return item_of_source(source, std::string(alias), relation);
+    scope_item item = item_of_source(source, std::string(alias), relation);
+    for (scope_column& added : std::span(item.columns).last(inside ? table->added_columns : 0))
+        added.is_search_column = true;
+    return item;
 }
 
 /// The rows of the subquery of `SET (a, b) = (SELECT …)` for one of its columns. Each column has a subquery of its own, unless that could
