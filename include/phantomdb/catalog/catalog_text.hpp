@@ -7,6 +7,7 @@
 #include <phantomdb/catalog/token_reader.hpp>
 #include <phantomdb/schema/catalog.hpp>
 #include <phantomdb/schema/implied_types.hpp>
+#include <phantomdb/schema/table_parts.hpp>
 
 #include <algorithm>
 #include <charconv>
@@ -18,12 +19,7 @@
 
 namespace phantomdb::sql {
 
-/// Object ids of constraints and defaults, which have no id of their own: made from the table's and the name.
-inline schema::object_id derived_id(schema::object_id table, std::string_view name) {
-    std::uint64_t hash = (0xcbf29ce484222325u ^ table) * 0x100000001b3u;  // or it cancels out with the first letter
-    for (char c : name) hash = (hash ^ static_cast<unsigned char>(c)) * 0x100000001b3u;
-    return static_cast<schema::object_id>(0x40000000u | ((hash ^ (hash >> 32)) & 0x3fffffffu));
-}
+using schema::derived_id;
 
 inline std::string column_list(schema::table_descriptor const& table, std::vector<std::int16_t> const& columns) {
     std::string list;

@@ -3,6 +3,7 @@
 
 #include <phantomdb/catalog/catalog_text.hpp>
 #include <phantomdb/catalog/extension_list.hpp>
+#include <phantomdb/catalog/relation_choice.hpp>
 #include <phantomdb/schema/object_head.hpp>
 
 #include <cstddef>
@@ -52,14 +53,16 @@ void each_comment_place(Descriptor& object, Visit const& visit) {
             visit(address{index.id, schema::pg_class_id}, index.constraint ? index.comment_of_index : index.comment);
         }
         for (auto& trigger : object.triggers) visit(address{trigger.id, table_of_triggers}, trigger.comment);
-        for (auto& policy : object.row_security.policies) visit(address{policy.id, schema::pg_policy_id}, policy.comment);
+        for (auto& policy : object.row_security.policies)
+            visit(address{policy.id, schema::pg_policy_id}, policy.comment);
         for (auto& one : object.statistics) visit(address{one.id, table_of_statistics}, one.comment);
     }
 }
 
 /// Calls `visit(descriptor)` for the database, with its extensions spelled out, and for all in it that takes comments.
 template <class Visit>
-void each_commented_object(schema::catalog const& catalog, schema::object_id database, Visit const& visit) {
+void each_commented_object(schema::catalog const& catalog, schema::object_id database, Visit const& visit,
+                           relation_choice const& relations = {}) {
     if (auto const stored = catalog.database(database)) {
         schema::database_descriptor whole = *stored;
         whole.extensions = extensions_of(catalog, database);
@@ -70,29 +73,33 @@ void each_commented_object(schema::catalog const& catalog, schema::object_id dat
     }
     schema::each_kind([&]<class Descriptor>(std::type_identity<Descriptor>) {
         if constexpr (requires(Descriptor object) { object.schema; }) {
-            for (auto const& entry : catalog.all<Descriptor>()) {
+            relations.each<Descriptor>(catalog, [&](Descriptor const& object) {
                 if constexpr (std::is_same_v<Descriptor, schema::view_descriptor>) {
-                    if (entry.second->fills != 0) continue;  // a part of its table
+                    if (object.fills != 0) return;  // a part of its table
                 }
-                if (schema::database_of(catalog, schema::head_of(*entry.second)) == database) visit(*entry.second);
-            }
+                if (schema::database_of(catalog, schema::head_of(object)) == database) visit(object);
+            });
         }
     });
 }
 
 /// Calls `visit(address, comment)` for the rows of a database's pg_description. O(catalog).
 template <class Visit>
-void each_description(schema::catalog const& catalog, schema::object_id database, Visit const& visit) {
+void each_description(schema::catalog const& catalog, schema::object_id database, Visit const& visit,
+                      relation_choice const& relations = {}) {
     auto const stored = catalog.database(database);
     if (!stored) return;
     std::set<schema::comment_address> taken;  // an object may have come to be where a stray row points
-    each_commented_object(catalog, database, [&](auto const& object) {
-        each_comment_place(object, [&](schema::comment_address const& address, std::string const& comment) {
-            if (comment.empty()) return;
-            if (!stored->stray_comments.empty()) taken.insert(address);
-            visit(address, comment);
-        });
-    });
+    each_commented_object(
+        catalog, database,
+        [&](auto const& object) {
+            each_comment_place(object, [&](schema::comment_address const& address, std::string const& comment) {
+                if (comment.empty()) return;
+                if (!stored->stray_comments.empty()) taken.insert(address);
+                visit(address, comment);
+            });
+        },
+        relations);
     for (schema::stray_comment const& stray : stored->stray_comments) {
         if (!taken.contains(stray.address)) visit(stray.address, stray.text);
     }

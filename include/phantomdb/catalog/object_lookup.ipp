@@ -238,7 +238,7 @@ void append_relation(std::string& out, object_lookup const& scope, schema::objec
     if (auto const table = catalog.table(id)) return write(table->schema_name, table->name);
     if (auto const view = catalog.view(id)) return write(view->schema_name, view->name);
     if (auto const sequence = catalog.sequence(id)) return write(sequence->schema_name, sequence->name);
-    for (auto const& [table_id, table] : catalog.tables()) {
+    for (auto const& [table_id, table] : catalog.tables_with_part(id)) {
         auto const index = std::ranges::find(table->indexes, id, &schema::index_descriptor::id);
         if (index != table->indexes.end()) return write(table->schema_name, index->name);
     }

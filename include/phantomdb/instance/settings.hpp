@@ -159,8 +159,8 @@ public:
         std::string default_isolation;  ///< as SHOW has it
         bool caches_statements = true;  ///< plan_cache_mode is not force_custom_plan
         bool row_security = true;
-        bool as_replica = false;        ///< session_replication_role = replica
-        int client_min_level = 3;       ///< position in debug5 … notice … error, see settings.ipp
+        bool as_replica = false;   ///< session_replication_role = replica
+        int client_min_level = 3;  ///< position in debug5 … notice … error, see settings.ipp
     };
     active_values const& active() const { return active_; }
     active_values& active() { return active_; }

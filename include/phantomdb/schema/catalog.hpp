@@ -19,6 +19,7 @@
 #include <tuple>
 #include <type_traits>
 #include <utility>
+#include <vector>
 
 namespace phantomdb::schema {
 
@@ -106,6 +107,8 @@ public:
     shared<schema_descriptor> schema(object_id id) const { return get<schema_descriptor>(id); }
     shared<database_descriptor> database(object_id id) const { return get<database_descriptor>(id); }
     shared<role_descriptor> role(object_id id) const { return get<role_descriptor>(id); }
+    /// Returns the tables that have a part with this ID (schema/table_parts.hpp), by their own IDs. Mostly there is one.
+    std::vector<std::pair<object_id, shared<table_descriptor>>> tables_with_part(object_id part) const;
     /// Of any kind: the same pointer as long as nobody changes the object.
     void const* object(object_id id) const { return object(id, catalog_kinds()); }
 
@@ -144,6 +147,7 @@ private:
     std::uint64_t version_ = 0;
     decltype(maps_of(catalog_kinds())) objects_;
     paged_map<std::pair<object_id, std::string>, relation_reference, name_order> names_;  ///< by schema and name
+    paged_map<object_id, std::vector<object_id>> part_holders_;
 };
 
 /// The next catalog under construction: a copy with changes. Not thread-safe. Names are not checked here: who edits has
@@ -194,11 +198,8 @@ private:
         return std::get<catalog::by_id<Descriptor>>(made_->objects_);
     }
     void name(object_id schema, std::string const& text, relation_reference what);
-    void take_names(table_descriptor const& table) {
-        name(table.schema, table.name, {relation_type::table, table.id, 0});
-        for (auto const& index : table.indexes)
-            name(table.schema, index.name, {relation_type::index, index.id, table.id});
-    }
+    void take_names(table_descriptor const& table);
+    void set_part_holder(object_id part, object_id table, bool holds);
     void take_names(view_descriptor const& view) {
         if (view.fills == 0) name(view.schema, view.name, {relation_type::view, view.id, 0});
     }

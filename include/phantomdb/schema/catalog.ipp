@@ -2,8 +2,17 @@
 #pragma once
 
 #include <phantomdb/schema/catalog.hpp>
+#include <phantomdb/schema/table_parts.hpp>
 
 namespace phantomdb::schema {
+
+std::vector<std::pair<object_id, catalog::shared<table_descriptor>>> catalog::tables_with_part(object_id part) const {
+    std::vector<std::pair<object_id, shared<table_descriptor>>> holders;
+    if (auto const found = part_holders_.find(part); found != part_holders_.end()) {
+        for (object_id const id : found->second) holders.emplace_back(id, table(id));
+    }
+    return holders;
+}
 
 catalog_edit::catalog_edit(catalog const& from) : made_(std::make_shared<catalog>(from)) {}
 
@@ -33,6 +42,22 @@ void catalog_edit::name(object_id schema, std::string const& text, relation_refe
     made_->names_.insert_or_assign(std::pair{schema, text}, what);
 }
 
+void catalog_edit::take_names(table_descriptor const& table) {
+    name(table.schema, table.name, {relation_type::table, table.id, 0});
+    for (auto const& index : table.indexes) name(table.schema, index.name, {relation_type::index, index.id, table.id});
+    each_part_id(table, [&](object_id part) { set_part_holder(part, table.id, true); });
+}
+
+void catalog_edit::set_part_holder(object_id part, object_id table, bool holds) {
+    std::vector<object_id> holders;
+    if (auto const found = made_->part_holders_.find(part); found != made_->part_holders_.end())
+        holders = found->second;
+    std::erase(holders, table);
+    if (holds) holders.insert(std::ranges::lower_bound(holders, table), table);
+    if (holders.empty()) made_->part_holders_.erase(part);
+    else made_->part_holders_.insert_or_assign(part, std::move(holders));
+}
+
 void catalog_edit::rename_definition(table_descriptor const& table) {
     auto const follow = [&](object_id id) {
         auto const view = made_->view(id);
@@ -59,6 +84,7 @@ void catalog_edit::forget_names(object_id id) {
     if (auto table = made_->table(id)) {
         forget_name(table->schema, table->name, id);
         for (auto const& index : table->indexes) forget_name(table->schema, index.name, index.id);
+        each_part_id(*table, [&](object_id part) { set_part_holder(part, id, false); });
     } else if (auto view = made_->view(id)) {
         forget_name(view->schema, view->name, id);
     } else if (auto sequence = made_->sequence(id)) {

@@ -23,9 +23,9 @@ struct statistics_reference {
     statistics_descriptor const* operator->() const { return &table->statistics[place]; }
 };
 
-template <class Predicate>
-statistics_reference find_statistics_if(catalog const& in, Predicate const& is_meant) {
-    for (auto const& [id, table] : in.tables()) {
+template <class Tables, class Predicate>
+statistics_reference find_statistics_if(Tables const& tables, Predicate const& is_meant) {
+    for (auto const& [id, table] : tables) {
         for (std::size_t place = 0; place < table->statistics.size(); ++place) {
             if (is_meant(table->statistics[place])) return {table, place};
         }
@@ -34,12 +34,13 @@ statistics_reference find_statistics_if(catalog const& in, Predicate const& is_m
 }
 
 inline statistics_reference find_statistics(catalog const& in, object_id id) {
-    return find_statistics_if(in, [&](statistics_descriptor const& object) { return object.id == id; });
+    return find_statistics_if(in.tables_with_part(id),
+                              [&](statistics_descriptor const& object) { return object.id == id; });
 }
 
 inline statistics_reference find_statistics(catalog const& in, object_id home, std::string_view name) {
     return find_statistics_if(
-        in, [&](statistics_descriptor const& object) { return object.schema == home && object.name == name; });
+        in.tables(), [&](statistics_descriptor const& object) { return object.schema == home && object.name == name; });
 }
 
 }  // namespace phantomdb::schema

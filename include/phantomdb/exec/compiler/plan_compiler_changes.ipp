@@ -151,9 +151,9 @@ compiled plan_compiler::changing(node number) {
         }
         case operator_kind::erase: {
             std::size_t offset = target_offset();
-            return {erase_type(
-                        erase_rows{std::move(child.run), layout_of_table(), offset, recheck_of(r, child.layout), r.all, guards_after(0)},
-                        number),
+            return {erase_type(erase_rows{std::move(child.run), layout_of_table(), offset, recheck_of(r, child.layout),
+                                          r.all, guards_after(0)},
+                               number),
                     changed_layout()};
         }
         default: {

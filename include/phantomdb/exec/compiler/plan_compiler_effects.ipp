@@ -50,7 +50,8 @@ std::size_t plan_compiler::move_side_effects_last(std::vector<node>& conjuncts) 
             return query::is_secured_scan(r) && std::ranges::count(plan::conjuncts_of(q_, r.checks), c) != 0;
         });
     };
-    for (node const c : conjuncts) (plan::expression_has_side_effects(q_, c) && !is_policy(c) ? others : plain).push_back(c);
+    for (node const c : conjuncts)
+        (plan::expression_has_side_effects(q_, c) && !is_policy(c) ? others : plain).push_back(c);
     std::ranges::copy(others, std::ranges::copy(plain, conjuncts.begin()).out);
     return plain.size();
 }

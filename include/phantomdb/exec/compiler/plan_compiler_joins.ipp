@@ -7,6 +7,7 @@
 #include <phantomdb/exec/vector/listed_scan.hpp>
 #include <phantomdb/exec/vector/operators/apply_join.hpp>
 #include <phantomdb/exec/vector/operators/domain_join.hpp>
+#include <phantomdb/exec/vector/operators/system_lookup.hpp>
 #include <phantomdb/exec/vector/plan_compiler.hpp>
 #include <phantomdb/exec/vector/probe_keys.hpp>
 #include <phantomdb/exec/vector/read_ahead.hpp>
@@ -224,7 +225,6 @@ compiled plan_compiler::joined(node number) {
 compiled plan_compiler::looked_up(node number, compiled left) {
     plan::plan_node const &p = plan_.nodes[number], &inner = plan_.nodes[p.right];
     query::relation const& table = q_.relations[inner.relation];
-    require_compilable(!tables_[table.table].produce, "a system table is looked up by key");
     output_layout both = left.layout, right = scanned_columns(inner);
     std::vector<std::size_t> left_columns = keep_read_columns(both), ordinals;
     keep_read_columns(right);
@@ -232,16 +232,24 @@ compiled plan_compiler::looked_up(node number, compiled left) {
     for (auto const& c : right.columns) ordinals.push_back(static_cast<std::size_t>(c.second));
     std::vector<node> conjuncts(plan_.list(inner.filter).begin(), plan_.list(inner.filter).end());
     for (node c : plan_.list(p.filter)) conjuncts.push_back(c);
+    auto const join_with = [&]<class Lookup>(Lookup rows) -> compiled {
+        chunk_flow::joiners pairs{
+            {p.join, false, std::move(left_columns), both.types, condition(conjuncts, both), pairs_one_by_one(p)}};
+        using operation = lookup_join<any_operator, Lookup, chunk_flow::joiners>;
+        return {detail::erased<operation>(number, std::move(left.run), std::move(rows), std::move(pairs)),
+                detail::passes_left_units(p) ? left.layout : both};
+    };
+    if (tables_[table.table].produce) {
+        system_lookup rows = lookup_of_system_table(inner, left.layout, right);
+        rows.counted_node = p.right;
+        return join_with(std::move(rows));
+    }
     detail::chunk_lookup lookup{reader_of(inner), bounds_of(inner, left.layout), std::move(ordinals), p.right};
     if (inner.any_of != none) {
         auto const [list, column] = plan::listed_values(q_, inner.any_of, table.source);
         lookup.listed.emplace(row_of(list.values, left.layout), list.in_array, column);
     }
-    chunk_flow::joiners pairs{
-        {p.join, false, std::move(left_columns), both.types, condition(conjuncts, both), pairs_one_by_one(p)}};
-    using operation = lookup_join<any_operator, detail::chunk_lookup, chunk_flow::joiners>;
-    return {detail::erased<operation>(number, std::move(left.run), std::move(lookup), std::move(pairs)),
-            detail::passes_left_units(p) ? left.layout : both};
+    return join_with(std::move(lookup));
 }
 
 compiled plan_compiler::paired(node number, compiled left, compiled right) {

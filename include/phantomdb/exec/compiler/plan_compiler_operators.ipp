@@ -15,6 +15,7 @@
 #include <phantomdb/exec/vector/operators/presorted.hpp>
 #include <phantomdb/exec/vector/operators/set_operation.hpp>
 #include <phantomdb/exec/vector/operators/sources.hpp>
+#include <phantomdb/exec/vector/operators/system_lookup.hpp>
 #include <phantomdb/exec/vector/plan_compiler.hpp>
 #include <phantomdb/exec/vector/scan_filter.hpp>
 #include <phantomdb/plan/expression_facts.hpp>
@@ -100,6 +101,19 @@ dynamic_bounds plan_compiler::bounds_of(plan::plan_node const& p, output_layout 
     return made;
 }
 
+system_lookup plan_compiler::lookup_of_system_table(plan::plan_node const& p, output_layout const& in,
+                                                    output_layout const& out) {
+    query::relation const& r = q_.relations[p.relation];
+    table_binding const& table = tables_[r.table];
+    std::size_t const key = table.key_columns[p.index];
+    type_id const type = table.layout->table->columns[key].type.id;
+    std::vector<std::size_t> ordinals;
+    for (auto const& c : out.columns) ordinals.push_back(static_cast<std::size_t>(c.second));
+    if (p.any_of == none) return {&table, key, value_list(row_of(plan_.list(p.equal), in), false, type), ordinals};
+    auto const [list, column] = plan::listed_values(q_, p.any_of, r.source);
+    return {&table, key, value_list(row_of(list.values, in), list.in_array, column), ordinals};
+}
+
 /// Conditions without side effects keep their chunks, and come first.
 compiled plan_compiler::filtered(compiled child, slice conjuncts, node number) {
     if (conjuncts.count == 0) return child;
@@ -131,7 +145,7 @@ compiled plan_compiler::scan(node number) {
     output_layout layout = scanned_columns(p);
     auto const& binding = tables_[static_cast<std::size_t>(r.table)];
     compiled made{{}, layout};
-    if (binding.produce) {
+    if (binding.produce && p.index == none) {
         std::vector<std::size_t> ordinals;
         for (auto const& c : layout.columns) ordinals.push_back(static_cast<std::size_t>(c.second));
         std::vector<sql_type> all;
@@ -139,14 +153,18 @@ compiled plan_compiler::scan(node number) {
         made.run = detail::erased<produced_rows>(number, &binding, std::move(ordinals), layout.types, std::move(all));
     } else {
         using operation = table_scan<table_reader, dynamic_bounds, stored_chunks>;
-        dynamic_bounds bounds = bounds_of(p, {});
-        bool const bounded = p.any_of != none || bounds.equal.size() != 0 || bounds.lower || bounds.upper;
+        dynamic_bounds bounds = binding.produce ? dynamic_bounds() : bounds_of(p, {});
+        bool const bounded =
+            binding.produce || p.any_of != none || bounds.equal.size() != 0 || bounds.lower || bounds.upper;
         for (node c : plan_.list(p.filter)) {
             bool const is_guard =
                 plan::uses(q_, c).within({}) && !plan::is_volatile(q_, c) && !plan::has_subquery(q_, c);
             if (bounded && is_guard) bounds.guards.push_back(row_of(std::span<node const>(&c, 1), {}));
         }
-        if (inside_ != nullptr && is_cut(number)) {
+        if (binding.produce) {
+            made.run = detail::erased<keyed_system_scan>(number, lookup_of_system_table(p, {}, layout),
+                                                         std::move(bounds), layout.types);
+        } else if (inside_ != nullptr && is_cut(number)) {
             made = scan_of_piece(number, std::move(bounds));
         } else if (p.any_of == none) {
             std::unique_ptr<operation> one(new operation{reader_of(p), std::move(bounds), chunks_of(layout, r.source)});

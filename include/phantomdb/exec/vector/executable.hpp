@@ -18,11 +18,20 @@ namespace phantomdb::exec {
 /// turns literals into parameters leaves those alone.)
 inline constexpr int longest_list_not_hashed = 8;
 
+/// A value of a column by which a system table is read.
+struct system_key {
+    std::size_t column = 0;
+    datum value;
+};
+
+/// Appends the rows that have the key, or without a key all rows, with every column of the descriptor.
+using row_producer = std::function<void(tuple_store&, system_key const*)>;
+
 /// Where the rows of one of a statement's tables come from.
 struct table_binding {
     std::shared_ptr<schema::table_layout const> layout;
-    /// System tables: fills a store with all rows (every column of the descriptor). Empty for stored tables.
-    std::function<void(dynamic_context&, tuple_store&)> produce;
+    row_producer produce;                    ///< Only system tables have one.
+    std::vector<std::size_t> key_columns{};  ///< A system table has one for each index that the planner sees.
 };
 
 /// Returns the transaction of a cursor. A transaction that a program lends to its session may move between two fetches.

@@ -19,6 +19,8 @@
 
 namespace phantomdb::exec {
 
+struct system_lookup;
+
 using query::node;
 using query::none;
 using query::slice;
@@ -190,6 +192,7 @@ private:
     output_layout table_columns(node source) const;
     output_layout scanned_columns(plan::plan_node const& p) const;
     chunk_flow::order_reader presorted_keys(plan::plan_node const& p, output_layout const& in);
+    system_lookup lookup_of_system_table(plan::plan_node const& p, output_layout const& in, output_layout const& out);
     dynamic_bounds bounds_of(plan::plan_node const& p, output_layout const& in);
     table_reader reader_of(plan::plan_node const& p) const;
     stored_chunks chunks_of(output_layout const& layout, node source) const;

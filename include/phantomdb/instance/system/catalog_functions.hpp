@@ -175,7 +175,7 @@ private:
     }
 
     nullable_datum index_text(std::int64_t column) {
-        for (auto const& [id, table] : catalog_.tables()) {
+        for (auto const& [id, table] : catalog_.tables_with_part(oid(0))) {
             for (auto const& index : table->indexes) {
                 if (index.id != oid(0)) continue;
                 index_writer const writer(catalog_, *table, index, visibility());
@@ -192,7 +192,7 @@ private:
                 if (derived_id(id, check.name) == oid(0)) return made(check_definition(catalog_, check, visibility()));
             }
         }
-        for (auto const& [id, table] : catalog_.tables()) {
+        for (auto const& [id, table] : catalog_.tables_with_part(oid(0))) {
             for (auto const& index : table->indexes) {
                 if (index.constraint && derived_id(id, index.name) == oid(0))
                     return made(index_writer(catalog_, *table, index, visibility()).constraint());
@@ -218,7 +218,7 @@ private:
         if (auto view = catalog_.view(oid(0))) return is_visible(view->schema, view->name);
         if (auto sequence = catalog_.sequence(oid(0))) return is_visible(sequence->schema, sequence->name);
         if (auto type = catalog_.type(oid(0) - 2); type && type->attributes) return boolean(visibility()(type->schema));
-        for (auto const& [id, table] : catalog_.tables()) {
+        for (auto const& [id, table] : catalog_.tables_with_part(oid(0))) {
             for (auto const& index : table->indexes) {
                 if (index.id == oid(0)) return is_visible(table->schema, index.name);
             }
@@ -275,16 +275,18 @@ private:
         if (auto type = catalog_.type(id)) return shown(type->comment);
         if (auto entry = catalog_.get<schema::operator_descriptor>(id)) return shown(entry->comment);
         if (auto statistics = schema::find_statistics(catalog_, id)) return shown(statistics->comment);
-        for (auto const& [table_id, table] : catalog_.tables()) {
+        for (auto const& [table_id, table] : catalog_.tables_with_part(id)) {
             for (auto const& index : table->indexes) {
                 if ((index.constraint ? derived_id(table_id, index.name) : index.id) == id) return shown(index.comment);
             }
         }
         nullable_datum found = shown(built_in_text_search_comment(id));
-        each_description(catalog_, names().database,
-                         [&](schema::comment_address const& address, std::string const& comment) {
-                             if (address.object == id && address.column == 0) found = made(comment);
-                         });
+        each_description(
+            catalog_, names().database,
+            [&](schema::comment_address const& address, std::string const& comment) {
+                if (address.object == id && address.column == 0) found = made(comment);
+            },
+            relation_choice(catalog_, id));
         return found;
     }
     nullable_datum column_comment() {

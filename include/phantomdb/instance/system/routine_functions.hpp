@@ -54,7 +54,7 @@ private:
     }
 
     std::optional<nullable_datum> of_constraint() {
-        for (auto const& [id, table] : catalog_.tables()) {
+        for (auto const& [id, table] : catalog_.tables_with_part(oid(0))) {
             for (schema::trigger_descriptor const& trigger : table->triggers) {
                 if (trigger.constraint && trigger.id == oid(0))
                     return made(std::string("TRIGGER") + (trigger.deferrable ? " DEFERRABLE" : "") +
@@ -65,7 +65,7 @@ private:
     }
 
     std::optional<nullable_datum> of_trigger(function_id which) {
-        for (auto const& [id, table] : catalog_.tables()) {
+        for (auto const& [id, table] : catalog_.tables_with_part(oid(0))) {
             for (schema::trigger_descriptor const& trigger : table->triggers) {
                 if (trigger.id != oid(0)) continue;
                 if (which == function_id::obj_description) return unless_empty(trigger.comment);

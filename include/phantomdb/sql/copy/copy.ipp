@@ -590,7 +590,8 @@ std::string run_copy_in(session_core& session, prepared_statement const& prepare
     use.inserted = ordinals;
     require_use(session.catalog(), session.role, use);
     if (obeys_policies(session.catalog(), session.role, *table)) {
-        if (!session.settings.active().row_security) throw affected_by_policies(session.catalog(), session.role, *table);
+        if (!session.settings.active().row_security)
+            throw affected_by_policies(session.catalog(), session.role, *table);
         throw error(errc::feature_not_supported, "COPY FROM not supported with row-level security")
             .with_hint("Use INSERT statements instead.");
     }

@@ -32,7 +32,8 @@ std::optional<std::string> table_alteration::change_type(schema::table_descripto
     if (auto const views = views_using(static_cast<std::int16_t>(ordinal)); !views.empty()) {
         if (policy_of_view(session_.edit().now(), *session_.edit().now().view(views.front())) != nullptr) {
             throw error(errc::feature_not_supported, "cannot alter type of a column used in a policy definition")
-                .with_detail(dropping(session_).description({object_kind::view, views.front(), {}}) + " depends on column \"" + name + "\"");
+                .with_detail(dropping(session_).description({object_kind::view, views.front(), {}}) +
+                             " depends on column \"" + name + "\"");
         }
         throw error(errc::feature_not_supported, "cannot alter type of a column used by a view or rule")
             .with_detail("rule _RETURN on view " + session_.edit().now().view(views.front())->name +

@@ -151,8 +151,8 @@ void table_alteration::drop_views_using(std::int16_t ordinal, std::string const&
     if (!cascade) {
         std::string detail;
         for (schema::object_id id : broken) {
-            detail +=
-                (detail.empty() ? "" : "\n") + (dropping(session_).description({object_kind::view, id, {}}) + " depends on " + what);
+            detail += (detail.empty() ? "" : "\n") +
+                      (dropping(session_).description({object_kind::view, id, {}}) + " depends on " + what);
         }
         throw error(errc::dependent_objects_still_exist, "cannot drop " + what + " because other objects depend on it")
             .with_detail(detail)

@@ -42,7 +42,7 @@ expression_row row_of_check(schema::catalog const& catalog, schema::object_id co
     auto const has_it = [&](schema::object_id owner, std::vector<schema::check_descriptor> const& checks) {
         return std::ranges::any_of(checks, [&](auto const& one) { return derived_id(owner, one.name) == constraint; });
     };
-    for (auto const& [id, table] : catalog.tables()) {
+    for (auto const& [id, table] : catalog.tables_with_part(constraint)) {
         if (has_it(id, table->checks)) return {table.get(), nullptr};
     }
     for (auto const& [id, type] : catalog.types()) {
@@ -52,7 +52,7 @@ expression_row row_of_check(schema::catalog const& catalog, schema::object_id co
 }
 
 expression_row row_of_index(schema::catalog const& catalog, schema::object_id index) {
-    for (auto const& [id, table] : catalog.tables()) {
+    for (auto const& [id, table] : catalog.tables_with_part(index)) {
         if (std::ranges::count(table->indexes, index, &schema::index_descriptor::id) > 0) return {table.get(), nullptr};
     }
     return {};
@@ -103,7 +103,7 @@ std::string shown_exclusion(session_context const& session, schema::object_id co
                             bool pretty) {
     name_space const names = session.names();
     auto const is_visible = [&](schema::object_id home) { return std::ranges::count(names.search_path, home) > 0; };
-    for (auto const& [id, table] : session.catalog().tables()) {
+    for (auto const& [id, table] : session.catalog().tables_with_part(constraint)) {
         for (schema::index_descriptor const& index : table->indexes) {
             if (!index.is_exclusion() || derived_id(id, index.name) != constraint) continue;
             schema::index_descriptor shown = index;

@@ -78,7 +78,8 @@ private:
         if (object.kind == guarded_kind::view) look_at_columns(*now.view(object.id));
         if (object.kind != guarded_kind::table) return;
         for (schema::policy_descriptor const& policy : now.table(object.id)->row_security.policies) {
-            if (std::ranges::count(policy.roles, role_) != 0) add(database, policy.id, "target of policy " + policy.name + " on " + shown);
+            if (std::ranges::count(policy.roles, role_) != 0)
+                add(database, policy.id, "target of policy " + policy.name + " on " + shown);
         }
     }
 

@@ -98,16 +98,19 @@ schema::object_id add_policy_condition(session_context& session, schema::table_d
 /// Applies the clauses that CREATE POLICY and ALTER POLICY share.
 void set_policy_clauses(session_context& session, schema::table_descriptor const& table, policy_descriptor& policy,
                         ast node, std::string_view text) {
-    if (node.has("with_check") && (policy.command == policy_command::select || policy.command == policy_command::erase)) {
-        throw error(errc::syntax_error, node.is("CreatePolicyStmt") ? "WITH CHECK cannot be applied to SELECT or DELETE"
-                                                                    : "only USING expression allowed for SELECT, DELETE");
+    if (node.has("with_check") &&
+        (policy.command == policy_command::select || policy.command == policy_command::erase)) {
+        throw error(errc::syntax_error, node.is("CreatePolicyStmt")
+                                            ? "WITH CHECK cannot be applied to SELECT or DELETE"
+                                            : "only USING expression allowed for SELECT, DELETE");
     }
     if (node.has("qual") && policy.command == policy_command::insert)
         throw error(errc::syntax_error, "only WITH CHECK expression allowed for INSERT");
     if (node.has("roles")) policy.roles = policy_roles(session, node.list("roles"));
     // The conditions are the only parentheses of the statement.
     std::size_t position = place_of(node["table"]);
-    for (auto const& [field, view] : {std::pair{"qual", &policy.using_view}, std::pair{"with_check", &policy.check_view}}) {
+    for (auto const& [field, view] :
+         {std::pair{"qual", &policy.using_view}, std::pair{"with_check", &policy.check_view}}) {
         if (!node.has(field)) continue;
         std::string_view const condition = parenthesized(text, position);
         position = after_word(text, position, "with");

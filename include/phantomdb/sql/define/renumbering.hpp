@@ -150,7 +150,8 @@ private:
     void change(schema::policy_descriptor& policy) const { apply(policy.id, policy.using_view, policy.check_view); }
     void change(schema::table_descriptor& table) const {
         apply(table.id, table.schema, table.columns, table.indexes, table.checks, table.foreign_keys,
-              table.referenced_by, table.statistics, table.triggers, table.filled_by, table.parents, table.children, table.row_security.policies);
+              table.referenced_by, table.statistics, table.triggers, table.filled_by, table.parents, table.children,
+              table.row_security.policies);
     }
 
     void change(schema::view_descriptor& view) const {

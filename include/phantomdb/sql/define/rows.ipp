@@ -153,14 +153,14 @@ void verify_keys_over(session_context& session, schema::table_descriptor const& 
 void verify_not_null(session_context& session, schema::table_descriptor const& table, std::size_t column) {
     require_newest_rows(session, table.id);
     session.core().query_all_rows("SELECT 1 FROM ONLY " + written(table) + " WHERE num_nulls(" +
-                             quote_name(table.columns[column].name) + ") = 1 LIMIT 1",
-                         [&](std::span<nullable_datum const>) {
-                             throw error(errc::not_null_violation, "column \"" + table.columns[column].name +
-                                                                       "\" of relation \"" + table.name +
-                                                                       "\" contains null values")
-                                 .on_table(table.schema_name, table.name)
-                                 .on_column(table.columns[column].name);
-                         });
+                                      quote_name(table.columns[column].name) + ") = 1 LIMIT 1",
+                                  [&](std::span<nullable_datum const>) {
+                                      throw error(errc::not_null_violation, "column \"" + table.columns[column].name +
+                                                                                "\" of relation \"" + table.name +
+                                                                                "\" contains null values")
+                                          .on_table(table.schema_name, table.name)
+                                          .on_column(table.columns[column].name);
+                                  });
 }
 
 void erase_all(session_context& session, schema::object_id id) {

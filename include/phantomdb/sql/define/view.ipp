@@ -145,7 +145,8 @@ std::string create_view(session_context& session, prepared_statement const& prep
     if (std::string_view const option = node.text("withCheckOption"); option != "NO_CHECK_OPTION") {
         if (view.checks_rows != schema::check_option::none)
             throw error(errc::invalid_parameter_value, "parameter \"check_option\" specified more than once");
-        view.checks_rows = option == "LOCAL_CHECK_OPTION" ? schema::check_option::local : schema::check_option::cascaded;
+        view.checks_rows =
+            option == "LOCAL_CHECK_OPTION" ? schema::check_option::local : schema::check_option::cascaded;
         end = end_before_check_option(text.substr(0, end), prepared.parsed->begin);
     }
     auto found = edit.now().find_relation(place.id, name.name);

@@ -15,6 +15,7 @@
 #include <phantomdb/sql/index/planning.hpp>
 #include <phantomdb/sql/session/compiled_query.hpp>
 #include <phantomdb/sql/session/core.hpp>
+#include <phantomdb/sql/system/keys.hpp>
 #include <phantomdb/sql/system/tables.hpp>
 
 #include <algorithm>
@@ -178,6 +179,7 @@ void add_plan(session_core& session, compiled_query& query, parameter_values par
         if (table->id < schema::first_user_id) binding.produce = producer_of(session, *table);
         else query.facts.back().values = &estimators.emplace_back(planning, *binding.layout);
         if (!binding.produce) query.facts.back().distance = distance_of(table->id, view);
+        else binding.key_columns = add_system_keys(*table, query.facts.back());
         query.tables.push_back(std::move(binding));
     }
     mark_reservations(session.catalog(), query);

@@ -408,7 +408,7 @@ void session_core::query(std::string const& text, row_visitor const& row) {
 }
 
 void session_core::query_all_rows(std::string const& text, row_visitor const& row, std::vector<sql_type> assigned_to,
-                         bool is_definition) {
+                                  bool is_definition) {
     prepared_statement own;
     own.reads_all_rows = true;
     own.is_definition = is_definition;

@@ -13,7 +13,8 @@ namespace phantomdb::sql::monitor {
 void scan_evidence::offer(statement_key const& key, compiled_query const& query,
                           std::span<exec::operator_counters const> counters, parameter_values parameters) noexcept try {
     constexpr std::size_t least_rows = 10'000, most_queries = 200, most_expressions = 2000, most_text_bytes = 64 << 10;
-    if (std::ranges::any_of(query.bound.query.relations, query::is_secured_scan)) return;  // The advice would count hidden rows.
+    if (std::ranges::any_of(query.bound.query.relations, query::is_secured_scan))
+        return;  // The advice would count hidden rows.
     std::vector<scanning_query::scan> scans;
     for (std::size_t i = 0; i < counters.size(); ++i) {
         std::uint64_t const read = std::max(counters[i].unfiltered, counters[i].rows);

@@ -12,7 +12,6 @@
 #include <optional>
 #include <string>
 #include <string_view>
-#include <unordered_map>
 #include <vector>
 
 namespace phantomdb::sql {
@@ -36,20 +35,10 @@ public:
     std::optional<shown_columns> columns_shown_in(error_subject subject, std::uint32_t id) const override;
 
 private:
-    struct index_place {
-        schema::object_id schema = 0;
-        std::string schema_name, name;
-    };
-
-    index_place const* find_index(schema::catalog const& catalog, schema::object_id id) const;
-
     session_core& session_;
     mutable schema::record_type_cache records_;
     mutable std::shared_ptr<schema::type_descriptor const> asked_type_;  ///< what `find_enum` gave last
     mutable std::shared_ptr<schema::catalog const> asked_catalog_;  ///< It keeps the result of `find_catalog` alive.
-    // Indexes by id, of the catalog that was asked last: the catalog itself finds them by name alone.
-    mutable std::uint64_t indexed_version_ = 0;
-    mutable std::unordered_map<schema::object_id, index_place> indexes_;
 };
 
 /// Finds objects in `names` for a session, which must outlive the result.

@@ -38,21 +38,6 @@ std::uint32_t catalog_names::find(type_id type, std::string_view written) const 
     return lookup_of(session_, session_.names_in(*newest)).find(type, written);
 }
 
-catalog_names::index_place const* catalog_names::find_index(schema::catalog const& catalog,
-                                                            schema::object_id id) const {
-    if (indexed_version_ != catalog.version()) {
-        indexes_.clear();
-        for (auto const& [table_id, table] : catalog.tables()) {
-            for (auto const& index : table->indexes) {
-                indexes_[index.id] = {table->schema, table->schema_name, index.name};
-            }
-        }
-        indexed_version_ = catalog.version();
-    }
-    auto const found = indexes_.find(id);
-    return found == indexes_.end() ? nullptr : &found->second;
-}
-
 enum_type const* catalog_names::find_enum(std::uint32_t id) const {
     if (session_.transaction()) asked_type_ = session_.names().catalog->type(id);
     else asked_type_ = session_.shared.catalog.current()->type(id);
@@ -88,10 +73,7 @@ void catalog_names::require_domain(std::uint32_t id, nullable_datum const& cell)
 }
 
 void catalog_names::append(std::string& out, type_id type, std::uint32_t id) const {
-    object_lookup const lookup = lookup_of(session_, session_.names());
-    auto const* const index = type == type_id::regclass ? find_index(*lookup.names.catalog, id) : nullptr;
-    if (index) out += lookup.relation_name(id, index->schema_name, index->name);
-    else lookup.append(out, type, id);
+    lookup_of(session_, session_.names()).append(out, type, id);
 }
 
 }  // namespace phantomdb::sql

@@ -31,7 +31,7 @@ public:
     bool infer_parameters = false;
     variable_names* variables = nullptr;  ///< bind_context::variables
     bool is_cursor = false;               ///< the query of a DECLARE: its first rows matter most
-    bool reads_all_rows = false;  ///< DDL checks or rewrites a table with it, so policies do not apply.
+    bool reads_all_rows = false;          ///< DDL checks or rewrites a table with it, so policies do not apply.
     bool is_definition = false;         ///< stored text: its names were found once, and need no USAGE on their schemas
     std::vector<sql_type> assigned_to;  ///< bind_context::assigned_to
     /// What was prepared gives these columns for good: clients read rows by what they were told once.

@@ -3,8 +3,10 @@
 
 #include <phantomdb/catalog/catalog_text.hpp>
 #include <phantomdb/catalog/function_ids.hpp>
+#include <phantomdb/catalog/relation_choice.hpp>
 #include <phantomdb/catalog/system_table_list.hpp>
 #include <phantomdb/exec/vector/chunk.hpp>
+#include <phantomdb/exec/vector/executable.hpp>
 #include <phantomdb/query/function.hpp>
 #include <phantomdb/schema/catalog.hpp>
 #include <phantomdb/sql/bind/types.hpp>
@@ -22,8 +24,13 @@ namespace phantomdb::sql {
 /// Collects the rows of one system table for one session.
 class system_rows {
 public:
-    system_rows(session_context& of, exec::tuple_store& into)
-        : session(of), catalog(of.catalog()), into_(into), names_(of.names()) {}
+    /// With a key it keeps only the rows that have it, and visits only the relations that can make such rows.
+    system_rows(session_context& of, exec::tuple_store& into, exec::system_key const* key = nullptr)
+        : session(of), catalog(of.catalog()), into_(into), names_(of.names()), key_(key) {
+        if (key == nullptr) return;
+        relations_ = is_keyed_by_id() ? relation_choice(catalog, static_cast<schema::object_id>(key->value.i))
+                                      : relation_choice(catalog, key->value.t);
+    }
 
     session_context& session;
     schema::catalog const& catalog;
@@ -35,7 +42,14 @@ public:
         (row_.push_back(cell(values)), ...);
         PHANTOMDB_ASSERT(row_.size() <= into_.types().size());
         row_.resize(into_.types().size());  // for the columns of catalog/catalog_views.hpp
-        into_.push(row_);
+        if (key_ == nullptr || is_key(row_[key_->column])) into_.push(row_);
+    }
+
+    relation_choice const& relations() const { return relations_; }
+    /// Returns false if the key of `pg_type` rules out a type and its array.
+    bool may_want_type(schema::object_id id, schema::object_id array, std::string_view name) const {
+        if (key_ == nullptr) return true;
+        return is_keyed_by_id() ? key_->value.i == id || key_->value.i == array : key_->value.t.ends_with(name);
     }
 
     bool is_visible(schema::object_id schema) const {
@@ -77,24 +91,29 @@ public:
 
     template <class Visit>
     void each_table(Visit const& visit) const {
-        for (auto const& [id, table] : catalog.tables()) {
-            if (is_here(table->schema)) visit(*table);
-        }
+        relations_.each<schema::table_descriptor>(catalog, [&](schema::table_descriptor const& table) {
+            if (is_here(table.schema)) visit(table);
+        });
     }
     template <class Visit>
     void each_view(Visit const& visit) const {
-        for (auto const& [id, view] : catalog.views()) {
-            if (is_here(view->schema) && view->fills == 0) visit(*view);
-        }
+        relations_.each<schema::view_descriptor>(catalog, [&](schema::view_descriptor const& view) {
+            if (is_here(view.schema) && view.fills == 0) visit(view);
+        });
     }
     template <class Visit>
     void each_sequence(Visit const& visit) const {
-        for (auto const& [id, sequence] : catalog.sequences()) {
-            if (is_here(sequence->schema)) visit(*sequence);
-        }
+        relations_.each<schema::sequence_descriptor>(catalog, [&](schema::sequence_descriptor const& sequence) {
+            if (is_here(sequence.schema)) visit(sequence);
+        });
     }
 
 private:
+    bool is_keyed_by_id() const { return into_.types()[key_->column].id == type_id::oid; }
+    bool is_key(nullable_datum const& found) const {
+        return !found.null && (is_keyed_by_id() ? found.value.i == key_->value.i : found.value.t == key_->value.t);
+    }
+
     static nullable_datum cell(std::nullptr_t) { return {}; }
     static nullable_datum cell(bool value) { return datum{static_cast<std::int64_t>(value)}; }
     static nullable_datum cell(double value) { return datum{value}; }
@@ -113,6 +132,8 @@ private:
 
     exec::tuple_store& into_;
     name_space names_;
+    exec::system_key const* key_;
+    relation_choice relations_;
     std::vector<nullable_datum> row_;
 };
 

@@ -60,12 +60,12 @@ void fill_built_in_casts(system_rows& rows) {
 
 /// pg_depend has the same, but binds every view.
 void fill_identity_columns(system_rows& rows) {
-    rows.each_sequence([&](schema::sequence_descriptor const& sequence) {
-        auto const table = rows.catalog.table(sequence.owner_table);
-        if (!table) return;
-        auto const& column = table->columns[static_cast<std::size_t>(sequence.owner_column)];
-        if (column.generated != schema::generation::none && column.sequence == sequence.id)
-            rows.add(table->id, sequence.owner_column + 1, sequence.id);
+    rows.each_table([&](schema::table_descriptor const& table) {
+        for (std::size_t i = 0; i < table.columns.size(); ++i) {
+            auto const& column = table.columns[i];
+            if (column.generated != schema::generation::none && column.sequence != 0)
+                rows.add(table.id, i + 1, column.sequence);
+        }
     });
 }
 

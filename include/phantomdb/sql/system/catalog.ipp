@@ -49,11 +49,13 @@ std::optional<std::string> options_of_relation(schema::catalog const& catalog, s
         return options.take();
     }
     auto const view = catalog.view(id);
-    if (!view || !(view->security_invoker || view->security_barrier || view->checks_rows != schema::check_option::none)) return std::nullopt;
+    if (!view || !(view->security_invoker || view->security_barrier || view->checks_rows != schema::check_option::none))
+        return std::nullopt;
     if (view->security_barrier) options.add(datum{std::string_view("security_barrier=true")});
     if (view->security_invoker) options.add(datum{std::string_view("security_invoker=true")});
     if (view->checks_rows == schema::check_option::local) options.add(datum{std::string_view("check_option=local")});
-    if (view->checks_rows == schema::check_option::cascaded) options.add(datum{std::string_view("check_option=cascaded")});
+    if (view->checks_rows == schema::check_option::cascaded)
+        options.add(datum{std::string_view("check_option=cascaded")});
     return options.take();
 }
 
@@ -83,7 +85,8 @@ void fill_class(system_rows& rows) {
         auto const table = rows.catalog.table(id);
         rows.add(id, name, object.schema, row_type, 0, object.owner, method, id, 0, 0, tuples, 0, 0, has_index, false,
                  persistence_in(rows.catalog, object.schema), kind, columns, checks, kind == "v" || kind == "m",
-                 triggers, table && !table->children.empty(), table && table->row_security.is_enabled, table && table->row_security.is_forced, kind != "m" || table->populated,
+                 triggers, table && !table->children.empty(), table && table->row_security.is_enabled,
+                 table && table->row_security.is_forced, kind != "m" || table->populated,
                  kind == "r" || kind == "m" ? "d" : "n", false, 0, 0, 0,
                  kind == "i" || kind == "c" ? std::nullopt : rows.privileges_of(object),
                  options ? options : options_of_relation(rows.catalog, id), nullptr);
@@ -199,6 +202,7 @@ void add_domain(system_rows& rows, schema::type_descriptor const& domain) {
 void fill_type(system_rows& rows) {
     name_space const names = rows.session.names();
     for (int i = 0; i < type_count; ++i) {
+        if (!rows.may_want_type(type_table[i].oid, type_table[i].array_oid, type_table[i].pg_name)) continue;
         schema::object_id const home = schema_of_built_in_type(names, static_cast<type_id>(i));
         if (home == 0) continue;
         type_facts type = type_table[i];
@@ -237,9 +241,10 @@ void fill_type(system_rows& rows) {
                  family.substr(0, 1), type->range ? "R" : "E", false, true, ",", 0, 0, id + 1,
                  value_function_of(family, "in"), value_function_of(family, "out"), false, 0, -1, 0, 0, nullptr,
                  rows.privileges_of(guarded_object_of(rows.catalog, *type)));
-        rows.add(id + 1, arrays.name_for(id, type->labels.name), type->schema, owner_of(rows.catalog, *type), -1, false,
-                 "b", "A", false, true, ",", 0, id, 0, value_function_of("array", "in"),
-                 value_function_of("array", "out"), false, 0, -1, 0, 0, nullptr, nullptr);
+        rows.add(id + 1, arrays.name_for(id, type->schema, type->labels.name), type->schema,
+                 owner_of(rows.catalog, *type), -1, false, "b", "A", false, true, ",", 0, id, 0,
+                 value_function_of("array", "in"), value_function_of("array", "out"), false, 0, -1, 0, 0, nullptr,
+                 nullptr);
     }
 }
 
@@ -339,10 +344,12 @@ void fill_rewrite(system_rows& rows) {
 }
 
 void fill_description(system_rows& rows) {
-    each_description(rows.catalog, rows.session.database,
-                     [&](schema::comment_address const& address, std::string const& comment) {
-                         rows.add(address.object, address.system_table, address.column, comment);
-                     });
+    each_description(
+        rows.catalog, rows.session.database,
+        [&](schema::comment_address const& address, std::string const& comment) {
+            rows.add(address.object, address.system_table, address.column, comment);
+        },
+        rows.relations());
 }
 
 void fill_shdescription(system_rows& rows) {
@@ -541,7 +548,8 @@ void fill_pg_tables(system_rows& rows) {
     rows.each_table([&](schema::table_descriptor const& table) {
         if (is_shown_as_view(table.id) || table.filled_by != 0) return;
         rows.add(table.schema_name, table.name, rows.owner_name(table), nullptr, !table.indexes.empty(), false,
-                 !table.triggers.empty() || !table.foreign_keys.empty() || !table.referenced_by.empty(), table.row_security.is_enabled);
+                 !table.triggers.empty() || !table.foreign_keys.empty() || !table.referenced_by.empty(),
+                 table.row_security.is_enabled);
     });
 }
 

@@ -18,9 +18,9 @@ void each_composite(system_rows const& rows, Visit const& visit) {
 
 inline void add_composite_types(system_rows& rows, array_type_names const& arrays) {
     auto const add_array = [&](schema::object_id element, std::string const& name, guarded_object const& object) {
-        rows.add(element + 1, arrays.name_for(element, name), object.schema, object.owner, -1, false, "b", "A", false,
-                 true, ",", 0, element, 0, value_function_of("array", "in"), value_function_of("array", "out"), false,
-                 0, -1, 0, 0, nullptr, nullptr);
+        rows.add(element + 1, arrays.name_for(element, object.schema, name), object.schema, object.owner, -1, false,
+                 "b", "A", false, true, ",", 0, element, 0, value_function_of("array", "in"),
+                 value_function_of("array", "out"), false, 0, -1, 0, 0, nullptr, nullptr);
     };
     auto const add = [&](schema::object_id id, std::string const& name, guarded_object const& object) {
         rows.add(id, name, object.schema, object.owner, -1, false, "c", "C", false, true, ",",

@@ -17,7 +17,9 @@ namespace phantomdb::sql {
 class policy_text {
 public:
     policy_text(schema::table_descriptor const& table, schema::view_descriptor const& view)
-        : table_(table), script_(parse(view.query)), query_(script_.statements().front().node),
+        : table_(table),
+          script_(parse(view.query)),
+          query_(script_.statements().front().node),
           alias_(query_.list("fromClause").front()["alias"]) {}
 
     std::string condition(bind_context context) {
@@ -86,11 +88,14 @@ inline void fill_policy(system_rows& rows) {
         auto const text_of = [&](schema::object_id id) -> std::optional<std::string> {
             auto const view = rows.catalog.view(id);
             if (!view) return std::nullopt;
-            return rule_text(rows.catalog, policy_text(table, *view).condition(rows.session.binding()), rows.visibility());
+            return rule_text(rows.catalog, policy_text(table, *view).condition(rows.session.binding()),
+                             rows.visibility());
         };
         for (schema::policy_descriptor const& policy : table.row_security.policies) {
-            rows.add(policy.id, policy.name, table.id, std::string(1, static_cast<char>(policy.command)), policy.is_permissive,
-                     make_array(array_of(type_id::oid), policy.roles.empty() ? std::vector<schema::object_id>{0} : policy.roles),
+            rows.add(policy.id, policy.name, table.id, std::string(1, static_cast<char>(policy.command)),
+                     policy.is_permissive,
+                     make_array(array_of(type_id::oid),
+                                policy.roles.empty() ? std::vector<schema::object_id>{0} : policy.roles),
                      text_of(policy.using_view), text_of(policy.check_view));
         }
     });

@@ -105,8 +105,10 @@ inline void add_routine_dependencies(system_rows& rows) {
         };
         switch (user.kind) {
             case kind::view:
- if (auto const* const policy = policy_of_view(rows.catalog, *rows.catalog.view(user.id))) add(schema::pg_policy_id, policy->id);
- else add(pg_rewrite_id, rule_id_of(*rows.catalog.view(user.id))); break;
+                if (auto const* const policy = policy_of_view(rows.catalog, *rows.catalog.view(user.id)))
+                    add(schema::pg_policy_id, policy->id);
+                else add(pg_rewrite_id, rule_id_of(*rows.catalog.view(user.id)));
+                break;
             case kind::type: add(schema::pg_type_id, user.id); break;
             case kind::routine: add(pg_proc_id, user.id); break;
             case kind::trigger:

@@ -5,14 +5,11 @@
 #include <phantomdb/exec/vector/executable.hpp>
 #include <phantomdb/schema/catalog.hpp>
 
-#include <functional>
-
 namespace phantomdb::sql {
 
 class session_context;
 
 /// What fills a system table with rows, for one session.
-std::function<void(exec::dynamic_context&, exec::tuple_store&)> producer_of(session_context& session,
-                                                                            schema::table_descriptor const& table);
+exec::row_producer producer_of(session_context& session, schema::table_descriptor const& table);
 
 }  // namespace phantomdb::sql

@@ -20,15 +20,14 @@ void each_system_table(Visit const& visit) {
 
 }  // namespace
 
-std::function<void(exec::dynamic_context&, exec::tuple_store&)> producer_of(session_context& session,
-                                                                            schema::table_descriptor const& table) {
+exec::row_producer producer_of(session_context& session, schema::table_descriptor const& table) {
     void (*fill)(system_rows&) = nullptr;
     each_system_table([&](system_table const& one) {
         if (one.id == table.id) fill = one.fill;
     });
-    return [&session, fill](exec::dynamic_context&, exec::tuple_store& into) {
+    return [&session, fill](exec::tuple_store& into, exec::system_key const* key) {
         if (!fill) return;
-        system_rows rows(session, into);
+        system_rows rows(session, into, key);
         fill(rows);
     };
 }

@@ -26,7 +26,8 @@ struct row_rules {
     std::vector<sql_type> types;  ///< of the table's columns
 
     /// Completes and checks the new row that lies in `out` at its current place, columns from `offset` on.
-    void apply(dynamic_context& context, schema::table_layout const& layout, chunk_builder& out, std::size_t offset, guard_phase phase) {
+    void apply(dynamic_context& context, schema::table_layout const& layout, chunk_builder& out, std::size_t offset,
+               guard_phase phase) {
         if (generated.empty() && checks.empty() && guards.empty()) return;
         std::size_t row = out.size();
         chunk one;
@@ -167,7 +168,7 @@ struct insert_rows {
                 }
                 std::string_view key = writer.insert(*layout, row.reference());
                 if (conflict.action == query::conflict_action::update) touched.emplace(key);
-rules.guards.require(context, guard_phase::written_row, *layout->table, row.reference());
+                rules.guards.require(context, guard_phase::written_row, *layout->table, row.reference());
                 if (marks_updates) out.put(width, {});
                 finish_row(context, out);
             }
@@ -237,7 +238,7 @@ private:
         chunk judged = one;
         conflict.filter.narrow(context, judged);
         if (judged.count == 0) return false;
-rules.guards.require(context, guard_phase::old_row, *layout->table, before.reference());
+        rules.guards.require(context, guard_phase::old_row, *layout->table, before.reference());
         try {
             conflict.values.prepare(context, one);
         } catch (documents::upsert_mismatch const&) {
@@ -262,7 +263,7 @@ rules.guards.require(context, guard_phase::old_row, *layout->table, before.refer
             throw changed_by_routine("updated");
         after.take(out, 0, width);
         touched.emplace(writer.update(*layout, rival.row_key, before.reference(), after.reference()));
-rules.guards.require(context, guard_phase::written_row, *layout->table, after.reference());
+        rules.guards.require(context, guard_phase::written_row, *layout->table, after.reference());
         if (writer.surroundings().several_changes) context.shared.changed.insert(rival.row_key);
         return true;
     }
@@ -309,7 +310,7 @@ struct update_rows {
                 chunk_row const row{&unit, unit.row(i)};
                 if (!is_first_change(done, key_of(row), merges)) continue;
                 stage(row, saved.empty() ? values.get(row.number) : std::span(saved).subspan(i * values.size()), out);
-rules.guards.require(context, guard_phase::old_row, *layout->table, before.reference());
+                rules.guards.require(context, guard_phase::old_row, *layout->table, before.reference());
                 bool is_checked = false;
                 if (!(reserves ? reserve_row(context, claim, row, out)
                                : write_directly(context, claim, row, out, is_checked))) {
@@ -326,7 +327,7 @@ rules.guards.require(context, guard_phase::old_row, *layout->table, before.refer
                     }
                     if (!write(context, *newest, out, is_checked)) continue;
                 }
-rules.guards.require(context, guard_phase::written_row, *layout->table, after.reference());
+                rules.guards.require(context, guard_phase::written_row, *layout->table, after.reference());
                 ++context.shared.changed_rows;
                 out.next_row();
             }

@@ -173,7 +173,7 @@ struct produced_rows {
         if (auto const known = context.shared.common.find(key); known != context.shared.common.end())
             return known->second;
         auto rows = std::make_shared<tuple_store>(all_types);
-        table->produce(context, *rows);
+        table->produce(*rows, nullptr);
         if (is_kept) context.shared.common[key] = rows;
         return rows;
     }
