@@ -72,6 +72,10 @@ std::string sample_argument(pdb::function_signature const& function, std::size_t
     if (is_about("has_")) {
         std::size_t const behind = function.argument_count - 1u - at, objects = is_about("has_column") ? 2 : 1;
         if (behind > objects) return object("reader", "regrole");
+        bool const is_id = type == pdb::type_id::oid;
+        if (is_about("language")) return behind == 0 ? "'usage'" : is_id ? "14::oid" : "'sql'::text";
+        if (is_about("tablespace")) return behind == 0 ? "'create'" : is_id ? "1663::oid" : "'pg_default'::text";
+        if (is_about("parameter")) return behind == 0 ? "'set'" : "'work_mem'";
         if (behind == 0 && is_about("type")) return "'usage'";
         if (behind == 0 && is_about("function")) return "'execute'";
         if (behind == 0)

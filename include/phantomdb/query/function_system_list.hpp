@@ -205,4 +205,19 @@
     X(to_bm25query, "to_bm25query", (text), text, stable) \
     X(to_bm25query_index, "to_bm25query", (text, text), text, stable) \
     X(row_security_active, "row_security_active", (oid), boolean, stable) \
-    X(row_security_active_name, "row_security_active", (text), boolean, stable)
+    X(row_security_active_name, "row_security_active", (text), boolean, stable) \
+    X(has_language_privilege, "has_language_privilege", (text, text), boolean, stable) \
+    X(has_language_privilege_oid, "has_language_privilege", (oid, text), boolean, stable) \
+    X(has_language_privilege_user, "has_language_privilege", (text, text, text), boolean, stable) \
+    X(has_language_privilege_user_oid, "has_language_privilege", (text, oid, text), boolean, stable) \
+    X(has_language_privilege_id, "has_language_privilege", (oid, text, text), boolean, stable) \
+    X(has_language_privilege_id_oid, "has_language_privilege", (oid, oid, text), boolean, stable) \
+    X(has_tablespace_privilege, "has_tablespace_privilege", (text, text), boolean, stable) \
+    X(has_tablespace_privilege_oid, "has_tablespace_privilege", (oid, text), boolean, stable) \
+    X(has_tablespace_privilege_user, "has_tablespace_privilege", (text, text, text), boolean, stable) \
+    X(has_tablespace_privilege_user_oid, "has_tablespace_privilege", (text, oid, text), boolean, stable) \
+    X(has_tablespace_privilege_id, "has_tablespace_privilege", (oid, text, text), boolean, stable) \
+    X(has_tablespace_privilege_id_oid, "has_tablespace_privilege", (oid, oid, text), boolean, stable) \
+    X(has_parameter_privilege, "has_parameter_privilege", (text, text), boolean, stable) \
+    X(has_parameter_privilege_user, "has_parameter_privilege", (text, text, text), boolean, stable) \
+    X(has_parameter_privilege_id, "has_parameter_privilege", (oid, text, text), boolean, stable)

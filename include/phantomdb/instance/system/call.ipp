@@ -3,6 +3,7 @@
 
 #include <phantomdb/instance/system/call.hpp>
 #include <phantomdb/instance/system/catalog_functions.hpp>
+#include <phantomdb/instance/system/fixed_privileges.hpp>
 #include <phantomdb/instance/system/privilege_functions.hpp>
 #include <phantomdb/instance/system/routine_functions.hpp>
 #include <phantomdb/instance/system/search_functions.hpp>
@@ -64,6 +65,7 @@ nullable_datum system_call::common_answer(function_id which) const {
     if (auto const result = routine_functions(*this).answer(which)) return *result;
     if (auto const result = catalog_functions(*this).answer(which)) return *result;
     if (auto const result = storage_functions(*this).answer(which)) return *result;
+    if (auto const result = fixed_privileges(*this).answer(which)) return *result;
     if (auto const result = privilege_functions(*this).answer(which)) return *result;
     if (auto const result = search_functions(*this).answer(which)) return *result;
     throw error(errc::internal_error,
