@@ -80,25 +80,12 @@ TEST_CASE("phantomsql: a dump of PostgreSQL names each kind of object that it le
     CHECK(dump.output.find("ALTER TABLE public.t ENABLE ROW LEVEL SECURITY;") != std::string::npos);
     INFO(errors);
     CHECK(errors.find("if there are any") == errors.npos);
-    for (std::string const kind : {"foreign tables",
-                                   "foreign servers",
-                                   "foreign-data wrappers",
-                                   "rules",
-                                   "defaults of views",
-                                   "UNLOGGED, OF, tablespace or replica identity of relations",
-                                   "storage and statistics settings of columns",
-                                   "canonical functions and operator classes of range types",
-                                   "casts",
-                                   "operator classes",
-                                   "conversions",
-                                   "text search parsers",
-                                   "text search templates",
-                                   "event triggers",
-                                   "languages",
-                                   "access methods",
-                                   "large objects",
-                                   "comments on collations",
-                                   "comments on attributes of types"})
+    for (std::string const kind :
+         {"foreign tables", "foreign servers", "foreign-data wrappers", "rules", "defaults of views",
+          "UNLOGGED, OF, tablespace or replica identity of relations", "storage and statistics settings of columns",
+          "canonical functions and operator classes of range types", "casts", "operator classes", "conversions",
+          "text search parsers", "text search templates", "event triggers", "languages", "access methods",
+          "large objects", "comments on collations", "comments on attributes of types"})
         CHECK(errors.find("not in the dump: " + kind + " (1): ") != errors.npos);
 }
 

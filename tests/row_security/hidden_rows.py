@@ -91,10 +91,30 @@ class HiddenRows(Stage):
             self.assertIn(index, hidden)
             self.assertEqual(hidden, absent.replace("9999", "5"))
 
+    def test_search_indexes_raise_no_error_for_a_hidden_row(self):
+        server = self.server()
+        self.sql(server, """create extension pg_trgm; create index by_body on t using gin (body gin_trgm_ops);
+            create index by_score on t using bm25 (body); alter table t add place point; create index on t using gist (place);
+            update t set place = case tenant when 1 then point(id, 0) else '(1e308,1e308)' end""")
+        ranked = "select id from t where tags && '{4}' order by body <@> 'secret 11 25' limit 1"
+        self.assertIn("by_body", str(self.sql(server, r"explain select from t where body like 'secr\'", user="ann")))
+        for query, rows in [
+            (r"select id from t where body like 'secr\'", []),
+            ("select id from t where body like '_59%' order by id", ["259", "559"]),
+            ("select count(*) from t where place <@ circle '((-1e308,0),Infinity)'", ["200"]),
+            ("select tenant from t order by place <-> '(-1e308,0)' offset 199 limit 2", ["1"]),
+            (ranked, ["25"]),
+        ]:
+            self.assertEqual(self.sql(server, query, user="ann"), rows)
+        self.sql(server, "alter policy mine on t using (tenant + 0 = current_setting('app.tenant')::int)")
+        for word in "secret", "absent":
+            self.refused(server, f"set app.tenant = x; select from t where body like '%{word}%'", "22P02", user="ann")
+
     def test_other_ways_to_rows(self):
         server = self.server()
         self.sql(server, "alter table t set (keep_changes = '1 hour'); update t set n = 0 where id = 2")
-        self.sql(server, """select phantom.insert('notes', '[{"who": "ann"}, {"who": "bob"}]'); grant all on notes to ann;
+        self.sql(server, """create table notes (_id text primary key default uuidv7()::text, doc jsonb not null);
+            select * from phantom.insert('notes', '[{"who": "ann"}, {"who": "bob"}]'); grant all on notes to ann;
             alter table notes enable row level security; create policy mine on notes using (doc ->> 'who' = current_user)""")
         crash(server)
         self.assertCountEqual(self.sql(server, "copy t to stdout", user="ann"), self.sql(server, "copy visible to stdout"))

@@ -116,6 +116,7 @@ insert into inbox values (3) returning 0;
 select k, inbox from generate_series(1, 3) k left join inbox on n = k order by 1;
 update inbox set n = n + 2;
 update inbox set n = n + 1;
+update inbox set n = 6 returning tableoid::regclass;
 update inbox set n = 5;
 update inbox_view set n = 7;
 delete from inbox;

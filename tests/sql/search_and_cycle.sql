@@ -24,6 +24,6 @@ with recursive r as (select 1 as n union all select 2) cycle n set seen using pa
 with r as (select 1 as n) search depth first by n set s select * from r;
 with recursive r as (select 1 as n union select n from r) search depth first by m set s select * from r;
 with recursive r as (select 1 as n union select n from r) search depth first by n, n set s select * from r;
-with recursive r as (select 1 as n union select n from r) search depth first by n set n select * from r;
+with recursive r as (select 1 as n union select 1 from r) search depth first by n set n select * from r;
 with recursive r as (select 1 as n union select n from r) cycle n set seen to true default 5 using path select * from r;
 with recursive r as (select 1 as n union select n from (table r) s) cycle n set seen using path select * from r;

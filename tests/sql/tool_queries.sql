@@ -62,3 +62,13 @@ select unistr('\+110000');
 select unistr('\d83d');
 select unistr('\d83d\0061');
 select unistr('\dea2');
+
+select has_parameter_privilege('work_mem', 'set'), has_parameter_privilege('pg_monitor', 'work_mem', 'SET, alter system'),
+    has_parameter_privilege(10, 'app.name', 'set with grant option');
+select lanname, has_language_privilege('public', lanname, 'usage'), has_language_privilege(oid, 'usage with grant option'),
+    has_language_privilege('pg_monitor', oid, 'usage with grant option') from pg_language order by 1;
+select spcname, has_tablespace_privilege(oid, 'create'), has_tablespace_privilege('public', spcname, 'create'),
+    has_tablespace_privilege(10, 1, 'create') from pg_tablespace order by 1;
+select has_language_privilege('cobol', 'usage');
+select has_language_privilege('nobody', 'sql', 'usage');
+select has_parameter_privilege('work_mem', 'usage');

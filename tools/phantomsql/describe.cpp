@@ -222,8 +222,10 @@ std::string function_definition(std::string const& name) {
 }
 
 std::string policies_of(std::string const& oid) {
-    return "SELECT CASE WHEN relforcerowsecurity THEN 'enabled and forced' ELSE 'enabled' END, 0 FROM pg_catalog.pg_class "
-           "WHERE relrowsecurity AND oid = " + oid + " UNION ALL SELECT 'POLICY ' || quote_ident(polname) || " + policy_clauses +
+    return "SELECT CASE WHEN relforcerowsecurity THEN 'enabled and forced' ELSE 'enabled' END, 0 FROM "
+           "pg_catalog.pg_class "
+           "WHERE relrowsecurity AND oid = " +
+           oid + " UNION ALL SELECT 'POLICY ' || quote_ident(polname) || " + policy_clauses +
            ", 1 FROM pg_catalog.pg_policy WHERE polrelid = " + oid + " ORDER BY 2, 1";
 }
 

@@ -139,7 +139,8 @@ std::vector<std::string> find_omissions(target& from, bool with_privileges) {
     for (omission& common : common_omissions()) kinds.push_back(std::move(common));
     if (!with_privileges) {
         kinds.push_back({"owners and privileges, which --privileges adds", objects_with_privileges});
-        kinds.push_back({"policies that need roles, which --privileges adds", "SELECT format('%I on %I', polname, relname)" + policies_of_tables(true)});
+        kinds.push_back({"policies that need roles, which --privileges adds",
+                         "SELECT format('%I on %I', polname, relname)" + policies_of_tables(true)});
     }
     std::vector<std::string> lines;
     for (omission const& kind : kinds) {

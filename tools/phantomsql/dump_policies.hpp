@@ -10,7 +10,8 @@ namespace phantomsql {
 
 /// Returns FROM and WHERE for the policies of the tables that need roles, or for those of the other tables.
 inline std::string policies_of_tables(bool with_roles) {
-    return std::string(R"( FROM pg_policy p JOIN pg_class c ON c.oid = polrelid JOIN pg_namespace n ON n.oid = relnamespace
+    return std::string(
+               R"( FROM pg_policy p JOIN pg_class c ON c.oid = polrelid JOIN pg_namespace n ON n.oid = relnamespace
         WHERE relkind = 'r' AND relpersistence <> 't' AND polrelid )") +
            (with_roles ? "IN" : "NOT IN") + " (SELECT polrelid FROM pg_policy WHERE polroles[1] <> 0)";
 }
@@ -22,7 +23,8 @@ inline constexpr char const* policy_clauses = R"sql(concat(CASE WHEN NOT polperm
     ' USING (' || pg_get_expr(polqual, polrelid) || ')', ' WITH CHECK (' || pg_get_expr(polwithcheck, polrelid) || ')'))sql";
 
 inline std::string policy_statements(bool with_roles) {
-    return std::string("SELECT concat(format('CREATE POLICY %I ON %I.%I', polname, nspname, relname), ") + policy_clauses +
+    return std::string("SELECT concat(format('CREATE POLICY %I ON %I.%I', polname, nspname, relname), ") +
+           policy_clauses +
            R"(, ';', format(' COMMENT ON POLICY %I ON %I.%I IS ', polname, nspname, relname) ||
                quote_literal(obj_description(p.oid, 'pg_policy')) || ';'))" +
            policies_of_tables(with_roles) + " ORDER BY c.oid, polname";

@@ -28,12 +28,13 @@ inline constexpr system_view catalog_views[] = {
         (select oid, 1259, relacl from pg_class union all select oid, 2615, nspacl from pg_namespace where nspname <> 'public') o (id, class, acl)
         where id < 16384 and acl is not null)"},
     {1214, "pg_shdepend", R"(dbid oid = d.oid; classid oid = class; objid oid = id; objsubid int4 = 0; refclassid oid = 1260;
-        refobjid oid = r.who; deptype char = case when r.who = holder then 'o' else 'a' end)", R"(
+        refobjid oid = r.who; deptype char = case when class = 3256 then 'r' when r.who = holder then 'o' else 'a' end)", R"(
         (select 1259, oid, relowner, relacl from pg_class where relkind in ('r', 'v', 'S')
          union all select 2615, oid, nspowner, nspacl from pg_namespace
          union all select 1247, oid, typowner, typacl from pg_type where typtype in ('d', 'e')
              or typrelid in (select oid from pg_class where relkind = 'c')
-         union all select 1255, oid, proowner, proacl from pg_proc) o (class, id, holder, acl)
+         union all select 1255, oid, proowner, proacl from pg_proc
+         union all select distinct 3256, oid, unnest(polroles), null::text[] from pg_policy) o (class, id, holder, acl)
         cross join lateral (select holder union select grantee from aclexplode(acl)) r (who)
         join pg_database d on d.datname = current_database() where id >= 16384 and r.who >= 16384)"},
     {3429, "pg_statistic_ext_data", R"(stxoid oid = e.oid; stxdinherit bool = s.inherited; stxdndistinct text = s.n_distinct;

@@ -145,7 +145,16 @@ public:
 
 private:
     constexpr std::optional<priced_access> search_path(std::size_t ordinal, array_view<query::sort_key> order) const {
-        auto const match = match_search(q, table_, ordinal, source_, conjuncts_, unbound_, takes_any_bound_, order);
+        auto match = match_search(q, table_, ordinal, source_, conjuncts_, unbound_, takes_any_bound_, order);
+        if (node const scan = q.sources[source_].relation;
+            match && scan != none && query::is_secured_scan(q.relations[scan])) {
+            // The index must call no operator on a hidden row, because an error would tell of it. Only scores cannot fail.
+            match->decided.clear();
+            if (match->choice.kind == access::nearest) {
+                if (q.expressions[order[0].expression].function != function_id::bm25_score) return std::nullopt;
+                match = match_search(q, table_, ordinal, source_, {}, unbound_, takes_any_bound_, order);
+            }
+        }
         if (!match || (table_.expressions != nullptr && !table_.expressions->covers(q, source_, ordinal, conjuncts_)))
             return std::nullopt;
         constexpr double joined_selectivity = 0.001;  // The operands of a lookup are not known yet.

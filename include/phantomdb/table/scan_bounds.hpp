@@ -16,6 +16,7 @@ struct search_request {
     array_view<std::int32_t> steps;  ///< See plan/search_steps.hpp.
     call_context* context = nullptr;
     bool needs_rows = true;  ///< If it is false, the scan may return rows that have only their key and nulls.
+    bool rechecks = true;    ///< If it is false, the scan returns all candidates, and its reader tests the predicates.
 };
 
 /// Values for the bounds of an access path, in the order of the index's columns.

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <phantomdb/exec/vector/plan_compiler.hpp>
+#include <phantomdb/plan/rewrite/properties.hpp>
 
 #include <algorithm>
 
@@ -136,6 +137,19 @@ std::optional<constant_part> plan_compiler::constant_part_of(std::span<node cons
     return made;
 }
 
+/// An operand such as `current_setting('app.tenant')::int` has to fail whether or not an index finds a hidden row.
+void plan_compiler::add_policy_operands(node policy, std::vector<constant_part>& parts) {
+    using enum query::expression_kind;
+    query::expression const& e = q_.expressions[policy];
+    bool const is_logical = e.kind == logical_and || e.kind == logical_or || e.kind == logical_not;
+    if (!is_logical && e.kind != call && e.kind != array_test && e.kind != in_list) return;
+    for (node const operand : q_.list(e.arguments)) {
+        if (is_logical || !plan::uses(q_, operand).empty()) add_policy_operands(operand, parts);
+        else if (plan::is_movable(q_, operand))
+            parts.push_back({constant_part::form::constant, expression(operand, {}), {}});
+    }
+}
+
 std::vector<constant_part> plan_compiler::constant_parts() {
     std::vector<constant_part> made;
     auto add = [&](std::span<node const> numbers, constant_part::form what) {
@@ -171,6 +185,10 @@ std::vector<constant_part> plan_compiler::constant_parts() {
         if (r.right != none) self(self, r.right, is_result);
     };
     visit(visit, q_.root, true);
+    for (plan::plan_node const& p : plan_.nodes) {
+        if (!plan::uses_method(p.access) && p.pattern == pattern_kind::absent) continue;
+        for (node const policy : q_.list(q_.relations[p.relation].checks)) add_policy_operands(policy, made);
+    }
     return made;
 }
 

@@ -92,6 +92,7 @@ dynamic_bounds plan_compiler::bounds_of(plan::plan_node const& p, output_layout 
     made.null_keys = p.null_keys;
     made.pattern = p.pattern;
     made.search.needs_rows = !p.is_index_only;
+    made.search.rechecks = !query::is_secured_scan(q_.relations[p.relation]);
     if (p.lower.expression != none) made.lower = expression(p.lower.expression, in);
     if (p.pattern == pattern_kind::regex) made.lower = std::make_unique<checked_regex>(std::move(made.lower));
     if (p.upper.expression != none) made.upper = expression(p.upper.expression, in);

@@ -192,6 +192,7 @@ private:
     output_layout table_columns(node source) const;
     output_layout scanned_columns(plan::plan_node const& p) const;
     chunk_flow::order_reader presorted_keys(plan::plan_node const& p, output_layout const& in);
+    void add_policy_operands(node policy, std::vector<constant_part>& parts);
     system_lookup lookup_of_system_table(plan::plan_node const& p, output_layout const& in, output_layout const& out);
     dynamic_bounds bounds_of(plan::plan_node const& p, output_layout const& in);
     table_reader reader_of(plan::plan_node const& p) const;

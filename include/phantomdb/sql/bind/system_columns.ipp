@@ -30,6 +30,8 @@ node binding::system_column(scope& from, scope_item const* only, std::string_vie
     if (item == nullptr) return none;
     schema::object_id const id = item->table ? item->table->id : item->stored_as;
     if (is_shown_as_view(id)) return none;
+    if (relation_use* const use = use_of(item->source); use && item->table && item->table->row_security.is_enabled)
+        use->rights |= schema::rights::select;  // This brings in the SELECT policies.
     query::source const source = item->table ? q_.sources[static_cast<std::size_t>(item->source)] : query::source();
     bool const has_key = id >= schema::first_user_id && source.relation != none &&
                          rel(source.relation).kind == query::relation_kind::table;

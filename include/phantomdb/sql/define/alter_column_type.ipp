@@ -29,7 +29,7 @@ std::optional<std::string> table_alteration::change_type(schema::table_descripto
     sql_type from = before.columns[ordinal].type, to = type_of(definition["typeName"], text_, &names);
     refuse_triggers_on_column(before, name);
     bool has_using = static_cast<bool>(definition["raw_default"]);
-    if (auto const views = views_using(static_cast<std::int16_t>(ordinal)); !views.empty()) {
+    if (auto const views = views_using(static_cast<std::int16_t>(ordinal), false); !views.empty()) {
         if (policy_of_view(session_.edit().now(), *session_.edit().now().view(views.front())) != nullptr) {
             throw error(errc::feature_not_supported, "cannot alter type of a column used in a policy definition")
                 .with_detail(dropping(session_).description({object_kind::view, views.front(), {}}) +

@@ -1,6 +1,7 @@
 /// @file Defines the parts of ALTER TABLE that drop a column with what depends on it.
 #pragma once
 
+#include <phantomdb/catalog/row_security.hpp>
 #include <phantomdb/schema/implied_types.hpp>
 #include <phantomdb/sql/define/composite.hpp>
 #include <phantomdb/sql/define/drop.hpp>
@@ -10,12 +11,26 @@
 #include <phantomdb/sql/define/routine.hpp>
 #include <phantomdb/sql/define/rows.hpp>
 #include <phantomdb/sql/define/table_alteration.hpp>
+#include <phantomdb/sql/parse/ast_walk.hpp>
 #include <phantomdb/value/castable.hpp>
 
 #include <algorithm>
 #include <utility>
 
 namespace phantomdb::sql::ddl {
+
+namespace {
+
+/// Returns false if a stored query can read the column only as part of a whole row.
+bool may_name_column(ast query, std::string const& name) {
+    bool found = false;
+    walk(query, [&](std::string_view kind, boost::json::value const& fields) {
+        found |= kind == "colnames" || (kind == "String" && ast(&fields).text("sval") == name);
+    });
+    return found;
+}
+
+}  // namespace
 
 void table_alteration::drop_inherited_columns(std::string const& name, bool cascade) {
     for (schema::object_id const id : lock_children(session_, id_)) {
@@ -121,7 +136,7 @@ void table_alteration::drop_columns_computed_from(std::string const& name, std::
     }
 }
 
-std::vector<schema::object_id> table_alteration::views_using(std::int16_t ordinal) {
+std::vector<schema::object_id> table_alteration::views_using(std::int16_t ordinal, bool is_dropped) {
     bind_context context = session_.binding();
     context.names.role = 0;  // whoever asks, views may read what they read
     context.is_definition = true;
@@ -132,6 +147,10 @@ std::vector<schema::object_id> table_alteration::views_using(std::int16_t ordina
     for (schema::object_id id : views_over(session_.edit().now(), id_)) {
         parsed_script const script = parse(session_.edit().now().view(id)->query);
         ast const query = script.statements().front().node;
+        bool const counts_whole_rows =
+            is_dropped && !policy_of_view(session_.edit().now(), *session_.edit().now().view(id));
+        if (!counts_whole_rows && !may_name_column(query, now()->columns[static_cast<std::size_t>(ordinal)].name))
+            continue;
         bool is_used = false;
         try {
             is_used = std::ranges::any_of(sql::bind(query, script.text(), context).uses, reads_it);
@@ -146,7 +165,7 @@ std::vector<schema::object_id> table_alteration::views_using(std::int16_t ordina
 }
 
 void table_alteration::drop_views_using(std::int16_t ordinal, std::string const& what, bool cascade) {
-    std::vector<schema::object_id> const broken = views_using(ordinal);
+    std::vector<schema::object_id> const broken = views_using(ordinal, true);
     if (broken.empty()) return;
     if (!cascade) {
         std::string detail;

@@ -182,7 +182,10 @@ private:
             }
             bool const are_times =
                 pieces.size() == 2 && facts(types[0]).category == 'D' && facts(types[1]).category == 'D' && name != "-";
-            bool const stays = is_operator && (are_times || (name != "%" && are_kin(types[i], wanted)));
+            bool const compares_name =
+                types[i] == type_id::name && wanted == type_id::text && name.find_first_not_of("<=>") == name.npos;
+            bool const stays =
+                is_operator && (are_times || compares_name || (name != "%" && are_kin(types[i], wanted)));
             pieces[i] = cast_to(pieces[i], {stays ? types[i] : wanted});
         }
     }

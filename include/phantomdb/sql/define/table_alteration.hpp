@@ -134,7 +134,8 @@ private:
     /// Sequences that went with a column, unless other columns count with them.
     void drop_sequences(std::vector<schema::object_id> const& sequences, bool cascade);
     void drop_columns_computed_from(std::string const& name, std::string const& what, bool cascade);
-    std::vector<schema::object_id> views_using(std::int16_t ordinal);
+    /// A use of the whole row counts only if the column `is_dropped`, and never in a policy.
+    std::vector<schema::object_id> views_using(std::int16_t ordinal, bool is_dropped);
     void drop_views_using(std::int16_t ordinal, std::string const& what, bool cascade);
 
     // ---- alter_storage.ipp ----

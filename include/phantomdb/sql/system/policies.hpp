@@ -91,7 +91,9 @@ inline void fill_policy(system_rows& rows) {
             return rule_text(rows.catalog, policy_text(table, *view).condition(rows.session.binding()),
                              rows.visibility());
         };
-        for (schema::policy_descriptor const& policy : table.row_security.policies) {
+        auto oldest_first = table.row_security.policies;
+        std::ranges::sort(oldest_first, {}, &schema::policy_descriptor::id);
+        for (schema::policy_descriptor const& policy : oldest_first) {
             rows.add(policy.id, policy.name, table.id, std::string(1, static_cast<char>(policy.command)),
                      policy.is_permissive,
                      make_array(array_of(type_id::oid),

@@ -102,12 +102,13 @@ private:
 
 }  // namespace
 
-flow_signal read_matches(search_predicates& predicates, bool needs_rows, stored_row_sink sink) {
+flow_signal read_matches(search_predicates& predicates, search_request const& request, stored_row_sink sink) {
     match_finder finder(predicates);
-    row_fetcher rows(predicates, sink, needs_rows);
+    row_fetcher rows(predicates, sink, request.needs_rows);
+    if (!request.rechecks) finder.rechecks.clear();
     for (auto const* conjunct : finder.rechecks) rows.recheck(conjunct);
     auto const add = [&](postings::row_id const& row, bool is_certain) {
-        if (!is_certain) rows.recheck_all();
+        if (!is_certain && request.rechecks) rows.recheck_all();
         return rows.add(row);
     };
     bool const is_complete = finder.scans_table ? rows.scan_table([](storage::slice const&) { return true; })

@@ -104,7 +104,7 @@ public:
         if (scan.bounds.search == nullptr) return flow_signal::more;
         search_predicates predicates(target, scan.view, scan.bounds);
         if (scan.access == plan::access::nearest) return read_nearest(predicates, sink);
-        return read_matches(predicates, scan.bounds.search->needs_rows, sink);
+        return read_matches(predicates, *scan.bounds.search, sink);
     }
 
     bool verify(index_reference target, index_check const& check) const override {
