@@ -28,6 +28,19 @@ class RemoteRows(Stage):
     def move(self, shard, to):
         self.eventually(to, self.begin_move(shard, to), ["t"])
 
+    def test_copy_cannot_hide_a_row_of_its_snapshot(self):
+        leader, follower, holder = self.found(1)
+        self.move(1, holder)
+        self.sql(leader, "create table t (id int primary key, k int); create index on t (k)")
+        for node in leader, follower:
+            self.sql(holder, "insert into t values (1, 1)")
+            with Client(node) as client:
+                self.assertEqual(client("begin isolation level repeatable read; select count(*) from t"), ["1"])
+                self.sql(holder, "delete from t")
+                for key, outcome in (2, []), (1, ["40001"]):
+                    (self.folder / "row").write_text(f"{key}\t2\n")
+                    self.assertEqual(client(f"\\copy t from '{self.folder / 'row'}'\n"), outcome)
+
     def test_writes_find_keys_and_parents_on_other_nodes(self):
         leader, follower, holder = self.found(1)
         self.move(1, holder)
