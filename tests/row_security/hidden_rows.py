@@ -94,7 +94,8 @@ class HiddenRows(Stage):
     def test_search_indexes_raise_no_error_for_a_hidden_row(self):
         server = self.server()
         self.sql(server, """create extension pg_trgm; create index by_body on t using gin (body gin_trgm_ops);
-            create index by_score on t using bm25 (body); alter table t add place point; create index on t using gist (place);
+            create index by_score on t using bm25 (body) with (text_config = 'simple');
+            alter table t add place point; create index on t using gist (place);
             update t set place = case tenant when 1 then point(id, 0) else '(1e308,1e308)' end""")
         ranked = "select id from t where tags && '{4}' order by body <@> 'secret 11 25' limit 1"
         self.assertIn("by_body", str(self.sql(server, r"explain select from t where body like 'secr\'", user="ann")))
@@ -106,6 +107,7 @@ class HiddenRows(Stage):
             (ranked, ["25"]),
         ]:
             self.assertEqual(self.sql(server, query, user="ann"), rows)
+        self.refused(server, "select count(*) from t where place <@ circle '((-1e308,0),Infinity)'", "22003")
         self.sql(server, "alter policy mine on t using (tenant + 0 = current_setting('app.tenant')::int)")
         for word in "secret", "absent":
             self.refused(server, f"set app.tenant = x; select from t where body like '%{word}%'", "22P02", user="ann")

@@ -92,7 +92,7 @@ public:
     }
 
     /// Calls `visit` for each entry in the ranges, so a row may come several times. `is_certain` is false if the entry's key was
-    /// too long for `accepts`. Returns false as soon as `visit` does.
+    /// too long for `accepts`, or made it fail. Returns false as soon as `visit` does.
     using row_visitor = function_ref<bool(std::string_view row, bool is_certain)>;
     bool each_row(std::size_t column, std::vector<field_range> ranges, row_visitor visit) const {
         if (ranges.empty()) return true;
@@ -127,8 +127,15 @@ private:
                 continue;
             }
             if (range.accepts) postings::decode_field(field, key);
-            bool const is_certain = key.size() <= postings::max_key_bytes;
-            bool const is_match = !range.accepts || !is_certain || range.accepts(key);
+            bool is_certain = key.size() <= postings::max_key_bytes;
+            bool is_match = true;
+            try {
+                is_match = !range.accepts || !is_certain || range.accepts(key);
+            } catch (error const& failure) {
+                // The recheck raises a data error again, unless a policy hides the row.
+                if (!failure.code.view().starts_with("22")) throw;
+                is_certain = false;
+            }
             if (is_match && !visit(entries.key().substr(prefix.size() + field.size()), is_certain)) return false;
             entries.next();
         }
