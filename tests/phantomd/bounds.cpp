@@ -89,7 +89,7 @@ TEST_CASE("statements that find nothing can be ended in time") {
           "select count(*) from t x join t y on x.a = y.a and x.b + y.b < 0",
           "select count(*) from t x where not exists (select from t y where y.a = x.a and y.b + x.b < 0)",
           "select count(*) from t x, t y, t z where x.b + y.b + z.b < 0",
-          "select sum(b) over (order by b rows between 100000 preceding and current row) from t"}) {
+          "select sum(b) over (order by b rows between 100000 preceding and current row exclude ties) from t"}) {
         INFO(text);
         auto const begun = std::chrono::steady_clock::now();
         auto const ended = client.query(text);
