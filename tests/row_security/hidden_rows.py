@@ -112,6 +112,11 @@ class HiddenRows(Stage):
         for word in "secret", "absent":
             self.refused(server, f"set app.tenant = x; select from t where body like '%{word}%'", "22P02", user="ann")
 
+    def test_a_partial_search_index_counts_no_hidden_row(self):
+        server = self.server()
+        self.sql(server, "drop index by_tags, t_tenant_n_idx; create index on t using gin (tags) where tenant = 1 and tags @> '{}'")
+        self.assertEqual(self.sql(server, "select count(*) from t where tags @> '{}'", user="ann"), ["200"])
+
     def test_other_ways_to_rows(self):
         server = self.server()
         self.sql(server, "alter table t set (keep_changes = '1 hour'); update t set n = 0 where id = 2")

@@ -111,8 +111,10 @@ flow_signal read_matches(search_predicates& predicates, search_request const& re
         if (!is_certain && request.rechecks) rows.recheck_all();
         return rows.add(row);
     };
-    bool const is_complete = finder.scans_table ? rows.scan_table([](storage::slice const&) { return true; })
-                                                : finder.each_candidate(add) && rows.flush();
+    // The planner relies on the predicate of a partial index, which the rechecks would have tested.
+    auto const is_indexed = [&](storage::slice const& row) { return request.rechecks || predicates.load(row.value); };
+    bool const is_complete =
+        finder.scans_table ? rows.scan_table(is_indexed) : finder.each_candidate(add) && rows.flush();
     return is_complete ? flow_signal::more : flow_signal::stop;
 }
 
