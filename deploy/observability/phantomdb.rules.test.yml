@@ -358,3 +358,17 @@ tests:
               summary: db1 has indexes that queries cannot use
               description: Run REINDEX on the indexes that phantom.search_indexes marks in each database.
       - {alertname: PhantomDBIndexNeedsReindex, eval_time: 5m, exp_alerts: []}
+
+  - interval: 1m
+    input_series:
+      - series: phantomdb_slots_at_risk{job="phantomdb", instance="db1"}
+        values: 0 1
+    alert_rule_test:
+      - {alertname: PhantomDBSlotFallsBehind, eval_time: 0m, exp_alerts: []}
+      - alertname: PhantomDBSlotFallsBehind
+        eval_time: 1m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: phantomdb, instance: db1}
+            exp_annotations:
+              summary: db1 has a replication slot that is far behind or lost
+              description: pg_replication_slots names it. Start its consumer, or drop it with pg_drop_replication_slot.

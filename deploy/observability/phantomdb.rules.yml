@@ -167,3 +167,10 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} has indexes that queries cannot use"
           description: Run REINDEX on the indexes that phantom.search_indexes marks in each database.
+
+      - alert: PhantomDBSlotFallsBehind
+        expr: phantomdb_slots_at_risk > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} has a replication slot that is far behind or lost"
+          description: pg_replication_slots names it. Start its consumer, or drop it with pg_drop_replication_slot.

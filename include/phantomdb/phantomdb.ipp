@@ -157,6 +157,7 @@
 #include <phantomdb/table/constraints/table_rules.ipp>
 #include <phantomdb/table/feed/change_feed.ipp>
 #include <phantomdb/table/feed/feed_reader.ipp>
+#include <phantomdb/table/feed/slot_records.ipp>
 #include <phantomdb/table/feed/tallies.ipp>
 #include <phantomdb/table/index/entry_decoder.ipp>
 #include <phantomdb/table/index/index_rows.ipp>

@@ -262,10 +262,18 @@
 #include <phantomdb/sql/parse/parser.ipp>
 #include <phantomdb/sql/parse/source_text.ipp>
 #include <phantomdb/sql/replication/change_applier.ipp>
+#include <phantomdb/sql/replication/commands.ipp>
 #include <phantomdb/sql/replication/feed_functions.ipp>
+#include <phantomdb/sql/replication/pgoutput.ipp>
 #include <phantomdb/sql/replication/publisher.ipp>
+#include <phantomdb/sql/replication/schema_history.ipp>
+#include <phantomdb/sql/replication/slot_decoder.ipp>
+#include <phantomdb/sql/replication/slot_functions.ipp>
+#include <phantomdb/sql/replication/slot_limits.ipp>
+#include <phantomdb/sql/replication/slots.ipp>
 #include <phantomdb/sql/replication/subscriber.ipp>
 #include <phantomdb/sql/replication/views.ipp>
+#include <phantomdb/sql/replication/wal_sender.ipp>
 #include <phantomdb/sql/routine/frame_cursors.ipp>
 #include <phantomdb/sql/routine/frame_errors.ipp>
 #include <phantomdb/sql/routine/frame_queries.ipp>
@@ -289,6 +297,7 @@
 #include <phantomdb/sql/session/cursor.ipp>
 #include <phantomdb/sql/session/cursor_origin.ipp>
 #include <phantomdb/sql/session/ddl_retry.ipp>
+#include <phantomdb/sql/session/exported_snapshots.ipp>
 #include <phantomdb/sql/session/lazy_query.ipp>
 #include <phantomdb/sql/session/name_context.ipp>
 #include <phantomdb/sql/session/notifications.ipp>

@@ -28,9 +28,6 @@ inline constexpr system_view empty_catalog_tables[] = {
     {12303, "pg_rules", R"(schemaname; tablename; rulename; definition text)"},
     {6102, "pg_subscription_rel", R"(srsubid oid; srrelid oid; srsubstate char; srsublsn pg_lsn)"},
     {6000, "pg_replication_origin", R"(roident oid; roname text)"},
-    {12306, "pg_replication_slots", R"(slot_name; plugin; slot_type text; datoid oid; database; temporary bool; active bool;
-        active_pid int4; xmin xid; catalog_xmin xid; restart_lsn pg_lsn; confirmed_flush_lsn pg_lsn; wal_status text; safe_wal_size int8;
-        two_phase bool)"},
     {12308, "pg_stat_subscription", R"(subid oid; subname; pid int4; relid oid; received_lsn pg_lsn; last_msg_send_time timestamptz;
         last_msg_receipt_time timestamptz; latest_end_lsn pg_lsn; latest_end_time timestamptz)"},
     {12309, "pg_stat_wal_receiver", R"(pid int4; status text; receive_start_lsn pg_lsn; receive_start_tli int4; written_lsn pg_lsn;

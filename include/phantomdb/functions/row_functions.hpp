@@ -261,6 +261,15 @@ inline void changes(call_context& context, call_arguments const& arguments, row_
 }
 inline constexpr row_function changes_since = &changes, changes_limited = &changes;
 
+template <function_id Which>
+void slot_rows(call_context& context, call_arguments const& arguments, row_emitter const& emit) {
+    if (!context.services) raise(errc::feature_not_supported, "the function requires a SQL session");
+    context.services->slot_rows(Which, {arguments.values, arguments.size()}, emit);
+}
+#define X(enumerator, ...) inline constexpr row_function enumerator = &slot_rows<function_id::enumerator>;
+PHANTOMDB_SLOT_ROW_FUNCTIONS(X)
+#undef X
+
 inline void routine_rows(call_context& context, call_arguments const& arguments, row_emitter const& emit) {
     if (!context.services) raise(errc::feature_not_supported, "the function requires a SQL session");
     context.services->routine_rows({arguments.values, arguments.size()}, emit);

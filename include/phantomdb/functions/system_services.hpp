@@ -38,6 +38,12 @@ public:
         raise(errc::feature_not_supported, "function phantom.changes needs a SQL session to run in");
     }
 
+    /// The same for the functions of replication slots.
+    virtual void slot_rows(function_id, std::span<nullable_datum const>,
+                           std::function<bool(std::span<nullable_datum const>)> const&) {
+        raise(errc::feature_not_supported, "the function requires a SQL session");
+    }
+
     /// Runs a user's read-only query with the caller's privileges. Returns false unless it has exactly these columns.
     virtual bool query_rows(std::string_view, std::span<type_id const>,
                             std::function<void(std::span<nullable_datum const>)> const&) {

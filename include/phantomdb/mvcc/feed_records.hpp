@@ -3,6 +3,7 @@
 ///     11 · 0 · 't'                          →  time of the newest commit that wrote any of these keys
 ///     11 · 0 · 'r'                          →  table/feed/restore_history.hpp
 ///     11 · 0 · 's' · subscription · …       →  sql/replication/subscription_records.hpp
+///     11 · 0 · 'h', 11 · table · 'k'        →  what DDL preserves for slots: table/feed/slot_records.hpp
 ///     11 · table · 'c' · time · number      →  a change of a row: table/feed/change_feed.hpp
 ///     11 · table · 'e' · time · number      →  the same for an erasure that is only passed on to subscribers
 ///     11 · table · 'v' · primary key        →  time · …: the version of a row, also of an erased one
@@ -34,6 +35,8 @@ enum class feed_part : char {
     subscriptions = 's',
     changes = 'c',
     erasures = 'e',
+    history = 'h',
+    retired = 'k',
     versions = 'v',
     tallies = 'a'
 };
@@ -82,7 +85,8 @@ public:
         auto const note = [&](std::string_view key, std::string_view value) {
             if (!is_feed_key(key) || key.size() < feed_prefix_bytes) return;
             auto const part = static_cast<feed_part>(key[feed_prefix_bytes - 1]);
-            bool const is_by_time = part == feed_part::changes || part == feed_part::erasures;
+            bool const is_by_time = part == feed_part::changes || part == feed_part::erasures ||
+                                    part == feed_part::history || part == feed_part::retired;
             if (!is_by_time && part != feed_part::clock && part != feed_part::versions) return;
             std::string_view const place = is_by_time ? key.substr(feed_prefix_bytes) : value;
             if (place.starts_with(blank))

@@ -259,6 +259,12 @@ public:
         take_snapshot();
     }
 
+    /// Replaces the first snapshot with that of `source`. A SERIALIZABLE transaction must be read-only.
+    void adopt_snapshot(view_type const& source) {
+        PHANTOMDB_ASSERT(!has_writes() && reads_ == nullptr);
+        snapshot_ = source.base();
+    }
+
     // ---- writing ----
 
     /// Throws read_only_sql_transaction, program_limit_exceeded (keys beyond storage::max_key_bytes).

@@ -588,6 +588,7 @@
     X(changes, "phantom.changes", (text), jsonb, nonstrict | returns_set | volatile_) \
     X(changes_since, "phantom.changes", (text, text), jsonb, nonstrict | returns_set | volatile_) \
     X(changes_limited, "phantom.changes", (text, text, int8), jsonb, nonstrict | returns_set | volatile_) \
+    PHANTOMDB_SLOT_ROW_FUNCTIONS(X)                                           \
     X(routine_rows, "phantom.routine_rows", (any), text, variadic | nonstrict | returns_set | volatile_) \
     X(phantomdb_check, "phantomdb_check", (), text, returns_set | volatile_)
 

@@ -490,7 +490,7 @@ struct role_descriptor {
     std::string password;  ///< SCRAM-SHA-256 verifier as PostgreSQL stores it, empty for none
     bool inherits = true;
     bool creates_roles = false, creates_databases = false;
-    bool replicates = false;  ///< shown; there is nothing that it would allow
+    bool replicates = false;  ///< The role may use replication connections and slots.
     bool bypasses_row_security = false;
     std::int32_t connection_limit = -1;       ///< sessions at a time; -1: any number
     std::optional<std::int64_t> valid_until;  ///< of the password: µs since 2000-01-01 UTC, as in a timestamptz

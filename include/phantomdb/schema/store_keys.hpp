@@ -27,6 +27,8 @@ inline constexpr object_id sagas_id = 10;
 // 11: mvcc/feed_records.hpp
 /// Which nodes keep which keys (cluster/shards/shard_map.hpp).
 inline constexpr object_id shard_map_id = 12;
+/// Logical replication slots (table/feed/slot_records.hpp).
+inline constexpr object_id replication_slots_id = 13;
 
 /// Appends an id as it begins a key.
 inline void append_id(std::string& key, object_id id) {

@@ -26,6 +26,15 @@ void catch_up_for_login(cluster::replica* replica) {
     }
 }
 
+bool requests_logical_replication(startup_message const& message) {
+    std::string_view const mode = message.parameter("replication");
+    if (mode == "database") return true;
+    if (mode.empty() || !phantomdb::detail::parse_boolean(mode)) return false;
+    throw error(errc::feature_not_supported, "physical replication is not supported: replication=" + std::string(mode))
+        .with_hint(
+            "Connect with replication=database for logical replication, or use phantomdb_backup() for a backup.");
+}
+
 sql::session_options session_options_of(startup_message const& message, std::string user, std::string client_address) {
     sql::session_options options;
     options.user = std::move(user);
@@ -33,6 +42,7 @@ sql::session_options session_options_of(startup_message const& message, std::str
     if (options.database.empty()) options.database = options.user;
     options.application_name = message.parameter("application_name");
     options.client_address = std::move(client_address);
+    options.is_replication = requests_logical_replication(message);
     options.settings = read_command_line_options(message.parameter("options"));
     for (auto const& [name, text] : message.parameters) {
         if (name != "user" && name != "database" && name != "options" && name != "application_name" &&
@@ -193,10 +203,6 @@ std::optional<sql::session_options> connection::start() {
     if (user.empty()) {
         throw error(errc::invalid_authorization, "no PostgreSQL user name specified in startup packet");
     }
-    auto const replication = message->parameter("replication");
-    if (!replication.empty() && replication != "false" && replication != "off" && replication != "0") {
-        throw error(errc::feature_not_supported, "replication connections are not supported");
-    }
     catch_up_for_login(context_.store.replica());
     authenticate(user, context_.store.replica() && !message->parameter("phantomdb.on_follower").empty());
     require_session_room(context_, user);
@@ -348,6 +354,8 @@ void connection::converse(sql::session_options options) {
     shorten_application_name(options.application_name, channel_.replies());
     std::optional<client_faults> faults;
     if (context_.faults) faults.emplace(*context_.faults, options);
+    conversation_options protocol = context_.options;
+    protocol.is_replication = options.is_replication;
     sql::session session(context_.store, std::move(options));
     session.set_server_address(local_address_of(*wire_));
     needs_leadership_ = leads && !session.writes_anywhere();
@@ -373,8 +381,7 @@ void connection::converse(sql::session_options options) {
     ++context_.counters.connections;
     context_.log.write(log_level::info, "session started",
                        {{"session", session.id()}, {"client", peer_.text}, {"user", user}, {"database", database}});
-    conversation talk(session, channel_, context_.log, context_.counters, faults ? &*faults : nullptr,
-                      context_.options);
+    conversation talk(session, channel_, context_.log, context_.counters, faults ? &*faults : nullptr, protocol);
     talk.greet(cancel_key);
     auto const must_end = [&](bool begins) {
         // Within a transaction the commit knows more.

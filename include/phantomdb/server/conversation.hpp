@@ -41,6 +41,7 @@ struct conversation_options {
     /// Statements that take at least this long are logged, whatever `log_min_duration_statement` says. Negative: only that
     /// setting decides.
     std::chrono::milliseconds slow_statement{-1};
+    bool is_replication = false;  ///< Query messages may hold replication commands.
 };
 
 /// Talks to one client over a started session. One thread.
@@ -75,6 +76,7 @@ private:
     void check_deadline();
     void step(void (conversation::*action)(std::string_view), std::string_view body);
     void query(std::string_view body);
+    void run_replication(std::string_view text, wire_sink& sink);
     void parse(std::string_view body);
     void bind(std::string_view body);
     /// Before a Bind: has the rows of other nodes fetched for it and for those that have arrived behind it.

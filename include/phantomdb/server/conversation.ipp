@@ -2,10 +2,11 @@
 
 #include <phantomdb/env/memory_gauge.hpp>
 #include <phantomdb/server/conversation.hpp>
+#include <phantomdb/server/replication_wire.hpp>
 #include <phantomdb/server/statement_log.hpp>
-#include <phantomdb/sql/copy/recoding.hpp>
 #include <phantomdb/sql/session/statement_text.hpp>
 #include <phantomdb/value/binary_io.hpp>
+#include <phantomdb/value/recoding.hpp>
 #include <phantomdb/value/text_io.hpp>
 #include <phantomdb/value/utf8.hpp>
 
@@ -172,13 +173,26 @@ void conversation::query(std::string_view body) {
         wire_sink sink(channel_, session_, wire_sink::protocol::simple, all_text, changed_);
         ++counters_.statements;
         if (faults_ && !survives_fault()) return;
-        session_.run(text, sink);
+        if (options_.is_replication) run_replication(text, sink);
+        else session_.run(text, sink);
     });
     log_if_slow(started);
     ready();
 }
 
+void conversation::run_replication(std::string_view text, wire_sink& sink) {
+    replication_wire link(channel_);
+    try {
+        session_.run_replication(text, sink, link);
+    } catch (error const& failure) {
+        over_ = link.has_left() || failure.code == errc::connection_failure || failure.code == errc::protocol_violation;
+        if (!link.has_left() || failure.code != errc::connection_failure) throw;
+    }
+}
+
 void conversation::parse(std::string_view body) {
+    if (options_.is_replication)
+        throw error(errc::protocol_violation, "extended query protocol not supported in a replication connection");
     parse_message const message = read_parse(body);
     std::string_view const text = running_ = heard(message.text);
     std::vector<sql_type> types;

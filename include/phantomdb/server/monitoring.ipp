@@ -8,6 +8,7 @@
 #include <phantomdb/sql/instance_state.hpp>
 #include <phantomdb/sql/monitor/index_health.hpp>
 #include <phantomdb/sql/monitor/records.hpp>
+#include <phantomdb/sql/replication/slot_limits.hpp>
 
 #include <openssl/ssl.h>
 
@@ -57,6 +58,7 @@ public:
         records_.attach(*this);
         threads_[0] = std::thread([this] { repeat("sampling failed", [this] { return sampler_.step(); }); });
         threads_[1] = std::thread([this] { repeat("spans dropped", [this] { return export_spans(); }); });
+        threads_[2] = std::thread([this] { repeat("slot check failed", [this] { return check_slots(); }); });
     }
 
     ~state() {
@@ -93,6 +95,11 @@ private:
                 context_.log.write(log_level::warning, failure_event, {{"message", failure.what()}});
             }
         }
+    }
+
+    std::chrono::milliseconds check_slots() {
+        sql::replication::enforce_slot_limits(context_.store.shared());
+        return usual_pause;
     }
 
     std::chrono::milliseconds export_spans() {
@@ -144,7 +151,7 @@ private:
     std::mutex mutex_;
     std::condition_variable stopped_;
     bool is_stopping_ = false;
-    std::thread threads_[2];
+    std::thread threads_[3];
 };
 
 monitoring::monitoring(server_context& context, tls_identity const* identity)

@@ -3,8 +3,8 @@
 
 #include <phantomdb/server/message.hpp>
 #include <phantomdb/server/reply.hpp>
-#include <phantomdb/sql/copy/recoding.hpp>
 #include <phantomdb/value/binary_io.hpp>
+#include <phantomdb/value/recoding.hpp>
 #include <phantomdb/value/text_io.hpp>
 
 namespace phantomdb::server {

@@ -5,8 +5,10 @@
 #include <phantomdb/instance/directory_engine.hpp>
 #include <phantomdb/mvcc/local_shard.hpp>
 #include <phantomdb/sql/instance.hpp>
+#include <phantomdb/sql/session/exported_snapshots.hpp>
 #include <phantomdb/sql/session/notifications.hpp>
 #include <phantomdb/sql/session/reader_barriers.hpp>
+#include <phantomdb/sql/session/slot_registry.hpp>
 #include <phantomdb/sql/statement_timer.hpp>
 #include <phantomdb/sql/statistics/table_statistics.hpp>
 #include <phantomdb/sql/usage_statistics.hpp>
@@ -86,6 +88,8 @@ struct instance::shared_state {
     usage_statistics usage;
     table_statistics statistics;
     notification_hub notifications;
+    slot_registry slots;
+    snapshot_registry exports;
     std::shared_ptr<saga_service> sagas;  ///< ends first: its workers have sessions
     std::atomic<std::uint64_t> advisory_owner{1};
 

@@ -146,6 +146,15 @@ void note_restore(mvcc::local_shard& shard, schema::catalog const& catalog) {
     transaction.commit();
 }
 
+/// Consumers may have received commits that the backup lacks, so they must not resume as if nothing had happened.
+void erase_restored_slots(mvcc::local_shard& shard) {
+    auto transaction = shard.begin();
+    if (transaction.get(exec::system_identifier_key())) transaction.erase(exec::system_identifier_key());
+    for (auto const& [name, slot] : exec::stored_slots(shard.view())) transaction.erase(exec::slot_key(name));
+    exec::purge_slot_history(transaction);
+    transaction.commit();
+}
+
 /// For a restore to a time: they would bring back all that came after it, as soon as a server starts. Returns how many there were.
 std::uint64_t disable_subscriptions(mvcc::local_shard& shard, exec::stored_catalog& catalog) {
     auto const before = catalog.current();
@@ -216,6 +225,7 @@ backup_facts restore_directory(std::string const& file, std::filesystem::path co
         auto const shard = mvcc::local_shard::open(site.path(), by_hand());
         exec::stored_catalog catalog([&] { return shard->begin(); });
         note_restore(*shard, *catalog.current());
+        erase_restored_slots(*shard);
         if (recovery.until) restored.disabled_subscriptions = disable_subscriptions(*shard, catalog);
         shard->checkpoint();
     }

@@ -124,6 +124,8 @@ struct statement_description {
 
 class portal;  // a bound statement on its way, possibly suspended
 
+class replication_link;  // sql/replication/wal_sender.hpp
+
 struct session_options {
     std::string database = "postgres";
     std::string user = "postgres";
@@ -136,6 +138,8 @@ struct session_options {
     std::function<void()> on_terminate;
     /// Told of a statement that log_statement wants logged, before it runs: all that the client sent with it. May be empty.
     std::function<void(std::string_view text)> on_logged_statement;
+    /// The client has connected with `replication=database`, which requires the REPLICATION attribute.
+    bool is_replication = false;
 };
 
 /// What a session's settings ask of the server it runs in.
@@ -154,6 +158,8 @@ public:
 
     /// Runs a script as one simple-protocol Query message does: several statements are one implicit transaction.
     void run(std::string_view script, result_sink& sink);
+    /// Runs a Query message of a replication connection, which holds a replication command or a script.
+    void run_replication(std::string_view text, result_sink& sink, replication_link& link);
 
     /// Parses and binds one statement. `parameter_types` may be shorter than the parameters or hold `unknown`: inferred.
     /// An empty text is allowed. 42601 if there is more than one statement.

@@ -114,7 +114,8 @@ public:
                                           schema::cluster_goals_id,      schema::sagas_id,
                                           schema::engine_records_id,     schema::transaction_outcomes_id,
                                           schema::unfinished_indexes_id, mvcc::held_records_id,
-                                          mvcc::feed_records_id,         schema::shard_map_id};
+                                          mvcc::feed_records_id,         schema::shard_map_id,
+                                          schema::replication_slots_id};
         for (auto const& [id, table] : catalog_.tables()) {
             known.insert(id);
             for (auto const& index : table->indexes) {

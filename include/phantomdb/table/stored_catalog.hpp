@@ -15,6 +15,7 @@
 #include <phantomdb/schema/catalog_archive.hpp>
 #include <phantomdb/schema/engine_records.hpp>
 #include <phantomdb/table/feed/change_feed.hpp>
+#include <phantomdb/table/feed/slot_records.hpp>
 #include <phantomdb/table/leader_questions.hpp>
 #include <phantomdb/table/published_catalog.hpp>
 #include <phantomdb/table/row_numbers.hpp>
@@ -160,6 +161,7 @@ public:
             std::string key = schema::record_key(kind, id);
             if (auto record = schema::record_of(next, kind, id)) transaction.put(key, *record);
             else transaction.erase(key);
+            preserve_definition(transaction, before, next, kind, id);
             if (kind == schema::record_kind::table) {
                 schema::change_engine_records(transaction, before.table(id).get(), next.table(id).get());
                 change_feed_records(transaction, before.table(id).get(), next.table(id).get());

@@ -35,6 +35,9 @@ std::vector<built_in_parameter> parameters_of_built_in(std::string_view name) {
     if (name == "jsonb_insert") return {{"jsonb_in"}, {"path"}, {"replacement"}, {"insert_after"}};
     if (name == "changes") return {{"tables"}, {"since", "oldest"}, {"max_rows"}};
     if (name == "await_changes") return {{"tables"}, {"since", "oldest"}, {"timeout"}};
+    if (name == "pg_create_logical_replication_slot")
+        return {{"slot_name"}, {"plugin"}, {"temporary", "false"}, {"twophase"}};
+    if (name == "pg_replication_slot_advance") return {{"slot_name"}, {"upto_lsn"}};
     if (name == "parse_ident") return {{"str"}, {"strict", "true"}};
     if (!name.starts_with("json")) return {};
     if (name.find("_extract_path") != name.npos) return {{"from_json"}, {"path_elems"}};

@@ -9,6 +9,7 @@
 #include <phantomdb/schema/implied_types.hpp>
 #include <phantomdb/sql/bind/binding.hpp>
 #include <phantomdb/sql/bind/lineage.hpp>
+#include <phantomdb/sql/bind/slot_calls.hpp>
 #include <phantomdb/sql/bind/text_search_calls.hpp>
 #include <phantomdb/sql/bind/types.hpp>
 
@@ -87,7 +88,10 @@ node binding::set_function(node called) {
                        true,
                        {},
                        0});
-    if (auto const own = text_search_columns(signature_of(expr(called).function)); !own.empty()) {
+    if (reads_slot(expr(called).function)) only_in_from();
+    auto own = text_search_columns(signature_of(expr(called).function));
+    if (own.empty()) own = slot_function_columns(expr(called).function);
+    if (!own.empty()) {
         columns.clear();
         for (auto const& [label, held] : own) columns.push_back({std::string(label), {held}, true, {}, 0});
     }

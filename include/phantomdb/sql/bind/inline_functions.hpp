@@ -149,11 +149,18 @@ inline constexpr inline_function inline_functions[] = {
     {"pg_stat_get_last_analyze_time", {"oid"}, "timestamptz", "(select last_analyze from pg_stat_all_tables where relid = arg1)"},
     {"pg_stat_get_last_autoanalyze_time", {"oid"}, "timestamptz", "(select last_autoanalyze from pg_stat_all_tables where relid = arg1)"},
 
+    // ---- what PostgreSQL's subscribers ask; publications have neither column lists nor row filters ----
+    {"pg_get_replica_identity_index", {"regclass"}, "regclass",
+        "(select indexrelid from pg_index where indrelid = arg1::oid and indisprimary and indimmediate)"},
+    {"pg_get_publication_tables", {"text"}, "", R"(c.oid as relid, null::int2vector as attrs, null::text as qual from pg_publication_tables t
+        join pg_namespace n on n.nspname = t.schemaname join pg_class c on c.relnamespace = n.oid and c.relname = t.tablename where t.pubname = arg1)"},
+
     // ---- what monitors ask; no node is a standby of PostgreSQL's kind ----
     {"pg_last_wal_receive_lsn", {}, "pg_lsn", "null"},
     {"pg_last_wal_replay_lsn", {}, "pg_lsn", "null"},
     {"pg_last_xact_replay_timestamp", {}, "timestamptz", "null"},
-    {"pg_current_wal_lsn", {}, "pg_lsn", "(select upper(concat(to_hex(wal_bytes >> 32), '/', to_hex(wal_bytes & 4294967295))) from pg_stat_wal)"},
+    {"pg_current_wal_lsn", {}, "pg_lsn", R"(coalesce(phantom.replication_lsn(),
+        (select concat(to_hex(wal_bytes >> 32), '/', to_hex(wal_bytes & 4294967295))::pg_lsn from pg_stat_wal)))"},
     {"pg_blocking_pids", {"int4"}, "_int4",
         "case when arg1 is not null then array(select distinct coalesce(blocking_pid, 0) from phantom.blocking where pid = arg1 order by 1) end"},
     {"pg_ls_waldir", {}, "", "* from phantomdb_log_files"},

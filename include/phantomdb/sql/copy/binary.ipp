@@ -1,6 +1,6 @@
 #include <phantomdb/sql/copy/binary.hpp>
-#include <phantomdb/sql/copy/recoding.hpp>
 #include <phantomdb/value/binary_io.hpp>
+#include <phantomdb/value/recoding.hpp>
 
 namespace phantomdb::sql {
 

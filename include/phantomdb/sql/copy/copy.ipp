@@ -5,7 +5,6 @@
 #include <phantomdb/sql/copy/binary.hpp>
 #include <phantomdb/sql/copy/condition.hpp>
 #include <phantomdb/sql/copy/format.hpp>
-#include <phantomdb/sql/copy/recoding.hpp>
 #include <phantomdb/sql/define/ddl.hpp>
 #include <phantomdb/sql/parse/source_text.hpp>
 #include <phantomdb/sql/parse/statement_option.hpp>
@@ -15,6 +14,7 @@
 #include <phantomdb/sql/session/temporary_writes.hpp>
 #include <phantomdb/table/lock_batches.hpp>
 #include <phantomdb/value/binary_io.hpp>
+#include <phantomdb/value/recoding.hpp>
 #include <phantomdb/value/text_decoder.hpp>
 #include <phantomdb/value/text_io.hpp>
 

@@ -4,7 +4,10 @@
 
 #include <phantomdb/env/posix.hpp>
 
+#include <fmt/format.h>
+
 #include <algorithm>
+#include <filesystem>
 #include <random>
 
 namespace phantomdb::sql {
@@ -26,6 +29,8 @@ session_core::session_core(instance::shared_state& where, session_options wanted
     layouts.indexed.routines = this;
     auto const* described = catalog().find_role(options.user);
     if (!described) throw error(errc::invalid_authorization, "role \"" + options.user + "\" does not exist");
+    if (options.is_replication && !described->superuser && !described->replicates)
+        throw error(errc::insufficient_privilege, "must be superuser or replication role to start walsender");
     auto const* found = catalog().find_database(options.database);
     if (!found) throw error(errc::invalid_catalog_name, "database \"" + options.database + "\" does not exist");
     if (!found->allows_connections) {
@@ -44,6 +49,10 @@ session_core::session_core(instance::shared_state& where, session_options wanted
     settings.configure(configured->values);
     settings.set_internal("config_file", shared.configuration.file());
     settings.set_internal("data_directory", shared.shard->directory());
+    std::error_code unreadable;
+    if (auto const status = std::filesystem::status(shared.shard->directory(), unreadable); !unreadable)
+        settings.set_internal("data_directory_mode",
+                              fmt::format("{:04o}", static_cast<unsigned>(status.permissions())));
     settings.set_internal("session_authorization", options.user);
     settings.set_internal("is_superuser", described->superuser ? "on" : "off");
     ddl::apply_stored_settings(*this);
@@ -63,7 +72,16 @@ session_core::session_core(instance::shared_state& where, session_options wanted
             shared.sessions[number].application_name = now;
         }
     };
+    std::int64_t const max_senders = options.is_replication ? shared.configuration.number("max_wal_senders") : 0;
     std::lock_guard hold(shared.sessions_mutex);
+    auto const is_sender = [](auto const& entry) {
+        return entry.second.core && entry.second.core->options.is_replication;
+    };
+    if (options.is_replication && std::ranges::count_if(shared.sessions, is_sender) >= max_senders) {
+        throw error(errc::too_many_connections,
+                    "number of requested standby connections exceeds max_wal_senders (currently " +
+                        std::to_string(max_senders) + ")");
+    }
     bool const has_limits = !described->superuser && !options.is_worker;
     if (described->connection_limit >= 0 && has_limits) {
         auto const there = std::ranges::count_if(shared.sessions, [&](auto const& one) {
@@ -100,6 +118,7 @@ session_core::~session_core() {
     notifications.end_session();
     temporary.end_session();
     advisory.clear();
+    if (has_temporary_slots) shared.slots.release_temporary(number);
     watch.hand_in_runs();
     std::lock_guard hold(shared.sessions_mutex);
     shared.cache_hits += client.cache_hits;

@@ -153,7 +153,7 @@ bool reads_group(compiled_query const& query) {
     auto const reads_feed = [](query::expression const& part) {
         using enum function_id;
         constexpr function_id readers[] = {changes,       changes_since, changes_limited, change_position,
-                                           await_changes, send_changes,  read_time};
+                                           await_changes, send_changes,  read_time,       function_id::export_snapshot};
         return part.kind == query::expression_kind::call && std::ranges::count(readers, part.function) > 0;
     };
     auto const& tables = query.bound.tables;
@@ -349,7 +349,8 @@ std::string run_compiled(session_core& session, prepared_statement const& prepar
         };
         try {
             changed = run_once(session, *query, parameters, rows, counters, query);
-            again = (!session.transaction()->has_writes() && is_outdated()) ||
+            again = (!session.transaction()->has_writes() &&
+                     session.routines.nested_definitions == definitions_before && is_outdated()) ||
                     (!query->bound.cacheable && has_missed_cursor_row(session, prepared, changed != 0));
         } catch (mvcc::statement_restart const&) {
             again = true;

@@ -2,6 +2,8 @@
 #include <phantomdb/sql/dispatch/client_call.hpp>
 #include <phantomdb/sql/dispatch/lent_triggers.hpp>
 #include <phantomdb/sql/parse/escaped_strings.hpp>
+#include <phantomdb/sql/replication/commands.hpp>
+#include <phantomdb/sql/replication/wal_sender.hpp>
 
 #include <algorithm>
 
@@ -86,6 +88,16 @@ void session::run(std::string_view script, result_sink& sink) {
             sink.complete(tag);
         }
         if (core.block == block_state::implicit) core.commit();
+    });
+}
+
+void session::run_replication(std::string_view text, result_sink& sink, replication_link& link) {
+    if (!replication::is_replication_command(text)) return run(text, sink);
+    session_core& core = *state_;
+    idle_afterwards const idle{core};
+    guarded(core, &sink, [&] {
+        core.watch.begin_message(text);
+        replication::run_replication_command(core, text, sink, link);
     });
 }
 

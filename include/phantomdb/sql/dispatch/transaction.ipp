@@ -237,6 +237,7 @@ void session_core::end_transaction() {
     watch.show_transaction(0, 0);
     context_->finish();
     transaction_mark.clear();
+    exported.clear();
     routines.end_transaction();
     took_number = false;
     changed.clear();
@@ -293,6 +294,8 @@ void session_core::detach() noexcept {
 }
 
 void session_core::fail() {
+    if (std::exchange(has_temporary_slots, false)) shared.slots.release_temporary(number);
+    if (savepoints.empty() && !is_attached()) exported.clear();
     context_->edit.reset();
     if (is_attached()) return;  // the statement has undone itself, and the program decides what comes next
     if (block == block_state::block) {

@@ -186,13 +186,12 @@ std::string run_set(session_core& session, ast node, std::string_view text) {
             }
             return "SET";
         }
-        if (name == "TRANSACTION SNAPSHOT")
-            throw error(errc::feature_not_supported, "SET TRANSACTION SNAPSHOT is not supported");
         if (!in_block) {
             session.note(severity::warning, errc::no_active_sql_transaction,
                          "SET TRANSACTION can only be used in transaction blocks");
         }
-        apply_transaction_modes(session, node.list("args"), text);
+        if (name == "TRANSACTION SNAPSHOT") import_snapshot(session, setting_text(node.list("args").front(), text));
+        else apply_transaction_modes(session, node.list("args"), text);
         return "SET";
     }
     if (name == "session_authorization" || name == "role") {

@@ -50,6 +50,9 @@ public:
              "phantom.search_indexes names it. Check phantomdb.index_packing, or VACUUM its table.", index_backlog()},
             {"PhantomDBIndexNeedsReindex", "warning",
              "Run REINDEX on the indexes that phantom.search_indexes marks in each database.", unusable_indexes()},
+            {"PhantomDBSlotFallsBehind", "warning",
+             "pg_replication_slots names it. Start its consumer, or drop it with pg_drop_replication_slot.",
+             lagging_slots()},
         };
     }
 
@@ -174,6 +177,12 @@ private:
         return count == 0
                    ? ""
                    : fmt::format("Queries cannot use {} {} until REINDEX.", count, count == 1 ? "index" : "indexes");
+    }
+
+    std::string lagging_slots() const {
+        if (now_.slots_at_risk == 0) return {};
+        return fmt::format("{} replication {} far behind or lost.", now_.slots_at_risk,
+                           now_.slots_at_risk == 1 ? "slot is" : "slots are");
     }
 
     readings const& now_;

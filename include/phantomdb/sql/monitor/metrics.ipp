@@ -251,6 +251,10 @@ void add_storage_metrics(metric_families& out, readings const& now) {
               now.indexes.largest_backlog);
     out.gauge("phantomdb_indexes_needing_reindex", "Indexes that queries cannot use until REINDEX.",
               now.indexes.needing_reindex);
+    out.gauge("phantomdb_slot_retained_bytes", "The size of the changes that the slowest replication slot retains.",
+              now.slot_retained_bytes);
+    out.gauge("phantomdb_slots_at_risk", "Replication slots that are lost, or past half of their size limit.",
+              now.slots_at_risk);
     out.gauge("phantomdb_last_backup_timestamp_seconds", "When the last backup ended; 0: there is none.",
               unix_seconds_at(now.last_backup));
 }

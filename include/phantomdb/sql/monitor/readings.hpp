@@ -81,6 +81,7 @@ struct readings {
     std::uint64_t shard_calls = 0;
     saga_census open_sagas;
     index_census indexes;
+    std::uint64_t slot_retained_bytes = 0, slots_at_risk = 0;  ///< They are 0 on a follower.
     std::optional<std::filesystem::space_info> disk;
     std::int64_t memory_bytes = 0, last_backup = 0;
     bool refuses_writes = false, is_audit_failing = false;

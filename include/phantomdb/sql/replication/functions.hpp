@@ -20,5 +20,8 @@ bool await_changes(session_core& session, std::span<nullable_datum const> argume
 /// Answers a packed `change_request` with a packed `change_reply` (messages.hpp).
 std::string send_changes(session_core& session, std::string_view request);
 std::int64_t forget_rejected_changes(session_context& session, std::string_view subscription);
+/// Answers a function of PHANTOMDB_SLOT_FUNCTIONS.
+nullable_datum call_slot_function(session_core& session, function_id which, exec::call_context& context,
+                                  std::span<nullable_datum const> arguments);
 
 }  // namespace phantomdb::sql::replication

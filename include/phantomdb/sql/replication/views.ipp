@@ -3,6 +3,8 @@
 
 #include <phantomdb/instance/feed_rules.hpp>
 #include <phantomdb/sql/replication/functions.hpp>
+#include <phantomdb/sql/replication/slot_limits.hpp>
+#include <phantomdb/sql/replication/slots.hpp>
 #include <phantomdb/sql/replication/subscription_records.hpp>
 #include <phantomdb/sql/session/statement_text.hpp>
 #include <phantomdb/sql/session/system_rows.hpp>
@@ -75,6 +77,21 @@ void fill_pg_subscription(system_rows& rows) {
             rows.add(one.id, id, nullptr, one.name, living_owner(rows, one.owner), one.enabled, false, false, "d",
                      false, connection, nullptr, "off", array_of_names(type_id::text, one.publications));
         }
+    }
+}
+
+void fill_replication_slots(system_rows& rows) {
+    instance::shared_state& shared = rows.session.shared;
+    for (replication::slot_status const& slot : replication::measure_slots(shared)) {
+        auto const database = shared.catalog.current()->database(slot.record.database);
+        if (!database) continue;
+        std::int64_t const holder = shared.slots.holder_of(slot.name).session;
+        std::string const lsn = replication::lsn_bytes(slot.record.confirmed);
+        char const* const status = slot.record.is_lost ? "lost" : slot.exceeds_limit() ? "unreserved" : "reserved";
+        rows.add(slot.name, replication::output_plugin, "logical", database->id, database->name,
+                 slot.record.is_temporary, holder != 0, holder != 0 ? datum{holder} : nullable_datum(), nullptr,
+                 nullptr, slot.record.is_lost ? std::nullopt : std::optional(lsn), lsn, status,
+                 slot.safe_bytes ? datum{*slot.safe_bytes} : nullable_datum(), false);
     }
 }
 

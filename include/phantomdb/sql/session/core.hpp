@@ -62,6 +62,8 @@ public:
     std::vector<savepoint> savepoints;
     std::string transaction_mark;  ///< what phantom.transaction_id() gave; empty: nobody has asked
     std::int64_t transaction_time = 0;
+    std::vector<std::shared_ptr<exported_snapshot const>> exported;
+    bool has_temporary_slots = false;
 
     void begin(block_state as);
     /// Works in the transaction of a program until `detach`.
@@ -169,6 +171,8 @@ public:
     bool query_rows(std::string_view text, std::span<type_id const> columns, row_visitor const& visit) override;
     void send_notice(error const& report) override;
     void feed_rows(exec::call_context& context, std::span<nullable_datum const> arguments,
+                   std::function<bool(std::span<nullable_datum const>)> const& emit) override;
+    void slot_rows(function_id which, std::span<nullable_datum const> arguments,
                    std::function<bool(std::span<nullable_datum const>)> const& emit) override;
     void routine_rows(std::span<nullable_datum const> arguments,
                       std::function<bool(std::span<nullable_datum const>)> const& emit) override;

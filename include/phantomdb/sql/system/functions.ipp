@@ -132,6 +132,10 @@ public:
             case function_id::change_position: return made(replication::change_position(session_));
             case function_id::await_changes: return boolean(replication::await_changes(session_, arguments_));
             case function_id::send_changes: return made(replication::send_changes(session_, text(0)));
+            case function_id::export_snapshot:
+            case function_id::drop_slot:
+            case function_id::replication_lsn:
+                return replication::call_slot_function(session_, which, context_, arguments_);
             case function_id::forget_rejected_changes:
                 return number(replication::forget_rejected_changes(session_, text(0)));
             case function_id::debug_start:

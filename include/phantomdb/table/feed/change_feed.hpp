@@ -80,7 +80,7 @@ void record_truncation(sql_transaction& transaction, schema::table_descriptor co
 
 /// Forgets the changes of a table whose rows were written anew: its readers are told to read it again.
 void restart_feed(sql_transaction& transaction, schema::table_descriptor const& table);
-/// Erases changes that are older than the table keeps them, once that is worth it. Never waits.
+/// Erases changes that are older than the table keeps them and that no slot needs, once that is worth it. Never waits.
 void trim_feed(sql_transaction& transaction, schema::table_descriptor const& table);
 /// Starts and ends what a change of a table's definition asks for; null: there is no such table.
 void change_feed_records(sql_transaction& transaction, schema::table_descriptor const* before,

@@ -3,6 +3,7 @@
 
 #include <phantomdb/table/feed/change_feed.hpp>
 #include <phantomdb/table/feed/feed_reader.hpp>
+#include <phantomdb/table/feed/slot_records.hpp>
 #include <phantomdb/table/feed/tallies.hpp>
 
 #include <chrono>
@@ -146,10 +147,15 @@ inline void trim(sql_transaction& transaction, schema::table_descriptor const& t
     microseconds const kept = seconds(table.feed.keep_seconds);
     storage::slice entry;
     // With an eighth to spare, a busy table is trimmed now and then instead of by every statement.
-    auto overdue = transaction.latest_view().scan(first, key_of_age(kept + kept / 8));
-    if (!overdue.next(entry) || !overdue.next(entry)) return;
+    auto const has_change_before = [&](std::string const& end) {
+        auto scan = transaction.latest_view().scan(first, end);
+        return scan.next(entry) && scan.next(entry);
+    };
+    auto const key_of_slots = [&] { return feed_key_at(table.id, part, slot_horizon(transaction.latest_view())); };
+    if (!has_change_before(key_of_age(kept + kept / 8)) || !has_change_before(key_of_slots())) return;
     if (!transaction.lock(first, mvcc::lock_mode::update, mvcc::lock_wait::skip)) return;
-    auto expired = transaction.latest_view().scan_backward(first, key_of_age(kept));
+    if (!transaction.lock(slot_creation_lock(), mvcc::lock_mode::key_share, mvcc::lock_wait::skip)) return;
+    auto expired = transaction.latest_view().scan_backward(first, std::min(key_of_age(kept), key_of_slots()));
     if (!expired.next(entry)) return;
     // The newest expired change becomes the start: a reader that has seen it has lost nothing.
     std::string const start(entry.key);
@@ -219,6 +225,7 @@ void record_truncation(sql_transaction& transaction, schema::table_descriptor co
 
 void restart_feed(sql_transaction& transaction, schema::table_descriptor const& table) {
     if (table.feed.keep_seconds == 0) return;
+    retire_changes(transaction, table);
     detail::erase_feed_part(transaction, table.id, mvcc::feed_part::changes);
     detail::put_change(transaction, table.id, transaction.next_change_number(),
                        detail::feed_value(change_kind::start, {}));
@@ -234,6 +241,7 @@ void change_feed_records(sql_transaction& transaction, schema::table_descriptor 
     schema::feed_descriptor const is = after ? after->feed : schema::feed_descriptor();
     if (was.keep_seconds == 0 && is.keep_seconds != 0) restart_feed(transaction, *after);
     if (was.keep_seconds != 0 && is.keep_seconds == 0) {
+        retire_changes(transaction, *before);
         detail::erase_feed_part(transaction, before->id, mvcc::feed_part::changes);
         detail::erase_if_any(transaction, before->id, mvcc::feed_part::erasures);
     }

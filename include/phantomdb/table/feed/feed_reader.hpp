@@ -34,11 +34,16 @@ struct feed_position {
     }
 };
 
+inline feed_position position_in_key(std::string_view key) {
+    return {mvcc::load_big_endian<mvcc::commit_time>(key, mvcc::feed_prefix_bytes),
+            mvcc::load_big_endian<std::uint32_t>(key, mvcc::feed_prefix_bytes + sizeof(mvcc::commit_time))};
+}
+
 /// One table to read. The descriptor is borrowed.
 struct feed_request {
     schema::table_descriptor const* table = nullptr;
     std::optional<feed_position> since;               ///< changes behind it; nothing: all that are kept
-    mvcc::feed_part part = mvcc::feed_part::changes;  ///< or `erasures`
+    mvcc::feed_part part = mvcc::feed_part::changes;  ///< or `erasures` or `retired`
 };
 
 struct feed_entry {

@@ -10,11 +10,6 @@ namespace phantomdb::exec {
 
 namespace detail {
 
-inline feed_position position_in_key(std::string_view key) {
-    return {mvcc::load_big_endian<mvcc::commit_time>(key, mvcc::feed_prefix_bytes),
-            mvcc::load_big_endian<std::uint32_t>(key, mvcc::feed_prefix_bytes + sizeof(mvcc::commit_time))};
-}
-
 inline std::string key_of_position(feed_request const& request, feed_position position) {
     std::string key = mvcc::feed_prefix(request.table->id, request.part);
     mvcc::append_big_endian(key, position.time);
@@ -37,7 +32,7 @@ feed_position start_of_feed(sql_view const& view, schema::table_descriptor const
     auto scan = view.scan(mvcc::feed_prefix(table.id, mvcc::feed_part::changes),
                           mvcc::feed_end(table.id, mvcc::feed_part::changes));
     storage::slice first;
-    if (scan.next(first)) return detail::position_in_key(first.key);
+    if (scan.next(first)) return position_in_key(first.key);
     throw error(errc::object_not_in_prerequisite_state, "table \"" + table.name + "\" keeps no changes")
         .with_hint("Use ALTER TABLE … SET (keep_changes = '1 day'), or call phantomdb::keep_changes.");
 }
@@ -78,7 +73,7 @@ bool has_news(sql_view const& view, feed_request const& request) {
                                    mvcc::feed_end(request.table->id, request.part));
     storage::slice last;
     if (!scan.next(last)) return request.part == mvcc::feed_part::changes;
-    if (request.since) return detail::position_in_key(last.key) > *request.since;
+    if (request.since) return position_in_key(last.key) > *request.since;
     return !last.value.starts_with(static_cast<char>(change_kind::start));
 }
 
@@ -101,7 +96,7 @@ feed_reader::feed_reader(sql_view const& view, std::span<feed_request const> req
 void feed_reader::advance(std::size_t table) {
     storage::slice entry;
     if (!scans_[table].next(entry)) return;
-    heads_.push_back({detail::position_in_key(entry.key), table, entry.value});
+    heads_.push_back({position_in_key(entry.key), table, entry.value});
     std::push_heap(heads_.begin(), heads_.end());
 }
 

@@ -1,0 +1,197 @@
+/// @file Encodes the messages of pgoutput.
+#pragma once
+
+#include <phantomdb/catalog/array_type_names.hpp>
+#include <phantomdb/catalog/extension_types.hpp>
+#include <phantomdb/sql/replication/pgoutput.hpp>
+#include <phantomdb/value/binary_io.hpp>
+#include <phantomdb/value/recoding.hpp>
+#include <phantomdb/value/wire_modifier.hpp>
+
+#include <algorithm>
+
+namespace phantomdb::sql::replication {
+
+namespace {
+
+template <class... Integer>
+void append_integers(std::string& out, Integer... values) {
+    (phantomdb::detail::append_big_endian(out, static_cast<std::make_unsigned_t<Integer>>(values)), ...);
+}
+
+/// Feeds store no transaction IDs. This number is the same on every node, and avoids the three reserved ones.
+std::uint32_t xid_of_commit(logical_lsn lsn) { return static_cast<std::uint32_t>(3 + lsn % (UINT32_MAX - 2)); }
+
+std::int64_t timestamp_of_commit(logical_lsn lsn) { return static_cast<std::int64_t>(lsn) + unix_epoch_microseconds; }
+
+}  // namespace
+
+pgoutput_encoder::pgoutput_encoder(session_core& session, bool is_binary)
+    : session_(session),
+      is_binary_(is_binary),
+      formats_(session.settings.active().formats),
+      encoding_(session.settings.active().client_encoding.conversion) {
+    formats_.names = this;
+}
+
+void pgoutput_encoder::set_history(schema_history const& history) {
+    history_ = &history;
+    record_types_.clear();
+}
+
+void pgoutput_encoder::emit(std::string data) {
+    messages_.push_back({position_.time, xid_of_commit(position_.time), std::move(data)});
+    ++count_;
+}
+
+void pgoutput_encoder::add(std::shared_ptr<schema::table_descriptor const> const& table,
+                           exec::feed_entry const& change) {
+    position_ = change.position;
+    if (!std::exchange(is_in_transaction_, true)) {
+        std::string begin = "B";
+        append_integers(begin, position_.time, timestamp_of_commit(position_.time), xid_of_commit(position_.time));
+        emit(std::move(begin));
+    }
+    bool const is_truncation = change.kind == exec::change_kind::truncate;
+    if (!is_truncation || std::ranges::count(truncated_, table->id) > 0) flush_truncations();
+    relation const& target = describe(table);
+    // A subscriber can truncate tables that reference each other only if one message names them all.
+    if (is_truncation) return truncated_.push_back(table->id);
+
+    std::string data(1, static_cast<char>(change.kind));
+    append_integers(data, table->id);
+    if (!change.before.empty()) {
+        std::string const old_key = tuple(target, change.before, true);
+        if (change.after.empty() || old_key != tuple(target, change.after, true)) data.append("K").append(old_key);
+    }
+    if (!change.after.empty()) data.append("N").append(tuple(target, change.after, false));
+    emit(std::move(data));
+}
+
+void pgoutput_encoder::flush_truncations() {
+    if (truncated_.empty()) return;
+    std::string data = "T";
+    append_integers(data, static_cast<std::uint32_t>(truncated_.size()), std::uint8_t{0});
+    for (schema::object_id const table : std::exchange(truncated_, {})) append_integers(data, table);
+    emit(std::move(data));
+}
+
+void pgoutput_encoder::commit() {
+    if (!std::exchange(is_in_transaction_, false)) return;
+    flush_truncations();
+    logical_lsn const end = position_.time + 1;
+    std::string data = "C";
+    append_integers(data, std::uint8_t{0}, position_.time, end, timestamp_of_commit(position_.time));
+    emit(std::move(data));
+    messages_.back().lsn = end;
+}
+
+pgoutput_encoder::relation const& pgoutput_encoder::describe(
+    std::shared_ptr<schema::table_descriptor const> const& table) {
+    relation& target = relations_[table->id];
+    if (target.layout && target.layout->table == table) return target;
+    target.layout = std::make_unique<schema::table_layout const>(table);
+    target.columns.clear();
+    std::string attributes;
+    std::vector<std::string> types;
+    for (std::size_t i = 0; i < table->columns.size(); ++i) {
+        schema::column_descriptor const& column = table->columns[i];
+        if (column.dropped || column.generated == schema::generation::always_stored) continue;
+        bool const is_key = std::ranges::count(table->primary_constraint()->keys, static_cast<std::int16_t>(i),
+                                               &schema::index_key::column) > 0;
+        target.columns.emplace_back(i, is_key);
+        std::uint32_t const type = column.domain != 0 ? column.domain : oid_of(column.type);
+        constexpr std::uint32_t first_unfixed_oid = 10'000;
+        if (type >= first_unfixed_oid) types.push_back(type_message(type, column.type));
+        attributes += static_cast<char>(is_key);
+        append_name(attributes, column.name);
+        append_integers(attributes, type, column.domain != 0 ? -1 : wire_modifier(column.type));
+    }
+    std::string data = "R";
+    append_integers(data, table->id);
+    append_name(data, table->schema_name);
+    append_name(data, table->name);
+    append_integers(data, 'd', static_cast<std::uint16_t>(target.columns.size()));
+    data += attributes;
+    if (data == target.description) return target;
+    for (std::string& type : types) emit(std::move(type));
+    target.description = data;
+    emit(std::move(data));
+    return target;
+}
+
+/// A domain is described by the name of its base type.
+std::string pgoutput_encoder::type_message(std::uint32_t oid, sql_type base) const {
+    schema::catalog const& catalog = history_->catalog();
+    std::string schema_name, name(facts(base.id).pg_name);
+    if (auto const element = schema::element_domain(catalog, oid); element || is_catalog_type(base.id)) {
+        auto const type =
+            element ? element : history_->type_at(static_cast<schema::object_id>(base.modifier), position_);
+        if (!type) {
+            throw error(errc::feature_not_supported, "cannot decode a change whose composite or range type was dropped")
+                .with_hint("Skip its transaction by advancing the slot to " + lsn_text(position_.time + 1) + ".");
+        }
+        schema_name = type->schema_name;
+        name = type->labels.name;
+        if (is_array(base.id)) name = array_type_names(catalog).name_for(type->id, type->schema, name);
+    } else if (auto const extension = extension_of_type(session_.names_in(catalog), base.id)) {
+        if (auto const parent = catalog.schema(extension->schema)) schema_name = parent->name;
+    }
+    std::string data = "Y";
+    append_integers(data, oid);
+    append_name(data, schema_name);
+    append_name(data, name);
+    return data;
+}
+
+void pgoutput_encoder::append_name(std::string& out, std::string_view name) const {
+    out += encoding_ ? encoding_->encode(name) : std::string(name);
+    out += '\0';
+}
+
+std::string pgoutput_encoder::tuple(relation const& target, std::string_view row, bool is_key_only) const {
+    std::string out, field;
+    append_integers(out, static_cast<std::uint16_t>(target.columns.size()));
+    for (auto const& [ordinal, is_key] : target.columns) {
+        nullable_datum const cell = is_key || !is_key_only ? target.layout->read(row, ordinal) : nullable_datum();
+        if (cell.null) {
+            out += 'n';
+            continue;
+        }
+        sql_type const type = target.layout->table->columns[ordinal].type;
+        field.clear();
+        if (is_binary_) append_binary(field, type, cell.value, formats_);
+        else append_text(field, type, cell.value, formats_);
+        if (encoding_) recoding::for_client(field, 0, is_binary_ ? type.id : type_id::text, *encoding_, formats_);
+        append_integers(out, is_binary_ ? 'b' : 't', static_cast<std::uint32_t>(field.size()));
+        out += field;
+    }
+    return out;
+}
+
+std::uint32_t pgoutput_encoder::find(type_id type, std::string_view name) const {
+    return session_.objects.find(type, name);
+}
+
+void pgoutput_encoder::append(std::string& out, type_id type, std::uint32_t id) const {
+    session_.objects.append(out, type, id);
+}
+
+enum_type const* pgoutput_encoder::find_enum(std::uint32_t id) const {
+    auto const type = history_->type_at(id, position_);  // The history or its catalog owns the descriptor of an enum.
+    return type ? &type->labels : nullptr;
+}
+
+std::shared_ptr<record_type const> pgoutput_encoder::find_record(std::uint32_t id) const {
+    auto& type = record_types_[id];
+    if (!type) type = schema::describe_record(history_->catalog(), id);
+    return type;
+}
+
+type_id pgoutput_encoder::find_subtype(std::uint32_t id) const {
+    return schema::describe_subtype(history_->catalog(), id);
+}
+
+sql_type pgoutput_encoder::find_type(std::uint32_t id) const { return session_.objects.find_type(id); }
+
+}  // namespace phantomdb::sql::replication
